@@ -1,6 +1,6 @@
 // Who is here, as y-protocols' awareness: what of it goes to the room, and what a lost connection
-// takes away.
-import { Awareness, encodeAwarenessUpdate, removeAwarenessStates } from "y-protocols/awareness";
+// takes away. An empty state is nobody's presence: an object where nobody shows one needs no timer.
+import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessStates } from "y-protocols/awareness";
 import type * as Y from "yjs";
 import { SynclineError, undisturbed } from "./error.js";
 
@@ -10,6 +10,10 @@ const PRESENCE_BYTES = 64 * 1024;
 type State = Record<string, any> | null;
 
 export class Presence extends Awareness {
+  /** Those with a state to renew or to time out, and the one timer for all of them. */
+  private static readonly tended = new Set<Presence>();
+  private static timer: ReturnType<typeof setInterval> | undefined;
+
   /** The last own state that a room takes. */
   private shown: State;
 
@@ -20,26 +24,64 @@ export class Presence extends Awareness {
     private readonly send: (awareness: Uint8Array) => void,
   ) {
     super(doc);
+    clearInterval(this._checkInterval);
     this.setLocalState(state);
     this.shown = state;
     this.on("update", ({ added, updated, removed }: Record<string, number[]>) => {
       // Its own id stays, also where the document gets another one.
       if ([added, updated, removed].some((ids) => ids?.includes(this.clientID))) this.show();
+      this.schedule();
     });
+    this.schedule();
+  }
+
+  override destroy(): void {
+    try {
+      super.destroy();
+    } finally {
+      this.schedule(false);
+    }
   }
 
   /** Says the own state under a new clock: the others have heard that whoever said the last one is gone. */
   renew(): void {
-    const state = this.getLocalState();
-    if (state !== null) undisturbed(() => this.setLocalState(state));
+    if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));
   }
 
   /** The connection is gone, and the others with it. */
   disconnected(): void {
-    const others = [...this.getStates().keys()].filter((id) => id !== this.clientID);
+    const { others } = this;
     undisturbed(() => removeAwarenessStates(this, others, "disconnected"));
     // Their states come again as they were, under clocks that are known.
     for (const id of others) this.meta.delete(id);
+  }
+
+  private get isHere(): boolean {
+    const state = this.getLocalState();
+    return state !== null && (typeof state !== "object" || Object.keys(state).length > 0);
+  }
+
+  private get others(): number[] {
+    return [...this.getStates().keys()].filter((id) => id !== this.clientID);
+  }
+
+  private schedule(needed = this.isHere || this.others.length > 0): void {
+    const { tended } = Presence;
+    if (needed) {
+      tended.add(this);
+      Presence.timer ??= setInterval(() => tended.forEach((each) => each.tend()), outdatedTimeout / 10);
+    } else if (tended.delete(this) && tended.size === 0) {
+      clearInterval(Presence.timer);
+      Presence.timer = undefined;
+    }
+  }
+
+  /** What y-protocols does with a timer for each. */
+  private tend(): void {
+    const age = (id: number): number => Date.now() - (this.meta.get(id)?.lastUpdated ?? 0);
+    if (age(this.clientID) >= outdatedTimeout / 2) this.renew();
+    const silent = this.others.filter((id) => age(id) >= outdatedTimeout);
+    undisturbed(() => removeAwarenessStates(this, silent, "timeout"));
   }
 
   private show(): void {
