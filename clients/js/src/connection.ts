@@ -4,6 +4,7 @@
 import { decode, encode, SUBPROTOCOL, VERSION } from "./codec.js";
 import type { Message, MessageOf, UnknownMessage } from "./codec.js";
 import { reportUncaught, SynclineError, undisturbed } from "./error.js";
+import { ANONYMOUS } from "./rules.js";
 
 /** The part of the WebSocket interface that is used: a browser's, Node's, or that of `ws`. */
 export interface WebSocketLike {
@@ -87,6 +88,9 @@ export class Connection {
   private heardAt = 0;
   private asked = false;
   private session = "";
+  /** The token of the last hello. */
+  private shown = "";
+  private mayOwn = false;
   private current: ConnectionState = "disconnected";
   private planned = 0;
   private connectedAt = 0;
@@ -117,6 +121,11 @@ export class Connection {
   /** Bytes of the longest message that the hub takes, as it said last. Past it, it ends the connection. */
   get messageBytesMax(): number {
     return this.bytesMax;
+  }
+
+  /** Whether the session's token may grant more than `writer` on something. */
+  get privileged(): boolean {
+    return this.mayOwn;
   }
 
   /** Whether answers may be late: a large message is on its way, or what came since a ping was not its answer. */
@@ -209,16 +218,20 @@ export class Connection {
     const { token, identity } = this.options;
     const word = typeof token === "function" ? await token() : token;
     if (this.socket !== socket) return;
+    this.shown = word;
     const { session } = this;
     const features = ["pieces"];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 
   /** Shows the hub another token before the one in use ends. Without one the hub ends the connection. */
-  private watchToken({ limits }: MessageOf<"welcome">): void {
+  private watchToken({ limits, identity }: MessageOf<"welcome">): void {
     clearTimeout(this.tokenTimer);
     const socket = this.socket;
     const left = (limits as { token_ms?: number } | null)?.token_ms;
+    const token = this.shown || new URL(this.options.url).searchParams.get("token");
+    // One that a proxy added shows only by its end, or by whom it names.
+    this.mayOwn = token ? grantsMore(token) : left !== undefined || identity !== (this.options.identity || ANONYMOUS);
     if (!socket || typeof this.options.token !== "function" || typeof left !== "number") return;
     const whole = Math.min(Math.max(left, 0), TOKEN_MAX);
     this.tokenTimer = setTimeout(
@@ -336,5 +349,15 @@ export class Connection {
     if (state === "closed" || state === "refused") this.planned = 0;
     this.current = state;
     this.handlers.state(state, error);
+  }
+}
+
+/** Whether a token grants more than `writer` on something, or cannot be read. */
+function grantsMore(token: string): boolean {
+  try {
+    const claims = JSON.parse(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/")));
+    return claims.syncline.grants.some(({ role }: { role: string }) => role !== "reader" && role !== "writer");
+  } catch {
+    return true;
   }
 }

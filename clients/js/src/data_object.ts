@@ -13,9 +13,11 @@ import { changesOf } from "./changes.js";
 import { CORRECTION } from "./codec.js";
 import type { Json, Message, MessageOf, Part, Position } from "./codec.js";
 import { difference } from "./difference.js";
+import { Draft } from "./draft.js";
 import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents, Refusal } from "./events.js";
+import { Foresight } from "./foresight.js";
 import { finerHalves } from "./halves.js";
 import { clocksOf, hasRefused, isOfAnother, mark, markRefused, unmarked } from "./incarnation.js";
 import { Presence } from "./presence.js";
@@ -23,6 +25,7 @@ import { Questions } from "./questions.js";
 import type { Answerer } from "./questions.js";
 import { deletedAlone, hasMore, lacking, merged, replacedIn, replay, takesAway, withoutContent } from "./queue.js";
 import type { Queued } from "./queue.js";
+import { ANONYMOUS } from "./rules.js";
 import type { Trace } from "./trace.js";
 import { addWhatBuildsOn, idsOf, pieces, tidiesUp, without } from "./updates.js";
 import type { Ids } from "./updates.js";
@@ -43,6 +46,10 @@ export interface Wire {
   readonly identity: string;
   /** Bytes of the longest message that the hub takes. */
   readonly messageBytesMax: number;
+  /** Its token may let this session act as the owner, or above the rules. */
+  readonly privileged: boolean;
+  /** Whether a request for other rules or another owner of the object waits for its answer. */
+  changesRights(url: string): boolean;
   send(message: Message): boolean;
   /** Subscribes on a new channel; the answer comes back through `subscribed` or `refusedToOpen`. */
   resubscribe(object: DataObject): void;
@@ -102,6 +109,9 @@ export class DataObject extends Emitter<DataObjectEvents> {
   private refusals: Omit<Refusal, "doc">[] = [];
   private retry: ReturnType<typeof setTimeout> | undefined;
   private over: SynclineError | null = null;
+  private readonly foresight = new Foresight();
+  /** The room has other rules or another owner, and is about to tell. */
+  private outdated = false;
   private readonly questions = new Questions(
     () => this.channelNumber,
     (message) => this.wire.send(message),
@@ -145,13 +155,20 @@ export class DataObject extends Emitter<DataObjectEvents> {
   }
 
   /**
-   * Makes changes in one transaction: one message, one `changed`. Throws 403 where the rules forbid
-   * this session to write at all; writes to `doc` directly are only judged by the room.
+   * Makes changes in one transaction: one message, one `changed`. Throws 403 where the rules are
+   * known here to forbid any of them: then none is made, nobody hears of them, and shared types that
+   * `body` put in are empty. All else is judged by the room, as are writes to `doc` directly.
    */
   transact<T>(body: (data: Y.Map<any>) => T): T {
     if (this.over) throw this.over;
-    if (this.channelNumber !== 0 && this.mayWrite === "none") throw this.denied();
-    return this.document.transact(() => body(this.data));
+    if (this.mayWrite === "none" && this.knowsRights) throw this.denied();
+    // Within another transaction, or its observers, the room gets more at once than `body` does.
+    const alone = this.document._transactionCleanups.length === 0;
+    return this.document.transact((transaction) => {
+      const result = body(this.data);
+      if (alone && transaction.local) this.foresee(transaction);
+      return result;
+    });
   }
 
   /** Resolves when every local change so far is acknowledged, or refused; rejects at the end. */
@@ -212,6 +229,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
   created(message: MessageOf<"created">, before: boolean): void {
     const { channel, epoch, owner, access, position } = message;
     Object.assign(this, { owner, access, epoch, mayWrite: "all" });
+    this.learnRules(!this.wire.privileged); // of its verdict the room says nothing here
     this.belong(this.document, position);
     if (before) return;
     this.position = position;
@@ -236,6 +254,8 @@ export class DataObject extends Emitter<DataObjectEvents> {
     // then the room may lack deletions, too, which state vectors do not tell.
     const deletions = !anew && !message.complete && this.document.store.clients.size > 0;
     Object.assign(this, { owner, access, epoch, durable, mayWrite, schema });
+    this.learnRules();
+    if (!message.complete) this.foresight.forgetAuthors();
     const kept = this.position === null;
     this.position = position;
     if (anew) this.startAnew(message.missing, position);
@@ -308,6 +328,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
         this.access = message.access;
         this.epoch = message.epoch;
         this.mayWrite = message.may_write as MayWrite;
+        this.learnRules();
         this.emit("access", null);
         break;
       case "unsubscribed":
@@ -321,6 +342,13 @@ export class DataObject extends Emitter<DataObjectEvents> {
     }
   }
 
+  /** @internal A room says `done` first, and `changed` after it. */
+  done(asked: Message): void {
+    if (asked.type === "set_access") this.outdated = true;
+    if (asked.type === "take_over") this.outdated ||= this.owner !== this.wire.identity;
+    if (asked.type === "transfer" && asked.at_once && asked.to) this.outdated ||= this.owner !== asked.to;
+  }
+
   /** @internal The copy follows no longer. */
   end(error: SynclineError): void {
     if (this.over) return;
@@ -332,6 +360,34 @@ export class DataObject extends Emitter<DataObjectEvents> {
     this.document.off("update", this.onUpdate);
     if (error.code === 410) this.emit("deleted", error);
     this.emit("ended", error);
+  }
+
+  // ---- Before the room judges ----
+
+  /** Whether what the room said last of rules and owner holds for a write made now. */
+  private get knowsRights(): boolean {
+    return this.channelNumber !== 0 && !this.outdated && !this.wire.changesRights(this.url);
+  }
+
+  private learnRules(byPath = this.mayWrite === "paths"): void {
+    const { identity, privileged } = this.wire;
+    const owns = identity === this.owner && identity !== ANONYMOUS;
+    // What nobody owns may be everybody's.
+    const owner = owns || (privileged || ["", ANONYMOUS].includes(this.owner) ? null : false);
+    // Whoever creates an object follows it, whatever its rules say.
+    const subscriber = this.mayWrite === "paths" || null;
+    this.foresight.learn(byPath ? this.access : null, { identity, owner, subscriber });
+    this.outdated = false;
+  }
+
+  /** Takes an open transaction back and throws, where the room would refuse some of it. */
+  private foresee(transaction: Y.Transaction): void {
+    if (!this.foresight.judges || this.rebuilding) return;
+    const draft = new Draft(transaction);
+    const denial = this.foresight.denial(draft, this.url);
+    if (!denial || !this.knowsRights || !draft.reversible) return;
+    draft.takeBack();
+    throw denial;
   }
 
   // ---- Local changes ----
@@ -350,6 +406,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
     if (this.position && isOfAnother(clients, this.url, this.position.incarnation)) return this.recreated();
     const relayed = clients.some((client) => client !== this.document.clientID);
     if (relayed) for (const client of clients) this.own.add(client); // as of a document that was kept
+    else this.foresight.noteAuthor(update, this.wire.identity);
     this.lost = addWhatBuildsOn(this.gone, update) || this.lost;
     this.queue.push(this.queuedOf(unmarked(update), ++this.queued, relayed));
     this.emit("pending", this.queue.length);
@@ -449,6 +506,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
     for (const { by, update } of parts) {
       this.trace("bus", "syncer", "post report change", by);
       this.trace("syncer", "object", "change", by);
+      this.foresight.noteAuthor(update, by);
       this.applying = true;
       undisturbed(() => Y.applyUpdate(this.document, unmarked(update), new Remote(by || null)));
       this.applying = false;

@@ -129,6 +129,10 @@ export class Syncer extends Emitter<SyncerEvents> {
       get messageBytesMax() {
         return self.link.messageBytesMax;
       },
+      get privileged() {
+        return self.link.privileged;
+      },
+      changesRights: (url) => this.isAsking(url, "set_access", "transfer", "take_over"),
       send: (message) => this.link.send(message),
       resubscribe: (object) => void this.resubscribe(object),
       trace: (step) => trace?.({ ...step, at: Date.now() }),
@@ -441,7 +445,7 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   private async resubscribe(object: DataObject): Promise<void> {
     // Without a connection welcomed() does it.
-    if (object.ended || this.state !== "connected" || this.isOpening(object.url)) return;
+    if (object.ended || this.state !== "connected" || this.isAsking(object.url, "create", "subscribe")) return;
     try {
       await this.request({ type: "subscribe", ...object.request() }, false);
     } catch (error) {
@@ -450,9 +454,9 @@ export class Syncer extends Emitter<SyncerEvents> {
     }
   }
 
-  private isOpening(url: string): boolean {
+  private isAsking(url: string, ...types: MessageName[]): boolean {
     for (const { message } of this.waiting.values()) {
-      if ((message.type === "create" || message.type === "subscribe") && message.url === url) return true;
+      if (types.includes(message.type) && "url" in message && message.url === url) return true;
     }
     return false;
   }
@@ -542,6 +546,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     // Others may have written since it was created.
     if (object && message.type === "created" && waiting.repeated) void this.resubscribe(object);
     if (message.type === "subscribed") object?.subscribed(message);
+    if (message.type === "done") object?.done(asked);
   }
 
   private traceOf(object: DataObject, from: Trace["from"], to: Trace["to"], message: string): void {

@@ -22,6 +22,7 @@ class Room {
     return { incarnation: this.incarnation, seq: this.seq };
   }
   mayWrite(identity) {
+    if (this.access.rules) return "paths"; // and takes everything
     return this.access === "open" || identity === this.owner ? "all" : "none";
   }
   /** Whether it depends on something that is not there. */
@@ -178,7 +179,7 @@ export class FakeHub {
     const { channel, sequence, update } = message;
     const room = session.channels.get(channel);
     if (!room) return void (this.astray += 1);
-    const allowed = room.mayWrite(session.identity) === "all";
+    const allowed = room.mayWrite(session.identity) !== "none";
     if (allowed && room.lacksFor(update)) return void room.waiting.push([session, message]);
     const refuse = (facts) => {
       const more = { rule: "", correction: 2, deletes: new Uint8Array(), epoch: 1 };

@@ -1,0 +1,122 @@
+// What a writer can tell about a transaction before a room judges it: the nodes that it touches are
+// found as the room finds them (src/access/trace.cpp, denied.cpp), and the rules are asked about each.
+import * as Y from "yjs";
+import type { Json } from "./codec.js";
+import { parentOf } from "./draft.js";
+import type { Draft } from "./draft.js";
+import { SynclineError } from "./error.js";
+import { ANONYMOUS, Rules } from "./rules.js";
+import type { Action, Known, Place, Writer } from "./rules.js";
+
+interface Touch {
+  place: Place;
+  action: Action;
+  /** The depth of the node whose removal takes it along. */
+  removed?: number;
+}
+
+export class Foresight {
+  private rules: Rules | null = null;
+  private identity = "";
+  /** By client id: the last run of its clocks that one author was seen to bring. */
+  private readonly authors = new Map<number, { from: number; to: number; by: string }>();
+
+  /** Whether there are rules to ask. */
+  get judges(): boolean {
+    return this.rules !== null;
+  }
+
+  /** `access`: null where no path makes a difference, as none does to a preset. */
+  learn(access: Json, writer: Writer): void {
+    this.identity = writer.identity;
+    this.rules = access !== null && typeof access === "object" ? new Rules(access, writer) : null;
+  }
+
+  noteAuthor(update: Uint8Array, by: string): void {
+    if (!this.rules || !by) return;
+    const ids = Y.parseUpdateMeta(update);
+    for (const [client, to] of ids.to) {
+      const last = this.authors.get(client);
+      const from = ids.from.get(client)!;
+      this.authors.set(client, { from: last?.by === by && last.to === from ? last.from : from, to, by });
+    }
+  }
+
+  /** A room that has lost something takes whoever brings it back for its author. */
+  forgetAuthors(): void {
+    this.authors.clear();
+  }
+
+  /** 403 in the room's words, where the rules forbid some of it whatever the writer cannot know. */
+  denial(draft: Draft, url: string): SynclineError | null {
+    for (const item of [...draft.made, ...draft.deleted]) {
+      const holder = parentOf(item)._item;
+      if (holder && draft.made.has(holder)) continue; // part of what made that
+      const touch = holder?.deleted ? this.takenAlong(item, draft) : this.touch(item, draft);
+      const rule = touch && this.rules?.forbidding(touch.place, touch.action, touch.removed);
+      if (!rule) continue;
+      const who = this.identity === ANONYMOUS ? "an anonymous session" : this.identity;
+      const why = rule === "default" ? "no rule of the object allows it" : `${rule} says so`;
+      return new SynclineError(403, "denied", `${who} may not ${touch.action} ${print(touch.place)} of ${url}: ${why}`, rule);
+    }
+    return null;
+  }
+
+  /** What an item that came or went does to a type that stays. */
+  private touch(item: Y.Item, { made, deleted }: Draft): Touch | null {
+    const parent = parentOf(item);
+    if (item.parentSub !== null) {
+      // All that happens to one key is one touch: from the value before to the one now.
+      if (!made.has(item)) {
+        return { place: this.placeOf(item), action: parent._map.get(item.parentSub)!.deleted ? "remove" : "change" };
+      }
+      const replaces = item.left && (made.has(item.left) || deleted.has(item.left));
+      return replaces ? null : { place: this.placeOf(item), action: "add" };
+    }
+    if (made.has(item) && item.deleted) return null;
+    if (!inText(item)) return { place: this.placeOf(item), action: item.deleted ? "remove" : "add" };
+    // A room may not know that a root is a text, and take a type in it for an element.
+    if (!parent._item && item.content instanceof Y.ContentType) return null;
+    return { place: above(this.placeOf(item)), action: "change" };
+  }
+
+  /** The removal of an item that stood in what was removed or replaced, where the room asks about it. */
+  private takenAlong(item: Y.Item, draft: Draft): Touch | null {
+    if (draft.made.has(item) || inText(item)) return null;
+    const top = this.touch(wayTo(item).find(({ deleted }) => deleted)!, draft);
+    const place = this.placeOf(item);
+    if (!top || !this.rules?.looksBelow(above(place))) return null;
+    return { place, action: "remove", removed: top.action === "remove" ? top.place.steps.length : -1 };
+  }
+
+  private placeOf(item: Y.Item): Place {
+    const way = wayTo(item);
+    const steps = way.map(({ parentSub, lastId }) => ({ key: parentSub, own: this.isOwn(lastId) }));
+    return { root: Y.findRootTypeKey(parentOf(way[0]!)), steps };
+  }
+
+  private isOwn({ client, clock }: Y.ID): Known {
+    const run = this.authors.get(client);
+    return run && run.from <= clock && clock < run.to ? run.by === this.identity : null;
+  }
+}
+
+/** From what stands in a root down to the item. */
+function wayTo(item: Y.Item): Y.Item[] {
+  const way = [];
+  for (let at: Y.Item | null = item; at; at = parentOf(at)._item) way.push(at);
+  return way.reverse();
+}
+
+function inText(item: Y.Item): boolean {
+  return item.parentSub === null && item.parent instanceof Y.Text;
+}
+
+function above({ root, steps }: Place): Place {
+  return { root, steps: steps.slice(0, -1) };
+}
+
+function print({ root, steps }: Place): string {
+  const pointer = steps.map(({ key }) => `/${key?.replaceAll("~", "~0").replaceAll("/", "~1") ?? "*"}`).join("");
+  return (root === "data" ? pointer : `${root}:${pointer}`) || "the root";
+}

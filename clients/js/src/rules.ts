@@ -1,0 +1,151 @@
+// An object's access rules as one writer can read them (docs/ACCESS.md; the room's are src/access/verdict.cpp).
+//
+// What only the room knows is supposed to be in the writer's favour: a rule that allows applies where
+// it may, one that denies where it must. However rules are combined, a no is then the room's no, too.
+import type { Json } from "./codec.js";
+
+export const ANONYMOUS = "hyperty://local/anonymous";
+
+export type Action = "add" | "change" | "remove";
+
+/** null: only the room knows. */
+export type Known = boolean | null;
+
+export interface Writer {
+  identity: string;
+  owner: Known;
+  subscriber: Known;
+}
+
+/** The way to a node. `key`: null for an element of a list; `own`: the writer made what is there. */
+export interface Place {
+  root: string;
+  steps: { key: string | null; own: Known }[];
+}
+
+/** A rule as rooms spell it. */
+interface Written {
+  name?: string;
+  effect: "allow" | "deny";
+  actions: string[];
+  who: string[];
+  path?: string[];
+  root?: string;
+  when?: Json;
+  priority?: number;
+}
+
+interface Rule {
+  name: string;
+  allows: boolean;
+  actions: Action[];
+  root: string;
+  patterns: string[][];
+  priority: number;
+  /** It is about the writer only where they made the node. */
+  creatorOnly: boolean;
+  /** The room, too, takes it to be about the writer. */
+  certain: boolean;
+}
+
+export class Rules {
+  private readonly combine: string;
+  /** Those about this writer's writes, in the order in which they are asked. */
+  private readonly rules: Rule[];
+
+  /** `access`: a rule set as a room told it; no preset. */
+  constructor(access: Json, writer: Writer) {
+    const { combine, rules } = access as unknown as { combine: string; rules: Written[] };
+    this.combine = combine;
+    this.rules = rules.flatMap((rule, i) => read(rule, i + 1, writer) ?? []).sort((a, b) => a.priority - b.priority);
+  }
+
+  /**
+   * The name of the rule that forbids it, "default" where none allows it, null where it may be allowed.
+   * `removed`: the depth of a node on the way that is removed, and takes this one along.
+   */
+  forbidding(place: Place, action: Action, removed = -1): string | null {
+    const applying = this.rules.filter((rule) => applies(rule, place, action, removed));
+    const overriding = applying.find(({ allows }) => this.combine === (allows ? "allow-overrides" : "deny-overrides"));
+    const deciding = overriding ?? applying[0];
+    return deciding?.allows ? null : (deciding?.name ?? "default");
+  }
+
+  /** Whether the room is sure to ask about what stands in a node that goes: a rule can name something there. */
+  looksBelow(place: Place): boolean {
+    const goesOn = (pattern: string[]): boolean => along(pattern, place).at(-1)!.slice(0, -1).includes(true);
+    return this.rules.some((rule) => rule.certain && patternsIn(rule, place).some(goesOn));
+  }
+}
+
+/** null for one that says nothing of this writer's writes. */
+function read(rule: Written, number: number, writer: Writer): Rule | null {
+  const allows = rule.effect === "allow";
+  const has = (action: Action): boolean => rule.actions.includes(action) || rule.actions.includes("write");
+  const actions = (["add", "change", "remove"] as const).filter(has);
+  const answers = rule.who.map((who) => is(writer, who));
+  const meant = answers.some((answer) => answer ?? allows);
+  const creator = rule.who.includes("creator") && writer.identity !== ANONYMOUS;
+  if (actions.length === 0 || (!meant && !creator) || (rule.when && !allows)) return null;
+  const keyOf = (step: string): string => step.replaceAll("~1", "/").replaceAll("~0", "~");
+  return {
+    name: rule.name ?? `rule ${number}`,
+    allows,
+    actions,
+    root: rule.root ?? (rule.path ? "data" : "*"),
+    patterns: (rule.path ?? ["/**"]).map((path) => path.split("/").slice(1).map(keyOf)),
+    priority: rule.priority ?? 0,
+    creatorOnly: !meant,
+    certain: !rule.when && (creator || answers.includes(true)),
+  };
+}
+
+function is(writer: Writer, who: string): Known {
+  if (who === "*" || who === "**") return true;
+  if (who === "creator") return false; // asked node by node
+  if (who === "owner" || who === "subscriber") return writer[who];
+  if (who === "anonymous") return writer.identity === ANONYMOUS;
+  if (!/^[^:]*:\/\//.test(who) || /^(group|role):/.test(who)) return null;
+  const glob = who.match(/\*+|[^*]/gu)!;
+  const repeats = (part: string): boolean => part.startsWith("*");
+  const fits = (part: string, letter: string): boolean => (part === "*" ? letter !== "/" : repeats(part) || part === letter);
+  return reached(glob, [...writer.identity], repeats, fits).at(-1)![glob.length]!;
+}
+
+/** A rule is asked at the deepest node that it names; what happens below is a change of that. */
+function applies(rule: Rule, place: Place, action: Action, removed: number): boolean {
+  const deepest = (pattern: string[]): number => along(pattern, place).map((row) => row.at(-1)).lastIndexOf(true);
+  const depth = Math.max(...patternsIn(rule, place).map(deepest));
+  if (depth < 0) return false;
+  const asked = depth === place.steps.length ? action : depth === removed ? "remove" : "change";
+  if (!rule.actions.includes(asked)) return false;
+  if (!rule.creatorOnly || asked === "add") return true;
+  return depth > 0 && (place.steps[depth - 1]!.own ?? rule.allows);
+}
+
+function patternsIn(rule: Rule, { root }: Place): string[][] {
+  return rule.root === "*" || rule.root === root ? rule.patterns : [];
+}
+
+function along(pattern: string[], { steps }: Place): boolean[][] {
+  return reached(pattern, steps, (part) => part === "**", (part, { key }) => part.startsWith("*") || part === key);
+}
+
+/** [n][i]: the first n inputs can lead to part i of a glob, or to its end. No backtracking: others write the rules. */
+function reached<T>(
+  glob: string[],
+  inputs: T[],
+  repeats: (part: string) => boolean,
+  fits: (part: string, input: T) => boolean,
+): boolean[][] {
+  const rows: boolean[][] = [];
+  for (let n = 0; n <= inputs.length; ++n) {
+    const row = [n === 0, ...glob.map(() => false)];
+    glob.forEach((part, i) => {
+      if (n > 0 && rows[n - 1]![i] && fits(part, inputs[n - 1]!)) row[repeats(part) ? i : i + 1] = true;
+      if (row[i] && repeats(part)) row[i + 1] = true;
+    });
+    rows.push(row);
+  }
+  return rows;
+}
