@@ -358,6 +358,32 @@ test("whoever may not write the board sees it, and is told", async () => {
   await hub.stop();
 });
 
+test("what the rules forbid by path is taken out of its field, and the rule is named", async () => {
+  const hub = await startHub();
+  const { ok, json } = asking(hub);
+  const rules = [
+    { effect: "allow", actions: ["read", "subscribe", "presence", "write", "administer"], who: "*" },
+    { name: "the seal", effect: "deny", actions: "write", who: "*", path: ["/title", "/notes"] },
+  ];
+  const file = join(temporaryDirectory(), "rules.json");
+  writeFileSync(file, JSON.stringify({ rules }));
+  await ok(["create", BOARD, "--data", '{"title":"Mine","notes":"read me"}', "--access", file]);
+  const page = await tab(hub);
+  await valueIs(title(page), "Mine");
+  await title(page).fill("Yours");
+  await page.locator("#board .facts", { hasText: /change \/title .* the seal says so/ }).waitFor();
+  await valueIs(title(page), "Mine");
+  await notes(page).press("x");
+  await page.locator("#board .facts", { hasText: /change \/notes .* the seal says so/ }).waitFor();
+  assert.equal(await notes(page).textContent(), "read me");
+  await page.getByLabel("New step").fill("allowed");
+  await page.getByLabel("New step").press("Enter");
+  await stored(page);
+  assert.deepEqual(await json(["get", BOARD]), { title: "Mine", notes: "read me", steps: [{ text: "allowed", done: false }] });
+  await page.close();
+  await hub.stop();
+});
+
 test("the longest words make no page scroll sideways", async () => {
   const hub = await startHub();
   const { ok } = asking(hub);

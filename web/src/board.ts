@@ -1,4 +1,5 @@
 // "Shared board": a title, steps and notes that every page and program edits at once.
+import { SynclineError } from "@syncline/client";
 import type { DataObject, Syncer } from "@syncline/client";
 import * as Y from "yjs";
 import { h } from "./dom";
@@ -11,7 +12,7 @@ import { TextField } from "./text_field";
 import type { Write } from "./text_field";
 
 export class Board {
-  private readonly write: Write = (change) => this.object?.transact(change);
+  private readonly write: Write = (change) => this.attempt(change);
   private readonly title = new TextField({ id: "board-title-input" }, this.write);
   private readonly steps = new StepList(this.write);
   private readonly editor = new Editor("notes", this.write);
@@ -56,6 +57,19 @@ export class Board {
     object.on("refused", ({ error }) => this.facts.replaceChildren(`Undone: ${error.message}.`));
     this.showAccess();
     this.bind();
+  }
+
+  private attempt(change: Parameters<Write>[0]): boolean {
+    try {
+      this.object?.transact(change);
+      return this.object !== null;
+    } catch (error) {
+      if (!(error instanceof SynclineError) || error.code !== 403) throw error;
+      this.facts.replaceChildren(`Undone: ${error.message}.`);
+      // The field still shows what was typed; its handler ends first.
+      queueMicrotask(() => this.show());
+      return false;
+    }
   }
 
   /** Takes the object's document into use; it is another one after a refusal. */

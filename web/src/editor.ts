@@ -53,6 +53,12 @@ export class Editor {
     });
   }
 
+  /** The view has what the board has not: show() makes another. */
+  private discard(): void {
+    this.view?.destroy();
+    this.view = null;
+  }
+
   private share(text: Y.Text, undoManager = new Y.UndoManager(text)): Extension {
     return yCollab(text, this.awareness, { undoManager });
   }
@@ -62,10 +68,10 @@ export class Editor {
     return EditorView.updateListener.of(({ docChanged, state, view }) => {
       if (!docChanged) return;
       // This view goes on with it: show() finds the value that it has.
-      this.write((data) => (this.value = textAt(data, this.key)));
+      if (!this.write((data) => (this.value = textAt(data, this.key)))) return this.discard();
       const text = this.value as Y.Text;
       const undoManager = new Y.UndoManager(text);
-      this.write(() => rewrite(text, state.doc.toString(), state.selection.main.head));
+      if (!this.write(() => rewrite(text, state.doc.toString(), state.selection.main.head))) return this.discard();
       view.dispatch({ effects: this.sharing.reconfigure(this.share(text, undoManager)) });
     });
   }

@@ -4,8 +4,8 @@ import * as Y from "yjs";
 import { h } from "./dom";
 import { isText, reading } from "./live";
 
-/** Makes a change of the board's tree; not while there is none. */
-export type Write = (change: (data: Y.Map<any>) => void) => void;
+/** Makes a change of the board's tree; not while there is none, nor against its rules. Says whether. */
+export type Write = (change: (data: Y.Map<any>) => void) => boolean;
 
 /** Letters of a line that is typed or pasted: browsers take seconds to draw a line of megabytes. */
 export const LENGTH_MAX = 1000;
