@@ -95,7 +95,10 @@ void each_below(const PathVerdict& verdict, const Way& way, ID holder, const crd
 }
 
 Way Denials::way_into(const TypeView& type) {
-  if (!ways_.empty() && ways_.size() * ways_.begin()->second.size() > kWaysKept) ways_.clear();
+  if (ways_size_ > kWaysKept) {
+    ways_.clear();
+    ways_size_ = 0;
+  }
   TypeView from = type;
   const std::vector<Step> steps =
       steps_up(doc_, from, [this](ID holder) { return ways_.contains(holder); });
@@ -103,6 +106,7 @@ Way Denials::way_into(const TypeView& type) {
   for (const Step& step : steps | std::views::reverse) {
     verdict_.go(way, step);
     ways_.emplace(*step.item, way);
+    ways_size_ += 1 + way.size();
   }
   return way;
 }

@@ -105,6 +105,7 @@ class Denials {
   const Authors& authors_;
   /// By what holds the type.
   std::map<crdt::ID, PathVerdict::Way> ways_;
+  std::size_t ways_size_ = 0;  ///< of them all, for kWaysKept
   /// What below a holder may not go; null: all may. Also by Way::removed, on which it may turn.
   std::map<std::pair<crdt::ID, std::size_t>, std::shared_ptr<const Denial>> below_;
 };

@@ -26,7 +26,7 @@ inline constexpr std::size_t kPatternStepsMax = 63;
 /// of "mine" and "not mine" is tried. Past it: the room judges.
 inline constexpr std::size_t kSuppositionsMax = 6;
 /// What the rules see at types of a document is kept while an update is judged: so many types times
-/// rules and patterns, of at most 48 bytes each; the deepest types (kTypeSteps of src/room) fit
+/// the patterns that reach them, of 48 bytes each; the deepest types (kTypeSteps of src/room) fit
 /// with most of them. Past it: found anew.
 inline constexpr std::size_t kWaysKept = 3'000'000;
 /// Levels of all, any and not in a condition.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "access/standing.hpp"
 
@@ -9,6 +10,12 @@ namespace syncline::access {
 namespace {
 
 constexpr std::array kWrites{Action::kAdd, Action::kChange, Action::kRemove};
+
+/// A rule without paths is about every node of its roots.
+const std::vector<Pattern>& patterns_of(const Rule& rule) {
+  static const std::vector<Pattern> every_node{Pattern::parse("/**").value()};
+  return rule.patterns.empty() ? every_node : rule.patterns;
+}
 
 }  // namespace
 
@@ -49,13 +56,14 @@ void PathVerdict::add_layer(const Rules& rules, const Rules& object, const Subje
                             const Circumstances& now) {
   const Standing standing(rules, object, subject, now);
   Layer layer{.rules = rules, .hub = &rules != &object, .relevant = {}};
-  if (!layers_.empty()) layer.first = layers_.back().first + layers_.back().relevant.size();
   for (std::size_t i = 0; i < rules.rules().size(); ++i) {
     const Rule& rule = rules.rules()[i];
     if ((rule.actions & kWrite).empty()) continue;
     const Standing::Match match = standing.match(rule, Action::kChange);
     if (match == Standing::Match::kNo) continue;
     layer.relevant.push_back({static_cast<std::uint32_t>(i), match == Standing::Match::kCreator});
+    for (const Pattern& pattern : patterns_of(rule))
+      clauses_.push_back({&rule, &pattern, layers_.size(), layer.relevant.back()});
   }
   layers_.push_back(std::move(layer));
 }
@@ -92,45 +100,33 @@ PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) {
 
 PathVerdict::Way PathVerdict::way_into(std::string_view root) const {
   Way way;
-  for (const Layer& layer : layers_) {
-    for (const Relevant& relevant : layer.relevant) {
-      const Rule& rule = layer.rules.rules()[relevant.rule];
-      const bool covers = rule.covers_root(root);
-      // A root without paths: every node in it.
-      bool named = covers && rule.patterns.empty();
-      way.looks_below_ = way.looks_below_ || named;
-      for (const Pattern& pattern : rule.patterns) {
-        const Pattern::Met met = covers ? pattern.at_root() : 0;
-        named = named || pattern.names(met);
-        way.looks_below_ = way.looks_below_ || pattern.reaches_below(met);
-        way.met_.push_back(met);
-      }
-      way.named_.push_back({.any = named});
-    }
+  way.leads_.reserve(clauses_.size());
+  for (std::uint32_t i = 0; i < clauses_.size(); ++i) {
+    if (!clauses_[i].rule->covers_root(root)) continue;
+    const Pattern& pattern = *clauses_[i].pattern;
+    Way::Lead& lead = way.leads_.emplace_back();
+    lead.clause = i;
+    lead.met = pattern.at_root();
+    lead.names = pattern.names(lead.met);
+    way.looks_below_ = way.looks_below_ || pattern.reaches_below(lead.met);
   }
   return way;
 }
 
 void PathVerdict::go(Way& way, const Step& step) const {
   ++way.depth_;
-  way.looks_below_ = false;
-  auto named = way.named_.begin();
-  auto met = way.met_.begin();
-  for (const Layer& layer : layers_) {
-    for (const Relevant& relevant : layer.relevant) {
-      const Rule& rule = layer.rules.rules()[relevant.rule];
-      bool here = rule.patterns.empty() && named->any;
-      way.looks_below_ = way.looks_below_ || here;
-      for (const Pattern& pattern : rule.patterns) {
-        *met = pattern.below(*met, step);
-        here = here || pattern.names(*met);
-        way.looks_below_ = way.looks_below_ || pattern.reaches_below(*met);
-        ++met;
-      }
-      if (here) *named = {.any = true, .depth = way.depth_, .item = step.item};
-      ++named;
-    }
+  if (!std::exchange(way.looks_below_, false)) return;
+  for (Way::Lead& lead : way.leads_) {
+    const Pattern& pattern = *clauses_[lead.clause].pattern;
+    lead.met = pattern.below(lead.met, step);
+    way.looks_below_ = way.looks_below_ || pattern.reaches_below(lead.met);
+    if (!pattern.names(lead.met)) continue;
+    lead.names = true;
+    lead.removed = false;
+    lead.depth = way.depth_;
+    lead.item = step.item;
   }
+  std::erase_if(way.leads_, [](const Way::Lead& lead) { return lead.met == 0 && !lead.names; });
 }
 
 PathVerdict::Way PathVerdict::way_to(const Place& place) const {
@@ -139,32 +135,39 @@ PathVerdict::Way PathVerdict::way_to(const Place& place) const {
   return way;
 }
 
-bool PathVerdict::applies(const Layer& layer, std::size_t relevant, const Way& way, Action action,
+bool PathVerdict::applies(const Way::Lead& lead, const Way& way, Action action,
                           const Authors& authors) const {
-  const Way::Named& named = way.named_[layer.first + relevant];
-  if (!named.any) return false;
-  const bool itself = named.depth == way.depth_;
-  if (!itself) action = named.removed ? Action::kRemove : Action::kChange;
-  if (!layer.rules.rules()[layer.relevant[relevant].rule].actions.contains(action)) return false;
-  if (!layer.relevant[relevant].creator_only) return true;
+  const Clause& clause = clauses_[lead.clause];
+  const bool itself = lead.depth == way.depth_;
+  if (!itself) action = lead.removed ? Action::kRemove : Action::kChange;
+  if (!clause.rule->actions.contains(action)) return false;
+  if (!clause.relevant.creator_only) return true;
   if (itself && action == Action::kAdd) return true;
-  if (!named.item) return false;
-  const auto author = authors.author_of(*named.item);
+  if (!lead.item) return false;
+  const auto author = authors.author_of(*lead.item);
   return author && *author == identity_;
 }
 
-std::int32_t PathVerdict::deciding(const Layer& layer, const Way& way, Action action,
+std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action action,
                                    const Authors& authors) const {
-  const Combine combine = layer.rules.combine();
+  const Combine combine = layers_[layer].rules.combine();
   std::int32_t other = -1;
-  for (std::size_t i = 0; i < layer.relevant.size(); ++i) {
-    const std::uint32_t rule = layer.relevant[i].rule;
-    const bool allow = layer.rules.rules()[rule].effect == Effect::kAllow;
+  for (auto lead = way.leads_.begin(); lead != way.leads_.end();) {
+    const Clause& clause = clauses_[lead->clause];
+    const auto of_this_rule = [&](const Clause& it) {
+      return it.layer == clause.layer && it.rule == clause.rule;
+    };
+    const Way::Lead* deepest = nullptr;
+    for (; lead != way.leads_.end() && of_this_rule(clauses_[lead->clause]); ++lead) {
+      if (lead->names && (deepest == nullptr || lead->depth > deepest->depth)) deepest = &*lead;
+    }
+    if (deepest == nullptr || clause.layer != layer) continue;
+    const bool allow = clause.rule->effect == Effect::kAllow;
     const bool settles =
         combine == Combine::kFirstApplicable || (combine == Combine::kAllowOverrides) == allow;
-    if ((!settles && other >= 0) || !applies(layer, i, way, action, authors)) continue;
-    if (settles) return static_cast<std::int32_t>(rule);
-    other = static_cast<std::int32_t>(rule);
+    if ((!settles && other >= 0) || !applies(*deepest, way, action, authors)) continue;
+    other = static_cast<std::int32_t>(clause.relevant.rule);
+    if (settles) break;
   }
   return other;
 }
@@ -175,7 +178,7 @@ PathVerdict::Ruling PathVerdict::decide(const Way& way, Action action,
   for (std::size_t i = 0; i < layers_.size(); ++i) {
     const Layer& layer = layers_[i];
     ruling.layer = static_cast<std::int32_t>(i);
-    ruling.rule = deciding(layer, way, action, authors);
+    ruling.rule = deciding(i, way, action, authors);
     ruling.allow =
         ruling.rule < 0
             ? layer.hub

@@ -56,7 +56,8 @@ class PathVerdict {
   std::string name_of(const Ruling& ruling) const;
 
   /// The way from a root down to a node, as these rules see it: whoever walks through a document
-  /// takes it step by step, which costs the same at any depth. Value type.
+  /// takes it step by step, which costs the same at any depth, and nothing for patterns that
+  /// it has left. Value type.
   class Way {
    public:
     /// Steps from the root to the node.
@@ -66,29 +67,31 @@ class PathVerdict {
     /// The node is removed, and all below it: there, a rule that names nothing further down is
     /// asked about that.
     void remove() {
-      for (Named& one : named_) one.removed = one.any && one.depth == depth_;
+      for (Lead& lead : leads_) lead.removed = lead.names && lead.depth == depth_;
     }
     /// The depth of that node, as long as some rule is asked about it; else 0.
     std::size_t removed() const {
-      const auto found = std::ranges::find(named_, true, &Named::removed);
-      return found == named_.end() ? 0 : found->depth;
+      const auto found = std::ranges::find(leads_, true, &Lead::removed);
+      return found == leads_.end() ? 0 : found->depth;
     }
-    /// How many numbers it takes.
-    std::size_t size() const { return named_.size() + met_.size(); }
+    /// How many patterns it follows.
+    std::size_t size() const { return leads_.size(); }
 
    private:
     friend class PathVerdict;
-    /// The deepest node on the way that a rule names.
-    struct Named {
-      bool any = false;
+    /// A pattern that names a node on the way, or may name one below.
+    struct Lead {
+      std::uint32_t clause = 0;
+      bool names = false;
       bool removed = false;
+      Pattern::Met met = 0;
+      /// Of the deepest node that it names, and what holds that.
       std::size_t depth = 0;
-      std::optional<crdt::ID> item = std::nullopt;  ///< what holds it
+      std::optional<crdt::ID> item = std::nullopt;
     };
     std::size_t depth_ = 0;
     bool looks_below_ = false;
-    std::vector<Named> named_;       ///< by each relevant rule
-    std::vector<Pattern::Met> met_;  ///< of each of their patterns
+    std::vector<Lead> leads_;  ///< in the order of their clauses
   };
   Way way_into(std::string_view root) const;
   Way way_to(const Place& place) const;
@@ -105,7 +108,13 @@ class PathVerdict {
     /// The hub's: where nothing applies, the object's rules decide.
     bool hub = false;
     std::vector<Relevant> relevant;
-    std::size_t first = 0;  ///< of them, in Way::named_
+  };
+  /// One pattern of a relevant rule. Both lie in a layer's rules, which copies share.
+  struct Clause {
+    const Rule* rule = nullptr;
+    const Pattern* pattern = nullptr;
+    std::size_t layer = 0;
+    Relevant relevant;
   };
   enum class Status : std::uint8_t { kDeny, kAllow, kDepends };
 
@@ -113,13 +122,14 @@ class PathVerdict {
   void add_layer(const Rules& rules, const Rules& object, const Subject& subject,
                  const Circumstances& now);
   static Status status(const Layer& layer, Action action);
-  bool applies(const Layer& layer, std::size_t relevant, const Way& way, Action action,
-               const Authors& authors) const;
-  std::int32_t deciding(const Layer& layer, const Way& way, Action action,
+  /// Whether a rule applies, given its lead that names the deepest node.
+  bool applies(const Way::Lead& lead, const Way& way, Action action, const Authors& authors) const;
+  std::int32_t deciding(std::size_t layer, const Way& way, Action action,
                         const Authors& authors) const;
 
   std::string identity_;
   std::vector<Layer> layers_;
+  std::vector<Clause> clauses_;  ///< by layer and rule
   Verdict verdict_ = Verdict::kNone;
 };
 
