@@ -57,7 +57,8 @@ class [[nodiscard]] Result {
 template <>
 class [[nodiscard]] Result<void> {
  public:
-  Result() = default;
+  // Not defaulted: `return {}` would then fill the room for an error with zeros.
+  Result() : error_(std::nullopt) {}
   Result(Error error) : error_(std::move(error)) {}  // NOLINT: implicit on purpose
 
   bool ok() const { return !error_.has_value(); }

@@ -55,6 +55,7 @@ Applied Engine::apply_remote(Origin&& origin, Relay relay, const Body& body) {
   const bool nested = queued_ > 0;
   transact(std::move(origin), false, [&](RunningTransaction& transaction) {
     transaction.make_remote();
+    typing.forget_caret();
     if (!nested) {
       transaction.applied = &result;
       transaction.relay = relay;

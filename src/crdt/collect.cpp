@@ -102,8 +102,7 @@ bool Engine::one_run(Ref left_ref, Ref right_ref) const {
   if (left.kind != right.kind || left.deleted != right.deleted) return false;
   if (left.is_gc()) return true;
   if (left.redone || right.redone) return false;
-  return joins(left.kind) && right.origin() == left.last() &&
-         left.right_origin() == right.right_origin();
+  return joins(left.kind) && right.continues(left);
 }
 
 bool Engine::merge_pair(Ref left_ref, Ref right_ref) {

@@ -52,39 +52,6 @@ bool countable(StructKind kind) {
 
 }  // namespace
 
-void StructStore::set_string(Item& item, std::string_view text) {
-  set_string(item, text, encoding::is_ascii(text));
-}
-
-void StructStore::set_string(Item& item, std::string_view text, bool ascii) {
-  Client& client = clients_[item.client()];
-  SYNCLINE_CHECK(text.size() < kNone, "one text of less than 4 GiB");
-  item.kind = StructKind::kString;
-  item.countable = true;
-  item.ascii = ascii;
-  item.set_length(ascii ? text.size() : encoding::utf16_length(text), text.size());
-  item.set_content(client.text.size());
-  client.text += text;
-}
-
-void StructStore::cut_back(Item& item, std::uint64_t count) {
-  Client& client = clients_[item.client()];
-  item.set_length(item.length() - count);
-  if (item.content() + item.bytes() + count == client.text.size()) {
-    client.text.resize(client.text.size() - count);
-  } else {
-    client.text_wasted += count;
-    compact(item.client());
-  }
-}
-
-void StructStore::cut_front(Item& item, std::uint64_t count) {
-  clients_[item.client()].text_wasted += count;
-  item.begin_at(item.clock() + count);
-  item.set_content(item.content() + count);
-  compact(item.client());
-}
-
 void StructStore::set_values(Item& item, std::span<const Value> values) {
   Client& client = clients_[item.client()];
   item.kind = StructKind::kAny;
@@ -144,10 +111,11 @@ void StructStore::set_json(Item& item, StructKind kind, std::string key,
 }
 
 void StructStore::move_text(Item& item, std::uint64_t units, std::string_view text) {
-  std::string& arena = clients_[item.client()].text;
-  item.set_content(arena.size());
+  Client& client = clients_[item.client()];
+  item.set_content(client.text.size());
   item.set_length(units, text.size());
-  arena += text;
+  client.text.append(text);
+  client.text_in_order = false;
 }
 
 void StructStore::split_content(Item& left, Item& right, std::uint64_t offset) {
@@ -178,27 +146,30 @@ void StructStore::split_content(Item& left, Item& right, std::uint64_t offset) {
   right.set_content(left.content() + cut);
   right.set_length(rest, whole.size() - cut);
   left.set_length(offset, cut);
+  // One letter of another kind does not make all parts of a long text slow.
+  left.ascii = cut == offset;
+  right.ascii = whole.size() - cut == rest;
 }
 
 void StructStore::split_pair(Item& left, Item& right, std::uint64_t offset, std::size_t cut) {
   constexpr std::size_t kPairBytes = 4;
   Client& client = clients_[left.client()];
-  std::string& arena = client.text;
+  TextArena& arena = client.text;
   const std::size_t begin = left.content();
   const std::size_t after = left.bytes() - cut - kPairBytes;
   const std::uint64_t rest = left.length() - offset;
   if (cut < after) {
-    std::string before = arena.substr(begin, cut);
+    std::string before(arena.slice(begin, cut));
     before += kReplacement;
-    arena.replace(begin + cut + 1, kReplacement.size(), kReplacement);
+    arena.overwrite(begin + cut + 1, kReplacement);
     right.set_content(begin + cut + 1);
     right.set_length(rest, kReplacement.size() + after);
     client.text_wasted += cut + 1;
     move_text(left, offset, before);
   } else {
     std::string behind(kReplacement);
-    behind.append(arena, begin + cut + kPairBytes, after);
-    arena.replace(begin + cut, kReplacement.size(), kReplacement);
+    behind += arena.slice(begin + cut + kPairBytes, after);
+    arena.overwrite(begin + cut, kReplacement);
     left.set_length(offset, cut + kReplacement.size());
     client.text_wasted += after + 1;
     move_text(right, rest, behind);
@@ -223,7 +194,7 @@ bool StructStore::merge_content(Item& left, Item& right) {
       if (left.content() + left.bytes() == right.content() && !pair) {
         left.set_length(units, bytes);
       } else if (left.content() + left.bytes() == client.text.size() && !pair) {
-        client.text += std::string(text(right));
+        client.text.append(std::string(text(right)));
         client.text_wasted += right.bytes();
         left.set_length(units, bytes);
       } else {
@@ -265,7 +236,7 @@ void StructStore::drop_content(Item& item, StructKind becomes) {
     case StructKind::kString:
       client.text_wasted += item.bytes();
       if (client.text_wasted == client.text.size()) {
-        std::string().swap(client.text);
+        client.text = {};
         client.text_wasted = 0;
       }
       break;
@@ -289,40 +260,39 @@ void StructStore::drop_content(Item& item, StructKind becomes) {
     case StructKind::kSkip:
       break;
   }
-  item.kind = becomes;
-  item.set_content(0);
-  item.set_length(item.length());
-  item.ascii = false;
+  item.drop_content(becomes);
 }
 
-void StructStore::rewrite_arenas(ClientIndex index) {
-  Client& client = clients_[index];
-  const bool text = client.wastes_text();
-  const bool values = client.wastes_values();
-  std::string kept_text;
-  if (text) kept_text.reserve(client.text.size() - client.text_wasted);
-  encoding::PackedValues kept_values;
+void StructStore::rewrite_text(Client& client) {
+  // Slices that lie in order move together where they are; others would overwrite each other.
+  const std::string copy(client.text_in_order ? std::string_view() : client.text.view());
+  const std::string_view from = client.text_in_order ? client.text.view() : copy;
+  std::size_t kept = 0;
   client.structs.each(client.structs.first(), [&](Ref ref) {
-    Item& item = items_[ref];
-    if (text && item.kind == StructKind::kString) {
-      const std::string_view slice = this->text(item);
-      item.set_content(kept_text.size());
-      kept_text += slice;
-    } else if (values && (item.kind == StructKind::kAny || item.kind == StructKind::kJson)) {
-      const std::size_t kept = kept_values.size();
-      kept_values.append(client.values, item.content(), item.length());
-      item.set_content(kept);
+    if (Item& item = items_[ref]; item.kind == StructKind::kString) {
+      client.text.overwrite(kept, from.substr(item.content(), item.bytes()));
+      item.set_content(std::exchange(kept, kept + item.bytes()));
     }
     return true;
   });
-  if (text) {
-    client.text.swap(kept_text);
-    client.text_wasted = 0;
-  }
-  if (values) {
-    client.values = std::move(kept_values);
-    client.values_wasted = 0;
-  }
+  client.text.truncate(kept);
+  client.text.shrink_to_fit(2 * kept);
+  client.text_wasted = 0;
+  client.text_in_order = true;
+}
+
+void StructStore::rewrite_values(Client& client) {
+  encoding::PackedValues kept;
+  client.structs.each(client.structs.first(), [&](Ref ref) {
+    if (Item& item = items_[ref]; item.kind == StructKind::kAny || item.kind == StructKind::kJson) {
+      const std::size_t first = kept.size();
+      kept.append(client.values, item.content(), item.length());
+      item.set_content(first);
+    }
+    return true;
+  });
+  client.values = std::move(kept);
+  client.values_wasted = 0;
 }
 
 }  // namespace syncline::crdt

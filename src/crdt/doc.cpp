@@ -83,7 +83,11 @@ std::vector<std::pair<std::string, TypeKind>> Doc::roots() const {
 
 SharedType* Doc::find_root(std::string_view name) const { return engine_->find_root(name); }
 
-void Doc::transact(FunctionRef<void(Transaction&)> body) {
+Transaction* Doc::reopen() { return engine_.as_it_is().reopen(); }
+void Doc::close() { engine_.as_it_is().close(); }
+void Doc::close_and_rethrow() { engine_.as_it_is().close_and_throw(std::current_exception()); }
+
+void Doc::transact_anew(FunctionRef<void(Transaction&)> body) {
   engine_.awake().change([&](RunningTransaction& transaction) { body(transaction); });
 }
 
@@ -362,6 +366,18 @@ std::vector<std::pair<std::string, Element>> attributes_of(SharedType& type) {
   return result;
 }
 
+// What is no single keystroke at the caret. Apart, so that those save no registers for it.
+[[gnu::noinline]] void insert_text(SharedType& type, std::size_t index, std::string_view text) {
+  Engine& engine = as_it_is(type).engine;
+  if (engine.may_defer() && engine.typing.go_on_typing(as_it_is(type), index, text)) return;
+  engine.text_insert(state_of(type), index, text);
+}
+
+[[gnu::noinline]] void remove_text(SharedType& type, std::size_t index, std::size_t length) {
+  TypeState& state = state_of(type);
+  state.engine.text_remove(state, index, length);
+}
+
 }  // namespace
 
 Text::Text(SharedType& type) : type_(&type) {}
@@ -392,9 +408,8 @@ std::vector<TextPart> Text::delta(const Snapshot* at, const Snapshot* previous) 
 void Text::insert(std::size_t index, std::string_view text) {
   const TypeState& here = as_it_is(*type_);
   Engine& engine = here.engine;
-  if (engine.may_defer() && engine.typing.go_on_typing(here, index, text)) return;
-  TypeState& state = state_of(*type_);
-  engine.text_insert(state, index, text);
+  if (text.size() == 1 && engine.may_defer() && engine.typing.go_on_typing(here, index, text[0])) return;
+  insert_text(*type_, index, text);
 }
 
 void Text::insert(std::size_t index, std::string_view text, const Value& attributes) {
@@ -435,8 +450,7 @@ void Text::remove(std::size_t index, std::size_t length) {
   const TypeState& here = as_it_is(*type_);
   Engine& engine = here.engine;
   if (engine.may_defer() && engine.typing.go_on_erasing(here, index, length)) return;
-  TypeState& state = state_of(*type_);
-  engine.text_remove(state, index, length);
+  remove_text(*type_, index, length);
 }
 
 // XML. Children are a list, attributes a map, as those of any other type.

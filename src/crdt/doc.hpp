@@ -109,7 +109,16 @@ class Doc {
   /// Runs `body` as one transaction; inside another it joins that one (and its origin). An
   /// exception out of `body` lets what was done stand, runs the callbacks, and goes on to the
   /// caller.
-  void transact(FunctionRef<void(Transaction&)> body);
+  void transact(std::invocable<Transaction&> auto&& body) {
+    Transaction* const transaction = reopen();
+    if (transaction == nullptr) return transact_anew(body);
+    try {
+      body(*transaction);
+    } catch (...) {
+      close_and_rethrow();
+    }
+    close();
+  }
   void transact(FunctionRef<void(Transaction&)> body, Origin origin);
 
   /// Integrates an update that was decoded (and judged). Structs whose dependencies are missing
@@ -190,6 +199,12 @@ class Doc {
 
  private:
   friend Engine& engine_of(Doc& doc);
+  // The two ends of a transaction (Engine::reopen), so that its body stays part of the caller.
+  Transaction* reopen();
+  void close();
+  [[noreturn]] void close_and_rethrow();
+  void transact_anew(FunctionRef<void(Transaction&)> body);
+
   /// The way in, which wakes a document that sleeps and lets its structs catch up with what was
   /// typed.
   class Door {

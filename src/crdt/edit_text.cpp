@@ -12,23 +12,12 @@ namespace syncline::crdt {
 
 void Engine::insert_plain(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
                           std::string_view text) {
-  Spot spot{of.index, kNone, kNone, kNone};
-  const bool in_place = may_change_in_place(of) && encoding::is_utf8(text);
-  if (index = std::min(index, of.length); index > 0) {
-    const auto place = typing.place_at(of, index - 1);
-    if (in_place && typing.type_on(transaction, of, place, index, text)) return;
-    spot.left = place.item;
-    if (const std::uint64_t offset = place.offset + 1; offset < store[spot.left].length()) {
-      in_place ? typing.cut_open(transaction, spot.left, offset)
-               : split(transaction, spot.left, offset);
-    }
-  }
+  index = std::min(index, of.length);
+  if (may_change_in_place(of) && typing.insert(transaction, of, index, text)) return;
+  Spot spot{of.index, kNone, left_of(transaction, of, index), kNone};
   const Ref behind = spot.left == kNone ? of.first : store[spot.left].right;
   spot.right = next_visible(of, behind);
   if (spot.right != behind) spot.left = spot.right == kNone ? of.last : store[spot.right].left;
-  if (in_place) {
-    return typing.begin_run(transaction, of, spot.left, spot.right, index, text);
-  }
   const Ref ref = new_item(spot);
   store.set_string(store[ref], encoding::is_utf8(text) ? text : encoding::to_wtf8(text));
   integrate(transaction, ref);
@@ -86,9 +75,9 @@ void Engine::remove_text(RunningTransaction& transaction, TypeState& of, std::si
   }
   if (index >= of.length) return;
   length = std::min<std::uint64_t>(length, of.length - index);
-  const auto place = typing.place_at(of, index);
-  if (may_change_in_place(of) && typing.erase(transaction, of, place, index, length)) return;
-  std::uint64_t left_over = length;
+  std::uint64_t left_over = may_change_in_place(of) ? typing.erase(transaction, of, index, length) : length;
+  if (left_over == 0) return;
+  const auto place = find_position(of, index);
   Ref ref = place.item;
   if (place.offset > 0) ref = split(transaction, ref, place.offset);
   for (; ref != kNone && left_over > 0; ref = store[ref].right) {

@@ -126,7 +126,7 @@ void Engine::write_client(Encoder& out, ClientIndex index, Clock since, Clock un
   out.client(owner.id);
   out.rest().var_uint(since);
   std::uint64_t offset = since - store[owner.structs.at(first)].clock();
-  const std::string_view arena = owner.text;
+  const std::string_view arena = owner.text.view();
   owner.structs.each(first, [&](Ref ref) {
     const Item& item = store[ref];
     if (offset > 0 || !write_run(out, item, arena)) write_item(out, item, offset);

@@ -110,7 +110,10 @@ class Engine {
   }
   template <typename Body>
   void run(Origin* origin, bool local, const Body& body) {
-    if (open_ != nullptr) return body(*open_);
+    open_ != nullptr ? body(*open_) : run_alone(origin, local, body);
+  }
+  template <typename Body>
+  [[gnu::noinline]] void run_alone(Origin* origin, bool local, const Body& body) {
     std::exception_ptr error;
     RunningTransaction& transaction = begin(origin, local, error);
     try {
@@ -118,9 +121,26 @@ class Engine {
     } catch (...) {
       error = std::current_exception();
     }
-    end(transaction, error);
-    if (error) std::rethrow_exception(error);
+    if (error) close_and_throw(std::move(error));
+    close();
   }
+  /// Opens a local transaction without an origin where that takes nothing but using the last one
+  /// again; else nullptr.
+  RunningTransaction* reopen() {
+    if (unused_ == nullptr || callbacks != nullptr) return nullptr;
+    typing.begin_transaction();
+    queued_ = 1;
+    return open_ = std::exchange(unused_, nullptr);
+  }
+  /// Ends the open transaction. Throws the first exception of its callbacks.
+  void close() {
+    if (listened_to || !open_->blank() || queued_ != 1) return close_telling();
+    // All that it did was at the caret, as with most, and nobody hears of it.
+    queued_ = 0;
+    unused_ = std::exchange(open_, nullptr);
+  }
+  /// The same after its body threw `error`, which goes before theirs.
+  [[noreturn]] void close_and_throw(std::exception_ptr error);
   bool in_transaction() const { return open_ != nullptr; }
   /// Where Yjs opens a transaction that changes nothing: an undo manager of the whole document
   /// makes a step of it. Nobody else is told of it here.
@@ -174,14 +194,7 @@ class Engine {
     place(transaction, item);
   }
   /// What split() does, for who knows what of it will join again when the transaction ends.
-  struct Cut {
-    Ref right = kNone;
-    /// In its client's list.
-    StructList::Position position;
-  };
-  Cut cut(RunningTransaction& transaction, Ref left, std::uint64_t offset);
-  /// The same of one whose place in its client's list is known.
-  Cut cut(RunningTransaction& transaction, Ref left, StructList::Position at, std::uint64_t offset);
+  Ref cut(RunningTransaction& transaction, Ref left, std::uint64_t offset);
   void integrate_gc(RunningTransaction& transaction, ClientIndex client, std::uint64_t length);
   void delete_item(RunningTransaction& transaction, Ref item);
   /// A new local item; its content is yet to be set.
@@ -355,12 +368,8 @@ class Engine {
 
   // transact.cpp
   RunningTransaction& begin(Origin* origin, bool local, std::exception_ptr& error) {
+    if (origin == nullptr && local && reopen() != nullptr) return *open_;
     typing.begin_transaction();
-    if (unused_ != nullptr && origin == nullptr && local && callbacks == nullptr) {
-      open_ = unused_;
-      queued_ = 1;
-      return *unused_;
-    }
     unused_ = nullptr;
     if (queued_ == queue_.size()) queue_another();
     RunningTransaction& begun = *queue_[queued_++];
@@ -374,23 +383,8 @@ class Engine {
     return begun;
   }
   void queue_another();
-  void end(RunningTransaction& transaction, std::exception_ptr& error) {
-    if (queued_ == 1 && transaction.blank()) {
-      // All that it did was at the caret, as with most.
-      if (!listened_to) {
-        open_ = nullptr;
-        queued_ = 0;
-        unused_ = &transaction;
-        return;
-      }
-      if (typing.tells_little() && only_updates_heard()) return tell_typed(transaction, error);
-    }
-    unused_ = nullptr;
-    settle();
-    open_ = nullptr;
-    end_telling(transaction, error);
-  }
-  void end_telling(RunningTransaction& transaction, std::exception_ptr& error);
+  void close_telling();
+  void end(RunningTransaction& transaction, std::exception_ptr& error);
   /// Whether updates of format 1 are all that anybody hears of transactions.
   bool only_updates_heard() const {
     return callbacks == nullptr && !update_listeners.empty() && !hears_updates_v2();
@@ -425,7 +419,8 @@ class Engine {
   void close_in_place(RunningTransaction& transaction) {
     transaction.reset_in_place();
     queued_ = 0;
-    if (transaction.blank()) unused_ = &transaction;
+    transaction.begin(nullptr, true, ++serial_);
+    unused_ = &transaction;
   }
   void tell(Listeners<Transaction&> Callbacks::* which, RunningTransaction& transaction,
             std::exception_ptr& error) const;
@@ -588,7 +583,8 @@ class Engine {
   std::vector<std::unique_ptr<RunningTransaction>> queue_;
   std::uint32_t queued_ = 0;
   std::uint32_t cleaned_ = 0;
-  /// The first of them, if the last transaction left it as it was begun: without an origin, local.
+  /// The first of them while none is open or being told, if it is begun already: without an origin,
+  /// local. Never of a document that sleeps.
   RunningTransaction* unused_ = nullptr;
   std::uint64_t serial_ = 0;
   /// What the last small update was told in, so that the next one allocates nothing.

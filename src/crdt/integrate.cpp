@@ -64,16 +64,12 @@ Ref Engine::cut_behind(RunningTransaction& transaction, Ref ref, Clock clock) {
 
 Ref Engine::split(RunningTransaction& transaction, Ref left, std::uint64_t offset) {
   restructured(transaction);
-  return cut(transaction, left, offset).right;
+  return cut(transaction, left, offset);
 }
 
-Engine::Cut Engine::cut(RunningTransaction& transaction, Ref left, std::uint64_t offset) {
-  const Item& item = store[left];
-  return cut(transaction, left, store.client(item.client()).structs.find(item.clock()), offset);
-}
-
-Engine::Cut Engine::cut(RunningTransaction& transaction, Ref left_ref, StructList::Position at,
-                        std::uint64_t offset) {
+Ref Engine::cut(RunningTransaction& transaction, Ref left_ref, std::uint64_t offset) {
+  StructList& structs = store.client(store[left_ref].client()).structs;
+  const StructList::Position at = structs.position_of(left_ref);
   const Ref right_ref = store.take();
   Item& left = store[left_ref];
   Item& right = store[right_ref];
@@ -91,7 +87,7 @@ Engine::Cut Engine::cut(RunningTransaction& transaction, Ref left_ref, StructLis
   } else {
     parent.last = right_ref;
   }
-  const auto position = store.client(left.client()).structs.insert_after(at, right_ref);
+  structs.insert_after(at, right_ref);
   if (left.redone) {
     const Unit copy = redone_of(left_ref);
     note_redone(right_ref, {copy.client, copy.clock + offset});
@@ -105,7 +101,7 @@ Engine::Cut Engine::cut(RunningTransaction& transaction, Ref left_ref, StructLis
     // Of a key's values only the last one lives; as elsewhere, where the halves come one by one.
     delete_item(transaction, left_ref);
   }
-  return {right_ref, position};
+  return right_ref;
 }
 
 Ref Engine::last_before(const Item& item) const {
@@ -216,7 +212,7 @@ void Engine::append_structs(RunningTransaction& transaction, ClientIndex owner_i
   restructured(transaction);
   Client& owner = store.client(owner_index);
   for (std::size_t i = cleaned_; i < queued_; ++i) queue_[i]->touch(owner_index, owner.end);
-  owner.structs.append(first, count);
+  count == 1 ? owner.structs.append(first) : owner.structs.append(first, count);
   owner.end = store[first + count - 1].end();
 }
 

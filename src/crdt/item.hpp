@@ -198,16 +198,55 @@ class Item : public PackedItem {
     right_origin_ = in_map_ ? key : 0;
   }
 
+  /// Whoever had the content has let it go.
+  void drop_content(StructKind becomes) {
+    set_content(0);
+    set_length(length());
+    kind = becomes;
+    ascii = false;
+  }
+
+  /// Whether it was made right behind `other`, by the same client, before the same right origin.
+  bool continues(const Item& other) const {
+    if (is_boxed() || other.is_boxed() || in_map_ || other.in_map_) [[unlikely]] {
+      return first() == Unit{other.client(), other.end()} && origin() == other.last() &&
+             right_origin() == other.right_origin();
+    }
+    // One branch, since nobody foresees any of six.
+    return ((clock_ ^ other.end()) | (origin_ ^ (clock_ - 1)) | (right_origin_ ^ other.right_origin_) |
+            static_cast<std::uint16_t>((client_ ^ other.client_) | (origin_client_ ^ client_) |
+            (right_origin_client_ ^ other.right_origin_client_))) == 0;
+  }
+  /// Gives a new item of a list its id and, as origins, its neighbours (nullptr: there is none).
+  void set_ids(Unit id, const Item* before, const Item* behind) {
+    if (before == nullptr || behind == nullptr || before->is_boxed() || behind->is_boxed() ||
+        !fits(id) || before->end() > kMax) {
+      set_id(id);
+      if (before != nullptr) set_origin(before->last());
+      if (behind != nullptr) set_right_origin(behind->first());
+      return;
+    }
+    origin_ = static_cast<std::uint32_t>(before->end() - 1);
+    origin_client_ = before->client_;
+    right_origin_ = behind->clock_;
+    right_origin_client_ = behind->client_;
+    client_ = static_cast<std::uint16_t>(id.client);
+    clock_ = static_cast<std::uint32_t>(id.clock);
+  }
+
   bool is_gc() const { return kind == StructKind::kGC; }
   bool visible() const { return countable && !deleted; }
-  std::uint64_t visible_length() const { return visible() ? length() : 0; }
+  std::uint64_t visible_length() const {
+    // No branch: in a list the visible and the deleted take turns as they like.
+    return length() & (0 - std::uint64_t{countable > deleted});
+  }
 
  private:
   static ClientIndex widened(std::uint16_t client) { return client == kNoClient ? kNone : client; }
   static bool fits(Unit unit) {
     return (unit.client < kNoClient || unit.client == kNone) && unit.clock <= kMax;
   }
-  void set_rare_length(std::uint64_t length, std::uint64_t bytes) {
+  [[gnu::cold, gnu::noinline]] void set_rare_length(std::uint64_t length, std::uint64_t bytes) {
     const bool equal = length == bytes && length <= kMax;
     if (boxed_ || (!equal && (length > kHalf || bytes > kHalf))) {
       Numbers& numbers = boxed();
@@ -231,7 +270,7 @@ class Item : public PackedItem {
     if (is_boxed()) set_box(new Numbers(*box()));
   }
   /// The numbers in the box, which is made if there is none.
-  Numbers& boxed() {
+  [[gnu::cold, gnu::noinline]] Numbers& boxed() {
     if (!boxed_) {
       set_box(new Numbers{.clock = clock(),
                           .length = length(),
@@ -312,7 +351,7 @@ class Pool {
 
   /// 8, 8, 16, 32, 64, 64, …
   Ref usual() const { return std::clamp(room_, std::min<Ref>(8, kChunk), kChunk); }
-  void add_chunk(Ref size) {
+  [[gnu::noinline]] void add_chunk(Ref size) {
     T* const slots = chunks_.emplace_back(Chunk{std::make_unique<T[]>(size), size}).slots.get();
     used_ = static_cast<Ref>(grains_.size()) * kChunk;
     end_ = used_ + size;

@@ -4,7 +4,7 @@
 #include "crdt/sequence_index.hpp"
 
 #include <algorithm>
-#include <numeric>
+#include <utility>
 
 #include "base/check.hpp"
 
@@ -14,18 +14,14 @@ SequenceIndex::SequenceIndex(const Pool<Item>& items, LeafTable& leaf_of, Ref st
     : items_(items), leaf_of_(leaf_of) {
   std::uint32_t leaf = leaves_.take();
   leaves_[leaf].first = start;
-  root_ = inners_.take();
-  leaves_[leaf].parent = root_;
-  inners_[root_].above_leaves = true;
-  inners_[root_].count = 1;
-  inners_[root_].children[0] = leaf;
+  add_root(leaf, true);
   // Half full: there is room for edits, and a list that is only read is found in fast enough.
   for (Ref item = start; item != kNone; item = items_[item].right) {
     if (leaves_[leaf].count == kLeafItems / 2) {
       settle_sums();
       const std::uint32_t right = leaves_.take();
       leaves_[right].first = item;
-      insert_node(leaf, right, true);
+      insert_node(leaf, right, leaves_[leaf].visible, true);
       leaf = right;
     }
     put(item, leaf);
@@ -33,42 +29,26 @@ SequenceIndex::SequenceIndex(const Pool<Item>& items, LeafTable& leaf_of, Ref st
   }
 }
 
-std::uint64_t SequenceIndex::sum_of(std::uint32_t node, bool leaf) const {
-  if (leaf) return leaves_[node].visible;
-  const Inner& inner = inners_[node];
-  return std::accumulate(inner.sums.begin(), inner.sums.begin() + inner.count, std::uint64_t{0});
-}
-
-std::uint32_t SequenceIndex::slot_in_inner(const Inner& inner, std::uint32_t child) const {
-  const auto end = inner.children.begin() + inner.count;
-  const auto found = std::find(inner.children.begin(), end, child);
-  SYNCLINE_CHECK(found != end, "a node is among its parent's children");
-  return static_cast<std::uint32_t>(found - inner.children.begin());
-}
-
 void SequenceIndex::settle_sums() {
-  if (change_ == 0) return;
-  std::uint32_t child = changed_leaf_;
-  for (std::uint32_t node = leaves_[child].parent; node != kNone; node = inners_[node].parent) {
-    inners_[node].sums[slot_in_inner(inners_[node], child)] += change_;
-    child = node;
+  // Seen through a window that a slot chooses, ones for the children behind it.
+  static constexpr auto kBehind = [] {
+    std::array<std::uint64_t, 2 * kInnerChildren> masks{};
+    std::fill(masks.begin() + kInnerChildren, masks.end(), ~std::uint64_t{0});
+    return masks;
+  }();
+  const std::uint64_t change = std::exchange(change_, 0);
+  if (change == 0) return;
+  for (Hook hook = leaves_[changed_leaf_].hook; hook.parent != kNone;) {
+    Inner& inner = inners_[hook.parent];
+    const std::uint64_t* const masks = &kBehind[kInnerChildren - 1 - hook.slot];
+    for (std::size_t i = 0; i < kInnerChildren; ++i) inner.starts[i] += change & masks[i];
+    hook = inner.hook;
   }
-  change_ = 0;
 }
 
-void SequenceIndex::put(Ref item, std::uint32_t leaf) {
-  // As a vector grows anyway.
-  if (item >= leaf_of_.size()) leaf_of_.resize(std::size_t{2} * item + 1);
-  leaf_of_[item] = leaf;
-  if (++leaves_[leaf].count > kLeafItems) split_leaf(leaf);
-}
-
-void SequenceIndex::insert(Ref ref) {
-  const Item& item = items_[ref];
-  const std::uint32_t leaf = leaf_of_[item.left != kNone ? item.left : item.right];
-  if (item.left == kNone) leaves_[leaf].first = ref;
-  add(leaf, item.visible_length());
-  put(ref, leaf);
+void SequenceIndex::widen_table() {
+  constexpr std::size_t kAhead = 256;
+  leaf_of_.resize(items_.size() + kAhead);
 }
 
 void SequenceIndex::join(Ref left, Ref right) {
@@ -98,70 +78,64 @@ void SequenceIndex::split_leaf(std::uint32_t left) {
     item = items_[item].right;
   }
   from.visible -= to.visible;
-  insert_node(left, right, true);
+  insert_node(left, right, from.visible, true);
 }
 
-void SequenceIndex::insert_node(std::uint32_t left, std::uint32_t right, bool leaves) {
-  std::uint32_t parent = parent_of(left, leaves);
-  if (parent == kNone) {
-    parent = inners_.take();
-    Inner& top = inners_[parent];
-    top.above_leaves = leaves;
-    top.count = 1;
-    top.children[0] = left;
-    parent_of(left, leaves) = parent;
-    root_ = parent;
-  } else if (inners_[parent].count == kInnerChildren) {
-    split_inner(parent);
-    parent = parent_of(left, leaves);
+void SequenceIndex::hang(std::uint32_t child, Hook hook, std::uint64_t start) {
+  Inner& parent = inners_[hook.parent];
+  parent.children[hook.slot] = child;
+  parent.starts[hook.slot] = start;
+  hook_of(child, parent.above_leaves) = hook;
+}
+
+void SequenceIndex::add_root(std::uint32_t child, bool leaf) {
+  root_ = inners_.take();
+  inners_[root_].above_leaves = leaf;
+  inners_[root_].count = 1;
+  hang(child, {root_, 0}, 0);
+}
+
+void SequenceIndex::insert_node(std::uint32_t left, std::uint32_t right, std::uint64_t units, bool leaves) {
+  const Hook& hook = hook_of(left, leaves);
+  if (hook.parent == kNone) {
+    add_root(left, leaves);
+  } else if (inners_[hook.parent].count == kInnerChildren) {
+    split_inner(hook.parent);
   }
-  Inner& into = inners_[parent];
-  const std::uint32_t slot = slot_in_inner(into, left) + 1;
-  std::copy_backward(into.children.begin() + slot, into.children.begin() + into.count,
-                     into.children.begin() + into.count + 1);
-  std::copy_backward(into.sums.begin() + slot, into.sums.begin() + into.count,
-                     into.sums.begin() + into.count + 1);
-  ++into.count;
-  into.children[slot] = right;
-  into.sums[slot] = sum_of(right, leaves);
-  into.sums[slot - 1] = sum_of(left, leaves);
-  parent_of(right, leaves) = parent;
+  Inner& into = inners_[hook.parent];
+  for (std::uint32_t slot = into.count++; slot > hook.slot + 1; --slot) {
+    hang(into.children[slot - 1], {hook.parent, slot}, into.starts[slot - 1]);
+  }
+  hang(right, {hook.parent, hook.slot + 1}, into.starts[hook.slot] + units);
 }
 
 void SequenceIndex::split_inner(std::uint32_t left) {
+  constexpr std::uint32_t kHalf = kInnerChildren / 2;
   const std::uint32_t right = inners_.take();
   Inner& from = inners_[left];
   Inner& to = inners_[right];
-  const std::uint32_t kept = kInnerChildren / 2;
   to.above_leaves = from.above_leaves;
-  to.count = from.count - kept;
-  std::copy_n(from.children.begin() + kept, to.count, to.children.begin());
-  std::copy_n(from.sums.begin() + kept, to.count, to.sums.begin());
-  from.count = kept;
-  for (std::uint32_t i = 0; i < to.count; ++i) {
-    parent_of(to.children[i], to.above_leaves) = right;
+  to.count = from.count = kHalf;
+  const std::uint64_t kept = from.starts[kHalf];
+  for (std::uint32_t slot = 0; slot < kHalf; ++slot) {
+    hang(from.children[kHalf + slot], {right, slot}, std::exchange(from.starts[kHalf + slot], kNever) - kept);
   }
-  insert_node(left, right, false);
+  insert_node(left, right, kept, false);
 }
 
 void SequenceIndex::remove_leaf(std::uint32_t leaf) {
   settle_sums();
   if (leaf == near_leaf_) near_leaf_ = kNone;
-  std::uint32_t child = leaf;
-  std::uint32_t node = leaves_[leaf].parent;
+  Hook hook = leaves_[leaf].hook;
   leaves_.release(leaf);
-  for (;;) {
-    Inner& from = inners_[node];
-    const std::uint32_t slot = slot_in_inner(from, child);
-    std::copy(from.children.begin() + slot + 1, from.children.begin() + from.count,
-              from.children.begin() + slot);
-    std::copy(from.sums.begin() + slot + 1, from.sums.begin() + from.count,
-              from.sums.begin() + slot);
-    if (--from.count > 0) return;
-    child = node;
-    node = from.parent;
-    inners_.release(child);
+  while (inners_[hook.parent].count == 1) {
+    inners_.release(std::exchange(hook, inners_[hook.parent].hook).parent);
   }
+  Inner& from = inners_[hook.parent];
+  for (--from.count; hook.slot < from.count; ++hook.slot) {
+    hang(from.children[hook.slot + 1], hook, from.starts[hook.slot + 1]);
+  }
+  from.starts[from.count] = kNever;
 }
 
 SequenceIndex::Place SequenceIndex::walk(std::uint32_t leaf, std::uint64_t offset) const {
@@ -185,14 +159,16 @@ SequenceIndex::Place SequenceIndex::find(std::uint64_t position) {
   std::uint32_t node = root_;
   for (bool leaf = false; !leaf;) {
     const Inner& inner = inners_[node];
-    std::uint32_t child = 0;
-    while (offset >= inner.sums[child]) {
-      offset -= inner.sums[child++];
-      SYNCLINE_CHECK(child < inner.count, "the position is inside the list");
-    }
+    // The last child that begins there or before: its quarter, then itself.
+    const auto begun = [&](std::size_t slot) { return std::size_t{inner.starts[slot] <= offset}; };
+    static_assert(kInnerChildren == 16);
+    std::size_t child = 4 * (begun(4) + begun(8) + begun(12));
+    child += begun(child + 1) + begun(child + 2) + begun(child + 3);
+    offset -= inner.starts[child];
     leaf = inner.above_leaves;
     node = inner.children[child];
   }
+  SYNCLINE_CHECK(offset < leaves_[node].visible, "the position is inside the list");
   near_leaf_ = node;
   near_start_ = position - offset;
   return walk(node, offset);
@@ -200,16 +176,13 @@ SequenceIndex::Place SequenceIndex::find(std::uint64_t position) {
 
 std::uint64_t SequenceIndex::position_of(Ref item) {
   settle_sums();
-  std::uint32_t node = leaf_of_[item];
+  const std::uint32_t node = leaf_of_[item];
   std::uint64_t position = 0;
   for (Ref ref = leaves_[node].first; ref != item; ref = items_[ref].right) {
     position += items_[ref].visible_length();
   }
-  for (std::uint32_t parent = leaves_[node].parent; parent != kNone;
-       parent = inners_[parent].parent) {
-    const Inner& inner = inners_[parent];
-    for (std::uint32_t i = 0; inner.children[i] != node; ++i) position += inner.sums[i];
-    node = parent;
+  for (Hook hook = leaves_[node].hook; hook.parent != kNone; hook = inners_[hook.parent].hook) {
+    position += inners_[hook.parent].starts[hook.slot];
   }
   return position;
 }

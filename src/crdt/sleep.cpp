@@ -33,6 +33,7 @@ Result<void> Engine::load_stored(ByteView bytes) {
       "a stored document is loaded into an empty one that nobody observes");
   SYNCLINE_TRY_ASSIGN(stored, StoredState::read(bytes));
   asleep = std::make_unique<const StoredState>(std::move(stored));
+  unused_ = nullptr;
   // It is to find out now that its client id is taken, as with any update.
   if (asleep->state_vector().get(client) > 0) wake();
   return {};

@@ -4,26 +4,10 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "crdt/last_that.hpp"
 #include "crdt/tuning.hpp"
 
 namespace syncline::crdt {
-
-namespace {
-
-/// The last of `count` numbers from 0 on that `begins` holds of, as of all before it. Without a
-/// branch for each step, which nobody could foresee.
-template <typename Begins>
-std::uint32_t last_that(std::uint32_t count, const Begins& begins) {
-  std::uint32_t last = 0;
-  while (count > 1) {
-    const std::uint32_t half = count / 2;
-    last = begins(last + half) ? last + half : last;
-    count -= half;
-  }
-  return last;
-}
-
-}  // namespace
 
 std::uint32_t StructList::search_block(Clock clock) const {
   return last_that(static_cast<std::uint32_t>(blocks_.size()),
@@ -52,6 +36,18 @@ StructList::Position StructList::find(Clock clock) const {
   return hint_;
 }
 
+StructList::Position StructList::position_of(Ref ref) const {
+  const Clock clock = clock_of(ref);
+  const std::uint32_t index = block_of(clock);
+  const Block& block = blocks_[index];
+  if (block.listed.empty()) return {index, ref - block.from};
+  // Often it is the one that was listed last, or the one behind what was erased.
+  if (hint_.slot < block.count && block.listed[hint_.slot].ref == ref) return {index, hint_.slot};
+  const std::uint32_t wanted = narrow(clock);
+  hint_ = {index, last_that(block.count, [&](std::uint32_t at) { return block.listed[at].clock <= wanted; })};
+  return block.listed[hint_.slot].ref == ref ? hint_ : find(clock);
+}
+
 void StructList::append(Ref first, std::uint32_t count) {
   while (count > 0) {
     if (blocks_.empty() || blocks_.back().count == tuning::kStructBlock) {
@@ -69,19 +65,21 @@ void StructList::append(Ref first, std::uint32_t count) {
   }
 }
 
-StructList::Position StructList::insert_after(Position left, Ref ref) {
+void StructList::insert_after(Position left, Ref ref) {
   const Position made{left.block, left.slot + 1};
+  hint_ = made;
   Block& block = blocks_[made.block];
   list(block);
   block.listed.insert(block.listed.begin() + made.slot, listed(ref));
-  if (++block.count <= tuning::kStructBlock) return made;
+  if (++block.count <= tuning::kStructBlock) return;
   constexpr std::uint32_t kKept = tuning::kStructBlock / 2;
-  std::vector<Listed> upper(block.listed.begin() + kKept, block.listed.end());
+  std::vector<Listed> upper;
+  upper.reserve(tuning::kStructBlock + 1);
+  upper.assign(block.listed.begin() + kKept, block.listed.end());
   block.resize(kKept);
   const auto count = static_cast<std::uint32_t>(upper.size());
   blocks_.insert(blocks_.begin() + made.block + 1,
                  {clock_of(upper[0].ref), upper[0].ref, count, std::move(upper)});
-  return made.slot < kKept ? made : Position{made.block + 1, made.slot - kKept};
 }
 
 StructList::Position StructList::erase(Position position) {
@@ -91,7 +89,7 @@ StructList::Position StructList::erase(Position position) {
   block.listed.erase(block.listed.begin() + position.slot);
   if (--block.count == 0) {
     blocks_.erase(blocks_.begin() + position.block);
-  } else {
+  } else if (position.slot == 0) {
     block.first = clock_of(block.listed[0].ref);
   }
   return before;

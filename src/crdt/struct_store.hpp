@@ -15,11 +15,14 @@
 #include <string_view>
 #include <vector>
 
+#include "base/check.hpp"
 #include "base/seldom.hpp"
 #include "crdt/item.hpp"
+#include "crdt/text_arena.hpp"
 #include "crdt/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "encoding/packed_values.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::crdt {
 
@@ -37,6 +40,8 @@ class StructList {
   bool empty() const { return blocks_.empty(); }
   /// The struct that holds `clock`. REQUIRES: one does (below the client's end).
   Position find(Clock clock) const;
+  /// Where a struct of the list is; reads no other.
+  Position position_of(Ref ref) const;
   Ref at(Position position) const { return blocks_[position.block].at(position.slot); }
   bool is_first(Position position) const { return position.block == 0 && position.slot == 0; }
   /// The next and previous place; next of the last is past the end (is_end).
@@ -76,14 +81,21 @@ class StructList {
 
   /// Adds structs that follow each other in the pool, with their clocks set. REQUIRES: they come
   /// after all others.
-  void append(Ref first, std::uint32_t count = 1);
+  void append(Ref first, std::uint32_t count);
+  void append(Ref ref) {
+    if (blocks_.empty() || blocks_.back().listed.empty() || blocks_.back().count == tuning::kStructBlock) {
+      return append(ref, 1);
+    }
+    blocks_.back().listed.push_back(listed(ref));
+    hint_ = {static_cast<std::uint32_t>(blocks_.size() - 1), blocks_.back().count++};
+  }
   /// The struct that begins at `from` is about to begin at `to`, between its neighbours still.
   void moved(Clock from, Clock to) {
     Block& block = blocks_[block_of(from)];
     if (block.first == from) block.first = to;
   }
   /// Adds a struct right behind a place.
-  Position insert_after(Position left, Ref ref);
+  void insert_after(Position left, Ref ref);
   /// Removes an entry; returns the place of the one before it. REQUIRES: not the first.
   Position erase(Position position);
   /// Removes those that `stays(kept before it, it)` is false of, which must not be the first.
@@ -136,6 +148,9 @@ class StructList {
     }
   };
   void list(Block& block) const {
+    if (!block.listed.empty()) [[likely]] return;
+    // Who has filled a block will fill this one.
+    block.listed.reserve(blocks_.size() > 1 ? tuning::kStructBlock + 1 : block.count + 1);
     for (Ref ref = block.from; block.listed.size() < block.count; ++ref) {
       block.listed.push_back(listed(ref));
     }
@@ -166,7 +181,9 @@ struct Client {
   encoding::WrittenUint written_id;
   Clock end = 0;
   StructList structs;
-  std::string text;
+  TextArena text;
+  /// Whether its slices lie in the order of their clocks: none was moved to its end.
+  bool text_in_order = true;
   encoding::PackedValues values;
   /// Bytes of each that no item has any more.
   std::size_t text_wasted = 0;
@@ -225,7 +242,7 @@ class StructStore {
 
   // Contents (content.cpp). An item's kind says which of them it has.
   std::string_view text(const Item& item) const {
-    return std::string_view(clients_[item.client()].text).substr(item.content(), item.bytes());
+    return clients_[item.client()].text.slice(item.content(), item.bytes());
   }
   /// The JSON texts of a kJson item are strings among the values.
   Value value(const Item& item, std::uint64_t offset) const {
@@ -240,16 +257,43 @@ class StructStore {
   /// Gives an item its content: kind, length, flags and slices. Types are left to the caller.
   /// REQUIRES: `item.client` is set, its clock is the
   /// client's end.
-  void set_string(Item& item, std::string_view text);
-  void set_string(Item& item, std::string_view text, bool ascii);
+  void set_string(Item& item, std::string_view text) {
+    set_string(item, text, encoding::is_ascii(text));
+  }
+  void set_string(Item& item, std::string_view text, bool ascii) {
+    TextArena& arena = clients_[item.client()].text;
+    SYNCLINE_CHECK(text.size() < kNone, "one text of less than 4 GiB");
+    item.set_length(ascii ? text.size() : encoding::utf16_length(text), text.size());
+    item.set_content(arena.size());
+    item.kind = StructKind::kString;
+    item.countable = true;
+    item.ascii = ascii;
+    arena.append(text);
+  }
   void set_values(Item& item, std::span<const Value> values);
   void set_content(Item& item, StructKind kind, std::uint64_t length, Content&& content);
   /// A new embed, or a format of `key`, of a value that may be shared with others.
   void set_json(Item& item, StructKind kind, std::string key, std::shared_ptr<const Value> value);
   /// Cuts units off the end of a string, or off its front, so that it begins later. REQUIRES: it is
   /// ASCII and longer.
-  void cut_back(Item& item, std::uint64_t count);
-  void cut_front(Item& item, std::uint64_t count);
+  void cut_back(Item& item, std::uint64_t count) {
+    item.set_length(item.length() - count);
+    waste_text(item.client(), item.content() + item.length(), count);
+  }
+  void cut_front(Item& item, std::uint64_t count) {
+    const std::uint64_t begin = item.content();
+    item.begin_at(item.clock() + count);
+    item.set_content(begin + count);
+    waste_text(item.client(), begin, count);
+  }
+  /// Makes a tombstone of a string.
+  void bury(Item& item) {
+    const std::uint64_t begin = item.content();
+    const std::uint64_t bytes = item.bytes();
+    item.drop_content(StructKind::kDeleted);
+    item.deleted = true;
+    waste_text(item.client(), begin, bytes);
+  }
   /// Moves the content from `offset` units on to `right`, a copy of `left`'s fields otherwise.
   void split_content(Item& left, Item& right, std::uint64_t offset);
   /// Joins `right`'s units and their content to `left`'s. False: these contents stay apart.
@@ -258,12 +302,22 @@ class StructStore {
   void drop_content(Item& item, StructKind becomes);
   /// Rewrites the arenas of a client where half of them is unused.
   void compact(ClientIndex client) {
-    const Client& of = clients_[client];
-    if (of.wastes_text() || of.wastes_values()) rewrite_arenas(client);
+    Client& of = clients_[client];
+    if (of.wastes_text()) rewrite_text(of);
+    if (of.wastes_values()) rewrite_values(of);
   }
 
  private:
-  void rewrite_arenas(ClientIndex client);
+  /// No item has these bytes of a client's text any more.
+  void waste_text(ClientIndex client, std::size_t begin, std::size_t bytes) {
+    Client& of = clients_[client];
+    const std::size_t at_the_end = begin + bytes == of.text.size() && bytes < tuning::kArenaWaste ? bytes : 0;
+    of.text.truncate(of.text.size() - at_the_end);
+    of.text_wasted += bytes - at_the_end;
+    if (of.wastes_text()) [[unlikely]] rewrite_text(of);
+  }
+  void rewrite_text(Client& client);
+  void rewrite_values(Client& client);
   ClientIndex intern_another(ClientId id);
   /// Gives the item this text, at the arena's end. What it had before is left to the caller.
   void move_text(Item& item, std::uint64_t units, std::string_view text);

@@ -31,7 +31,12 @@ void Engine::tell(Listeners<Transaction&> Callbacks::* which, RunningTransaction
   });
 }
 
-void Engine::end_telling(RunningTransaction& transaction, std::exception_ptr& error) {
+inline void Engine::end(RunningTransaction& transaction, std::exception_ptr& error) {
+  if (queued_ == 1 && transaction.blank() && typing.tells_little() && only_updates_heard()) {
+    return tell_typed(transaction, error);
+  }
+  settle();
+  open_ = nullptr;
   if (queued_ == 1 && ends_quietly(transaction)) {
     if (!hears_updates(transaction)) {
       listened_to = false;
@@ -45,10 +50,21 @@ void Engine::end_telling(RunningTransaction& transaction, std::exception_ptr& er
   if (queue_.front().get() == &transaction) clean_up_all(error);
 }
 
+void Engine::close_and_throw(std::exception_ptr error) {
+  end(*open_, error);
+  std::rethrow_exception(error);
+}
+
+[[gnu::noinline]] void Engine::close_telling() {
+  std::exception_ptr error;
+  end(*open_, error);
+  if (error) std::rethrow_exception(error);
+}
+
 void Engine::tell_typed(RunningTransaction& transaction, std::exception_ptr& error) {
   Bytes update = std::move(spare_);
   typing.tell(transaction, update);
-  open_ = unused_ = nullptr;
+  open_ = nullptr;
   call_update_listeners(update, transaction, error);
   keep_spare(std::move(update));
   end_told(transaction, error);

@@ -27,7 +27,7 @@ inline constexpr std::uint64_t kPaddingMax = std::uint64_t{1} << 24;
 inline constexpr std::size_t kIndexFrom = 48;
 /// Deleted items in a row that are passed to find a visible one, before the position index is
 /// asked.
-inline constexpr std::size_t kPassedDeleted = 16;
+inline constexpr std::size_t kPassedDeleted = 8;
 /// Structs of a transaction past which a list's delta is found by walking the whole list instead of
 /// looking each of them up.
 inline constexpr std::size_t kRegionsFrom = 64;

@@ -24,29 +24,41 @@ bool is_text(const Item& item) {
   return item.kind == StructKind::kString && !item.keep && !item.redone;
 }
 
+/// Whether it is a tombstone that may take in what is erased beside it.
+bool joinable(const Item& item) { return item.kind == StructKind::kDeleted && !item.redone; }
+
+/// False of nearly all neighbours, by one branch. Those that are one run and still apart are there
+/// in what was loaded: changing one has both looked at when the transaction ends.
+bool may_join(const Item& left, const Item& right) {
+  return ((left.end() ^ right.clock()) | std::uint64_t{left.kind != right.kind}) == 0;
+}
+
+encoding::TextView viewed(std::string_view text) { return {text, encoding::is_ascii(text)}; }
+
 }  // namespace
 
-SequenceIndex::Place Typing::place_at(TypeState& of, std::uint64_t index) {
-  // Mostly it is near the last one.
-  constexpr int kNear = 4;
+inline SequenceIndex::Place Typing::place_at(TypeState& of, std::uint64_t index) {
   if (caret_.text == &of) {
-    Ref ref = caret_.run;
-    std::uint64_t end = caret_.end;
-    for (int passed = 0; passed < kNear && ref != kNone; ++passed) {
-      const Item& item = store_[ref];
-      const std::uint64_t length = item.visible_length();
-      if (index >= end) {
-        ref = item.right;
-        if (ref != kNone) end += store_[ref].visible_length();
-      } else if (end - index <= length) {
-        return {ref, length - (end - index)};
-      } else {
-        end -= length;
-        ref = item.left;
-      }
+    // Wraps, and so is too much, where the index is further left.
+    const std::uint64_t length = store_[caret_.run].visible_length();
+    if (const std::uint64_t offset = index - (caret_.end - length); offset < length)
+      return {caret_.run, offset};
+    if (index == caret_.end) return {visible_from(of, store_[caret_.run].right, index), 0};
+    if (index + 1 == caret_.end) {
+      // Who erases backwards has come to the end of a run.
+      const Ref left = store_[caret_.run].left;
+      if (store_[left].visible()) return {left, store_[left].length() - 1};
     }
   }
-  return engine_.find_position(of, index);
+  return of.positions ? of.positions->find(index) : engine_.find_position(of, index);
+}
+
+inline Ref Typing::visible_from(TypeState& of, Ref ref, std::uint64_t index) {
+  for (std::size_t passed = 0; passed < tuning::kPassedDeleted; ++passed) {
+    if (store_[ref].visible()) return ref;
+    ref = store_[ref].right;
+  }
+  return engine_.find_position(of, index).item;
 }
 
 inline void Typing::note(RunningTransaction& transaction, TypeState& of) {
@@ -57,32 +69,32 @@ inline void Typing::note(RunningTransaction& transaction, TypeState& of) {
   }
 }
 
-bool Typing::continues(const Item& run, Ref right) const {
+inline bool Typing::continues(const Item& run, std::size_t bytes) const {
   const Client& owner = store_.client(run.client());
-  if (run.kind != StructKind::kString || run.deleted || run.redone || run.key() != kNone ||
-      run.end() != owner.end || run.content() + run.bytes() != owner.text.size()) {
+  if (run.end() != owner.end || run.kind != StructKind::kString || run.deleted || run.redone || run.key() != kNone ||
+      run.content() + run.bytes() != owner.text.size() || bytes >= kNone - run.bytes()) {
     return false;
   }
-  return run.right_origin() == (right == kNone ? kNowhere : store_[right].first()) &&
+  return run.right_origin() == (run.right == kNone ? kNowhere : store_[run.right].first()) &&
          (run.ascii || !ends_halfway(store_.text(run)));
 }
 
 inline void Typing::grow(RunningTransaction& transaction, TypeState& of, Ref ref,
-                         std::string_view text, std::uint64_t units) {
+                         encoding::TextView text) {
+  const std::uint64_t units = text.ascii ? text.text.size() : encoding::utf16_length(text.text);
   Item& run = store_[ref];
   const ClientIndex index = run.client();
   Client& owner = store_.client(index);
   transaction.touch(index, owner.end);
-  owner.text += text;
-  run.set_length(run.length() + units, run.bytes() + text.size());
-  run.ascii = run.ascii && units == text.size();
+  owner.text.append(text.text);
+  run.set_length(run.length() + units, run.bytes() + text.text.size());
+  if (!text.ascii) run.ascii = false;
   owner.end += units;
   of.grow(ref, units);
   note(transaction, of);
-  forget_caret();
 }
 
-void Typing::put_caret(TypeState& of, Ref ref, Next next, std::uint64_t end) {
+inline void Typing::put_caret(TypeState& of, Ref ref, Next next, std::uint64_t end) {
   const Item& run = store_[ref];
   std::uint64_t limit = end;
   if (next != Next::kTyping) {
@@ -92,7 +104,7 @@ void Typing::put_caret(TypeState& of, Ref ref, Next next, std::uint64_t end) {
     // Its length is one in 32 bits.
     limit = end + (kNone - 1 - run.bytes());
   }
-  caret_ = {&of, ref, run.client(), next, end, limit, end, end};
+  caret_ = {&of, &store_.client(run.client()).text, ref, run.client(), next, end, limit, end, end};
 }
 
 void Typing::catch_up(RunningTransaction* open) {
@@ -135,7 +147,7 @@ void Typing::tell(RunningTransaction& transaction, Bytes& update) const {
     engine_.write_small({.first = {caret_.owner, first},
                          .origin = {caret_.owner, first - 1},
                          .right_origin = store_[caret_.run].right_origin(),
-                         .text = std::string_view(owner.text).substr(owner.text.size() - count)},
+                         .text = owner.text.slice(owner.text.size() - count, count)},
                         {}, update);
   } else {
     const Item& run = store_[caret_.run];
@@ -148,35 +160,73 @@ void Typing::tell(RunningTransaction& transaction, Bytes& update) const {
   }
 }
 
-bool Typing::type_on(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place before,
-                     std::uint64_t index, std::string_view text) {
-  const Item& run = store_[before.item];
-  if (before.offset + 1 != run.length() || store_.client(run.client()).id != engine_.client)
-    return false;
-  if (run.right != kNone && store_[run.right].deleted) return false;
-  if (!continues(run, run.right) || text.size() >= kNone - run.bytes()) return false;
-  const std::uint64_t units = encoding::is_ascii(text) ? text.size() : encoding::utf16_length(text);
-  grow(transaction, of, before.item, text, units);
-  put_caret(of, before.item, Next::kTyping, index + units);
-  return true;
-}
-
-bool Typing::one_tombstone(const Item& run, const Item& left, const Item& right) const {
-  const Item& tombstone = &run == &left ? right : left;
-  return engine_.options.gc && run.kind == StructKind::kString && !run.deleted && run.ascii &&
-         !run.keep && !run.redone && tombstone.kind == StructKind::kDeleted && !tombstone.keep &&
-         !tombstone.redone && left.client() == right.client() && left.end() == right.clock() &&
-         right.origin() == left.last() && left.right_origin() == right.right_origin();
-}
-
-bool Typing::shrink(RunningTransaction& transaction, TypeState& of, Ref ref, std::uint64_t count) {
+Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref, std::uint64_t offset) {
   Item& run = store_[ref];
-  if (run.right == kNone || run.length() <= count || !one_tombstone(run, run, store_[run.right])) {
-    return false;
-  }
-  transaction.add_deleted(run.client(), move_border(of, ref, count), count);
+  if (run.right != kNone && may_join(run, store_[run.right]) && engine_.one_run(ref, run.right)) engine_.restructured(transaction);
+  if (!run.ascii || run.redone) return engine_.cut(transaction, ref, offset);
+  const Unit begin{run.client(), run.clock() + offset};
+  StructList& structs = store_.client(begin.client).structs;
+  const StructList::Position at = structs.position_of(ref);
+  const Ref rest_ref = store_.take();
+  Item& rest = store_[rest_ref];
+  rest = run;
+  rest.left = ref;
+  rest.begin_at(begin.clock);
+  rest.set_content(run.content() + offset);
+  run.set_length(offset);
+  (run.right == kNone ? of.last : store_[run.right].left) = rest_ref;
+  run.right = rest_ref;
+  ++of.items;
+  if (of.positions) of.positions->insert_cut(ref, rest_ref);
+  transaction.add_split(begin.client, begin.clock);
+  structs.insert_after(at, rest_ref);
+  return rest_ref;
+}
+
+[[gnu::always_inline]] inline Ref Typing::insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner_index,
+                       Ref left, Ref right, encoding::TextView text) {
+  Client& owner = store_.client(owner_index);
+  const Ref ref = store_.take();
+  Item& item = store_[ref];
+  Item* const before = left == kNone ? nullptr : &store_[left];
+  Item* const behind = right == kNone ? nullptr : &store_[right];
+  item.set_ids({owner_index, owner.end}, before, behind);
+  item.parent = of.index;
+  item.left = left;
+  item.right = right;
+  store_.set_string(item, text.text, text.ascii);
+  const std::uint64_t units = item.length();
+  transaction.touch(owner_index, owner.end);
+  owner.structs.append(ref);
+  owner.end += units;
+  (before == nullptr ? of.first : before->right) = ref;
+  (behind == nullptr ? of.last : behind->left) = ref;
+  ++of.items;
+  of.length += units;
+  if (of.positions) of.positions->insert(ref);
   note(transaction, of);
-  forget_caret();
+  if (before != nullptr && may_join(*before, item) && engine_.one_run(left, ref)) engine_.restructured(transaction);
+  return ref;
+}
+
+bool Typing::insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::string_view text) {
+  const encoding::TextView typed = viewed(text);
+  if (!typed.ascii && !encoding::is_utf8(text)) return false;
+  // It goes behind the tombstones that follow its place: before the unit at the index.
+  Ref right = kNone;
+  if (index < of.length) {
+    const auto [item, offset] = place_at(of, index);
+    right = offset == 0 ? item : cut_open(transaction, of, item, offset);
+  }
+  const std::uint64_t behind = of.length - index;
+  const ClientIndex own = store_.intern(engine_.client);
+  Ref run = right == kNone ? of.last : store_[right].left;
+  if (run != kNone && store_[run].client() == own && continues(store_[run], text.size())) {
+    grow(transaction, of, run, typed);
+  } else {
+    run = insert_run(transaction, of, own, run, right, typed);
+  }
+  put_caret(of, run, Next::kTyping, of.length - behind);
   return true;
 }
 
@@ -193,18 +243,6 @@ Clock Typing::move_border(TypeState& of, Ref ref, std::uint64_t count) {
   return border;
 }
 
-bool Typing::shrink_front(RunningTransaction& transaction, TypeState& of, Ref ref,
-                          std::uint64_t count) {
-  Item& run = store_[ref];
-  if (run.left == kNone || run.length() <= count) return false;
-  Item& tombstone = store_[run.left];
-  if (!one_tombstone(run, tombstone, run)) return false;
-  transaction.add_deleted(run.client(), move_front_border(of, ref, count), count);
-  note(transaction, of);
-  forget_caret();
-  return true;
-}
-
 Clock Typing::move_front_border(TypeState& of, Ref ref, std::uint64_t count) {
   Item& run = store_[ref];
   Item& tombstone = store_[run.left];
@@ -216,144 +254,67 @@ Clock Typing::move_front_border(TypeState& of, Ref ref, std::uint64_t count) {
   return first;
 }
 
-bool Typing::erase(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-                   std::uint64_t index, std::uint64_t length) {
-  const std::uint64_t run = store_[first.item].length();
-  const bool to_its_end = run - first.offset == length;
-  if (first.offset == 0 && shrink_front(transaction, of, first.item, length)) {
-    put_caret(of, first.item, Next::kErasingAhead, index + run - length);
-  } else if ((first.offset > 0 && to_its_end && shrink(transaction, of, first.item, length)) ||
-             bury_part(transaction, of, first, length)) {
-    put_caret(of, first.item, Next::kErasingBack, index);
-  } else {
-    const Ref beside = bury(transaction, of, first, length);
-    if (beside == kNone) return false;
-    put_caret(of, beside, Next::kNothing, index);
-  }
-  return true;
+void Typing::join(TypeState& of, Ref left_ref, Ref right_ref) {
+  Item& left = store_[left_ref];
+  const Item& right = store_[right_ref];
+  StructList& structs = store_.client(right.client()).structs;
+  structs.erase(structs.position_of(right_ref));
+  left.set_length(left.length() + right.length());
+  if (right.keep) left.keep = true;
+  left.right = right.right;
+  (right.right == kNone ? of.last : store_[right.right].left) = left_ref;
+  --of.items;
+  if (of.positions) of.positions->join(left_ref, right_ref);
+  store_.release(right_ref);
 }
 
-inline bool Typing::joins(Ref left, Ref right) const {
-  return left != kNone && right != kNone && store_[left].end() == store_[right].clock() &&
-         store_[left].client() == store_[right].client() && engine_.one_run(left, right);
-}
-
-Ref Typing::cut_open(RunningTransaction& transaction, Ref ref, std::uint64_t offset) {
-  if (joins(ref, store_[ref].right)) engine_.restructured(transaction);
-  return engine_.cut(transaction, ref, offset).right;
-}
-
-void Typing::begin_run(RunningTransaction& transaction, TypeState& of, Ref left, Ref right,
-                       std::uint64_t index, std::string_view text) {
-  const ClientIndex own = store_.intern(engine_.client);
-  const Ref run = insert_run(transaction, of, own, left, right, text);
-  put_caret(of, run, Next::kTyping, index + store_[run].length());
-}
-
-Ref Typing::insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner_index,
-                       Ref left, Ref right, std::string_view text) {
-  Client& owner = store_.client(owner_index);
-  const Ref ref = engine_.new_item({of.index, kNone, left, right}, owner_index);
-  Item& item = store_[ref];
-  store_.set_string(item, text);
-  transaction.touch(owner_index, owner.end);
-  owner.structs.append(ref);
-  owner.end = item.end();
-  (left == kNone ? of.first : store_[left].right) = ref;
-  (right == kNone ? of.last : store_[right].left) = ref;
-  ++of.items;
-  of.length += item.length();
-  if (of.positions) of.positions->insert(ref);
+[[gnu::always_inline]] inline Typing::Erased Typing::erase_in_run(RunningTransaction& transaction, TypeState& of,
+                                    SequenceIndex::Place first, std::uint64_t count) {
+  const Item& run = store_[first.item];
+  const bool ascii = run.ascii;
+  const bool from_front = first.offset == 0;
+  const bool to_end = first.offset + count == run.length();
+  transaction.add_deleted(run.client(), run.clock() + first.offset, count);
   note(transaction, of);
-  if (joins(left, ref)) engine_.restructured(transaction);
-  return ref;
-}
-
-inline Ref Typing::join_lefts(Ref ref) {
-  for (Ref left = store_[ref].left; joins(left, ref); left = store_[ref].left) {
-    StructList& structs = store_.client(store_[ref].client()).structs;
-    const auto at = structs.find(store_[ref].clock());
-    engine_.merge_pair(left, ref);
-    structs.erase(at);
-    ref = left;
-  }
-  return ref;
-}
-
-Ref Typing::bury(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-                 std::uint64_t length) {
-  if (!engine_.options.gc) return kNone;
-  std::uint64_t rest = first.offset + length;
-  for (Ref ref = first.item; ref != kNone && rest > 0; ref = store_[ref].right) {
-    const Item& item = store_[ref];
-    if (item.deleted) continue;
-    if (!is_text(item)) return kNone;
-    rest -= std::min(rest, item.length());
-  }
-  Ref ref = first.offset > 0 ? cut_open(transaction, first.item, first.offset) : first.item;
-  for (;; ref = store_[ref].right) {
-    if (Item& item = store_[ref]; !item.deleted) {
-      if (length < item.length()) cut_open(transaction, ref, length);
-      length -= item.length();
-      bury_whole(transaction, of, ref);
+  if (ascii && from_front != to_end) {
+    const Ref beside = to_end ? run.right : run.left;
+    if (beside != kNone && joinable(store_[beside]) &&
+        (to_end ? store_[beside].continues(run) : run.continues(store_[beside]))) {
+      to_end ? move_border(of, first.item, count) : move_front_border(of, first.item, count);
+      return {first.item, to_end ? Next::kErasingBack : Next::kErasingAhead};
     }
-    ref = join_lefts(ref);
-    if (length == 0) break;
   }
-  if (const Ref right = store_[ref].right; right != kNone) join_lefts(right);
-  note(transaction, of);
-  forget_caret();
-  return first.offset > 0 ? first.item : ref;
+  Ref gone = from_front ? first.item : cut_open(transaction, of, first.item, first.offset);
+  const Ref behind = to_end ? store_[gone].right : cut_open(transaction, of, gone, count);
+  of.shrink(gone, count);
+  Item* tombstone = &store_[gone];
+  store_.bury(*tombstone);
+  if (to_end && behind != kNone && joinable(store_[behind]) && store_[behind].continues(*tombstone)) join(of, gone, behind);
+  while (from_front && tombstone->left != kNone) {
+    const Ref left_ref = tombstone->left;
+    Item& left = store_[left_ref];
+    if (!joinable(left) || !tombstone->continues(left)) break;
+    join(of, left_ref, gone);
+    gone = left_ref;
+    tombstone = &left;
+  }
+  if (!ascii || (from_front && to_end)) return {gone, Next::kNothing};
+  return from_front ? Erased{behind, Next::kErasingAhead} : Erased{first.item, Next::kErasingBack};
 }
 
-inline void Typing::bury_whole(RunningTransaction& transaction, TypeState& of, Ref ref) {
-  Item& item = store_[ref];
-  of.shrink(ref, item.length());
-  item.deleted = true;
-  store_.drop_content(item, StructKind::kDeleted);
-  transaction.add_deleted(item.client(), item.clock(), item.length());
-  store_.compact(item.client());
-}
-
-bool Typing::bury_part(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-                       std::uint64_t length) {
-  const Ref ref = first.item;
-  Item& run = store_[ref];
-  if (first.offset == 0 || first.offset + length > run.length() || !run.ascii || !is_text(run) ||
-      !engine_.options.gc) {
-    return false;
+std::uint64_t Typing::erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::uint64_t length) {
+  if (!engine_.options.gc) return length;
+  for (auto first = place_at(of, index); is_text(store_[first.item]);) {
+    const std::uint64_t count = std::min(length, store_[first.item].length() - first.offset);
+    const auto [item, next] = erase_in_run(transaction, of, first, count);
+    if (length -= count; length == 0) {
+      put_caret(of, item, next, next == Next::kErasingAhead ? index + store_[item].length() : index);
+      return 0;
+    }
+    first = {visible_from(of, store_[item].right, index), 0};
   }
-  StructList& structs = store_.client(run.client()).structs;
-  auto at = structs.find(run.clock());
-  if (joins(ref, run.right)) engine_.restructured(transaction);
-  if (const std::uint64_t end = first.offset + length; end < run.length()) {
-    at = structs.previous(engine_.cut(transaction, ref, at, end).position);
-  }
-
-  const Ref tombstone_ref = store_.take();
-  Item& tombstone = store_[tombstone_ref];
-  const Unit begin{run.client(), run.clock() + first.offset};
-  tombstone.left = ref;
-  tombstone.right = run.right;
-  tombstone.parent = run.parent;
-  tombstone.kind = StructKind::kDeleted;
-  tombstone.deleted = tombstone.countable = true;
-  tombstone.set_id(begin);
-  tombstone.set_length(length);
-  tombstone.set_origin({begin.client, begin.clock - 1});
-  tombstone.set_right_origin(run.right_origin());
-  (run.right == kNone ? of.last : store_[run.right].left) = tombstone_ref;
-  run.right = tombstone_ref;
-  ++of.items;
-  of.shrink(ref, length);
-  structs.insert_after(at, tombstone_ref);
-  store_.cut_back(run, length);
-  if (of.positions) of.positions->insert_cut(ref, tombstone_ref);
-  transaction.add_split(begin.client, begin.clock);
-  transaction.add_deleted(begin.client, begin.clock, length);
-  note(transaction, of);
   forget_caret();
-  return true;
+  return length;
 }
 
 bool Typing::apply(RunningTransaction& transaction, const Keystroke& keystroke) {
@@ -379,13 +340,10 @@ bool Typing::type_from(RunningTransaction& transaction, ClientIndex owner,
         keystroke.right_origin
             ? run.right != kNone && *keystroke.right_origin == store_.id_of(store_[run.right])
             : run.right == kNone;
-    if (same_right && continues(run, run.right) && run.bytes() < kNone - keystroke.text.size()) {
+    if (same_right && continues(run, keystroke.text.size())) {
       TypeState& of = engine_.type(run.parent);
       if (!engine_.may_change_in_place(of) || of.has_formats) return false;
-      const std::uint64_t units = encoding::is_ascii(keystroke.text)
-                                      ? keystroke.text.size()
-                                      : encoding::utf16_length(keystroke.text);
-      grow(transaction, of, last, keystroke.text, units);
+      grow(transaction, of, last, viewed(keystroke.text));
       return true;
     }
   }
@@ -415,14 +373,13 @@ bool Typing::begin_from(RunningTransaction& transaction, ClientIndex owner,
   if (left != kNone && store_[left].last() != origin) {
     // Within a run, whose next unit is the neighbour to the right.
     if (right_origin != Unit{origin.client, origin.clock + 1}) return false;
-    right = cut_open(transaction, left, origin.clock + 1 - store_[left].clock());
+    right = cut_open(transaction, of, left, origin.clock + 1 - store_[left].clock());
   } else if (right_origin != (right == kNone ? kNowhere : store_[right].first()) ||
              (left == kNone && store_[right].left != kNone)) {
     // Others were there before: their order has to be found.
     return false;
   }
-  insert_run(transaction, of, owner, left, right, keystroke.text);
-  forget_caret();
+  insert_run(transaction, of, owner, left, right, viewed(keystroke.text));
   return true;
 }
 
@@ -435,15 +392,9 @@ bool Typing::erase_from(RunningTransaction& transaction, ClientIndex owner,
   if (run.deleted || run.key() != kNone) return false;
   TypeState& of = engine_.type(run.parent);
   if (!engine_.may_change_in_place(of) || of.has_formats) return false;
-  if (run.end() < end) return false;
-  if (run.clock() == keystroke.id.clock
-          ? shrink_front(transaction, of, ref, keystroke.deleted)
-          : run.end() == end && shrink(transaction, of, ref, keystroke.deleted)) {
-    return true;
-  }
-  const SequenceIndex::Place first{ref, keystroke.id.clock - run.clock()};
-  return bury_part(transaction, of, first, keystroke.deleted) ||
-         bury(transaction, of, first, keystroke.deleted) != kNone;
+  if (run.end() < end || !is_text(run) || !engine_.options.gc) return false;
+  erase_in_run(transaction, of, {ref, keystroke.id.clock - run.clock()}, keystroke.deleted);
+  return true;
 }
 
 void Typing::split_again(RunningTransaction& transaction) {

@@ -40,10 +40,14 @@ class Typing {
         text.size() > caret_.limit - index || !encoding::is_ascii(text)) {
       return false;
     }
+    caret_.arena->append(text);
     caret_.end = index + text.size();
-    std::string& arena = store_.client(caret_.owner).text;
-    text.size() == 1 ? arena.push_back(text[0]) : static_cast<void>(arena += text);
     return true;
+  }
+  /// The same of one letter for which there is room: calls nothing.
+  bool go_on_typing(const TypeState& of, std::uint64_t index, char letter) {
+    return caret_.text == &of && caret_.next == Next::kTyping && caret_.arena->has_room(1) &&
+           go_on_typing(of, index, {&letter, 1});
   }
   bool go_on_erasing(const TypeState& of, std::uint64_t index, std::uint64_t length) {
     if (caret_.text != &of || length > caret_.end - caret_.limit) return false;
@@ -53,9 +57,12 @@ class Typing {
     caret_.end -= length;
     return true;
   }
-  /// Has the next edit look at everything again. Called by whoever begins to observe, and where
+  /// Has the next edit look at everything again. Called by whoever begins to observe or applies an update, and where
   /// structs are made, split or deleted in other ways.
-  void forget_caret() { caret_ = {}; }
+  void forget_caret() {
+    caret_.text = nullptr;
+    caret_.end = caret_.told = caret_.begun = 0;
+  }
   /// Whether the structs lack what was done at the caret.
   bool behind() const { return caret_.end != caret_.told; }
   /// Tells them, and the open transaction what of it was done there (nullptr: there is none).
@@ -71,20 +78,11 @@ class Typing {
   void tell(RunningTransaction& transaction, Bytes& update) const;
 
   // Local edits.
-  /// The unit at an index. REQUIRES: index < of.length.
-  SequenceIndex::Place place_at(TypeState& of, std::uint64_t index);
-  /// Inserts text at an index by making the run before it longer; false: it takes a struct.
-  bool type_on(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place before,
-               std::uint64_t index, std::string_view text);
-  /// Splits a run where something is about to come in between; returns the right part.
-  Ref cut_open(RunningTransaction& transaction, Ref run, std::uint64_t offset);
-  /// Inserts text at an index between two neighbours, where it continues no run.
-  void begin_run(RunningTransaction& transaction, TypeState& of, Ref left, Ref right,
-                 std::uint64_t index, std::string_view text);
-  /// Removes text from `first` on, which is the unit at `index`. False: nothing was done, since
-  /// there is something else than text, or somebody wants it back.
-  bool erase(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-             std::uint64_t index, std::uint64_t length);
+  /// Inserts text. False: nothing was done, since it is no UTF-8. REQUIRES: index <= of.length.
+  bool insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::string_view text);
+  /// Removes units, run by run, until it meets something else than text, or what somebody wants
+  /// back. Returns how many are left to remove. REQUIRES: there are that many.
+  std::uint64_t erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::uint64_t length);
 
   /// Integrates somebody else's keystroke by changing the run that it continues or shortens.
   /// False: nothing was done.
@@ -108,6 +106,8 @@ class Typing {
   struct Caret {
     /// Nobody observes it: who comes to do so makes the caret forgotten.
     TypeState* text = nullptr;
+    /// Of the owner, while it types. It moves when clients come, which they do by updates alone then.
+    TextArena* arena = nullptr;
     Ref run = kNone;
     ClientIndex owner = kNone;
     Next next = Next::kNothing;
@@ -125,38 +125,34 @@ class Typing {
   /// What every change in place leaves behind.
   void note(RunningTransaction& transaction, TypeState& of);
 
-  /// Whether the next unit of a run's client, made between the run and `right`, would join the run.
-  bool continues(const Item& run, Ref right) const;
-  void grow(RunningTransaction& transaction, TypeState& of, Ref run, std::string_view text,
-            std::uint64_t units);
-  /// Whether two neighbours of a list are one run. Such are there in what was loaded: splitting the
-  /// left one has both looked at when the transaction ends.
-  bool joins(Ref left, Ref right) const;
-  Ref insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner, Ref left,
-                 Ref right, std::string_view text);
+  /// The unit at an index. REQUIRES: index < of.length.
+  SequenceIndex::Place place_at(TypeState& of, std::uint64_t index);
+  /// The first visible item from `ref` on, which is at `index`. REQUIRES: there is one.
+  Ref visible_from(TypeState& of, Ref ref, std::uint64_t index);
 
-  /// Whether units of `run`, which `left` and `right` of the same list are made of or beside, are
-  /// one struct with both once they are deleted: one of the two is the run, the other a tombstone.
-  bool one_tombstone(const Item& run, const Item& left, const Item& right) const;
-  /// Removes units from the end of a run, or from its front, by moving the border to the tombstone
-  /// there. False: nothing was done.
-  bool shrink(RunningTransaction& transaction, TypeState& of, Ref run, std::uint64_t count);
-  bool shrink_front(RunningTransaction& transaction, TypeState& of, Ref run, std::uint64_t count);
-  /// Return the first removed unit's clock.
+  /// Whether so many bytes that a run's client types right behind it would join the run.
+  bool continues(const Item& run, std::size_t bytes) const;
+  void grow(RunningTransaction& transaction, TypeState& of, Ref run, encoding::TextView text);
+  Ref insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner, Ref left,
+                 Ref right, encoding::TextView text);
+  /// Splits a run where something is about to come in between, or to go; returns the right part.
+  Ref cut_open(RunningTransaction& transaction, TypeState& of, Ref run, std::uint64_t offset);
+
+  /// Where erasing ended: a run that may be erased on, or else an item that ends there.
+  struct Erased {
+    Ref item = kNone;
+    Next next = Next::kNothing;
+  };
+  /// Removes units of one run. Tombstones that continue each other are one afterwards. REQUIRES:
+  /// it is text that nobody wants back, and the document collects.
+  Erased erase_in_run(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
+                      std::uint64_t count);
+  /// Remove units from the end of an ASCII run, or from its front, by moving the border to the
+  /// tombstone there. Return the first removed unit's clock.
   Clock move_border(TypeState& of, Ref run, std::uint64_t count);
   Clock move_front_border(TypeState& of, Ref run, std::uint64_t count);
-
-  /// Removes text from `first` on and joins its tombstones to those beside them. Returns the item
-  /// that ends there now, or a tombstone there; kNone: nothing was done.
-  Ref bury(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-           std::uint64_t length);
-  /// The same of units behind the first one of an ASCII run, which then ends before a tombstone: a
-  /// caret may follow. False: nothing was done.
-  bool bury_part(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
-                 std::uint64_t length);
-  void bury_whole(RunningTransaction& transaction, TypeState& of, Ref run);
-  /// Joins an item to those left of it, as far as they are one run. Returns what it is part of now.
-  Ref join_lefts(Ref item);
+  /// Makes one of two tombstones, the right of which continues the left.
+  void join(TypeState& of, Ref left, Ref right);
 
   bool type_from(RunningTransaction& transaction, ClientIndex owner, const Keystroke& keystroke);
   bool begin_from(RunningTransaction& transaction, ClientIndex owner, const Keystroke& keystroke);

@@ -20,6 +20,13 @@ std::uint64_t word_at(std::string_view text, std::size_t at) {
   return word;
 }
 
+/// Most of most texts is ASCII, and passed so many bytes at a time.
+constexpr std::size_t kStride = 32;
+bool ascii_stride(std::string_view text, std::size_t at) {
+  return at + kStride <= text.size() &&
+         ((word_at(text, at) | word_at(text, at + 8) | word_at(text, at + 16) | word_at(text, at + 24)) & kHighBits) == 0;
+}
+
 /// How many of the eight bytes have their high bit set in `flags`. REQUIRES: no other bit is set.
 std::size_t count_flags(std::uint64_t flags) { return ((flags >> 7) * kLowBits) >> 56; }
 
@@ -118,7 +125,7 @@ bool is_utf8(std::string_view text) {
   std::size_t at = 0;
   while (at < text.size()) {
     if (at + 8 <= text.size() && (word_at(text, at) & kHighBits) == 0) {
-      at += 8;
+      for (at += 8; ascii_stride(text, at);) at += kStride;
       continue;
     }
     const CodePoint point = decode_at(text, at);
@@ -131,7 +138,11 @@ bool is_utf8(std::string_view text) {
 std::size_t utf16_length(std::string_view text) {
   std::size_t units = 0;
   std::size_t at = 0;
-  for (; at + 8 <= text.size(); at += 8) units += units_in(word_at(text, at));
+  while (at + 8 <= text.size()) {
+    const bool plain = ascii_stride(text, at);
+    units += plain ? kStride : units_in(word_at(text, at));
+    at += plain ? kStride : 8;
+  }
   for (; at < text.size(); ++at) units += units_of(byte_at(text, at));
   return units;
 }

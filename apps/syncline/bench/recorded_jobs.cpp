@@ -13,10 +13,7 @@ namespace {
 
 void local(RecordedRun& run) {
   Replica replica(kFirstClient);
-  run.timed([&] {
-    replica.start(run.recording);
-    for (const Edit& edit : run.recording.edits) replica.edit(run.recording.patches_of(edit));
-  });
+  run.timed([&] { replica.type(run.recording); });
   run.check_text(replica.text.string());
 }
 
@@ -25,10 +22,7 @@ void local_update(RecordedRun& run) {
   std::size_t bytes = 0;
   const Handle listening = replica.doc.on_update(
       [&](const Bytes& update, crdt::Transaction&) { bytes += update.size(); });
-  run.timed([&] {
-    replica.start(run.recording);
-    for (const Edit& edit : run.recording.edits) replica.edit(run.recording.patches_of(edit));
-  });
+  run.timed([&] { replica.type(run.recording); });
   run.measured.bytes = bytes;
   run.check_text(replica.text.string());
 }
@@ -169,10 +163,7 @@ void hundredfold(RecordedRun& run) {
   const std::size_t before = allocated();
   Replica replica(kFirstClient);
   run.timed([&] {
-    for (std::size_t i = 0; i < kTimes; ++i) {
-      replica.start(run.recording);
-      for (const Edit& edit : run.recording.edits) replica.edit(run.recording.patches_of(edit));
-    }
+    for (std::size_t i = 0; i < kTimes; ++i) replica.type(run.recording);
   });
   run.measured.edits = kTimes * run.recording.edits.size();
   run.measured.allocated = allocated() - before;

@@ -3,17 +3,28 @@
 #include <utility>
 
 namespace syncline::bench {
+namespace {
+
+inline void apply_patch(crdt::Text& text, const Patch& patch) {
+  if (patch.removed > 0) text.remove(patch.position, patch.removed);
+  if (!patch.inserted.empty()) text.insert(patch.position, patch.inserted);
+}
+
+}  // namespace
 
 Replica::Replica(crdt::ClientId client)
     : doc({.client = client}), text(*doc.root("text", crdt::TypeKind::kText).value()) {}
 
 void Replica::edit(std::span<const Patch> patches) {
   doc.transact([&](crdt::Transaction&) {
-    for (const Patch& patch : patches) {
-      if (patch.removed > 0) text.remove(patch.position, patch.removed);
-      if (!patch.inserted.empty()) text.insert(patch.position, patch.inserted);
-    }
+    for (const Patch& patch : patches) apply_patch(text, patch);
   });
+}
+
+void Replica::type(const Recording& recording) {
+  start(recording);
+  for (const Patch& patch : recording.patches)
+    doc.transact([&](crdt::Transaction&) { apply_patch(text, patch); });
 }
 
 void Replica::start(const Recording& recording) {

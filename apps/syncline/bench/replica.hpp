@@ -23,6 +23,8 @@ struct Replica {
 
   void edit(std::span<const Patch> patches);
   void start(const Recording& recording);
+  /// All of a recording of one author, a transaction an edit.
+  void type(const Recording& recording);
   void apply(const Bytes& update);
 
   crdt::Doc doc;
