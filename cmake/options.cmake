@@ -20,6 +20,10 @@ target_compile_options(syncline_flags INTERFACE
   # g++ 12 warns of overlaps inside std::string where there are none (GCC bug 105329).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
   $<$<BOOL:${SYNCLINE_WERROR}>:-Werror>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  # g++ 12 clears small structs with `rep stos`, which is slow to start: a seventh of the time of a received keystroke.
+  target_compile_options(syncline_flags INTERFACE -mmemset-strategy=vector_loop:512:noalign,libcall:-1:noalign)
+endif()
 if(SYNCLINE_SANITIZE)
   target_compile_options(syncline_flags INTERFACE -fsanitize=${SYNCLINE_SANITIZE} -fno-omit-frame-pointer
     -fno-sanitize-recover=all

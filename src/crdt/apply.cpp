@@ -194,8 +194,12 @@ Engine::Resolved Engine::resolve(RunningTransaction& transaction, const Struct& 
   const auto holder_of = [&](const std::optional<ID>& id) {
     return id ? store.find(store.intern(id->client), id->clock) : kNone;
   };
-  return place_between(transaction, holder_of(item.origin), item.origin ? item.origin->clock : 0,
-                       holder_of(item.right_origin),
+  const Ref left = holder_of(item.origin);
+  // Mostly the two are neighbours still.
+  Ref right = left != kNone ? store[left].right : kNone;
+  if (right == kNone || store.id_of(store[right]) != item.right_origin)
+    right = holder_of(item.right_origin);
+  return place_between(transaction, left, item.origin ? item.origin->clock : 0, right,
                        item.right_origin ? item.right_origin->clock : 0);
 }
 

@@ -158,8 +158,13 @@ std::size_t Engine::merge_lefts(StructList& structs, StructList::Position& posit
 }
 
 void Engine::merge_all(StructList& structs) {
-  structs.keep(
-      [&](Ref left, Ref right) { return !one_run(left, right) || !merge_pair(left, right); });
+  structs.keep([&](Ref left, Ref right) {
+    // Nearly all are told apart by one branch, which is foreseen.
+    const Item& item = store[left];
+    const bool near = (unsigned{item.right == right} | unsigned{item.is_gc()}) &
+                      unsigned{item.kind == store[right].kind};
+    return !near || !one_run(left, right) || !merge_pair(left, right);
+  });
 }
 
 void Engine::merge_down_to(StructList& structs, StructList::Position at, Clock least) {

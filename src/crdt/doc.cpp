@@ -408,7 +408,8 @@ std::vector<TextPart> Text::delta(const Snapshot* at, const Snapshot* previous) 
 void Text::insert(std::size_t index, std::string_view text) {
   const TypeState& here = as_it_is(*type_);
   Engine& engine = here.engine;
-  if (text.size() == 1 && engine.may_defer() && engine.typing.go_on_typing(here, index, text[0])) return;
+  if (text.size() == 1 && engine.may_defer() && engine.typing.go_on_typing(here, index, text[0]))
+    return;
   insert_text(*type_, index, text);
 }
 

@@ -55,29 +55,25 @@ Ref Engine::left_of(RunningTransaction& transaction, TypeState& of, std::size_t 
 
 void Engine::insert_values(RunningTransaction& transaction, Spot spot,
                            std::vector<Input>&& values) {
-  // Plain values in a row share one item.
-  std::vector<Value> plain;
-  plain.reserve(values.size());
-  const auto flush = [&] {
-    if (plain.empty()) return;
-    const Ref ref = new_item(spot);
-    store.set_values(store[ref], plain);
-    plain.clear();
-    integrate(transaction, ref);
-    spot.left = ref;
+  const auto plain = [](const Input& input) {
+    const auto* value = std::get_if<Value>(&input.content);
+    return value != nullptr && value->kind() != Value::Kind::kBinary ? value : nullptr;
   };
-  for (Input& input : values) {
-    auto* value = std::get_if<Value>(&input.content);
-    if (value != nullptr && value->kind() != Value::Kind::kBinary) {
-      plain.push_back(std::move(*value));
-      continue;
-    }
-    flush();
+  for (auto next = values.begin(); next != values.end();) {
     Ref made = kNone;
-    insert_input(transaction, spot, std::move(input), made);
+    if (plain(*next) == nullptr) {
+      insert_input(transaction, spot, std::move(*next++), made);
+    } else {
+      // Plain values in a row share one item.
+      made = new_item(spot);
+      Item& item = store[made];
+      store.set_values(item, {});
+      for (; next != values.end() && plain(*next) != nullptr; ++next)
+        store.add_value(item, *plain(*next));
+      integrate(transaction, made);
+    }
     spot.left = made;
   }
-  flush();
 }
 
 Result<void> Engine::list_insert(TypeState& of, std::size_t index, std::vector<Input> values) {

@@ -75,7 +75,8 @@ void Engine::remove_text(RunningTransaction& transaction, TypeState& of, std::si
   }
   if (index >= of.length) return;
   length = std::min<std::uint64_t>(length, of.length - index);
-  std::uint64_t left_over = may_change_in_place(of) ? typing.erase(transaction, of, index, length) : length;
+  std::uint64_t left_over =
+      may_change_in_place(of) ? typing.erase(transaction, of, index, length) : length;
   if (left_over == 0) return;
   const auto place = find_position(of, index);
   Ref ref = place.item;

@@ -213,25 +213,26 @@ class Item : public PackedItem {
              right_origin() == other.right_origin();
     }
     // One branch, since nobody foresees any of six.
-    return ((clock_ ^ other.end()) | (origin_ ^ (clock_ - 1)) | (right_origin_ ^ other.right_origin_) |
+    return ((clock_ ^ other.end()) | (origin_ ^ (clock_ - 1)) |
+            (right_origin_ ^ other.right_origin_) |
             static_cast<std::uint16_t>((client_ ^ other.client_) | (origin_client_ ^ client_) |
-            (right_origin_client_ ^ other.right_origin_client_))) == 0;
+                                       (right_origin_client_ ^ other.right_origin_client_))) == 0;
   }
-  /// Gives a new item of a list its id and, as origins, its neighbours (nullptr: there is none).
-  void set_ids(Unit id, const Item* before, const Item* behind) {
-    if (before == nullptr || behind == nullptr || before->is_boxed() || behind->is_boxed() ||
-        !fits(id) || before->end() > kMax) {
+  /// Gives a new item of a list its id and origins.
+  void set_ids(Unit id, Unit origin, Unit right_origin) {
+    // kNone wraps to 0.
+    const ClientIndex clients = (id.client + 1) | (origin.client + 1) | (right_origin.client + 1);
+    if (clients > kNoClient || (id.clock | origin.clock | right_origin.clock) > kMax) [[unlikely]] {
       set_id(id);
-      if (before != nullptr) set_origin(before->last());
-      if (behind != nullptr) set_right_origin(behind->first());
-      return;
+      set_origin(origin);
+      return set_right_origin(right_origin);
     }
-    origin_ = static_cast<std::uint32_t>(before->end() - 1);
-    origin_client_ = before->client_;
-    right_origin_ = behind->clock_;
-    right_origin_client_ = behind->client_;
     client_ = static_cast<std::uint16_t>(id.client);
+    origin_client_ = static_cast<std::uint16_t>(origin.client);
+    right_origin_client_ = static_cast<std::uint16_t>(right_origin.client);
     clock_ = static_cast<std::uint32_t>(id.clock);
+    origin_ = static_cast<std::uint32_t>(origin.clock);
+    right_origin_ = static_cast<std::uint32_t>(right_origin.clock);
   }
 
   bool is_gc() const { return kind == StructKind::kGC; }

@@ -24,7 +24,7 @@ class KeyTable {
   std::string_view operator[](std::uint32_t name) const {
     encoding::Reader reader = read(many_ ? many_->begins[name] : 0);
     for (std::uint32_t before = many_ ? 0 : name; before > 0; --before) reader.var_bytes();
-    return reader.var_string();
+    return text_of(reader.var_bytes());
   }
   /// kNone where it was never met.
   std::uint32_t find(std::string_view text) const {
@@ -34,7 +34,7 @@ class KeyTable {
     }
     encoding::Reader reader = read(0);
     for (std::uint32_t i = 0; i < count_; ++i) {
-      if (reader.var_string() == text) return i;
+      if (text_of(reader.var_bytes()) == text) return i;
     }
     return kNone;
   }

@@ -13,7 +13,7 @@ bool read_keystroke(ByteView update, Keystroke& result) {
   encoding::Reader::Repeated client;
   const auto read_id = [&] {
     const ClientId of = in.var_uint(client);
-    return ID{of, in.var_uint()};
+    return ID{of, in.var_clock()};
   };
   if (const std::uint8_t clients = in.u8(); clients == 1) {
     if (in.u8() != 1) return false;

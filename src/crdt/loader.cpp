@@ -2,9 +2,13 @@
 #include "crdt/loader.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <numeric>
+#include <span>
 
 #include "crdt/conflict_index.hpp"
+#include "crdt/last_that.hpp"
 #include "crdt/update_reader.hpp"
 
 namespace syncline::crdt {
@@ -25,49 +29,46 @@ Result<bool> Engine::Loader::read(ByteView update, UpdateFormat format, wire::Bo
 // ---- reading ------------------------------------------------------------------------------------
 
 void Engine::Loader::section(ClientId of, Clock first, std::uint64_t structs,
-                             std::uint64_t likely) {
-  const std::size_t clocks = clocks_.size();
-  if (clocks + likely > clocks_.capacity())
-    clocks_.reserve(std::max(clocks + likely, 2 * clocks_.capacity()));
+                             std::uint64_t /*likely*/) {
   const ClientIndex index = store_.intern(of);
   usual_ = usual_ && first == 0;
   sections_.push_back({.id = of,
                        .client = index,
                        .left = structs,
-                       .clocks_from = clocks,
                        .rests_from = static_cast<std::uint32_t>(rests_.size())});
 }
 
-Ref Engine::Loader::take(ID id) {
-  Section& section = sections_.back();
+inline Ref Engine::Loader::take(Section& section) {
   const Ref ref = store_.items().take_in_row(section.left--);
   if (section.structs++ == 0) section.first = ref;
-  clocks_.push_back(id.clock);
-  store_[ref].set_id({section.client, id.clock});
   return ref;
 }
 
-std::uint64_t Engine::Loader::beside(const wire::Beside& it) {
-  Item& item = store_[take(it.id)];
+[[gnu::always_inline]] inline std::uint64_t Engine::Loader::beside(const wire::Beside& it) {
   Section& section = sections_.back();
-  if (it.text.text.empty()) {
-    item.kind = StructKind::kDeleted;
-    item.set_length(it.deleted);
-  } else {
-    store_.set_string(item, it.text.text, it.text.ascii);
-  }
-  const auto unit_of = [&](ID id) {
+  const auto unit_of = [&](bool given, ID id) {
+    if (!given) return kNowhere;
     return id.client == section.id ? Unit{section.client, id.clock} : refer(id);
   };
-  if (it.origin) item.set_origin(unit_of(*it.origin));
-  if (it.right_origin) item.set_right_origin(unit_of(*it.right_origin));
-  section.end = item.end();
-  return item.length();
+  Item& item = store_[take(section)];
+  item.set_ids({section.client, it.id.clock}, unit_of(it.has_origin, it.origin),
+               unit_of(it.has_right_origin, it.right_origin));
+  std::uint64_t length = it.deleted;
+  if (it.text.text.empty()) {
+    item.set_length(length);
+    item.kind = StructKind::kDeleted;
+  } else {
+    store_.set_string(item, it.text.text, it.text.ascii);
+    length = item.length();
+  }
+  section.end = it.id.clock + length;
+  return length;
 }
 
 Struct& Engine::Loader::begin(ID id) {
   item_.id = id;
-  ref_ = take(id);
+  ref_ = take(sections_.back());
+  store_[ref_].set_id({sections_.back().client, id.clock});
   return item_;
 }
 
@@ -139,7 +140,7 @@ bool Engine::Loader::find_order() {
     section_of_[of] = static_cast<std::uint32_t>(i);
   }
   if (sections_.size() == 1) return true;
-  order_.reserve(clocks_.size());
+  order_.reserve(store_.items().taken());
   // As in Schedule: what a struct needs is taken first, and the struct waits on the stack.
   std::vector<std::pair<Section*, Ref>> waiting;
   const auto take = [&](Section& from) { waiting.emplace_back(&from, from.first + from.taken++); };
@@ -179,30 +180,24 @@ Engine::Loader::Section* Engine::Loader::needs(const Item& item) {
 // ---- linking ------------------------------------------------------------------------------------
 
 void Engine::Loader::make_table(Section& section) {
-  // About four structs a stretch.
-  section.shift = std::max(0, static_cast<int>(std::bit_width(section.end)) -
-                                  static_cast<int>(std::bit_width(section.structs)) + 2);
-  section.begins.resize((section.end >> section.shift) + 2, section.structs - 1);
-  const Clock* const clocks = &clocks_[section.clocks_from];
-  std::uint32_t at = 0;
-  for (std::size_t i = 0; i + 1 < section.begins.size(); ++i) {
-    const Clock clock = Clock{i} << section.shift;
-    while (at + 1 < section.structs && clocks[at + 1] <= clock) ++at;
-    section.begins[i] = at;
-  }
+  // About two structs a stretch.
+  const int shift = section.shift =
+      std::max(0, static_cast<int>(std::bit_width(section.end)) -
+                      static_cast<int>(std::bit_width(section.structs)) + 1);
+  // Each struct is noted at the first stretch that does not begin before it; the last one stays.
+  std::vector<std::uint32_t>& begins = section.begins;
+  begins.resize((section.end >> shift) + 2);
+  for (std::uint32_t slot = 1; slot < section.structs; ++slot)
+    begins[((store_[section.first + slot].clock() - 1) >> shift) + 1] = slot;
+  std::partial_sum(begins.begin(), begins.end(), begins.begin(), std::ranges::max);
 }
 
-std::uint32_t Engine::Loader::slot_at(const Section& section, Clock clock) const {
+inline std::uint32_t Engine::Loader::slot_at(const Section& section, Clock clock) const {
   const std::size_t stretch = clock >> section.shift;
-  const Clock* const clocks = &clocks_[section.clocks_from];
-  std::uint32_t low = section.begins[stretch];
-  // Halves without a branch, which nobody could foresee.
-  for (std::uint32_t count = section.begins[stretch + 1] - low + 1; count > 1;) {
-    const std::uint32_t half = count / 2;
-    low += clocks[low + half] <= clock ? half : 0;
-    count -= half;
-  }
-  return low;
+  const std::uint32_t low = section.begins[stretch];
+  return low + last_that(section.begins[stretch + 1] - low + 1, [&](std::uint32_t at) {
+           return store_[section.first + low + at].clock() <= clock;
+         });
 }
 
 Ref Engine::Loader::find(Unit unit) const {
@@ -220,7 +215,7 @@ bool Engine::Loader::is_deleted(const Section& section, const IdSet::Range& rang
     // Where it was split, what follows lies elsewhere.
     if (!item.deleted || item.end() <= range.clock) return false;
     if (item.end() >= range.end()) return true;
-    if (slot + 1 < section.structs && item.end() != clocks_[section.clocks_from + slot + 1])
+    if (slot + 1 < section.structs && item.end() != store_[section.first + slot + 1].clock())
       return false;
   }
   return false;
@@ -237,11 +232,18 @@ void Engine::Loader::link(RunningTransaction& transaction) {
     }
   }
   link_all(transaction);
+  // What came deleted is noted range by range, mostly just as the delete set says it.
+  std::span<const RunningTransaction::Deleted> noted = transaction.deleted_ranges();
   for (const Section& section : sections_) {
     const auto found = deletes_.find(section.id);
     if (found == deletes_.end()) continue;
-    std::erase_if(found->second,
-                  [&](const IdSet::Range& range) { return is_deleted(section, range); });
+    std::erase_if(found->second, [&](const IdSet::Range& range) {
+      if (noted.empty() || noted[0].client != section.client || noted[0].clock != range.clock ||
+          noted[0].length != range.length)
+        return is_deleted(section, range);
+      noted = noted.subspan(1);
+      return true;
+    });
   }
   engine_.set_pending_deletes(
       engine_.apply_deletes(transaction, DeleteSet::of(std::move(deletes_))));
@@ -255,23 +257,47 @@ void Engine::Loader::link(RunningTransaction& transaction) {
 
 void Engine::Loader::link_all(RunningTransaction& transaction) {
   const Conflicts passed(engine_.conflicts);
-  for (const Ref ref : order_) link(transaction, ref);
-  if (sections_.size() != 1) return;
-  const Section& section = sections_.front();
-  for (std::uint32_t slot = 0; slot < section.structs; ++slot)
-    link(transaction, section.first + slot);
+  const std::size_t count = sections_.size() == 1 ? sections_.front().structs : order_.size();
+  for (std::size_t step = 0; step < count; ++step) {
+    if (count >= tuning::kFetchAheadFrom && step % kBatch == 0)
+      fetch_origins(step, std::min(count, step + kBatch));
+    const Ref ref = linked_at(step);
+    if (!link_beside(transaction, ref)) link(transaction, ref);
+  }
 }
 
-bool Engine::Loader::link_beside(RunningTransaction& transaction, Ref ref) {
+// Inline, or g++ finds that it changes nothing and drops the call.
+[[gnu::always_inline]] inline void Engine::Loader::fetch_origins(std::size_t from,
+                                                                 std::size_t to) const {
+  // First the tables for all, then the items that they lead to.
+  std::array<std::pair<const std::uint32_t*, Ref>, kBatch> far;
+  std::size_t count = 0;
+  Unit last;
+  for (std::size_t step = from; step < to; ++step) {
+    const Unit origin = store_[linked_at(step)].origin();
+    if (std::exchange(last, origin) == origin || origin == kNowhere) continue;
+    const Section& section = sections_[section_of_[origin.client]];
+    far[count] = {&section.begins[origin.clock >> section.shift], section.first};
+    __builtin_prefetch(far[count++].first);
+  }
+  for (const auto& [begins, first] : std::span(far).first(count)) {
+    for (const std::uint32_t slot : {begins[0], (begins[0] + begins[1]) / 2, begins[1]})
+      __builtin_prefetch(&store_[first + slot]);
+  }
+}
+
+[[gnu::always_inline]] inline bool Engine::Loader::link_beside(RunningTransaction& transaction,
+                                                               Ref ref) {
   Item& item = store_[ref];
   const Unit origin = item.origin();
   if (origin == kNowhere || (item.kind != StructKind::kString && item.kind != StructKind::kAny &&
                              item.kind != StructKind::kDeleted)) {
     return false;
   }
-  // Mostly it was made behind what its client had made before.
+  // Mostly it was made behind what its client had made before, or where that was.
   const bool goes_on = origin.client == item.client() && origin.clock + 1 == item.clock();
-  const Ref left_ref = goes_on ? ref - 1 : find(origin);
+  const Ref left_ref = goes_on ? ref - 1 : origin == found_.first ? found_.second : find(origin);
+  found_ = {origin, left_ref};
   Item& left = store_[left_ref];
   if (left.is_gc() || left.key() != kNone || left.last() != origin) return false;
   Item* const right = left.right == kNone ? nullptr : &store_[left.right];
@@ -300,7 +326,7 @@ bool Engine::Loader::link_beside(RunningTransaction& transaction, Ref ref) {
 
 void Engine::Loader::link(RunningTransaction& transaction, Ref ref) {
   Item& item = store_[ref];
-  if (item.is_gc() || (item.left == kNone && link_beside(transaction, ref))) return;
+  if (item.is_gc()) return;
   // What follows may delete it.
   parent_ = nullptr;
   Rest* const rest = item.left == kNone ? nullptr : &rests_[item.left];

@@ -49,8 +49,6 @@ class Engine::Loader {
     std::uint32_t structs = 0;
     /// How many more it says it has.
     std::uint64_t left = 0;
-    /// Where its part of clocks_ begins.
-    std::size_t clocks_from = 0;
     Clock end = 0;
     std::uint32_t rests_from = 0;
     std::uint32_t rests = 0;
@@ -79,7 +77,7 @@ class Engine::Loader {
   std::vector<IdSet::Range>& deletes(ClientId of) { return deletes_[of]; }
 
   /// A slot for the next struct of the section.
-  Ref take(ID id);
+  Ref take(Section& section);
   Unit refer(ID id);
   bool is_whole() const;
   bool find_order();
@@ -92,6 +90,13 @@ class Engine::Loader {
   Ref find(Unit unit) const;
   bool is_deleted(const Section& section, const IdSet::Range& range) const;
   void link_all(RunningTransaction& transaction);
+  Ref linked_at(std::size_t step) const {
+    return order_.empty() ? sections_.front().first + static_cast<Ref>(step) : order_[step];
+  }
+  /// Has the processor fetch the origins of up to kBatch steps side by side, instead of waiting for
+  /// one after the other. Changes nothing.
+  void fetch_origins(std::size_t from, std::size_t to) const;
+  static constexpr std::size_t kBatch = 256;
   void link(RunningTransaction& transaction, Ref ref);
   /// Links an item whose neighbours are as it found them. False: nothing was done.
   bool link_beside(RunningTransaction& transaction, Ref ref);
@@ -102,8 +107,6 @@ class Engine::Loader {
   bool linking_ = false;
   Struct item_;
   Ref ref_ = kNone;
-  /// Where each struct begins, as it was read.
-  std::vector<Clock> clocks_;
   /// By descending client once all is read.
   std::vector<Section> sections_;
   std::vector<Rest> rests_;
@@ -113,6 +116,8 @@ class Engine::Loader {
   std::vector<std::uint32_t> section_of_;
   /// Where link_beside() put something last; not deleted since.
   TypeState* parent_ = nullptr;
+  /// The last origin, and the item that held it then.
+  std::pair<Unit, Ref> found_{kNowhere, kNone};
   /// The order of linking; empty: as they lie.
   std::vector<Ref> order_;
 };

@@ -114,7 +114,8 @@ std::string Engine::text_of(const TypeState& of, Lens lens) const {
       result += store.text(item);
   }
   // Halves of a pair may have met.
-  return encoding::is_utf8(result) ? result : encoding::to_wtf8(result);
+  if (!encoding::is_utf8(result)) result = encoding::to_wtf8(result);
+  return result;
 }
 
 std::string Engine::text_slice(TypeState& of, std::uint64_t index, std::uint64_t length) {

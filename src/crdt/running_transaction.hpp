@@ -135,7 +135,7 @@ class RunningTransaction final : public Transaction {
   bool has_content() const;
 
   const std::vector<Touched>& touched_clients() const { return touched_; }
-  /// Sorted by client number and clock, disjoint. REQUIRES: finished.
+  /// Once finished, sorted by client number and clock, and disjoint.
   const std::vector<Deleted>& deleted_ranges() const { return deleted_; }
   std::span<const Deleted> deleted_ranges_of(ClientIndex client) const;
   const std::vector<Split>& splits() const { return splits_; }

@@ -95,7 +95,8 @@ void SequenceIndex::add_root(std::uint32_t child, bool leaf) {
   hang(child, {root_, 0}, 0);
 }
 
-void SequenceIndex::insert_node(std::uint32_t left, std::uint32_t right, std::uint64_t units, bool leaves) {
+void SequenceIndex::insert_node(std::uint32_t left, std::uint32_t right, std::uint64_t units,
+                                bool leaves) {
   const Hook& hook = hook_of(left, leaves);
   if (hook.parent == kNone) {
     add_root(left, leaves);
@@ -118,7 +119,8 @@ void SequenceIndex::split_inner(std::uint32_t left) {
   to.count = from.count = kHalf;
   const std::uint64_t kept = from.starts[kHalf];
   for (std::uint32_t slot = 0; slot < kHalf; ++slot) {
-    hang(from.children[kHalf + slot], {right, slot}, std::exchange(from.starts[kHalf + slot], kNever) - kept);
+    hang(from.children[kHalf + slot], {right, slot},
+         std::exchange(from.starts[kHalf + slot], kNever) - kept);
   }
   insert_node(left, right, kept, false);
 }

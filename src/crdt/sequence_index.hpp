@@ -2,9 +2,9 @@
 //
 // A B+tree over the items of one list. A leaf is a stretch of the list: it knows its first item and
 // how many units of it are visible, and the items' own links lead on from there. So an edit changes
-// two numbers of a leaf. Inner nodes hold where each of their children begins; a table tells an item's leaf.
-// Only lists of some length have an index, and only once somebody asks for a position (tuning.hpp),
-// so loading a document builds none.
+// two numbers of a leaf. Inner nodes hold where each of their children begins; a table tells an
+// item's leaf. Only lists of some length have an index, and only once somebody asks for a position
+// (tuning.hpp), so loading a document builds none.
 #pragma once
 
 #include <array>
@@ -83,7 +83,8 @@ class SequenceIndex {
 
   /// Makes an item one of a leaf, whose visible units count it already.
   void put(Ref item, std::uint32_t leaf) {
-    if (item >= leaf_of_.size()) [[unlikely]] widen_table();
+    if (item >= leaf_of_.size()) [[unlikely]]
+      widen_table();
     leaf_of_[item] = leaf;
     if (++leaves_[leaf].count > kLeafItems) split_leaf(leaf);
   }

@@ -44,7 +44,8 @@ StructList::Position StructList::position_of(Ref ref) const {
   // Often it is the one that was listed last, or the one behind what was erased.
   if (hint_.slot < block.count && block.listed[hint_.slot].ref == ref) return {index, hint_.slot};
   const std::uint32_t wanted = narrow(clock);
-  hint_ = {index, last_that(block.count, [&](std::uint32_t at) { return block.listed[at].clock <= wanted; })};
+  hint_ = {index, last_that(block.count,
+                            [&](std::uint32_t at) { return block.listed[at].clock <= wanted; })};
   return block.listed[hint_.slot].ref == ref ? hint_ : find(clock);
 }
 

@@ -83,7 +83,8 @@ class StructList {
   /// after all others.
   void append(Ref first, std::uint32_t count);
   void append(Ref ref) {
-    if (blocks_.empty() || blocks_.back().listed.empty() || blocks_.back().count == tuning::kStructBlock) {
+    if (blocks_.empty() || blocks_.back().listed.empty() ||
+        blocks_.back().count == tuning::kStructBlock) {
       return append(ref, 1);
     }
     blocks_.back().listed.push_back(listed(ref));
@@ -148,7 +149,8 @@ class StructList {
     }
   };
   void list(Block& block) const {
-    if (!block.listed.empty()) [[likely]] return;
+    if (!block.listed.empty()) [[likely]]
+      return;
     // Who has filled a block will fill this one.
     block.listed.reserve(blocks_.size() > 1 ? tuning::kStructBlock + 1 : block.count + 1);
     for (Ref ref = block.from; block.listed.size() < block.count; ++ref) {
@@ -271,6 +273,11 @@ class StructStore {
     arena.append(text);
   }
   void set_values(Item& item, std::span<const Value> values);
+  /// One more. REQUIRES: the item's values are the last of its client.
+  void add_value(Item& item, const Value& value) {
+    clients_[item.client()].values.push_back(value);
+    item.set_length(item.length() + 1);
+  }
   void set_content(Item& item, StructKind kind, std::uint64_t length, Content&& content);
   /// A new embed, or a format of `key`, of a value that may be shared with others.
   void set_json(Item& item, StructKind kind, std::string key, std::shared_ptr<const Value> value);
@@ -311,10 +318,12 @@ class StructStore {
   /// No item has these bytes of a client's text any more.
   void waste_text(ClientIndex client, std::size_t begin, std::size_t bytes) {
     Client& of = clients_[client];
-    const std::size_t at_the_end = begin + bytes == of.text.size() && bytes < tuning::kArenaWaste ? bytes : 0;
+    const std::size_t at_the_end =
+        begin + bytes == of.text.size() && bytes < tuning::kArenaWaste ? bytes : 0;
     of.text.truncate(of.text.size() - at_the_end);
     of.text_wasted += bytes - at_the_end;
-    if (of.wastes_text()) [[unlikely]] rewrite_text(of);
+    if (of.wastes_text()) [[unlikely]]
+      rewrite_text(of);
   }
   void rewrite_text(Client& client);
   void rewrite_values(Client& client);

@@ -690,9 +690,7 @@ Result<void> Tree::ask_to_replace(const Value& root) const {
 /// A record to be filled in; nullptr: nobody wants one.
 Change* Tree::record(Change::Type type) const {
   if (records_ == nullptr) return nullptr;
-  Change& made = records_->emplace_back();
-  made.type = type;
-  return &made;
+  return &records_->emplace_back(type);
 }
 
 }  // namespace syncline::crdt

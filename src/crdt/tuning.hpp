@@ -35,6 +35,9 @@ inline constexpr std::size_t kRegionsFrom = 64;
 inline constexpr std::uint64_t kPassedMost = 100'000;
 /// Items that are passed to find one place, before such an index is asked: short lists need none.
 inline constexpr std::size_t kPassedWithoutIndex = 64;
+/// Structs of a state from which on they are more than a processor's caches hold, so that loading
+/// fetches ahead.
+inline constexpr std::size_t kFetchAheadFrom = std::size_t{1} << 17;
 /// Structs in one block of a client's list: a split moves at most this many entries.
 inline constexpr std::uint32_t kStructBlock = 256;
 /// Unused bytes in a client's content arena below which it is never compacted; above it, once they

@@ -71,8 +71,9 @@ inline void Typing::note(RunningTransaction& transaction, TypeState& of) {
 
 inline bool Typing::continues(const Item& run, std::size_t bytes) const {
   const Client& owner = store_.client(run.client());
-  if (run.end() != owner.end || run.kind != StructKind::kString || run.deleted || run.redone || run.key() != kNone ||
-      run.content() + run.bytes() != owner.text.size() || bytes >= kNone - run.bytes()) {
+  if (run.end() != owner.end || run.kind != StructKind::kString || run.deleted || run.redone ||
+      run.key() != kNone || run.content() + run.bytes() != owner.text.size() ||
+      bytes >= kNone - run.bytes()) {
     return false;
   }
   return run.right_origin() == (run.right == kNone ? kNowhere : store_[run.right].first()) &&
@@ -160,9 +161,11 @@ void Typing::tell(RunningTransaction& transaction, Bytes& update) const {
   }
 }
 
-Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref, std::uint64_t offset) {
+Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref,
+                     std::uint64_t offset) {
   Item& run = store_[ref];
-  if (run.right != kNone && may_join(run, store_[run.right]) && engine_.one_run(ref, run.right)) engine_.restructured(transaction);
+  if (run.right != kNone && may_join(run, store_[run.right]) && engine_.one_run(ref, run.right))
+    engine_.restructured(transaction);
   if (!run.ascii || run.redone) return engine_.cut(transaction, ref, offset);
   const Unit begin{run.client(), run.clock() + offset};
   StructList& structs = store_.client(begin.client).structs;
@@ -183,14 +186,16 @@ Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref, st
   return rest_ref;
 }
 
-[[gnu::always_inline]] inline Ref Typing::insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner_index,
-                       Ref left, Ref right, encoding::TextView text) {
+[[gnu::always_inline]] inline Ref Typing::insert_run(RunningTransaction& transaction, TypeState& of,
+                                                     ClientIndex owner_index, Ref left, Ref right,
+                                                     encoding::TextView text) {
   Client& owner = store_.client(owner_index);
   const Ref ref = store_.take();
   Item& item = store_[ref];
   Item* const before = left == kNone ? nullptr : &store_[left];
   Item* const behind = right == kNone ? nullptr : &store_[right];
-  item.set_ids({owner_index, owner.end}, before, behind);
+  item.set_ids({owner_index, owner.end}, before == nullptr ? kNowhere : before->last(),
+               behind == nullptr ? kNowhere : behind->first());
   item.parent = of.index;
   item.left = left;
   item.right = right;
@@ -205,11 +210,13 @@ Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref, st
   of.length += units;
   if (of.positions) of.positions->insert(ref);
   note(transaction, of);
-  if (before != nullptr && may_join(*before, item) && engine_.one_run(left, ref)) engine_.restructured(transaction);
+  if (before != nullptr && may_join(*before, item) && engine_.one_run(left, ref))
+    engine_.restructured(transaction);
   return ref;
 }
 
-bool Typing::insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::string_view text) {
+bool Typing::insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
+                    std::string_view text) {
   const encoding::TextView typed = viewed(text);
   if (!typed.ascii && !encoding::is_utf8(text)) return false;
   // It goes behind the tombstones that follow its place: before the unit at the index.
@@ -268,8 +275,10 @@ void Typing::join(TypeState& of, Ref left_ref, Ref right_ref) {
   store_.release(right_ref);
 }
 
-[[gnu::always_inline]] inline Typing::Erased Typing::erase_in_run(RunningTransaction& transaction, TypeState& of,
-                                    SequenceIndex::Place first, std::uint64_t count) {
+[[gnu::always_inline]] inline Typing::Erased Typing::erase_in_run(RunningTransaction& transaction,
+                                                                  TypeState& of,
+                                                                  SequenceIndex::Place first,
+                                                                  std::uint64_t count) {
   const Item& run = store_[first.item];
   const bool ascii = run.ascii;
   const bool from_front = first.offset == 0;
@@ -289,7 +298,8 @@ void Typing::join(TypeState& of, Ref left_ref, Ref right_ref) {
   of.shrink(gone, count);
   Item* tombstone = &store_[gone];
   store_.bury(*tombstone);
-  if (to_end && behind != kNone && joinable(store_[behind]) && store_[behind].continues(*tombstone)) join(of, gone, behind);
+  if (to_end && behind != kNone && joinable(store_[behind]) && store_[behind].continues(*tombstone))
+    join(of, gone, behind);
   while (from_front && tombstone->left != kNone) {
     const Ref left_ref = tombstone->left;
     Item& left = store_[left_ref];
@@ -302,13 +312,15 @@ void Typing::join(TypeState& of, Ref left_ref, Ref right_ref) {
   return from_front ? Erased{behind, Next::kErasingAhead} : Erased{first.item, Next::kErasingBack};
 }
 
-std::uint64_t Typing::erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::uint64_t length) {
+std::uint64_t Typing::erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
+                            std::uint64_t length) {
   if (!engine_.options.gc) return length;
   for (auto first = place_at(of, index); is_text(store_[first.item]);) {
     const std::uint64_t count = std::min(length, store_[first.item].length() - first.offset);
     const auto [item, next] = erase_in_run(transaction, of, first, count);
     if (length -= count; length == 0) {
-      put_caret(of, item, next, next == Next::kErasingAhead ? index + store_[item].length() : index);
+      put_caret(of, item, next,
+                next == Next::kErasingAhead ? index + store_[item].length() : index);
       return 0;
     }
     first = {visible_from(of, store_[item].right, index), 0};

@@ -57,8 +57,8 @@ class Typing {
     caret_.end -= length;
     return true;
   }
-  /// Has the next edit look at everything again. Called by whoever begins to observe or applies an update, and where
-  /// structs are made, split or deleted in other ways.
+  /// Has the next edit look at everything again. Called by whoever begins to observe or applies an
+  /// update, and where structs are made, split or deleted in other ways.
   void forget_caret() {
     caret_.text = nullptr;
     caret_.end = caret_.told = caret_.begun = 0;
@@ -79,10 +79,12 @@ class Typing {
 
   // Local edits.
   /// Inserts text. False: nothing was done, since it is no UTF-8. REQUIRES: index <= of.length.
-  bool insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::string_view text);
+  bool insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
+              std::string_view text);
   /// Removes units, run by run, until it meets something else than text, or what somebody wants
   /// back. Returns how many are left to remove. REQUIRES: there are that many.
-  std::uint64_t erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index, std::uint64_t length);
+  std::uint64_t erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
+                      std::uint64_t length);
 
   /// Integrates somebody else's keystroke by changing the run that it continues or shortens.
   /// False: nothing was done.
@@ -106,7 +108,8 @@ class Typing {
   struct Caret {
     /// Nobody observes it: who comes to do so makes the caret forgotten.
     TypeState* text = nullptr;
-    /// Of the owner, while it types. It moves when clients come, which they do by updates alone then.
+    /// Of the owner, while it types. It moves when clients come, which they do by updates alone
+    /// then.
     TextArena* arena = nullptr;
     Ref run = kNone;
     ClientIndex owner = kNone;

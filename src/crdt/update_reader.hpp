@@ -26,8 +26,10 @@ std::uint64_t decoded_bytes(const Value& value);
 /// Text, or units that came deleted, between others of a list: what nearly all structs are.
 struct Beside {
   ID id;
-  std::optional<ID> origin;
-  std::optional<ID> right_origin;
+  bool has_origin = false;
+  bool has_right_origin = false;
+  ID origin;
+  ID right_origin;
   /// Empty: `deleted` units.
   encoding::TextView text;
   std::uint64_t deleted = 0;
@@ -102,7 +104,7 @@ class UpdateReader {
   }
 
   /// Returns its length.
-  std::uint64_t read_next(ID id) {
+  [[gnu::always_inline]] std::uint64_t read_next(ID id) {
     const std::uint8_t info = in_.info();
     if constexpr (kTakesBeside) {
       const int kind = info & ~(kHasOrigin | kHasRightOrigin);
@@ -111,6 +113,10 @@ class UpdateReader {
         return read_beside(id, info, kind == static_cast<int>(StructKind::kString));
       }
     }
+    return read_other(id, info);
+  }
+
+  [[gnu::noinline]] std::uint64_t read_other(ID id, std::uint8_t info) {
     spend(sizeof(Struct));
     if (!going()) return 0;
     Struct& item = taker_.begin(id);
@@ -120,10 +126,12 @@ class UpdateReader {
     return length;
   }
 
-  std::uint64_t read_beside(ID id, std::uint8_t info, bool text) {
-    Beside item{.id = id};
-    if ((info & kHasOrigin) != 0) item.origin = checked(in_.left_id(), id);
-    if ((info & kHasRightOrigin) != 0) item.right_origin = checked(in_.right_id(), id);
+  [[gnu::always_inline]] std::uint64_t read_beside(ID id, std::uint8_t info, bool text) {
+    Beside item{.id = id,
+                .has_origin = (info & kHasOrigin) != 0,
+                .has_right_origin = (info & kHasRightOrigin) != 0};
+    if (item.has_origin) item.origin = checked(in_.left_id(), id);
+    if (item.has_right_origin) item.right_origin = checked(in_.right_id(), id);
     if (text) {
       item.text = in_.text();
       spend(item.text.text.size());

@@ -43,8 +43,10 @@ bool fits_float32(double number) {
 }
 
 void write_big_endian(Writer& writer, std::uint64_t bits, int bytes) {
+  std::uint8_t* at = writer.room(sizeof(bits));
   for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8)
-    writer.u8(static_cast<std::uint8_t>(bits >> shift));
+    *at++ = static_cast<std::uint8_t>(bits >> shift);
+  writer.end_at(at);
 }
 
 void write_any_number(Writer& writer, double number) {
@@ -203,7 +205,7 @@ SignedVar Reader::var_int() {
     std::uint64_t word = 0;
     std::memcpy(&word, bytes_.data() + position_, sizeof(word));
     if ((word & 0x808080) != 0x808080) {
-      // One to three bytes, without a branch: as in var_clock().
+      // One to three bytes, without a branch.
       const std::uint64_t two = word >> 7 & 1;
       const std::uint64_t three = word >> 15 & two;
       position_ += 1 + two + three;
@@ -233,25 +235,6 @@ TextView Reader::var_text() {
   if (own_ || is_utf8(text)) return {text, false};
   fail("a string is not valid UTF-8");
   return {};
-}
-
-ByteView Reader::var_bytes() {
-  const std::uint64_t count = var_uint();
-  if (count > left()) {
-    fail_at_end();
-    return {};
-  }
-  return raw(static_cast<std::size_t>(count));
-}
-
-ByteView Reader::raw(std::size_t count) {
-  if (count > left()) {
-    fail_at_end();
-    return {};
-  }
-  const ByteView view = bytes_.subspan(position_, count);
-  position_ += count;
-  return view;
 }
 
 std::uint64_t Reader::big_endian(std::size_t bytes) {

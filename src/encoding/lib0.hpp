@@ -213,17 +213,17 @@ class Reader {
       return bytes_[position_++];
     return var_uint_slow();
   }
-  /// The same, quicker where one to three bytes are as likely: of a clock.
+  /// The same, quicker where one to four bytes are as likely: of a clock.
   std::uint64_t var_clock() {
-    if (left() < sizeof(std::uint64_t)) return var_uint();
-    std::uint64_t word = 0;
+    std::uint32_t word = 0;
+    if (std::endian::native != std::endian::little || left() < sizeof(word)) return var_uint();
     std::memcpy(&word, bytes_.data() + position_, sizeof(word));
-    if (std::endian::native != std::endian::little || (word & 0x808080) == 0x808080)
-      return var_uint();
-    const std::uint64_t two = word >> 7 & 1;
-    const std::uint64_t three = word >> 15 & two;
-    position_ += 1 + two + three;
-    return (word & 0x7f) | (word >> 1 & 0x3f80 & -two) | (word >> 2 & 0x1fc000 & -three);
+    const std::uint32_t ends = ~word & 0x80808080;
+    if (ends == 0) return var_uint_slow();
+    position_ += static_cast<unsigned>(std::countr_zero(ends)) / 8 + 1;
+    word &= ends ^ (ends - 1);
+    word = (word & 0x7f007f00) >> 1 | (word & 0x007f007f);
+    return (word & 0x3fff0000) >> 2 | (word & 0x3fff);
   }
   /// The same, quicker where it is mostly `last`.
   std::uint64_t var_uint(Repeated& last) {
@@ -241,8 +241,14 @@ class Reader {
   /// Fails on invalid UTF-8; a leading byte order mark stays. The view is into the input.
   TextView var_text();
   std::string_view var_string() { return var_text().text; }
-  ByteView var_bytes();
-  ByteView raw(std::size_t count);
+  ByteView var_bytes() { return raw(var_uint()); }
+  ByteView raw(std::uint64_t count) {
+    if (count > left()) [[unlikely]] {
+      fail_at_end();
+      return {};
+    }
+    return bytes_.subspan(std::exchange(position_, position_ + count), count);
+  }
   /// Fails past kMaxDepth, on unknown tags and on claimed counts larger than the bytes left. Of
   /// members with one name the last value wins, at the first one's place, as in JavaScript.
   Value any();
@@ -255,7 +261,7 @@ class Reader {
   std::size_t left() const { return bytes_.size() - position_; }
   bool failed() const { return failed_; }
   /// Marks the input as unreadable; the first reason stays. REQUIRES: `why` is a literal.
-  void fail(const char* why);
+  [[gnu::cold]] void fail(const char* why);
   /// kMalformed with the reason and the offset. REQUIRES: failed().
   Error error() const;
 
@@ -266,7 +272,7 @@ class Reader {
   Value any_at(int depth);
   Value any_array(int depth);
   Value any_object(int depth);
-  void fail_at_end();
+  [[gnu::cold]] void fail_at_end();
 
   ByteView bytes_;
   std::size_t position_ = 0;

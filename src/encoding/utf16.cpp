@@ -23,8 +23,9 @@ std::uint64_t word_at(std::string_view text, std::size_t at) {
 /// Most of most texts is ASCII, and passed so many bytes at a time.
 constexpr std::size_t kStride = 32;
 bool ascii_stride(std::string_view text, std::size_t at) {
-  return at + kStride <= text.size() &&
-         ((word_at(text, at) | word_at(text, at + 8) | word_at(text, at + 16) | word_at(text, at + 24)) & kHighBits) == 0;
+  return at + kStride <= text.size() && ((word_at(text, at) | word_at(text, at + 8) |
+                                          word_at(text, at + 16) | word_at(text, at + 24)) &
+                                         kHighBits) == 0;
 }
 
 /// How many of the eight bytes have their high bit set in `flags`. REQUIRES: no other bit is set.

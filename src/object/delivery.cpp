@@ -25,8 +25,11 @@ void Delivery::end(const std::shared_ptr<Observation>& observation) {
 }
 
 void Delivery::close() {
-  if (!open_.empty())
-    closed_.push_back({open_number_++, std::exchange(open_, std::exchange(spare_, {}))});
+  if (open_.empty()) return;
+  Batch& batch = closed_.emplace_back();
+  batch.number = open_number_++;
+  batch.changes.swap(open_);
+  open_.swap(spare_);
 }
 
 void Delivery::discard() {
@@ -50,7 +53,7 @@ void Delivery::deliver() {
     deliver(batch);
     if (batch.changes.capacity() > kRecordsKept) continue;
     batch.changes.clear();
-    spare_ = std::move(batch.changes);
+    spare_.swap(batch.changes);
   }
   delivering_ = false;
 }
