@@ -50,6 +50,8 @@ export interface Wire {
   readonly privileged: boolean;
   /** Whether a request for other rules or another owner of the object waits for its answer. */
   changesRights(url: string): boolean;
+  /** Who gets the messages of each channel. Objects enter and remove themselves. */
+  readonly channels: Map<number, DataObject>;
   send(message: Message): boolean;
   /** Subscribes on a new channel; the answer comes back through `subscribed` or `refusedToOpen`. */
   resubscribe(object: DataObject): void;
@@ -244,7 +246,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
     const anew = whole && this.rebuilding;
     if (!anew && isOfAnother(this.document.store.clients.keys(), this.url, position.incarnation)) {
       // The object was deleted and created again: nothing from before may be mixed into it.
-      this.channelNumber = channel;
+      this.setChannel(channel);
       this.queue = [];
       this.recreated();
       return;
@@ -263,7 +265,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
       this.belong(this.document, position);
       this.apply(message.missing);
     }
-    this.channelNumber = channel;
+    this.setChannel(channel);
     // A room that lost what it took of a refused change gets that from the document, and judges all of it again.
     if (deletions || this.rebuilding) this.queue = this.queue.filter(({ refused, relayed }) => !refused && !relayed);
     const more = hasMore(this.document, message.state_vector, this.queue);
@@ -661,10 +663,16 @@ export class DataObject extends Emitter<DataObjectEvents> {
     });
   }
 
+  private setChannel(channel: number): void {
+    this.wire.channels.delete(this.channelNumber);
+    this.channelNumber = channel;
+    if (channel !== 0) this.wire.channels.set(channel, this);
+  }
+
   private openChannel(channel: number): void {
     clearTimeout(this.retry);
     this.retry = undefined;
-    this.channelNumber = channel;
+    this.setChannel(channel);
     this.sequence = 0;
     for (const item of this.queue) item.sequence = 0;
     this.presence.renew();
@@ -674,7 +682,7 @@ export class DataObject extends Emitter<DataObjectEvents> {
   }
 
   private closeChannel(): void {
-    this.channelNumber = 0;
+    this.setChannel(0);
     for (const item of this.queue) item.sequence = 0;
   }
 

@@ -93,6 +93,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   private readonly objects = new Map<string, DataObject>();
   private readonly opening = new Map<string, Promise<DataObject>>();
   private readonly waiting = new Map<number, Waiting>();
+  /** How many of them there are, by type and URL. */
+  private readonly asking = new Map<string, number>();
   private readonly pings = new Map<number, (pong: SynclineError | null) => void>();
   /** Request 1 of every connection is its hello. */
   private nextRequest = 2;
@@ -133,6 +135,7 @@ export class Syncer extends Emitter<SyncerEvents> {
         return self.link.privileged;
       },
       changesRights: (url) => this.isAsking(url, "set_access", "transfer", "take_over"),
+      channels: new Map(),
       send: (message) => this.link.send(message),
       resubscribe: (object) => void this.resubscribe(object),
       trace: (step) => trace?.({ ...step, at: Date.now() }),
@@ -375,6 +378,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       const frame = encode(message);
       const start = { sent: false, repeated: false, timer: undefined };
       this.waiting.set(id, { message, frame, repeatable, patient, ...start, resolve, reject });
+      this.countAsking(message, 1);
       this.allow(id, this.timeout);
       this.dispatch(id);
     });
@@ -412,6 +416,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const waiting = this.waiting.get(id);
     if (!waiting) return;
     this.waiting.delete(id);
+    this.countAsking(waiting.message, -1);
     clearTimeout(waiting.timer);
     if (answer instanceof SynclineError) waiting.reject(answer);
     else waiting.resolve(answer);
@@ -455,15 +460,15 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private isAsking(url: string, ...types: MessageName[]): boolean {
-    for (const { message } of this.waiting.values()) {
-      if (types.includes(message.type) && "url" in message && message.url === url) return true;
-    }
-    return false;
+    return types.some((type) => this.asking.has(`${type} ${url}`));
   }
 
-  private byChannel(channel: number): DataObject | undefined {
-    for (const object of this.objects.values()) if (object.channel === channel) return object;
-    return undefined;
+  private countAsking(message: Message, more: 1 | -1): void {
+    if (!("url" in message)) return;
+    const what = `${message.type} ${message.url}`;
+    const count = (this.asking.get(what) ?? 0) + more;
+    if (count === 0) this.asking.delete(what);
+    else this.asking.set(what, count);
   }
 
   // ---- What the connection says ----
@@ -511,7 +516,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       if (!this.emit("declined", { url, what: message.what as Asked, by, reason })) return;
       // Otherwise it is told again at the next connection.
       this.request({ type: "heard", url, what: message.what, by }, true).catch(() => {});
-    } else if ("channel" in message) this.byChannel(message.channel)?.received(message);
+    } else if ("channel" in message) this.wire.channels.get(message.channel)?.received(message);
   }
 
   private answered(message: Message): void {
