@@ -58,6 +58,17 @@ Result<void> add_grants(const Value& of, std::vector<access::Grant>& to) {
   return {};
 }
 
+/// Unchecked; null where there is none.
+Value payload_of(std::string_view token) {
+  const std::size_t begin = token.find('.') + 1;
+  const std::size_t end = token.find('.', begin);
+  if (begin == 0 || end == std::string_view::npos) return {};
+  const Result<Bytes> bytes = encoding::from_base64url(token.substr(begin, end - begin));
+  if (!bytes.ok()) return {};
+  Result<Value> payload = encoding::parse_json(text_of(*bytes));
+  return payload.ok() ? *std::move(payload) : Value();
+}
+
 }  // namespace
 
 Result<Verified> read_claims(const Value& payload, std::int64_t now_ms) {
@@ -99,15 +110,17 @@ Value write_claims(const Verified& who, std::int64_t now_ms) {
 }
 
 std::string bearer_of(std::string_view token) {
-  const std::size_t begin = token.find('.') + 1;
-  const std::size_t end = token.find('.', begin);
-  if (begin == 0 || end == std::string_view::npos) return {};
-  const Result<Bytes> bytes = encoding::from_base64url(token.substr(begin, end - begin));
-  if (!bytes.ok()) return {};
-  const Result<Value> payload = encoding::parse_json(text_of(*bytes));
-  if (!payload.ok() || !payload->is_object()) return {};
-  const Value* const bearer = payload->find("sub");
+  const Value payload = payload_of(token);
+  const Value* const bearer = payload.find("sub");
   return bearer != nullptr && bearer->is_string() ? bearer->string() : std::string();
+}
+
+std::vector<access::Grant> grants_of(std::string_view token) {
+  const Value payload = payload_of(token);
+  const Value* const own = payload.find("syncline");
+  std::vector<access::Grant> grants;
+  if (own == nullptr || !add_grants(*own, grants).ok()) return {};
+  return grants;
 }
 
 }  // namespace syncline::sync

@@ -25,5 +25,7 @@ Value write_claims(const Verified& who, std::int64_t now_ms);
 /// Whom a token says it is for; empty where it does not. Nothing is checked: for its bearer, who
 /// would like to know their own name.
 std::string bearer_of(std::string_view token);
+/// The same of what it grants.
+std::vector<access::Grant> grants_of(std::string_view token);
 
 }  // namespace syncline::sync

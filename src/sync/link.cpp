@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/codec.hpp"
+#include "sync/claims.hpp"
 #include "sync/tuning.hpp"
 #include "transport/tuning.hpp"
 
@@ -46,7 +47,8 @@ Link::Link(Executor& executor, Clock& clock, Random& random, transport::Connecto
       random_(random),
       connector_(connector),
       options_(std::move(options)),
-      events_(events) {}
+      events_(events),
+      grants_(grants_of(options_.token)) {}
 
 Link::~Link() = default;
 
@@ -108,6 +110,7 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 }
 
 void Link::greet(const std::string& token) {
+  grants_ = grants_of(token);
   connection_->send(share(bus::encode(bus::Hello{.request = kHello,
                                                  .version = bus::kProtocolVersion,
                                                  .token = token,

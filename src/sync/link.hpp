@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "access/identity.hpp"
 #include "base/executor.hpp"
 #include "bus/message.hpp"
 #include "transport/connection.hpp"
@@ -63,6 +64,8 @@ class Link final : public transport::ConnectionEvents {
   bool busy() const {
     return !arriving_.empty() || clock_.now() < left_by_ || (asked_ && heard_ >= *asked_);
   }
+  /// What the last token says it grants; the host alone knows whether that is true.
+  const std::vector<access::Grant>& grants() const { return grants_; }
   std::size_t queued_bytes() const { return connection_ ? connection_->queued_bytes() : 0; }
 
  private:
@@ -89,6 +92,7 @@ class Link final : public transport::ConnectionEvents {
   transport::Connector& connector_;
   const LinkOptions options_;
   LinkEvents& events_;
+  std::vector<access::Grant> grants_;
 
   State state_ = State::kStopped;
   std::unique_ptr<transport::Connection> connection_;

@@ -541,9 +541,13 @@ Result<void> Replica::may_edit(const crdt::TreeTouch& touch, crdt::ID since) {
 void Replica::learn_rules(const Value& access, const std::string& may_write) {
   may_write_ = may_write;
   foresight_.reset();
-  if (may_write == "paths")
-    foresight_ =
-        access::Foresight::of(access, context_->identity(), context_->identity() == owner_);
+  if (may_write != "paths") return;
+  const access::Role role = context_->role_on(url_);
+  if (role == access::Role::kAdmin) return;
+  // As Head::subject has it: without tokens, what nobody owns is everybody's.
+  const bool owner = context_->identity() == owner_ || role == access::Role::kOwner ||
+                     (role == access::Role::kNone && access::is_anonymous(owner_));
+  foresight_ = access::Foresight::of(access, context_->identity(), owner);
 }
 
 /// The state of the document is what it was before the parts.

@@ -37,6 +37,8 @@ class ReplicaContext {
   virtual Executor& executor() = 0;
   virtual Random& random() = 0;
   virtual const std::string& identity() const = 0;
+  /// What its token says it grants on an object; kNone also without one.
+  virtual access::Role role_on(const std::string& url) const = 0;
   /// Whether the host can be talked to.
   virtual bool up() const = 0;
   /// Whether the line is slow, and answers are late.

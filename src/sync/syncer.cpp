@@ -222,6 +222,15 @@ void Syncer::request_of_shared(bus::Body body, Repeat repeat, Done<void> done) {
   });
 }
 
+Done<void> Syncer::once_in_force(const std::string& url, Done<void> done) {
+  return [this, url, done = std::move(done)](const Result<void>& result) {
+    const Result<std::string> canonical = bus::object_url(url);
+    if (!result.ok() || !canonical.ok() || !follows(*canonical)) return done(result);
+    // `changed` follows `done`, where anything has changed: it is here before any later answer.
+    request(bus::Describe{.url = url}, Repeat::kNo, [done](const Result<Answer>&) { done({}); });
+  };
+}
+
 void Syncer::request_done(bus::Body body, Repeat repeat, Done<void> done) {
   request(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
     const Result<bus::Done> finished = expect<bus::Done>(std::move(answer));

@@ -239,6 +239,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   // ReplicaContext
   Executor& executor() override { return executor_; }
   Random& random() override { return random_; }
+  access::Role role_on(const std::string& url) const override {
+    return access::role_on(link_.grants(), url);
+  }
   bool up() const override { return link_.up(); }
   bool busy() const override { return link_.busy(); }
   bool may_send(Replica& replica) override;
@@ -296,6 +299,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// The same about an object that may have begun here: not before it is shared, since somebody
   /// else's may have its URL. Then it fails, as long as nobody has decided.
   void request_of_shared(bus::Body body, Repeat repeat, Done<void> done);
+  /// For a request that changes rules or owner: `done`, but not before the copy here knows of it.
+  Done<void> once_in_force(const std::string& url, Done<void> done);
   void once_shared(const std::string& url, Done<void> then);
   void request_value(bus::Body body, Repeat repeat, Done<Value> done);
   /// Runs `task` in a turn of its own, if the syncer is still there then.

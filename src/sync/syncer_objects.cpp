@@ -293,7 +293,7 @@ void Syncer::remove(const std::string& url, Done<void> done) {
 void Syncer::set_access(const std::string& url, Value access, std::uint64_t if_epoch,
                         Done<void> done) {
   request_of_shared(bus::SetAccess{.url = url, .access = std::move(access), .if_epoch = if_epoch},
-                    Repeat::kNo, std::move(done));
+                    Repeat::kNo, once_in_force(url, std::move(done)));
 }
 
 void Syncer::read(const std::string& url, Place place, Done<Value> done) {

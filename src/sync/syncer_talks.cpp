@@ -24,11 +24,12 @@ void Syncer::transfer(const std::string& url, const std::string& to, TransferReq
                                   .at_once = request.at_once,
                                   .leave = request.leave,
                                   .if_epoch = request.if_epoch},
-                    Repeat::kNo, std::move(done));
+                    Repeat::kNo,
+                    request.at_once ? once_in_force(url, std::move(done)) : std::move(done));
 }
 
 void Syncer::take_over(const std::string& url, Done<void> done) {
-  request_done(bus::TakeOver{.url = url}, Repeat::kYes, std::move(done));
+  request_done(bus::TakeOver{.url = url}, Repeat::kYes, once_in_force(url, std::move(done)));
 }
 
 void Syncer::decline(const std::string& url, std::string_view what, const std::string& reason,

@@ -3,8 +3,10 @@
 
 #include <map>
 
+#include "encoding/base64.hpp"
 #include "hyperties.hpp"
 #include "raw_client.hpp"
+#include "sync/claims.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -31,13 +33,15 @@ class TokensTest : public ::testing::Test {
   std::string token(const std::string& identity, std::vector<access::Grant> grants,
                     std::optional<Duration> lasts = std::nullopt,
                     std::vector<std::string> groups = {}) {
-    const std::string text = "token " + std::to_string(verifier_.known.size());
     Verified who{.identity = identity,
                  .token = std::make_shared<const access::Token>(
                      access::Token{std::move(grants), std::move(groups), {}})};
     if (lasts)
       who.until_ms = executor_.wall_ms() +
                      std::chrono::duration_cast<std::chrono::milliseconds>(*lasts).count();
+    const std::string text = "head." +
+                             encoding::to_base64url(view_of(write_claims(who, 0).to_json())) + "." +
+                             std::to_string(verifier_.known.size());
     who.proof = text;
     verifier_.known.emplace(text, std::move(who));
     return text;
@@ -342,6 +346,27 @@ TEST_F(TokensTest, WhoeverWaitsHearsThatTheTokenIsGoodNoMore) {
                    [&](const Result<Syncer::Object>& object) { code = object.error().code(); });
   executor_.advance(seconds(1));
   EXPECT_EQ(code, Code::kUnauthenticated);
+}
+
+// Its own syncer threw at writes that the room takes.
+TEST_F(TokensTest, WhoActsAsTheOwnerByAGrantWritesWhatTheOwnerMay) {
+  const auto alice = client(kAlice, Role::kWriter);
+  ASSERT_EQ(create(*alice, Value::parse(R"({"rules": [
+      {"effect": "allow", "actions": ["read", "subscribe"], "who": ["*"]},
+      {"effect": "allow", "actions": ["write"], "who": ["*"], "path": "/notes"},
+      {"effect": "allow", "actions": ["write"], "who": ["owner"], "path": "/title"}]})")),
+            kYes);
+  Syncer bob(
+      executor_, executor_, random_, connector_,
+      {.link = {
+           .url = "loopback:", .identity = kBob, .token = token(kBob, {{"**", Role::kOwner}})}});
+  std::optional<DataObject> board;
+  bob.subscribe(kBoard, [&](const Result<Syncer::Object>& object) { board.emplace(*object); });
+  executor_.advance(seconds(1));
+  EXPECT_NO_THROW(board.value()["title"] = "Plan");
+  EXPECT_THROW(board.value()["other"] = 1, Error);
+  executor_.advance(seconds(1));
+  EXPECT_EQ(board.value()["title"].get(), Value("Plan"));
 }
 
 TEST_F(TokensTest, ASyncerIsToldThatItsTokenIsSomebodyElses) {
