@@ -105,49 +105,70 @@ TypeState* Engine::insert_type(RunningTransaction& transaction, const Spot& spot
   return &state;
 }
 
-// A key that one client sets again and again, a sensor's reading, ends as one tombstone of all the
-// values before and the last one behind it. Where it is plain that it would, that is what changes,
-// as with keystrokes (typing.cpp): the document is the same to the byte.
+// One plain value in the place of another leaves a tombstone, and a struct behind it. A key that
+// one client sets again and again, a sensor's reading, leaves one tombstone of all the values
+// before. Where it is plain that it would end so, that is made at once and nothing is left to tidy
+// up, as with keystrokes (typing.cpp): the document is the same to the byte.
 bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, Value* old) {
   if (open_ != nullptr || value.kind() == Value::Kind::kBinary) return false;
   // Nobody can come between the change and its end who would want to be told what was there.
   if (queued_ != 0 || callbacks != nullptr || !options.gc || !unobserved(of)) return false;
   const Ref ref = of.map.get(find_key(key));
-  if (ref == kNone || store[ref].left == kNone) return false;
-  Item& now = store[ref];
-  Item& tombstone = store[now.left];
-  const ClientIndex own = now.client();
-  Client& owner = store.client(own);
-  const bool last_of_mine =
-      owner.id == client && now.end() == owner.end && now.content() + 1 == owner.values.size();
-  if (!last_of_mine || now.kind != StructKind::kAny || now.length() != 1 || now.deleted ||
-      now.keep || now.redone || now.right_origin() != kNowhere) {
+  if (ref == kNone) return false;
+  const Item& now = store[ref];
+  if (now.kind != StructKind::kAny || now.length() != 1 || now.deleted || now.keep || now.redone ||
+      now.right_origin() != kNowhere) {
     return false;
   }
-  if (tombstone.kind != StructKind::kDeleted || tombstone.keep || tombstone.redone ||
-      tombstone.last() != Unit{own, now.clock() - 1} || now.origin() != tombstone.last() ||
-      tombstone.right_origin() != kNowhere) {
-    return false;
+  const bool again = now.left != kNone && now.continues(store[now.left]);
+  if (again) {
+    const Item& tombstone = store[now.left];
+    const Client& owner = store.client(now.client());
+    const bool last_of_mine =
+        owner.id == client && now.end() == owner.end && now.content() + 1 == owner.values.size();
+    if (!last_of_mine || tombstone.kind != StructKind::kDeleted || tombstone.keep ||
+        tombstone.redone)
+      return false;
   }
   if (old != nullptr) {
     *old = store.value(now, 0);
     if (*old == value) return false;
   }
   change([&](RunningTransaction& transaction) {
-    const Clock clock = now.clock();
-    transaction.note_in_place(of);
-    transaction.touch(own, owner.end);
-    transaction.add_deleted(own, clock, 1);
-    owner.structs.moved(clock, clock + 1);
-    tombstone.set_length(tombstone.length() + 1);
-    now.set_clock(clock + 1);
-    now.set_origin({own, clock});
-    owner.values.pop_back();
-    owner.values.push_back(value);
-    ++owner.end;
     typing.forget_caret();
+    const ClientIndex own = store.intern(client);
+    transaction.note_in_place(of);
+    transaction.touch(own, store.client(own).end);
+    transaction.add_deleted(now.client(), now.clock(), 1);
+    again ? move_value_on(ref, value) : put_value_behind(of, ref, value);
   });
   return true;
+}
+
+void Engine::move_value_on(Ref ref, const Value& value) {
+  Item& now = store[ref];
+  Item& tombstone = store[now.left];
+  Client& owner = store.client(now.client());
+  owner.structs.moved(now.clock(), owner.end);
+  tombstone.set_length(tombstone.length() + 1);
+  now.set_origin(now.first());
+  now.set_clock(owner.end++);
+  owner.values.pop_back();
+  owner.values.push_back(value);
+}
+
+void Engine::put_value_behind(TypeState& of, Ref ref, const Value& value) {
+  Item& before = store[ref];
+  const Ref made = new_item({of.index, before.key(), ref, kNone});
+  store.set_values(store[made], std::span(&value, 1));
+  Client& owner = store.client(store[made].client());
+  owner.structs.append(made);
+  ++owner.end;
+  of.map.set(before.key(), made);
+  before.right = made;
+  before.deleted = true;
+  store.drop_content(before, StructKind::kDeleted);
+  store.compact(before.client());
 }
 
 SharedType* Engine::map_set(TypeState& of, std::string_view key, Input&& value) {

@@ -298,9 +298,9 @@ class Engine {
   /// The item that ends before an index of a list; splits the one that goes on there.
   Ref left_of(RunningTransaction& transaction, TypeState& type, std::size_t index);
   SharedType* map_set(TypeState& type, std::string_view key, Input&& value);
-  /// The same where this client puts one plain value after the other into one key, without making a
-  /// struct. False: nothing was done, since it is not so, or since `old`, which gets the value
-  /// before where it is not null, is the same.
+  /// The same where one plain value takes the place of another, leaving nothing to tidy up. False:
+  /// nothing was done, since it is not so, or since `old`, which gets the value before where it is
+  /// not null, is the same.
   bool overwrite(TypeState& type, std::string_view key, const Value& value, Value* old);
   void map_remove(TypeState& type, std::string_view key);
   Result<void> list_insert(TypeState& type, std::size_t index, std::vector<Input> values);
@@ -545,6 +545,10 @@ class Engine {
                       DeltaBuilder& delta, RunningTransaction* cleaning);
 
   // edit_*.cpp
+  /// The two ends of overwrite(): the item of a key's value takes the next clock and leaves its own
+  /// to the tombstone before it, or it becomes a tombstone itself.
+  void move_value_on(Ref item, const Value& value);
+  void put_value_behind(TypeState& type, Ref item, const Value& value);
   void insert_values(RunningTransaction& transaction, Spot spot, std::vector<Input>&& values);
   /// The item that ends with a unit; splits the one that goes on behind it.
   Ref end_at(RunningTransaction& transaction, SequenceIndex::Place place);

@@ -207,8 +207,9 @@ class Item : public PackedItem {
   }
 
   /// Whether it was made right behind `other`, by the same client, before the same right origin.
+  /// REQUIRES: they are neighbours.
   bool continues(const Item& other) const {
-    if (is_boxed() || other.is_boxed() || in_map_ || other.in_map_) [[unlikely]] {
+    if (is_boxed() || other.is_boxed()) [[unlikely]] {
       return first() == Unit{other.client(), other.end()} && origin() == other.last() &&
              right_origin() == other.right_origin();
     }

@@ -369,16 +369,26 @@ Result<void> Tree::set(const Path& path, const Value& value) {
   return replace(std::move(place), std::move(stored));
 }
 
-/// One number after the other, or the like, for one member at the top, as most programs do: all
-/// that set() would do, without a second look at anything. False: nothing was done.
+/// A number, or the like, in the place of another, where only maps lead there, as most changes are:
+/// all that set() would do, without a second look at anything. False: nothing was done.
 bool Tree::overwrite(const Path& path, const Value& value) const {
-  const auto* key = path.size() == 1 ? std::get_if<std::string>(&path.front()) : nullptr;
-  if (key == nullptr || gate_ || root_->kind() != TypeKind::kMap || !fits_anywhere(value))
-    return false;
+  const bool as_it_is =
+      fits_anywhere(value) || (value.is_string() && encoding::is_utf8(value.string()));
+  if (gate_ || !as_it_is || path.size() > encoding::kMaxDepth) return false;
+  SharedType* map = root_;
   Value old;
-  if (!Map(*root_).overwrite(*key, value, old)) return false;
+  for (const Step& step : path) {
+    const auto* key = std::get_if<std::string>(&step);
+    if (key == nullptr || map == nullptr || map->kind() != TypeKind::kMap) return false;
+    if (&step != &path.back()) {
+      const std::optional<Element> member = Map(*map).get(*key);
+      map = member ? shared_type(*member) : nullptr;
+    } else if (!Map(*map).overwrite(*key, value, old)) {
+      return false;
+    }
+  }
   if (Change* const made = record(Change::Type::kUpdate)) {
-    made->path.emplace_back(*key);
+    made->path = path;
     made->old_value = std::move(old);
     made->new_value = value;
   }

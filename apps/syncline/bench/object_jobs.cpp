@@ -82,6 +82,19 @@ void observed_field(Run& run) {
   run.check(heard == kChanges);
 }
 
+/// Members further down that take turns, so that each change is a struct of its own.
+void observed_fields(Run& run) {
+  const DataObject robot = DataObject::local({{"pose", {{"x", 0}, {"y", 0}}}});
+  const Node fields[] = {robot["pose"]["x"], robot["pose"]["y"]};
+  std::size_t heard = 0;
+  const Handle observing = robot.observe([&](const Changes&) { ++heard; });
+  run.timed([&] {
+    for (std::size_t i = 1; i <= kChanges; ++i) fields[i % 2] = Value(i);
+  });
+  run.measured.edits = kChanges;
+  run.check(heard == kChanges && fields[0].as<std::size_t>() == kChanges);
+}
+
 /// One of very many observed objects changes; the memory is that of one of those that do not.
 void observed_among_many(Run& run) {
   constexpr std::size_t kObjects = 100'000;
@@ -112,6 +125,7 @@ constexpr Job kObjectJobs[] = {
     {"observed", observed},
     {"field", field},
     {"observed_field", observed_field},
+    {"observed_fields", observed_fields},
     {"observed_among_many", observed_among_many},
 };
 
