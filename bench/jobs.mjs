@@ -35,6 +35,8 @@ export const jobs = {
   merge_small: { title: 'merge a thousand updates', recorded: true, ...warm, ...onYjs },
   observed: { title: 'a map entry set, observed', each: 'change', repeat: 5, skip: 1, ...onYjs },
   observed_field: { title: 'an object’s field set, observed with its path and value', each: 'change', repeat: 5, skip: 1, ...onYjs },
+  field: { title: 'an object’s field set, nobody observing', each: 'change', repeat: 5, skip: 1, peers: [] },
+  observed_fields: { title: 'two fields further down set in turn, observed', each: 'change', repeat: 5, skip: 1, peers: [] },
   verdict_all: { title: 'may it write? everything', each: 'write', repeat: 5, skip: 1, peers: [] },
   verdict_path: { title: 'may it write? by path, one rule', each: 'node', repeat: 5, skip: 1, peers: [] },
   verdict_path_1000: { title: 'may it write? by path, 1000 rules', each: 'node', repeat: 5, skip: 1, peers: [] },

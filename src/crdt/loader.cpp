@@ -50,8 +50,9 @@ inline Ref Engine::Loader::take(Section& section) {
     if (!given) return kNowhere;
     return id.client == section.id ? Unit{section.client, id.clock} : refer(id);
   };
+  const Unit origin = unit_of(it.has_origin, it.origin);
   Item& item = store_[take(section)];
-  item.set_ids({section.client, it.id.clock}, unit_of(it.has_origin, it.origin),
+  item.set_ids({section.client, it.id.clock}, origin,
                unit_of(it.has_right_origin, it.right_origin));
   std::uint64_t length = it.deleted;
   if (it.text.text.empty()) {

@@ -1,8 +1,7 @@
 // TextArena: the bytes that one client typed, one behind the other.
 //
-// Not a std::string, for two reasons that were measured (docs/internals-crdt.md): appending a
-// keystroke is two stores here, and an arena grows by realloc, which mostly neither copies it nor
-// touches new pages for what it held.
+// Not a std::string: appending a keystroke is two stores here, and an arena grows by realloc, which
+// need neither copy it nor touch new pages for what it held.
 #pragma once
 
 #include <algorithm>

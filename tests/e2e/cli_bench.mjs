@@ -77,7 +77,7 @@ test("the rows of crdt-benchmarks leave documents and updates of the size of Yjs
 });
 
 test("observed changes and verdicts need no recording", async () => {
-  for (const [job, edits] of [["observed", 100000], ["observed_field", 100000], ["verdict_all", 1000000], ["verdict_path", 1000000], ["verdict_path_1000", 2000]]) {
+  for (const [job, edits] of [["observed", 100000], ["observed_field", 100000], ["observed_fields", 100000], ["verdict_all", 1000000], ["verdict_path", 1000000], ["verdict_path_1000", 2000]]) {
     const { status, stdout, stderr } = await run(["bench", "engine", "--job", job, "--repeat", "1"]);
     assert.equal(status, 0, stderr);
     assert.match(stdout, new RegExp(`^${job}: .* ${edits} edits`));

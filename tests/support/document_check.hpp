@@ -86,6 +86,8 @@ class DocumentCheck {
       require(!gone || item.deleted, "a living item in a deleted list", ref);
       if (type.positions) {
         require(type.positions->position_of(ref) == length, "an index that counts wrong", ref);
+        require(!item.visible() || type.positions->find(length).item == ref,
+                "an index that finds wrong", ref);
       }
       length += item.visible_length();
       ++items;

@@ -325,6 +325,38 @@ TEST(Typing, WhatFollowsHalfACharacterIsCutFromItUnchangedWithinTheTransaction) 
   EXPECT_EQ(states[0], states[1]);
 }
 
+TEST(Typing, ErasingGoesOnThroughWhatIsNoText) {
+  std::vector<Bytes> states;
+  for (const bool observed : {false, true}) {
+    Doc doc({.client = 1});
+    Text text(*doc.root("t", TypeKind::kText).value());
+    const Handle observing =
+        observed ? text.type().observe([](const Event&, Transaction&) {}) : Handle();
+    text.insert(0, "abcdef");
+    ASSERT_TRUE(text.insert_embed(3, Value::object({{"image", "a.png"}}), {}).ok());
+    text.remove(1, 5);
+    EXPECT_EQ(text.string(), "af");
+    states.push_back(doc.encode_state_as_update_v1());
+  }
+  EXPECT_EQ(states[0], states[1]);
+}
+
+TEST(Typing, WhatWasTypedBeforeAnExceptionStandsAndIsTold) {
+  Doc doc({.client = 1});
+  Text text(*doc.root("t", TypeKind::kText).value());
+  int told = 0;
+  const Handle listening = doc.on_update([&](const Bytes&, Transaction&) { ++told; });
+  text.insert(0, "a");
+  const auto throwing = [&](Transaction&) {
+    text.insert(1, "b");
+    throw Error(Code::kInternal, "the body's");
+  };
+  EXPECT_THROW(doc.transact(throwing), Error);
+  text.insert(2, "c");
+  EXPECT_EQ(text.string(), "abc");
+  EXPECT_EQ(told, 3);
+}
+
 TEST(Typing, ErasingPastTheEndErasesTheRest) {
   constexpr std::size_t kAll = std::numeric_limits<std::size_t>::max();
   Doc doc({.client = 1});
