@@ -32,6 +32,8 @@ std::optional<std::vector<Engine::Region>> Engine::changed_regions(
   if (seen > tuning::kRegionsFrom) return std::nullopt;
 
   const auto kept = [&](Ref ref) { return store[ref].visible() && !transaction.adds(store[ref]); };
+  // What a callback typed may have joined an older run before its turn came: as in Yjs, it is old.
+  std::erase_if(changed, kept);
   std::vector<Region> regions;
   while (!changed.empty()) {
     Region region;

@@ -58,14 +58,15 @@ class RunningTransaction final : public Transaction {
     untidy = true;
     blank_ = false;
   }
-  /// Subdocuments are to be told of.
-  void note_subdocs() { blank_ = false; }
+  /// Subdocuments are to be told of, and forgotten then: it has to end the general way.
+  void note_subdocs() { note_untidy(); }
   /// Makes ready for the next one.
   void reset();
   /// The same after one that did nothing but note_in_place, touch, add_deleted and add_split.
   void reset_in_place() {
     if (!origin_.is_null()) origin_ = Value();
     touched_.clear();
+    before_of_.clear();
     deleted_.clear();
     splits_.clear();
     if (viewed_) drop_views();

@@ -357,6 +357,47 @@ TEST(Typing, WhatWasTypedBeforeAnExceptionStandsAndIsTold) {
   EXPECT_EQ(told, 3);
 }
 
+// In a text with an index the second event was looked for without end.
+TEST(Typing, AnObserverThatClosesABracketHearsTheSameInShortTextsAndLongOnes) {
+  std::vector<std::size_t> heard[2];
+  for (const bool indexed : {false, true}) {
+    Doc doc({.client = 1});
+    Text text(*doc.root("t", TypeKind::kText).value());
+    for (int i = 0; i < (indexed ? 100 : 2); ++i) text.insert(0, "x");
+    const Handle observing = text.type().observe([&](const Event& event, Transaction&) {
+      heard[indexed].push_back(event.delta.size());
+      if (heard[indexed].size() == 1) text.insert(1, ")");
+    });
+    text.insert(0, "(");
+    EXPECT_TRUE(text.string().starts_with("()x"));
+  }
+  EXPECT_EQ(heard[0], heard[1]);
+}
+
+// The table of the first one's clocks outlived it, and the next took its clients for noted.
+TEST(Typing, TransactionsOfManyPeoplesKeystrokesArePassedOnWhole) {
+  Doc doc({.client = 100});
+  Doc mirror({.client = 101});
+  const Handle passing_on = doc.on_update(
+      [&](const Bytes& update, Transaction&) { ASSERT_TRUE(mirror.apply_update_v1(update).ok()); });
+  Text(*doc.root("t", TypeKind::kText).value()).insert(0, "0123456789");
+  std::vector<std::vector<Bytes>> keystrokes(10);
+  for (std::size_t i = 0; i < keystrokes.size(); ++i) {
+    Doc author({.client = i + 1});
+    ASSERT_TRUE(author.apply_update_v1(doc.encode_state_as_update_v1()).ok());
+    const Handle listening = author.on_update(
+        [&](const Bytes& update, Transaction&) { keystrokes[i].push_back(update); });
+    for (std::size_t n = 0; n < 3; ++n)
+      Text(*author.root("t", TypeKind::kText).value()).insert(i + n, "x");
+  }
+  for (std::size_t n = 0; n < 3; ++n) {
+    doc.transact([&](Transaction&) {
+      for (const auto& of_one : keystrokes) ASSERT_TRUE(doc.apply_update_v1(of_one[n]).ok());
+    });
+  }
+  EXPECT_EQ(mirror.encode_state_as_update_v1(), doc.encode_state_as_update_v1());
+}
+
 TEST(Typing, ErasingPastTheEndErasesTheRest) {
   constexpr std::size_t kAll = std::numeric_limits<std::size_t>::max();
   Doc doc({.client = 1});
