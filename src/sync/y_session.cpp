@@ -7,6 +7,7 @@
 #include "access/verdict.hpp"
 #include "crdt/update.hpp"
 #include "encoding/lib0.hpp"
+#include "room/presence.hpp"
 #include "sync/tuning.hpp"
 #include "sync/y_protocol.hpp"
 
@@ -17,10 +18,10 @@ namespace {
 constexpr std::string_view kStateless = "stateless";
 
 /// Whose state stands first in an awareness frame: before all others, a client sends its own.
-crdt::ClientId first_in(ByteView awareness) {
-  encoding::Reader in(awareness);
-  const bool empty = in.var_uint() == 0;
-  return empty ? 0 : in.var_uint();
+std::optional<crdt::ClientId> first_in(ByteView awareness) {
+  const auto states = room::decode_presence(awareness);
+  if (!states.ok() || states->empty()) return std::nullopt;
+  return states->front().client;
 }
 
 /// Whether an update brings something, and not only what was written under this client id: a page

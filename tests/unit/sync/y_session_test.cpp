@@ -301,6 +301,20 @@ TEST_F(YSessionTest, WhatAReadersPageKeptOfEarlierVisitsDoesNotCloseIt) {
   EXPECT_FALSE(alice.take<bus::Updated>());
 }
 
+TEST_F(YSessionTest, AnAwarenessFrameThatNamesNobodySaysNothingOfTheClientsId) {
+  test::RawClient alice(executor_, connector_, kAlice);
+  alice.say(bus::Create{.request = 2, .url = "comm://example.org/board"});
+  ASSERT_TRUE(alice.take<bus::Created>());
+  const auto bob = client(kBob, "comm://example.org/board", false);
+  bob->step1();
+  bob->send(y::encode_awareness(room::encode_presence({})));
+  bob->send(awareness(6, 1, "{}"));
+  bob->update(entry(5, "of an earlier visit"));
+  EXPECT_EQ(closed(*bob), 0);
+  bob->update(entry(6, "of this one"));
+  EXPECT_EQ(closed(*bob), 4403);
+}
+
 TEST_F(YSessionTest, WhatDoesNotFitClosesOnceAndIsLeftOutOfStep2) {
   storage::MemoryStorage storage(executor_);
   Host small(executor_, executor_, random_, storage, {.object_bytes = 1});
