@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
-# tools/soak.sh [--seeds N] [--minutes N] [--jobs N] [NAME…]: the randomized tests and the fuzzers, for long.
+# tools/soak.sh [--from SEED] [--seeds N] [--minutes N] [--jobs N] [NAME…]: the randomized tests and the fuzzers, for long.
 #
 # Each fuzzer runs for --minutes (default 10) under AddressSanitizer and UBSan, each comparison with yjs for --seeds (default
-# 10000), each test whose budget is a time for --minutes; --jobs (default 1) at a time. NAME: only those whose name contains it.
+# 10000), the object API's histories for as many under the sanitizers and ten times as many optimised, each kind of simulation
+# for half of --minutes. Seeds begin at --from (default: SYNCLINE_FIRST_SEED, else a fresh one), which is printed.
+# --jobs (default 1) at a time. NAME: only those whose name contains it.
 # What each printed stays in build/soak/NAME.log; at the end a line for each, and exit 1 where one failed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 usage() {
-  printf 'usage: make soak ARGS="[--seeds N] [--minutes N] [--jobs N] [NAME…]"\n' >&2
+  printf 'usage: make soak ARGS="[--from SEED] [--seeds N] [--minutes N] [--jobs N] [NAME…]"\n' >&2
   exit 2
 }
-seeds=10000 minutes=10 jobs=1 names=()
+from=${SYNCLINE_FIRST_SEED:-$((RANDOM * 32768 + RANDOM + 1))} seeds=10000 minutes=10 jobs=1 names=()
 while [ $# -gt 0 ]; do
   case "$1" in
-    --seeds | --minutes | --jobs)
+    --from | --seeds | --minutes | --jobs)
       [[ "${2:-}" =~ ^[1-9][0-9]*$ ]] || usage
       printf -v "${1#--}" %s "$2"
       shift 2
@@ -26,7 +28,7 @@ done
 make --no-print-directory dev release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
 cmake --preset release -B build/optimised -DSYNCLINE_TESTS=ON >/dev/null
-cmake --build build/optimised -j "$(nproc)" --target sim_convergence
+cmake --build build/optimised -j "$(nproc)" --target sim_convergence property_object
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 
@@ -47,14 +49,16 @@ done >>"$plan"
 # As in `make test`: damaged updates differ in listed ways (tests/conformance/README.md).
 printf 'differ node tests/conformance/differ.mjs build/release/syncline --groups format,xml,v2,undo,position,snapshot,subdoc\n' >>"$plan"
 printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --timeout %d\n' $((minutes * 60 + 600)) >>"$plan"
+printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
 printf 'Simulation build/optimised/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
   mv "$plan.chosen" "$plan"
 fi
 
-export SYNCLINE_FIRST_SEED=${SYNCLINE_FIRST_SEED:-1}
-export SYNCLINE_SEEDS=$seeds SYNCLINE_PROPERTY_SECONDS=$((minutes * 60)) SYNCLINE_SIM_SECONDS=$((minutes * 60))
+printf 'seeds from %s; the same again: --from %s\n' "$from" "$from"
+export SYNCLINE_FIRST_SEED=$from
+export SYNCLINE_SEEDS=$seeds SYNCLINE_PROPERTY_SECONDS=$((minutes * 60)) SYNCLINE_SIM_SECONDS=$((minutes * 30))
 soak_one() {
   local name=$1 started=$SECONDS log=build/soak/$1.log result=passed
   shift
