@@ -10,6 +10,7 @@ namespace syncline::sync {
 
 void Talk::follow(bus::Channel channel) {
   channel_ = channel;
+  ++followed_;
   if (channel == 0) return;
   if (!answerers_.empty()) say_what_is_handled();
   // Said again with a larger clock: the room takes the last one for that of a session that left.
@@ -35,6 +36,7 @@ void Talk::join(std::shared_ptr<Talk> other) {
     ours.insert(ours.begin(), theirs.begin(), theirs.end());
   }
   other->answerers_.clear();
+  followed_ = std::max(followed_, other->followed_);
   // Its handles and replies end here from now on.
   *other->alive_ = this;
   joined_.push_back(std::move(other));
@@ -107,11 +109,11 @@ void Talk::say_what_is_handled() {
 }
 
 void Talk::on_asked(const bus::Asked& asked) {
-  Reply reply = [weak = std::weak_ptr(alive_), channel = channel_,
+  Reply reply = [weak = std::weak_ptr(alive_), channel = channel_, followed = followed_,
                  question = asked.question](Result<Value> result) {
     const auto alive = weak.lock();
     // On another channel the room has given the question up.
-    if (!alive || (*alive)->channel_ != channel) return;
+    if (!alive || (*alive)->followed_ != followed) return;
     bus::Answer answer{.channel = channel, .question = question, .ok = result.ok()};
     if (result.ok()) {
       answer.value = std::move(*result);

@@ -63,6 +63,8 @@ class Talk {
   ReplicaContext& context_;
   const Clock& clock_;
   bus::Channel channel_ = 0;
+  /// Counts the calls of follow(): channels have the same numbers on every connection.
+  std::uint64_t followed_ = 0;
   crdt::Listeners<const bus::Event&> events_;
   /// In order of registration; no list is empty.
   std::map<std::string, std::vector<std::shared_ptr<Answerer>>> answerers_;
