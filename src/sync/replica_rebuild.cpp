@@ -399,12 +399,16 @@ struct Replica::Lost {
 
 Replica::Lost Replica::find_lost(const Rebuilt& rebuilt, const Error& why) {
   Lost lost;
-  const std::optional<Kept> kept = std::exchange(before_, std::nullopt);
+  std::optional<Kept> kept = std::exchange(before_, std::nullopt);
   if (!kept || std::ranges::count(rebuilt.lost, true) == 0) return lost;
   if (why.reason() == "recreated") {
     // Another object's ids say nothing of what was done here.
     lost.before = value_of(*base_document(*kept, 0));
     lost.after = value_of(live_->doc());
+    // Writing went on since the journal was read.
+    kept->queue.clear();
+    for (const Outbox::Entry& entry : rebuilt.queue)
+      kept->queue.push_back({.relayed = entry.relayed, .update = entry.update});
     lost.refused = find_unsent(*kept);
     return lost;
   }

@@ -85,7 +85,8 @@ void Syncer::create_offline(const std::string& url) {
     const auto known = weak.lock();
     if (known) object = known->live();
     if (known && !saved.ok() && !known->confirmed()) {
-      known->forget(saved.error());
+      // Whoever subscribed meanwhile may have written: that is parked.
+      known->made() > 0 ? known->end(saved.error()) : known->forget(saved.error());
       object = saved.error();
     }
     creating(object);
