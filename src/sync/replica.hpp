@@ -161,6 +161,8 @@ class Replica final : public object::LiveObjectEvents,
 
   /// Its channel is no longer the room's: it asks for another.
   void refresh();
+  /// Whether it counts on its channel, and is not about to ask for another.
+  bool listens() const { return phase_ == Phase::kLive; }
 
   void on_up();
   void on_down();

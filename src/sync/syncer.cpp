@@ -125,13 +125,23 @@ void Syncer::on_body(bus::Body body) {
   } else if (std::holds_alternative<bus::Provisional>(body)) {
     requests_.prolong(id);
   } else {
-    bus::Channel opened = 0;
-    if (const auto* subscribed = std::get_if<bus::Subscribed>(&body)) opened = subscribed->channel;
-    if (const auto* created = std::get_if<bus::Created>(&body)) opened = created->channel;
-    requests_.answer(std::move(body));
-    // Whoever asked has given up the request, or the object, meanwhile.
-    if (opened != 0 && !channels_.contains(opened)) send(bus::Unsubscribe{.channel = opened});
+    on_answer(std::move(body));
   }
+}
+
+void Syncer::on_answer(bus::Body body) {
+  bus::Channel opened = 0;
+  if (const auto* subscribed = std::get_if<bus::Subscribed>(&body)) opened = subscribed->channel;
+  if (const auto* created = std::get_if<bus::Created>(&body)) opened = created->channel;
+  const auto* asked = std::get_if<bus::Subscribe>(requests_.find(bus::request_of(body)));
+  const auto known = asked != nullptr && asked->live ? replica(asked->url) : nullptr;
+  const bool displaced = known && known->listens();
+  requests_.answer(std::move(body));
+  // Whoever asked has given up the request, or the object, meanwhile.
+  if (opened != 0 && !channels_.contains(opened)) send(bus::Unsubscribe{.channel = opened});
+  // Granted or not, a subscription ends the one before without a word: also that of a copy which
+  // began after it was asked for.
+  if (displaced) known->refresh();
 }
 
 void Syncer::to_replica(const bus::Body& body) {
@@ -270,8 +280,10 @@ void Syncer::on_ended(Replica& replica) {
   const auto self = replica.shared_from_this();
   ended_.push_back(self);
   if (const auto found = replicas_.find(replica.url());
-      found != replicas_.end() && found->second == self)
+      found != replicas_.end() && found->second == self) {
     replicas_.erase(found);
+    on_not_created(replica, *replica.ended());  // Where its create still waits.
+  }
   forget_talk(replica.url());
   if (options_.hooks.on_ended && replica.ended())
     options_.hooks.on_ended(replica.url(), *replica.ended());

@@ -300,6 +300,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void request_value(bus::Body body, Repeat repeat, Done<Value> done);
   /// Runs `task` in a turn of its own, if the syncer is still there then.
   void later(std::function<void()> task);
+  void on_answer(bus::Body body);
   void to_replica(const bus::Body& body);
   void follow_talk(const std::string& url, bus::Channel channel);
   /// What is handled, heard and shown at an object goes with it to its new URL.

@@ -185,12 +185,10 @@ void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
   Result<bus::Subscribed> subscribed = expect<bus::Subscribed>(std::move(answer));
   std::shared_ptr<Replica> known = replica(url);
   Result<void> opened;
-  if (known) {  // It was created meanwhile.
-    // The answer's channel took the place of the replica's.
-    if (subscribed.ok()) known->refresh();
-  } else if (!subscribed.ok()) {
+  // It is known where it was created meanwhile.
+  if (!known && !subscribed.ok()) {
     opened = subscribed.error();
-  } else {
+  } else if (!known) {
     known = std::make_shared<Replica>(context(), url, make_doc(random_),
                                       store_ ? store_->journal(url) : nullptr);
     replicas_[url] = known;
