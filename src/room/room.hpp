@@ -157,7 +157,10 @@ class Room : public std::enable_shared_from_this<Room> {
   void heard(const bus::Message& message, const bus::Heard& request);
   /// Whoever asked `by` for that has heard of the no, or somebody asks again; the caller logs the
   /// head.
-  void forget_declined(std::string_view what, const std::string& by);
+  [[nodiscard]] std::optional<Declined> forget_declined(std::string_view what,
+                                                        const std::string& by);
+  /// REQUIRES: the head without it was logged. Should that fail, it is still to be told.
+  void announce_forgotten(const std::optional<Declined>& no);
   /// The object is theirs from here on. The old owner stays among the invited, unless they `leave`.
   /// kTooLarge: nothing changed.
   Result<void> give_to(const std::string& identity, bool leave, const std::string& author);

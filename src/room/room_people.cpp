@@ -34,8 +34,9 @@ void Room::invite(const bus::Message& message, const bus::Invite& request) {
   if (!identity.ok()) return refuse(message, identity.error());
   const Result<void> listed = enlist({*identity, message.identity, true});
   if (!listed.ok()) return refuse(message, listed.error());
-  forget_declined(bus::kInvitation, *identity);
+  const auto no = forget_declined(bus::kInvitation, *identity);
   log_head(message.identity);
+  announce_forgotten(no);
   announce(*identity, bus::Invitation{.url = url(), .from = message.identity});
   // Rules may name the invited: what sessions may write can have become more.
   rights_changed(message);
@@ -105,9 +106,10 @@ void Room::transfer(const bus::Message& message, const bus::Transfer& request) {
   }
   // Who offers it decides about it: what it has from its parent does not change meanwhile.
   head.leave_parent();
-  forget_declined(bus::kOwnership, *to);
+  const auto no = forget_declined(bus::kOwnership, *to);
   replace_offer(Offered{*to, message.identity, now + kOfferedForMs, request.leave},
                 message.identity);
+  announce_forgotten(no);
   announce(*to, head.offer());
   done();
 }
@@ -162,11 +164,13 @@ void Room::decline(const bus::Message& message, const bus::Decline& request) {
   if (ownership && head.offered && head.offered->to == by) asked_by = head.offered->from;
   if (!ownership && invited != nullptr && invited->pending) asked_by = invited->from;
   if (!asked_by.empty()) {
+    std::optional<Declined> oldest;
     if (head.declined.size() >= kDeclined)
-      forget_declined(head.declined.front().what, head.declined.front().by);
+      oldest = forget_declined(head.declined.front().what, head.declined.front().by);
     const Declined declined{asked_by, request.what, by, request.reason};
     head.declined.push_back(declined);
     ownership ? replace_offer(std::nullopt, by) : uninvite(by, message);
+    announce_forgotten(oldest);
     announce(asked_by, head.told(declined));
   }
   say(message.from, bus::Done{.request = request.request});
@@ -177,19 +181,25 @@ void Room::heard(const bus::Message& message, const bus::Heard& request) {
     return one.to == message.identity && one.what == request.what && one.by == request.by;
   });
   if (theirs) {
-    forget_declined(request.what, request.by);
+    const auto no = forget_declined(request.what, request.by);
     log_head(message.identity);
+    announce_forgotten(no);
   }
   say(message.from, bus::Done{.request = request.request});
 }
 
-void Room::forget_declined(std::string_view what, const std::string& by) {
+std::optional<Declined> Room::forget_declined(std::string_view what, const std::string& by) {
   Head& head = state_.head;
   const auto found = std::ranges::find_if(
       head.declined, [&](const Declined& one) { return one.what == what && one.by == by; });
-  if (found == head.declined.end()) return;
-  announce_over(found->to, head.told(*found));
+  if (found == head.declined.end()) return std::nullopt;
+  Declined no = std::move(*found);
   head.declined.erase(found);
+  return no;
+}
+
+void Room::announce_forgotten(const std::optional<Declined>& no) {
+  if (no) announce_over(no->to, state_.head.told(*no));
 }
 
 void Room::uninvite(const std::string& identity, const bus::Message& message) {
