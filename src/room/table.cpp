@@ -116,6 +116,7 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   Loading loading = std::move(loading_.extract(url).mapped());
   const std::shared_ptr<Room> room = attach(std::move(state));
   for (const auto& named : loading.named) join_family(*room, *named);
+  on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
   for (bus::Message& message : loading.waiting) ports_.bus.send(std::move(message));
 }
 
