@@ -12,8 +12,8 @@ using encoding::Writer;
 
 /// 1 had no offers of ownership, and nobody was kicked; 2 no offers of an owner who leaves, and
 /// forgot who said no; 3 forgot what was deleted before; 4 knew of no subdocuments; 5 forgot whose
-/// refused values replaced others.
-constexpr std::uint64_t kFormat = 6;
+/// refused values replaced others; 6 forgot which requests had made deleted objects.
+constexpr std::uint64_t kFormat = 7;
 
 /// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
 std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
@@ -68,6 +68,19 @@ access::Circumstances Head::circumstances(std::int64_t now_ms, const access::Pol
 bool Head::is_public() const {
   return access::is_anonymous(owner) && rules == access::Rules::open() && invited.empty() &&
          kicked.empty() && !offered && !parent;
+}
+
+void Head::succeed(const Head& tombstone) {
+  buried = tombstone.buried;
+  buried_nonces = tombstone.buried_nonces;
+  buried_nonces.push_back(tombstone.nonce);
+  if (buried_nonces.size() > kBuriedNonces) buried_nonces.erase(buried_nonces.begin());
+}
+
+bool Head::buries(const std::string& create_nonce) const {
+  if (create_nonce.empty()) return false;
+  return (deleted_ms && create_nonce == nonce) ||
+         std::ranges::count(buried_nonces, create_nonce) > 0;
 }
 
 std::shared_ptr<const Heritage> Head::for_subdocuments() const {
@@ -165,6 +178,8 @@ Bytes Head::encode() const {
     writer.var_string(identity);
     values.write_v1(writer);
   }
+  writer.var_uint(buried_nonces.size());
+  for (const std::string& one : buried_nonces) writer.var_string(one);
   return writer.take();
 }
 
@@ -237,6 +252,9 @@ Result<Head> Head::decode(ByteView bytes) {
     const std::string identity(reader.var_string());
     head.kept.emplace(identity, crdt::IdSet::read_v1(reader));
   }
+  const std::uint64_t nonces = format > 6 ? reader.var_uint() : 0;
+  for (std::uint64_t i = 0; i < nonces && !reader.failed(); ++i)
+    head.buried_nonces.emplace_back(reader.var_string());
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed, "a stored head is damaged: " + reader.error().message());

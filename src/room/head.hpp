@@ -109,6 +109,8 @@ struct Head {
   /// How far clients had written in objects that were deleted at this URL before. What plain Yjs
   /// clients still hold of those is never merged into this one. At most kBuriedClients.
   crdt::StateVector buried;
+  /// Of the requests that created those objects, the oldest first. At most kBuriedNonces.
+  std::vector<std::string> buried_nonces;
   /// When it was deleted. Such a head is kept, so that the URL stays gone.
   std::optional<std::int64_t> deleted_ms;
   /// The object whose subdocument this is, as long as it has its rights from there: owner, rules,
@@ -124,6 +126,10 @@ struct Head {
   access::Circumstances circumstances(std::int64_t now_ms, const access::Policy* policy) const;
   /// Whether it is as plain Yjs clients open rooms: everybody's, and nobody gave it other rights.
   bool is_public() const;
+  /// Takes the place of a deleted object, and keeps what that one knew of the dead.
+  void succeed(const Head& tombstone);
+  /// Whether the create with this nonce made an object here that was deleted.
+  bool buries(const std::string& create_nonce) const;
   Origin origin() const { return {url, incarnation}; }
   std::shared_ptr<const Heritage> for_subdocuments() const;
   /// Has these from its parent. REQUIRES: parent.

@@ -128,9 +128,9 @@ void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uin
     const bus::Message& message = waiting.front();
     const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
     if (const auto* request = std::get_if<bus::Create>(&message.body)) {
-      // Who repeats the request that made the deleted object, because the answer was lost, does not
+      // Who repeats the request that made a deleted object, because the answer was lost, does not
       // mean to revive it.
-      const bool repeated = gone && !request->nonce.empty() && request->nonce == tombstone->nonce;
+      const bool repeated = gone && tombstone->buries(request->nonce);
       if (repeated) refuse(message, Error(Code::kGone, url + " was deleted"));
       const bool created = !repeated && create(message, *request, base_seq, tombstone);
       waiting.pop_front();
@@ -157,7 +157,7 @@ bool RoomTable::create(const bus::Message& message, const bus::Create& request,
     return false;
   }
   Head head = new_head(std::move(creation->head), message.to, base_seq);
-  if (tombstone != nullptr) head.buried = tombstone->buried;
+  if (tombstone != nullptr) head.succeed(*tombstone);
   ObjectState state = make_state(std::move(head), ports_.random);
   const Result<void> guarded = state.guard_schema();
   SYNCLINE_CHECK(guarded.ok(), "a schema that was judged cannot be compiled");

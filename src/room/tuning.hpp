@@ -100,6 +100,10 @@ inline constexpr std::size_t kRefusedRangesOfOne = 500;
 /// bytes each. Of more, those with the smallest ids are forgotten: what they bring back is taken.
 inline constexpr std::size_t kBuriedClients = 2000;
 
+/// Earlier objects at a URL whose create is known when it is repeated; every head carries them.
+/// Past it: the oldest one's is taken for a new request.
+inline constexpr std::size_t kBuriedNonces = 16;
+
 // ---- requests
 
 /// Operations of one edit. Past it: 413.

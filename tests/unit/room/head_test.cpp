@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "room/authorship.hpp"
+#include "room/tuning.hpp"
 
 namespace syncline::room {
 namespace {
@@ -63,7 +64,7 @@ TEST(Head, RefusesEveryTruncationAndBytesAfterIt) {
 
 TEST(Head, SaysWhichVersionToRunForANewerFormat) {
   Bytes bytes = full_head().encode();
-  bytes[0] = 7;
+  bytes[0] = 8;
   const Result<Head> head = Head::decode(bytes);
   ASSERT_FALSE(head.ok());
   EXPECT_EQ(head.error().code(), Code::kUnavailable);
@@ -77,8 +78,9 @@ TEST(Head, ReadsTheFormatThatKnewNoOffersAndNoKicks) {
   before.declined.clear();
   before.buried = {};
   before.kept = {};
-  // No offer, nobody kicked, nobody said no, nothing deleted before, no parent, nothing kept.
-  EXPECT_EQ(Head::decode(as_format(1, before, 7)).value(), before);
+  // No offer, nobody kicked, nobody said no, nothing deleted before, no parent, nothing kept, no
+  // nonces.
+  EXPECT_EQ(Head::decode(as_format(1, before, 8)).value(), before);
 }
 
 TEST(Head, ReadsTheFormatThatForgotWhoSaidNo) {
@@ -89,8 +91,8 @@ TEST(Head, ReadsTheFormatThatForgotWhoSaidNo) {
   before.buried = {};
   before.kept = {};
   // The offer's flag, nobody kicked, nobody said no, nothing deleted before, no parent, nothing
-  // kept.
-  Bytes bytes = as_format(2, before, 7);
+  // kept, no nonces.
+  Bytes bytes = as_format(2, before, 8);
   bytes.push_back(0);  // nobody kicked
   EXPECT_EQ(Head::decode(bytes).value(), before);
 }
@@ -99,19 +101,35 @@ TEST(Head, ReadsTheFormatThatForgotWhatWasDeletedBefore) {
   Head before = full_head();
   before.buried = {};
   before.kept = {};
-  EXPECT_EQ(Head::decode(as_format(3, before, 4)).value(), before);
+  EXPECT_EQ(Head::decode(as_format(3, before, 5)).value(), before);
 }
 
 TEST(Head, ReadsTheFormatThatKnewNoSubdocuments) {
   Head before = full_head();
   before.kept = {};
-  EXPECT_EQ(Head::decode(as_format(4, before, 2)).value(), before);
+  EXPECT_EQ(Head::decode(as_format(4, before, 3)).value(), before);
 }
 
 TEST(Head, ReadsTheFormatThatForgotWhatWasKept) {
   Head before = full_head();
   before.kept = {};
-  EXPECT_EQ(Head::decode(as_format(5, before, 1)).value(), before);
+  EXPECT_EQ(Head::decode(as_format(5, before, 2)).value(), before);
+}
+
+TEST(Head, ReadsTheFormatThatForgotTheNoncesOfDeletedObjects) {
+  EXPECT_EQ(Head::decode(as_format(6, full_head(), 1)).value(), full_head());
+}
+
+TEST(Head, KeepsTheNoncesOfTheNewestDeletedObjects) {
+  Head head;
+  for (std::size_t i = 0; i <= kBuriedNonces; ++i) {
+    Head tombstone = head;
+    tombstone.nonce = std::to_string(i);
+    head.succeed(tombstone);
+  }
+  EXPECT_FALSE(head.buries("0"));
+  EXPECT_TRUE(head.buries("1"));
+  EXPECT_EQ(Head::decode(head.encode()).value(), head);
 }
 
 TEST(Head, OfASubdocumentSaysWhereItsRightsComeFromAndNotWhatTheyAre) {
