@@ -138,6 +138,7 @@ void Disk::carry_out(Append& append) {
   if (append.generation <= failed_generation_) return;
   if (!full_) {
     durable_.append(append.records);
+    if (watcher_) watcher_(append.records);
     stored_ticket_ = append.ticket;
     return;
   }

@@ -5,8 +5,10 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -40,6 +42,10 @@ class Disk {
 
   /// Puts a backup in the place of what is stored. REQUIRES: no storage is open.
   void restore(storage::Contents backup);
+
+  /// `watcher` sees each append at the moment it is stored.
+  using Watcher = std::function<void(std::span<const storage::Record>)>;
+  void watch(Watcher watcher) { watcher_ = std::move(watcher); }
 
   /// What survived, or would survive a crash now.
   const storage::Contents& durable() const { return durable_; }
@@ -84,6 +90,7 @@ class Disk {
   SeededRandom random_;
   bool full_ = false;
   storage::Contents durable_;
+  Watcher watcher_;
 
   std::deque<Call> calls_;
   std::size_t syncing_ = 0;              ///< how many of them the sync under way covers

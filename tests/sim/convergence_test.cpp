@@ -14,14 +14,14 @@ namespace {
 /// Of real time, where the environment does not say.
 constexpr double kSeconds = 10;
 
-void play_many(bool disorderly) {
-  const bool single = std::getenv("SYNCLINE_SIM_SEED") != nullptr;
+void play_many(ScenarioOptions options) {
+  if (std::getenv("SYNCLINE_SIM_SEED") != nullptr) options.trace = &std::cout;
   std::uint64_t messages = 0;
   std::uint64_t crashes = 0;
   std::uint64_t refusals = 0;
   std::uint64_t promises = 0;
   test::for_each_sim_seed(kSeconds, [&](std::uint64_t seed) {
-    Scenario scenario(seed, {.disorderly = disorderly, .trace = single ? &std::cout : nullptr});
+    Scenario scenario(seed, options);
     scenario.run();
     messages += scenario.messages();
     crashes += scenario.crashes();
@@ -32,9 +32,19 @@ void play_many(bool disorderly) {
             << promises << " promises kept\n";
 }
 
-TEST(Simulation, CopiesConvergeAndPromisesAreKept) { play_many(false); }
+TEST(Simulation, CopiesConvergeAndPromisesAreKept) { play_many({}); }
 
-TEST(Simulation, AlsoWhereLinksRepeatAndReorderMessages) { play_many(true); }
+TEST(Simulation, AlsoWhereLinksRepeatAndReorderMessages) { play_many({.disorderly = true}); }
+
+TEST(Simulation, ObjectsAndPeopleComeAndGo) { play_many({.lives = true}); }
+
+TEST(Simulation, TheyDoSoWhereLinksRepeatAndReorderMessages) {
+  play_many({.disorderly = true, .lives = true});
+}
+
+TEST(Simulation, ProcessesThatLastHoldNoMoreInTheEnd) {
+  play_many({.lives = true, .lasting = true});
+}
 
 // A mark was neither at the hub nor parked: an old backup had lost it, and a queued update that
 // left out its ids counted as having it. Found by this seed.

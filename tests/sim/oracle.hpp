@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/chronicle.hpp"
 #include "sim/plan.hpp"
 #include "storage/contents.hpp"
 #include "sync/replica.hpp"
@@ -85,6 +86,9 @@ class Oracle {
 
   std::size_t promises() const;
 
+  /// Of the URLs at which objects come and go; they are in no plan.
+  Chronicles& chronicles() { return chronicles_; }
+
  private:
   void check_promises(const std::string& url, const Value& tree) const;
   std::unique_ptr<crdt::Doc> check_object(const PlannedObject& planned,
@@ -94,6 +98,7 @@ class Oracle {
 
   const Plan& plan_;
   Promises promised_;
+  Chronicles chronicles_;
   bool went_back_ = false;
   /// What the marks of those begin with who may bring them again.
   std::set<std::string> again_;

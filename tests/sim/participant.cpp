@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "sim/heap.hpp"
+
 namespace syncline::sim {
 namespace {
 
@@ -32,16 +34,7 @@ Participant::Participant(simulation::Node& node, Shared& shared, std::size_t ind
   connector_ = tapped(shared.network.connector(node), witness_);
   sync::Syncer::Options options{
       .link = {.url = "ws://" + shared.hub + "/sync", .identity = identity_of(index), .token = {}}};
-  options.hooks.on_refused = [this](const std::string& url, const Error& error) {
-    ++shared_.refusals;
-    refused_.insert(url);
-    node_.world().trace([&] { return node_.name() + ": " + url + ": " + error.message(); });
-    // What was acknowledged before was settled when it was; all else is gone.
-    copies_[url].pending.clear();
-  };
-  options.hooks.on_offer = [this](const bus::Offer& offer) {
-    if (!offer.from.empty()) inherit(offer.url);
-  };
+  options.hooks = hooks();
   options.storage = storage_.get();
   if (storage_ && shared.plan.deciders.contains(index))
     options.on_conflict = [this](const Conflict& conflict) { return decide(conflict); };
@@ -53,6 +46,37 @@ Participant::Participant(simulation::Node& node, Shared& shared, std::size_t ind
   });
   for (const PlannedObject& planned : shared.plan.objects) get(planned);
   tick();
+  const Visitor::Options visiting{.participants = shared.plan.participants,
+                                  .keeps = storage_ != nullptr,
+                                  .disorderly = shared.disorderly};
+  for (auto& [url, chronicle] : shared.oracle.chronicles())
+    visitors_.try_emplace(url, node, *syncer_, calls_, chronicle, visiting);
+  if (!visitors_.empty()) visit();
+}
+
+sync::SyncerHooks Participant::hooks() {
+  sync::SyncerHooks hooks;
+  hooks.on_refused = [this](const std::string& url, const Error& error) {
+    node_.world().trace([&] { return node_.name() + ": " + url + ": " + error.message(); });
+    if (Visitor* const one = visitor(url)) return one->on_refused();
+    ++shared_.refusals;
+    refused_.insert(url);
+    // What was acknowledged before was settled when it was; all else is gone.
+    copies_[url].pending.clear();
+  };
+  hooks.on_offer = [this](const bus::Offer& offer) {
+    if (!offer.from.empty()) inherit(offer.url);
+  };
+  hooks.on_invitation = [this](const bus::Invitation& invitation) {
+    if (Visitor* const one = visitor(invitation.url)) one->on_invitation();
+  };
+  hooks.on_declined = [this](const bus::Declined& declined) {
+    if (Visitor* const one = visitor(declined.url)) one->on_declined(declined);
+  };
+  hooks.on_ended = [this](const std::string& url, const Error& why) {
+    if (Visitor* const one = visitor(url)) one->on_ended(why);
+  };
+  return hooks;
 }
 
 std::optional<DataObject> Participant::copy(const std::string& url) const {
@@ -78,6 +102,48 @@ bool Participant::shut_out(const std::string& url) const {
   return found != copies_.end() && found->second.denied;
 }
 
+// ---- coming and going ---------------------------------------------------------------------------
+
+Visitor* Participant::visitor(const std::string& url) {
+  const auto found = visitors_.find(url);
+  return found == visitors_.end() ? nullptr : &found->second;
+}
+
+void Participant::visit() {
+  for (auto& [url, one] : visitors_) shared_.quiet ? one.drop_held() : one.act();
+  // Often before the last call has reached any disk.
+  const Duration pause = random_.chance(0.4) ? milliseconds(3) : seconds(1);
+  visit_ = node_.after(random_.between(Duration{0}, pause), [this] { visit(); });
+}
+
+void Participant::leave() {
+  left_ = true;
+  tick_.reset();
+  visit_.reset();
+  copies_.clear();
+  for (auto& [url, one] : visitors_) one.let_go();
+  for (const std::string& url : syncer_->urls())
+    calls_.make<void>("leave " + url, {}, [&](auto done) { syncer_->unsubscribe(url, done); });
+}
+
+void Participant::drop_parked() {
+  for (const auto& [url, one] : visitors_) one.check_written(parked());
+  for (const Parked& one : syncer_->parked())
+    calls_.make<void>("drop", {}, [&](auto done) { syncer_->drop(one.url, one.id, done); });
+  // A copy that has ended is freed when the next one ends, and so is the last change that a hub
+  // sent: let the last be small ones.
+  const std::string last = "comm://sim/last-of-" + node_.name();
+  syncer_->create(last, Value::object(), {}, [this, last](const auto&) {
+    syncer_->edit(last, {}, {{"set", "/a", 1}}, [](const auto&) {});
+    calls_.make<void>("delete", {}, [&](auto done) { syncer_->remove(last, done); });
+  });
+}
+
+std::int64_t Participant::weigh_syncer() {
+  EXPECT_EQ(calls_.open(), 0U);
+  return bytes_freed_by([this] { syncer_.reset(); });
+}
+
 // ---- getting the objects ------------------------------------------------------------------------
 
 void Participant::get(const PlannedObject& planned) {
@@ -100,6 +166,7 @@ void Participant::create(const PlannedObject& planned) {
 }
 
 void Participant::got(const PlannedObject& planned, Result<sync::Syncer::Object> object) {
+  if (left_) return;
   Copy& copy = copies_[planned.url];
   if (!object.ok()) {
     copy.denied = object.error().code() == Code::kDenied;
@@ -136,7 +203,7 @@ void Participant::tick() {
 
 void Participant::settle_held() {
   for (const Parked& parked : syncer_->parked()) {
-    if (parked.id != 0) continue;
+    if (parked.id != 0 || visitors_.contains(parked.url)) continue;
     // From a backup of a time when it was not shared yet. What was written to it since is parked.
     if (parked.why.reason() == "exists" && !shared_.plan.deciders.contains(index_)) {
       get_anew(parked.url);
@@ -200,6 +267,7 @@ Resolution Participant::decide(const Conflict& conflict) {
     return node_.name() + " decides about " + to_pointer(conflict.path) + " of " + conflict.url +
            ": here " + text(conflict.local) + ", there " + text(conflict.remote);
   });
+  if (Visitor* const one = visitor(conflict.url)) return one->decide(conflict);
   // An object that exists was made by this very participant: before a backup was put back.
   if (conflict.cause == Conflict::Cause::kExists) return Resolution::merge();
   switch (random_.below(shared_.quiet ? 4 : 5)) {

@@ -11,6 +11,7 @@
 
 #include "sim/oracle.hpp"
 #include "sim/plan.hpp"
+#include "sim/visitor.hpp"
 #include "sim/witness.hpp"
 #include "simulation/network.hpp"
 #include "simulation/world.hpp"
@@ -78,7 +79,17 @@ class Participant {
   bool heard_refusal(const std::string& url) const { return refused_.contains(url); }
   void forget_refusals() { refused_.clear(); }
   /// Requests that wait for an answer.
-  std::size_t waiting() const { return witness_.waiting(); }
+  std::size_t waiting() const { return witness_.waiting() + calls_.open(); }
+  /// By URL.
+  const std::map<std::string, Visitor>& visitors() const { return visitors_; }
+
+  // The end of a run, in this order, with time between them.
+  /// Does nothing any more, and unsubscribes from everything.
+  void leave();
+  /// Checks that its visitors lost nothing, then drops what is parked.
+  void drop_parked();
+  /// Ends the syncer: how many bytes that held.
+  std::int64_t weigh_syncer();
 
  private:
   /// A change that waits to be acknowledged.
@@ -96,6 +107,10 @@ class Participant {
     std::vector<std::string> to_remove;
   };
 
+  sync::SyncerHooks hooks();
+  /// Null where the object is a planned one.
+  Visitor* visitor(const std::string& url);
+  void visit();
   void get(const PlannedObject& planned);
   void create(const PlannedObject& planned);
   void got(const PlannedObject& planned, Result<sync::Syncer::Object> object);
@@ -123,10 +138,14 @@ class Participant {
   /// Of the transaction that is being made: its marks, and whether it holds a forged one.
   std::vector<Pending> written_;
   bool forges_ = false;
+  bool left_ = false;
   Witness witness_;
   std::unique_ptr<storage::Storage> storage_;
   std::unique_ptr<transport::Connector> connector_;
   Handle tick_;
+  Handle visit_;
+  Calls calls_{node_};
+  std::map<std::string, Visitor> visitors_;
   std::unique_ptr<sync::Syncer> syncer_;
 };
 

@@ -7,7 +7,7 @@
 #include "bus/codec.hpp"
 #include "room/object_state.hpp"
 #include "sim/attacker.hpp"
-#include "sim/hub_process.hpp"
+#include "sim/heap.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sim {
@@ -17,6 +17,12 @@ using simulation::Node;
 using simulation::Partition;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
+
+/// What a hub and a syncer may hold once nobody follows anything, however long they ran.
+/// Up to 25 kB were seen.
+constexpr std::int64_t kAtRestBytes = 40 * 1024;
+/// What a process may hold when it crashes. Up to 325 kB were seen.
+constexpr std::int64_t kProcessBytes = 2048 * 1024;
 
 /// An acknowledgement covers what was refused, and relies on that having been said before.
 bool answers_an_update(ByteView message) {
@@ -76,6 +82,11 @@ Scenario::Scenario(std::uint64_t seed, ScenarioOptions options)
               .hub = kHub,
               .disorderly = options.disorderly,
               .recording = plan_.attacker ? &recording_ : nullptr} {
+  if (options.lasting) {
+    plan_.objects.clear();
+    plan_.attacker.reset();
+  }
+  if (options.lives) begin_chronicles();
   world_.trace([&] { return describe(plan_); });
   start_hub();
   participants_.resize(plan_.participants);
@@ -86,18 +97,31 @@ Scenario::Scenario(std::uint64_t seed, ScenarioOptions options)
     if (world_.random().chance(0.3)) change_clock(*nodes_[i]);
     start_participant(i);
   }
-  if (plan_.attacker)
-    world_.add_node("attacker").start([this](Node& node) {
-      return std::make_shared<Attacker>(node, shared_);
-    });
+  if (!plan_.attacker) return;
+  attacker_ = &world_.add_node("attacker");
+  attacker_->start([this](Node& node) { return std::make_shared<Attacker>(node, shared_); });
 }
 
 Scenario::~Scenario() {
   for (const auto& node : world_.nodes()) node->crash();
 }
 
+void Scenario::begin_chronicles() {
+  for (std::uint64_t i = 1 + world_.random().below(2); i > 0; --i) {
+    const std::string url = "comm://sim/v" + std::to_string(i);
+    oracle_.chronicles().emplace(url, url);
+  }
+  disk_.watch([this](std::span<const storage::Record> records) {
+    for (auto& [url, chronicle] : oracle_.chronicles()) chronicle.stored(records);
+  });
+}
+
 void Scenario::start_hub() {
-  hub_.start([this](Node& node) { return std::make_shared<HubProcess>(node, disk_, network_); });
+  hub_.start([this](Node& node) {
+    const auto process = std::make_shared<HubProcess>(node, disk_, network_);
+    hub_process_ = process;
+    return process;
+  });
 }
 
 void Scenario::start_participant(std::size_t index) {
@@ -111,7 +135,9 @@ void Scenario::start_participant(std::size_t index) {
 
 void Scenario::run() {
   change_links();
-  const Duration end = world_.now() + world_.random().between(seconds(5), seconds(40));
+  const Duration end =
+      world_.now() +
+      (options_.lasting ? seconds(400) : world_.random().between(seconds(5), seconds(40)));
   while (world_.now() < end && !::testing::Test::HasFailure()) {
     world_.run_for(world_.random().between(milliseconds(50), seconds(3)));
     one_fault();
@@ -126,7 +152,9 @@ void Scenario::run() {
   }
   EXPECT_EQ(differences, "") << "5 minutes after the last fault";
   check_silence();
+  if (!options_.lives) hub_.stop();
   check_disk();
+  if (options_.lives && !::testing::Test::HasFailure()) check_rest();
 }
 
 // ---- faults -------------------------------------------------------------------------------------
@@ -190,9 +218,9 @@ void Scenario::change_clock(Node& node) {
 }
 
 void Scenario::crash(Node& node) {
-  if (!node.alive()) return;
+  if (!node.alive() || options_.lasting) return;
   ++crashes_;
-  node.crash();
+  EXPECT_LE(bytes_freed_by([&] { node.crash(); }), kProcessBytes) << node.name();
   // Whatever anybody saw or was promised survived.
   if (&node == &hub_) oracle_.check(disk_.durable());
   world_.after(world_.random().between(Duration{0}, seconds(4)), [&node] {
@@ -203,7 +231,7 @@ void Scenario::crash(Node& node) {
 /// Takes a backup of a participant's disk; the next time, puts it back under a new process.
 void Scenario::put_back_a_backup(std::size_t index) {
   simulation::Disk* const disk = disks_[index];
-  if (disk == nullptr) return;
+  if (disk == nullptr || options_.lasting) return;
   const auto backup = backups_.find(index);
   if (backup == backups_.end()) {
     backups_.emplace(index, disk->durable());
@@ -221,7 +249,7 @@ void Scenario::put_back_a_backup(std::size_t index) {
 /// The same with the hub's disk. What came after the backup is lost there, and comes back from
 /// those who have it.
 void Scenario::put_back_the_hubs_backup() {
-  if (plan_.steals_ids) return;
+  if (plan_.steals_ids || options_.lasting) return;
   if (!hub_backup_) {
     for (const PlannedObject& planned : plan_.objects)
       if (!disk_.durable().load(planned.url)) return;
@@ -238,6 +266,7 @@ void Scenario::put_back_the_hubs_backup() {
   world_.trace([] { return std::string("hub: an old backup is put back"); });
   disk_.restore(std::move(hub_backup_->contents));
   oracle_.went_back(std::move(hub_backup_->promised));
+  for (auto& [url, chronicle] : oracle_.chronicles()) chronicle.went_back(disk_.durable());
   hub_backup_.reset();
   held_.clear();
   shared_.went_back = true;
@@ -301,12 +330,15 @@ void Scenario::make_peace() {
 // ---- checks -------------------------------------------------------------------------------------
 
 std::string Scenario::differences() const {
+  for (std::size_t i = 0; i < participants_.size(); ++i) {
+    const auto participant = participants_[i].lock();
+    if (!participant) return identity_of(i) + " does not run";
+    if (participant->waiting() > 0) return identity_of(i) + " waits for an answer";
+  }
   for (const PlannedObject& planned : plan_.objects) {
     std::optional<DataObject> first;
     for (std::size_t i = 0; i < participants_.size(); ++i) {
       const auto participant = participants_[i].lock();
-      if (!participant) return identity_of(i) + " does not run";
-      if (participant->waiting() > 0) return identity_of(i) + " waits for an answer";
       if (!planned.may_read(i)) {
         if (!participant->shut_out(planned.url))
           return identity_of(i) + " does not know that it may not read " + planned.url;
@@ -322,6 +354,9 @@ std::string Scenario::differences() const {
         return planned.url + ": the state vector at " + identity_of(i) + " differs";
     }
   }
+  for (const auto& participant : participants_)
+    for (const auto& [url, visitor] : participant.lock()->visitors())
+      if (std::string found = visitor.differences(disk_.durable()); !found.empty()) return found;
   return {};
 }
 
@@ -341,7 +376,6 @@ void Scenario::check_silence() {
 }
 
 void Scenario::check_disk() {
-  hub_.stop();
   const Oracle::Documents documents = oracle_.check(disk_.durable());
   const Oracle::Marks there = Oracle::marks_in(documents);
   for (std::size_t i = 0; i < participants_.size(); ++i)
@@ -366,6 +400,22 @@ void Scenario::check_disk() {
     const bool made_anew = shared_.went_back && shared_.refusals > 0;
     if (!attacked && !made_anew && !oracle_.may_be_twice()) check_nothing_is_twice(copy->get());
   }
+}
+
+/// Once everybody has left every object, nothing stays of all that happened.
+void Scenario::check_rest() {
+  world_.trace([] { return std::string("---- everybody leaves ----"); });
+  if (attacker_ != nullptr) attacker_->stop();
+  for (const auto& participant : participants_) participant.lock()->leave();
+  // Until dead connections are found, and then idle rooms unloaded.
+  world_.run_for(seconds(130));
+  for (const auto& participant : participants_) participant.lock()->drop_parked();
+  world_.run_for(seconds(1));
+  EXPECT_EQ(hub_process_.lock()->host.sessions(), participants_.size());
+  EXPECT_EQ(hub_process_.lock()->host.rooms().loaded(), 0U);
+  EXPECT_LE(bytes_freed_by([this] { hub_.crash(); }), kAtRestBytes);
+  for (const auto& participant : participants_)
+    EXPECT_LE(participant.lock()->weigh_syncer(), kAtRestBytes);
 }
 
 /// The hub has again what a copy held, or whoever has the copy was told that it is undone.

@@ -7,6 +7,7 @@
 #include <ostream>
 #include <vector>
 
+#include "sim/hub_process.hpp"
 #include "sim/oracle.hpp"
 #include "sim/participant.hpp"
 #include "sim/plan.hpp"
@@ -20,6 +21,11 @@ namespace syncline::sim {
 struct ScenarioOptions {
   /// Links also repeat and reorder messages, as no WebSocket does; but for answers to updates.
   bool disorderly = false;
+  /// Beside the planned objects others come and go (visitor.hpp). In the end everybody leaves, and
+  /// hub and syncers are weighed.
+  bool lives = false;
+  /// No planned objects, and no process ends, for many times as long: what leaks adds up.
+  bool lasting = false;
   std::ostream* trace = nullptr;
 };
 
@@ -41,6 +47,7 @@ class Scenario {
  private:
   static Plan draw_plan(simulation::SeededRandom& random);
 
+  void begin_chronicles();
   void start_hub();
   void start_participant(std::size_t index);
   void one_fault();
@@ -52,6 +59,7 @@ class Scenario {
   std::string differences() const;
   void check_silence();
   void check_disk();
+  void check_rest();
   void put_back_a_backup(std::size_t index);
   void put_back_the_hubs_backup();
   static void check_nothing_is_twice(const Value& tree);
@@ -85,6 +93,8 @@ class Scenario {
   std::vector<Held> held_;
   /// The processes that run now, by index; they are owned by their nodes.
   std::vector<std::weak_ptr<Participant>> participants_;
+  std::weak_ptr<HubProcess> hub_process_;
+  simulation::Node* attacker_ = nullptr;
   std::uint64_t crashes_ = 0;
 };
 

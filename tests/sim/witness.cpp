@@ -22,7 +22,10 @@ void Witness::sent(const bus::Body& body) {
           }
         },
         body);
-  if (recording_ != nullptr) recording_->add({options_.participant, object_of(body), body});
+  if (recording_ == nullptr) return;
+  // The attacker may have an owner's name, and would rightly be obeyed.
+  if (const std::string url = object_of(body); !oracle_.chronicles().contains(url))
+    recording_->add({options_.participant, url, body});
 }
 
 std::string Witness::object_of(const bus::Body& body) const {
@@ -52,6 +55,7 @@ bool Witness::heard(bus::Body& body, ByteView frame) {
   for (const std::string& mark : oracle_.forgeries(url, frame))
     EXPECT_TRUE(told_back || unplaced || is_forged_by(mark, options_.participant))
         << who << " was sent " << mark << " in \"" << bus::name_of(body) << "\"";
+  if (oracle_.chronicles().contains(url)) oracle_.chronicles().at(url).check_sent(who, frame);
   const bus::RequestId request = bus::request_of(body);
   if (request != 0 && !std::holds_alternative<bus::Provisional>(body)) {
     EXPECT_TRUE(waiting_.erase(request) == 1 || options_.disorderly)
