@@ -343,7 +343,8 @@ void SyncApiSession::deliver_to_nobody(const bus::Message& message) {
   if (found == asked_.end() || std::holds_alternative<bus::Provisional>(message.body)) return;
   const std::string url = found->second.url;
   asked_.erase(found);
-  if (!std::holds_alternative<bus::Refused>(message.body)) post(url, bus::Unsubscribe{});
+  // Also where it was refused: a subscription from before has no channel, and would go on.
+  post(url, bus::Unsubscribe{});
   end();
 }
 
