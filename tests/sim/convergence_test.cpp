@@ -52,5 +52,11 @@ TEST(Simulation, WhatAQueuedUpdateLeavesOutIsParkedWhereAnOldBackupLostIt) {
   Scenario(280087103, {}).run();
 }
 
+// A room was never unloaded: a session that had ended was refused a subscription, and kept the one
+// from before. Found by this seed.
+TEST(Simulation, ASessionThatEndedLeavesARoomThatRefusesItsLastRequest) {
+  Scenario(2002570, {.disorderly = true, .lives = true}).run();
+}
+
 }  // namespace
 }  // namespace syncline::sim

@@ -413,6 +413,9 @@ void Scenario::check_rest() {
   world_.run_for(seconds(1));
   EXPECT_EQ(hub_process_.lock()->host.sessions(), participants_.size());
   EXPECT_EQ(hub_process_.lock()->host.rooms().loaded(), 0U);
+  // Healing frees connections that have ended, which would count as the hub's.
+  network_.part({&hub_}, Partition::kStall);
+  network_.heal();
   EXPECT_LE(bytes_freed_by([this] { hub_.crash(); }), kAtRestBytes);
   for (const auto& participant : participants_)
     EXPECT_LE(participant.lock()->weigh_syncer(), kAtRestBytes);
