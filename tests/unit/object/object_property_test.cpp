@@ -294,9 +294,18 @@ class Swarm {
     member.replica.live->replace(std::move(doc), "refused");
   }
 
+  /// Out of order, what waits may rarely go on waiting though all has come: Yjs 13 does not try it
+  /// again either. Nothing new is brought here, so whatever was dropped stays missing.
+  static void try_pending_again(Replica& replica) {
+    const crdt::Doc& doc = replica.live->doc();
+    if (!doc.has_pending()) return;
+    bring(replica, {{replica.identity, share(doc.encode_state_as_update_v1(doc.state_vector()))}});
+  }
+
   void settle() {
     for (Member& member : members_) {
       while (!member.inbox.empty()) receive(member, 1 + dice_.roll(9));
+      if (!ordered_) try_pending_again(member.replica);
       member.check();
     }
     // What rebuilds dropped comes back, so that nothing waits for it for ever.
@@ -323,6 +332,8 @@ class Swarm {
 TEST(RandomPrograms, RecordsRetellEveryObjectAndCopiesAgree) {
   for_each_seed(10, [](std::uint64_t seed) { Swarm(seed).run(); });
 }
+
+TEST(RandomPrograms, WhatGoesOnWaitingAsInYjsIsAllThere) { Swarm(64096).run(); }
 
 }  // namespace
 }  // namespace syncline::test
