@@ -43,9 +43,13 @@ export class Presence extends Awareness {
     }
   }
 
-  /** Says the own state under a new clock: the others have heard that whoever said the last one is gone. */
+  /**
+   * Says the own state under a new clock: the others have heard that whoever said the last one is gone.
+   * Without one it says so, since by that the room holds the client id for this identity (docs/ACCESS.md).
+   */
   renew(): void {
     if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));
+    else this.send(encodeAwarenessUpdate(this, [this.clientID], new Map()));
   }
 
   /** The connection is gone, and the others with it. */
@@ -79,7 +83,7 @@ export class Presence extends Awareness {
   /** What y-protocols does with a timer for each. */
   private tend(): void {
     const age = (id: number): number => Date.now() - (this.meta.get(id)?.lastUpdated ?? 0);
-    if (age(this.clientID) >= outdatedTimeout / 2) this.renew();
+    if (this.isHere && age(this.clientID) >= outdatedTimeout / 2) this.renew();
     const silent = this.others.filter((id) => age(id) >= outdatedTimeout);
     undisturbed(() => removeAwarenessStates(this, silent, "timeout"));
   }

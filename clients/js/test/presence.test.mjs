@@ -28,7 +28,7 @@ scenario("idle objects have no timer and send nothing; those with a presence sha
   assert.equal(timers.size, 1);
   pass(15);
   await alice.ping();
-  assert.equal(hub.count("presence"), 6, "three were shown, and renewed once");
+  assert.equal(hub.count("presence"), 50 + 6, "each claimed its client id; three were shown, and renewed once");
   alice.close();
   assert.equal(timers.size, 0);
 });

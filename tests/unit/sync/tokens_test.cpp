@@ -230,9 +230,10 @@ TEST_F(TokensTest, ASessionEndsWithItsToken) {
 }
 
 TEST_F(TokensTest, ARevokedTokenEndsItsSessions) {
-  const auto alice = client(kAlice, Role::kWriter);
+  const std::string hers = token(kAlice, {{"**", Role::kWriter}});
+  const auto alice = client(hers);
   const auto bob = client(kBob, Role::kWriter);
-  verifier_.known.erase("token 0");
+  verifier_.known.erase(hers);
   host_.verify_again();
   executor_.run();
   ASSERT_TRUE(alice->closed);
