@@ -223,6 +223,12 @@ std::vector<Rule> owner_rules(std::vector<Who> readers) {
                 {Who{Who::Kind::kOwner, {}}})};
 }
 
+std::vector<Rule> open_rules() {
+  std::vector<Rule> rules = owner_rules({Who{}});
+  rules.push_back(allow(kWrite, {Who{}}));
+  return rules;
+}
+
 }  // namespace
 
 Result<std::vector<Who>> parse_who(const Value& value, const std::string& where) {
@@ -237,17 +243,24 @@ Result<std::vector<Who>> parse_who(const Value& value, const std::string& where)
 
 std::string_view name(Action action) { return kNames[static_cast<std::size_t>(action)]; }
 
-Rules Rules::owner() { return {"owner", Combine::kDenyOverrides, numbered(owner_rules({Who{}}))}; }
+// Made once, and shared by all objects that have them. Never destroyed: a program's syncer may
+// outlive what is static here.
+Rules Rules::owner() {
+  static const Rules& preset =
+      *new Rules("owner", Combine::kDenyOverrides, numbered(owner_rules({Who{}})));
+  return preset;
+}
 
 Rules Rules::open() {
-  std::vector<Rule> rules = owner_rules({Who{}});
-  rules.push_back(allow(kWrite, {Who{}}));
-  return {"open", Combine::kDenyOverrides, numbered(std::move(rules))};
+  static const Rules& preset = *new Rules("open", Combine::kDenyOverrides, numbered(open_rules()));
+  return preset;
 }
 
 Rules Rules::closed() {
-  return {"private", Combine::kDenyOverrides,
-          numbered(owner_rules({Who{Who::Kind::kOwner, {}}, Who{Who::Kind::kInvited, {}}}))};
+  static const Rules& preset =
+      *new Rules("private", Combine::kDenyOverrides,
+                 numbered(owner_rules({Who{Who::Kind::kOwner, {}}, Who{Who::Kind::kInvited, {}}})));
+  return preset;
 }
 
 Result<Rules> Rules::parse(const Value& value) {

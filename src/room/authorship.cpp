@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "crdt/inspect.hpp"
+
 namespace syncline::room {
 
 void Authorship::record(const crdt::Update& update, const crdt::StateVector& before,
@@ -12,6 +14,12 @@ void Authorship::record(const crdt::Update& update, const crdt::StateVector& bef
       if (one.kind != crdt::StructKind::kSkip)
         record(client, std::max(known, one.id.clock), one.id.clock + one.length, identity);
   }
+}
+
+void Authorship::record_since(const crdt::StateVector& before, const crdt::Doc& doc,
+                              std::string_view identity) {
+  for (const auto& [client, from] : before.clocks())
+    record(client, from, crdt::clock_of(doc, client), identity);
 }
 
 void Authorship::record(crdt::ClientId client, crdt::Clock from, crdt::Clock to,

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "access/verdict.hpp"
+#include "crdt/doc.hpp"
 #include "crdt/id.hpp"
 #include "crdt/update.hpp"
 #include "room/identity_table.hpp"
@@ -20,6 +21,9 @@ class Authorship final : public access::Authors {
   /// Records what `update` adds to a document that stands at `before`.
   void record(const crdt::Update& update, const crdt::StateVector& before,
               std::string_view identity);
+  /// Records what these clients have added to a document since they stood at `before`.
+  void record_since(const crdt::StateVector& before, const crdt::Doc& doc,
+                    std::string_view identity);
   /// Records units [from, to) of a client. What was recorded before stays as it was.
   void record(crdt::ClientId client, crdt::Clock from, crdt::Clock to, std::string_view identity);
 

@@ -152,7 +152,8 @@ Bytes encoded(const crdt::IdSet& set) {
 /// Whether a struct names no subdocument whose room the writer may not take. Those of a public room
 /// are public, too.
 Result<void> may_take_room(const crdt::Struct& one, const Head& head, const Writer& writer) {
-  return check_room_of(one, head.url, head.is_public() ? nullptr : writer.token);
+  if (one.kind != crdt::StructKind::kDoc || head.is_public()) return {};
+  return check_room_of(one, head.url, writer.token);
 }
 
 bool may_take_rooms(const crdt::Update& update, const Head& head, const Writer& writer) {

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/edits.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -108,7 +109,8 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
     SYNCLINE_CHECK(!violation, "a first state was judged before");
   }
   if (!first.empty()) {
-    share_rights(*initial, {author, message.token});
+    share_rights(rooms_of_subdocuments(*initial, url(), message.token.get()),
+                 {author, message.token});
     state_.authorship.record(*initial, {}, author);
     log_update(std::move(first), author, 0);
     outputs_.push(ChangeOutput{.seq = state_.seq});

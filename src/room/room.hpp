@@ -207,8 +207,8 @@ class Room : public std::enable_shared_from_this<Room> {
   void watch_the_clock();
 
   // Subdocuments (subdocuments.cpp).
-  /// The rooms of the subdocuments that an update brings get the rights that hold here.
-  void share_rights(const crdt::Update& update, const Namer& by);
+  /// The rooms of subdocuments that were put in get the rights that hold here.
+  void share_rights(const std::vector<std::string>& rooms, const Namer& by);
   /// The same for those that it has already, as it stops being everybody's.
   void share_rights_with_all(const std::shared_ptr<const access::Token>& token);
   void take_rights(std::shared_ptr<const Heritage> rights);
@@ -227,14 +227,20 @@ class Room : public std::enable_shared_from_this<Room> {
   void take(Member& member, std::uint64_t sequence, bool relayed, Judgement judgement);
   std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, const Member& member);
   Judgement judge_from(Member& member, bool relayed, crdt::Update update);
+  /// What has to be known of an update once the document has taken its contents over.
+  struct Brought {
+    crdt::StateVector before;        ///< where its clients stood
+    std::vector<std::string> rooms;  ///< of its subdocuments
+    crdt::IdSet collected;           ///< what others may hold, and is nothing here
+  };
+  Brought brought_by(const Member& member, bool relayed, const crdt::Update& update) const;
   /// Notes and logs what was applied: `relay` is what others are sent of it.
-  void log_taken(const Member& member, bool relayed, const Judgement& judgement,
-                 const crdt::StateVector& before, Bytes relay);
+  void log_taken(const Member& member, const Judgement& judgement, Brought brought, Bytes relay);
   void log_gone(const crdt::IdSet& gone, const std::string& author);
   void take_deletions(const Member& member, const crdt::Update& update);
   bool take_ahead(Member& member, crdt::Update ready);
   /// Applies; `relay` is what others are sent. A violation of the schema: nothing was applied.
-  std::optional<schema::Violation> apply(const crdt::Update& update, Bytes& relay);
+  std::optional<schema::Violation> apply(crdt::Update update, Bytes& relay);
   std::optional<schema::Violation> take_back_violation();
   /// Whether it takes as much memory as an object may.
   bool is_full();

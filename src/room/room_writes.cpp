@@ -6,6 +6,7 @@
 #include "room/deletions.hpp"
 #include "room/edits.hpp"
 #include "room/room.hpp"
+#include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -130,10 +131,10 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
     case Judgement::Outcome::kWaits:
       SYNCLINE_CHECK(false, "what waits is parked");
   }
-  const crdt::StateVector before = crdt::clocks_of(*state_.doc, judgement.update);
+  Brought brought = brought_by(member, relayed, judgement.update);
   Bytes relay;
   std::optional<bus::UpdateRefused> whole;
-  bool fits = !adds(judgement.update, before) || !is_full();
+  bool fits = !adds(judgement.update, brought.before) || !is_full();
   if (!fits && member.plain && relayed) {
     take_deletions(member, judgement.update);
     fits = !is_full();
@@ -141,7 +142,7 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
   }
   if (!fits) {
     whole = refusal_for(object_full(url(), ports_.object_bytes));
-  } else if (const auto violation = apply(judgement.update, relay)) {
+  } else if (const auto violation = apply(std::move(judgement.update), relay)) {
     whole = refusal_for(violation->error(url()));
     whole->paths = {to_pointer(violation->path)};
   }
@@ -152,14 +153,22 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
     return refuse(member, sequence, std::move(*whole));
   }
   const bool changed = !relay.empty();
-  log_taken(member, relayed, judgement, before, std::move(relay));
+  log_taken(member, judgement, std::move(brought), std::move(relay));
   SYNCLINE_CHECK(changed || !head_changed_, "what is new about the head came with something new");
   if (judgement.refusal) tell_refusal(member, sequence, std::move(*judgement.refusal));
   outputs_.push(ChangeOutput{changed ? state_.seq : 0, member.id, sequence});
 }
 
-void Room::log_taken(const Member& member, bool relayed, const Judgement& judgement,
-                     const crdt::StateVector& before, Bytes relay) {
+Room::Brought Room::brought_by(const Member& member, bool relayed,
+                               const crdt::Update& update) const {
+  Brought brought{.before = crdt::clocks_of(*state_.doc, update),
+                  .rooms = rooms_of_subdocuments(update, url(), member.token.get())};
+  if (relayed && !member.plain) brought.collected = collected(update, brought.before);
+  return brought;
+}
+
+void Room::log_taken(const Member& member, const Judgement& judgement, Brought brought,
+                     Bytes relay) {
   for (const crdt::ClientId client : judgement.held)
     state_.head.holders.add(client, member.identity);
   state_.head.refused.add(judgement.refused);
@@ -170,11 +179,11 @@ void Room::log_taken(const Member& member, bool relayed, const Judgement& judgem
   }
   head_changed_ = head_changed_ || !judgement.held.empty() || !judgement.refused.empty();
   if (relay.empty()) return;
-  share_rights(judgement.update, {member.identity, member.token});
-  state_.authorship.record(judgement.update, before, member.identity);
+  share_rights(brought.rooms, {member.identity, member.token});
+  state_.authorship.record_since(brought.before, *state_.doc, member.identity);
   log_update(std::move(relay), member.identity, member.id);
-  crdt::IdSet gone = judgement.refused;
-  if (relayed && !member.plain) gone.add(collected(judgement.update, before));
+  crdt::IdSet gone = std::move(brought.collected);
+  gone.add(judgement.refused);
   if (!gone.empty()) log_gone(gone, member.identity);
 }
 
@@ -190,13 +199,13 @@ void Room::log_gone(const crdt::IdSet& gone, const std::string& author) {
 /// judged again, and answered, when the rest can come. False: nothing was taken.
 bool Room::take_ahead(Member& member, crdt::Update ready) {
   if ((ready.structs.empty() && ready.deletes.empty()) || is_full()) return false;
-  const Judgement judgement = judge_from(member, true, std::move(ready));
+  Judgement judgement = judge_from(member, true, std::move(ready));
   if (judgement.outcome != Judgement::Outcome::kTaken || (judgement.refusal && !member.plain))
     return false;
-  const crdt::StateVector before = crdt::clocks_of(*state_.doc, judgement.update);
+  Brought brought = brought_by(member, true, judgement.update);
   Bytes relay;
-  if (apply(judgement.update, relay) || relay.empty()) return false;
-  log_taken(member, true, judgement, before, std::move(relay));
+  if (apply(std::move(judgement.update), relay) || relay.empty()) return false;
+  log_taken(member, judgement, std::move(brought), std::move(relay));
   outputs_.push(ChangeOutput{.seq = state_.seq});
   return true;
 }
@@ -207,13 +216,13 @@ void Room::take_deletions(const Member& member, const crdt::Update& update) {
   Bytes relay;
   crdt::Update deletions;
   deletions.deletes = deletions_of(update, *state_.doc);
-  if (apply(deletions, relay) || relay.empty()) return;
+  if (apply(std::move(deletions), relay) || relay.empty()) return;
   log_update(std::move(relay), member.identity, member.id);
   outputs_.push(ChangeOutput{.seq = state_.seq});
 }
 
-std::optional<schema::Violation> Room::apply(const crdt::Update& update, Bytes& relay) {
-  crdt::Applied applied = state_.doc->apply(update, {}, crdt::Relay::kYes);
+std::optional<schema::Violation> Room::apply(crdt::Update update, Bytes& relay) {
+  crdt::Applied applied = state_.doc->apply(std::move(update), {}, crdt::Relay::kYes);
   SYNCLINE_CHECK(!applied.pending, "a room never holds pending structs");
   relay = std::move(applied.update);
   return take_back_violation();

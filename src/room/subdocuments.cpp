@@ -61,10 +61,8 @@ Result<void> check_room_of(const crdt::Struct& one, const std::string& object,
                    ", where the token of whoever put it there does not let them write");
 }
 
-void Room::share_rights(const crdt::Update& update, const Namer& by) {
-  if (state_.head.is_public()) return;
-  const std::vector<std::string> urls = rooms_of_subdocuments(update, url(), by.token.get());
-  if (!urls.empty()) events_.on_subdocuments(*this, urls, by);
+void Room::share_rights(const std::vector<std::string>& rooms, const Namer& by) {
+  if (!rooms.empty() && !state_.head.is_public()) events_.on_subdocuments(*this, rooms, by);
 }
 
 void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& token) {

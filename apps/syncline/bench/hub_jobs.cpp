@@ -7,6 +7,7 @@
 
 #include "bench/jobs.hpp"
 #include "bench/tombstones.hpp"
+#include "crdt/inspect.hpp"
 #include "crdt/update.hpp"
 #include "room/authorship.hpp"
 #include "room/judgement.hpp"
@@ -44,12 +45,12 @@ void hub_update(RecordedRun& run) {
   std::size_t bytes = 0;
   run.timed([&] {
     for (const Bytes& update : updates) {
-      const room::Judgement judgement =
+      room::Judgement judgement =
           room::judge(crdt::decode_update_v1(update).value(), doc, head, authorship, writer);
       for (const crdt::ClientId client : judgement.held) head.holders.add(client, identity);
-      const crdt::StateVector before = doc.state_vector();
-      const crdt::Applied applied = doc.apply(judgement.update, {}, crdt::Relay::kYes);
-      authorship.record(judgement.update, before, identity);
+      const crdt::StateVector before = crdt::clocks_of(doc, judgement.update);
+      const crdt::Applied applied = doc.apply(std::move(judgement.update), {}, crdt::Relay::kYes);
+      authorship.record_since(before, doc, identity);
       bytes += applied.update.size();
     }
   });
