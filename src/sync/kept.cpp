@@ -2,9 +2,11 @@
 // numbers are never reused.
 #include "sync/kept.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.hpp"
+#include "crdt/inspect.hpp"
 #include "crdt/stored_state.hpp"
 #include "encoding/lib0.hpp"
 
@@ -359,11 +361,45 @@ void Kept::replay(JournalEntry entry) {
 
 // ---- snapshots ----
 
+namespace {
+
+/// Whether some of an update was written into a type that is gone from a document without a trace.
+bool has_lost_its_place(const Made& made, const crdt::Doc& doc) {
+  const auto is_gc = [&](const std::optional<crdt::ID>& id) {
+    const auto unit = id ? crdt::unit_at(doc, *id) : std::nullopt;
+    return unit && unit->is_gc();
+  };
+  const auto is_placeless = [&](const crdt::Struct& one) {
+    const auto* const id = std::get_if<crdt::ID>(&one.parent);
+    const auto holder = id != nullptr ? crdt::unit_at(doc, *id) : std::nullopt;
+    return is_gc(one.origin) || is_gc(one.right_origin) || (holder && holder->deleted);
+  };
+  const Result<crdt::Update> update = crdt::decode_update_v1(*made.update);
+  SYNCLINE_CHECK(update.ok(), "an update that was kept cannot be read");
+  return std::ranges::any_of(update->structs, [&](const auto& of) {
+    return std::ranges::any_of(of.second, is_placeless);
+  });
+}
+
+/// What the room has, as one stored document. What is deleted is forgotten, but not while something
+/// that was written into it is queued: if the room refuses that, it is parked under the path it
+/// had.
+Bytes fold_base(const Kept& kept) {
+  const std::unique_ptr<crdt::Doc> collected = base_document(kept, 0);
+  const auto is_placeless = [&](const Made& made) { return has_lost_its_place(made, *collected); };
+  if (std::ranges::none_of(kept.queue, is_placeless)) return collected->encode_stored_state();
+  crdt::Doc whole({.client = 0, .gc = false, .cleanup = false});
+  for (crdt::Update& update : base_updates(kept)) whole.apply(std::move(update));
+  return whole.encode_stored_state();
+}
+
+}  // namespace
+
 Bytes Kept::encode_snapshot() const {
   Writer writer;
   writer.var_uint(kFormat);
   if (!base.empty()) {
-    writer.var_bytes(base_document(*this, 0)->encode_stored_state());
+    writer.var_bytes(fold_base(*this));
   } else {
     writer.var_bytes(folded ? *folded : Bytes());
   }

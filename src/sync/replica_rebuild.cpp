@@ -112,10 +112,29 @@ void take(crdt::Doc& doc, const Outbox::Entry& entry) {
                  "an update of our own document cannot be read");
 }
 
-/// Whatever the room has said of what was written before.
+/// The last value of the key that a unit is a value of; nullopt for other units, and for none.
+std::optional<crdt::UnitView> value_beside(const crdt::UnitView* unit, const crdt::Doc& doc) {
+  if (unit == nullptr || !unit->key) return std::nullopt;
+  return crdt::value_at(doc, unit->parent, *unit->key);
+}
+
+/// Of the keys at which something is deleted, the values that the document itself put on top.
+crdt::DeleteSet own_values_at(const crdt::DeleteSet& deletes, const crdt::Doc& doc) {
+  crdt::DeleteSet values;
+  crdt::all_parts(doc, deletes, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+    const auto now = value_beside(unit, doc);
+    if (now && now->id.client == doc.client()) values.add(doc.client(), now->id.clock, now->length);
+    return true;
+  });
+  return values;
+}
+
+/// Whatever the room has said of what was written before. Whoever's value it takes away, what was
+/// written at that key earlier and put on top (put_on_top) goes with it.
 void take_as_written(crdt::Doc& doc, const Outbox::Entry& entry) {
   crdt::Update update = decoded(*entry.update);
   close_gaps(update, doc);
+  update.deletes.add(own_values_at(update.deletes, doc));
   doc.apply(std::move(update));
 }
 
@@ -169,8 +188,7 @@ crdt::IdSet put_on_top(crdt::Doc& doc, const Outbox::Entry& entry, const crdt::I
   crdt::IdSet hidden;
   crdt::all_parts(doc, emptied(decoded(*entry.update), doc),
                   [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
-                    const auto now = unit->key ? crdt::value_at(doc, unit->parent, *unit->key)
-                                               : std::optional<crdt::UnitView>();
+                    const auto now = value_beside(unit, doc);
                     if (now && undone.contains(now->id)) return true;
                     for (const auto& range : untaken.intersection(part))
                       hidden.add(part.client, range.clock, range.length);

@@ -187,6 +187,17 @@ TEST_P(RefusedMergeTest, SoIsWhatWasWrittenIntoSomethingThatIsGone) {
   EXPECT_EQ(parked().new_value, Value(1));
 }
 
+TEST_P(RefusedMergeTest, AlsoWhereSoMuchCameMeanwhileThatTheJournalWasFolded) {
+  meet_at([](const auto& place) { place["x"] = 1; },
+          [&](const auto& place) {
+            place.remove();
+            (*(*bob_)->board)["much"] = std::string(2 * sync::tuning::kJournalFoldBytes, 'm');
+            (*bob_)->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+          });
+  EXPECT_EQ(parked().path, (Path{"locked", "x"}));
+  EXPECT_EQ(parked().new_value, Value(1));
+}
+
 TEST_P(RefusedMergeTest, TheHookSeesWhatWasWritten) {
   std::vector<Conflict> conflicts;
   meet_at([](const auto& place) { place["x"] = 1; }, [](const auto& place) { place["x"] = 2; },
@@ -214,6 +225,38 @@ TEST_P(RefusedMergeTest, WhatIsRemovedBeforeTheRefusalIsHeardStaysRemoved) {
     for (const Change& change : parked.changes) EXPECT_EQ(change.type, Change::Type::kDelete);
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, RefusedMergeTest, ::testing::Range<std::uint64_t>(1, 9));
+
+/// The two write in turns; bob's values reach alice between her own, and before the refusals.
+class RefusedInTurnsTest : public RefusedMergeTest {};
+
+TEST_P(RefusedInTurnsTest, WhatIsParkedEndsWithHerLastWord) {
+  meet();
+  const syncline::Node place = (*(*alice_)->board)["locked"];
+  simulation::SeededRandom random(GetParam());
+  simulation::Link slow;
+  slow.delay_min = slow.delay_max = milliseconds(300);
+  network_.set_link(hub_, *alice_->node, slow);
+  // All of it before the first refusal has had her copy made anew, which takes four ways.
+  std::optional<Value> last;
+  for (int turn = 1; turn <= 12; ++turn) {
+    if (random.below(2) == 0) {
+      (*(*bob_)->board)["locked"] = -turn;
+    } else if (random.below(3) > 0) {
+      place = turn;
+      last = turn;
+    } else if (place.exists()) {
+      place.remove();
+      last.reset();
+    }
+    world_.run_for(milliseconds(20 + random.below(80)));
+  }
+  ASSERT_TRUE(until([&] { return in_step(); }));
+  std::optional<Value> resumed;
+  for (const Parked& parked : (*alice_)->syncer->parked())
+    for (const Change& change : parked.changes) resumed = change.new_value;
+  EXPECT_EQ(resumed, last);
+}
+INSTANTIATE_TEST_SUITE_P(Seeds, RefusedInTurnsTest, ::testing::Range<std::uint64_t>(1, 33));
 
 /// So many hundredths of a second pass between two writes of one place, which may not be written.
 class RefusedAgainTest : public RefusedPlaceTest,
