@@ -45,6 +45,7 @@ syncline_layer(crdt SOURCES
   delta.cpp
   inspect.cpp
   doc.cpp
+  tree_texts.cpp
   LINK lz4 zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.
