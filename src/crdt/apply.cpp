@@ -53,7 +53,8 @@ Applied Engine::apply_remote(Origin&& origin, Relay relay, const Body& body) {
   Applied result;
   // A callback's is cleaned up once this has returned.
   const bool nested = queued_ > 0;
-  transact(std::move(origin), false, [&](RunningTransaction& transaction) {
+  run(origin.is_null() ? nullptr : &origin, false, [&](RunningTransaction& transaction) {
+    // Also one that was open, or is used again.
     transaction.make_remote();
     typing.forget_caret();
     if (!nested) {
@@ -72,7 +73,7 @@ Applied Engine::apply(Update update, Origin origin, Relay relay) {
   }
   return apply_remote(std::move(origin), relay, [&](RunningTransaction& transaction) {
     const auto keystroke = keystroke_of(update);
-    if (keystroke && typing.apply(transaction, *keystroke)) return;
+    if (keystroke && !has_pending() && typing.apply(transaction, *keystroke)) return;
     read_update(transaction, std::move(update));
   });
 }
@@ -80,8 +81,24 @@ Applied Engine::apply(Update update, Origin origin, Relay relay) {
 Result<Applied> Engine::apply(ByteView bytes, UpdateFormat format, Origin&& origin, Relay relay,
                               wire::Bounds bounds) {
   if (Keystroke keystroke; format == UpdateFormat::kV1 && read_keystroke(bytes, keystroke)) {
-    return apply_keystroke(bytes, keystroke, std::move(origin), relay);
+    return apply_remote(std::move(origin), relay, [&](RunningTransaction& transaction) {
+      if (has_pending() || !typing.apply(transaction, keystroke))
+        read_keystroke_by_struct(transaction, bytes);
+    });
   }
+  return apply_any(bytes, format, std::move(origin), relay, bounds);
+}
+
+[[gnu::noinline]] void Engine::read_keystroke_by_struct(RunningTransaction& transaction,
+                                                        ByteView bytes) {
+  Result<Update> update = decode_update_v1(bytes);
+  SYNCLINE_CHECK(update.ok(), "a keystroke is an update");
+  read_update(transaction, std::move(update).value());
+}
+
+[[gnu::noinline]] Result<Applied> Engine::apply_any(ByteView bytes, UpdateFormat format,
+                                                    Origin&& origin, Relay relay,
+                                                    wire::Bounds bounds) {
   if (store.items().size() == 0 && !has_pending()) {
     Loader loader(*this);
     SYNCLINE_TRY_ASSIGN(whole, loader.read(bytes, format, bounds));
@@ -93,23 +110,6 @@ Result<Applied> Engine::apply(ByteView bytes, UpdateFormat format, Origin&& orig
   }
   SYNCLINE_TRY_ASSIGN(update, wire::read_update(bytes, format, bounds));
   return apply(wire::by_client(std::move(update)), std::move(origin), relay);
-}
-
-Result<Applied> Engine::apply_keystroke(ByteView bytes, const Keystroke& keystroke, Origin&& origin,
-                                        Relay relay) {
-  std::optional<Error> error;
-  Applied applied = apply_remote(std::move(origin), relay, [&](RunningTransaction& transaction) {
-    if (typing.apply(transaction, keystroke)) return;
-    // Its shape has been read; what can still be wrong is its size.
-    Result<Update> update = decode_update_v1(bytes);
-    if (update.ok()) {
-      read_update(transaction, std::move(update).value());
-    } else {
-      error = update.error();
-    }
-  });
-  if (error) return *std::move(error);
-  return applied;
 }
 
 std::size_t Engine::bytes() const {
@@ -314,7 +314,32 @@ void Engine::delete_range(RunningTransaction& transaction, ClientIndex owner, Cl
   }
 }
 
+bool Engine::follows(const Update& update) const {
+  if (update.structs.size() > 1) return false;
+  const auto is_here = [&](ClientId own, const ID* id) {
+    return id == nullptr || id->client == own || id->clock < store.state(id->client);
+  };
+  ID end;
+  for (const auto& [own, structs] : update.structs) {
+    end = {own, store.state(own)};
+    for (const Struct& item : structs) {
+      if (item.id.clock != end.clock || item.kind == StructKind::kSkip ||
+          !is_here(own, item.origin ? &*item.origin : nullptr) ||
+          !is_here(own, item.right_origin ? &*item.right_origin : nullptr) ||
+          !is_here(own, std::get_if<ID>(&item.parent))) {
+        return false;
+      }
+      end.clock += item.length;
+    }
+  }
+  return std::ranges::all_of(update.deletes.ranges(), [&](const auto& of) {
+    const Clock known = std::max(store.state(of.first), of.first == end.client ? end.clock : 0);
+    return of.second.empty() || of.second.back().end() <= known;
+  });
+}
+
 StateVector Engine::unmet(const Update& update) const {
+  if (follows(update)) return {};
   Rehearsal rehearsal(store);
   Schedule schedule(rehearsal, update.structs);
   schedule.run();

@@ -162,7 +162,7 @@ void Engine::put_value_behind(TypeState& of, Ref ref, const Value& value) {
   const Ref made = new_item({of.index, before.key(), ref, kNone});
   store.set_values(store[made], std::span(&value, 1));
   Client& owner = store.client(store[made].client());
-  owner.structs.append(made);
+  owner.structs.append(made, store[made]);
   ++owner.end;
   of.map.set(before.key(), made);
   before.right = made;

@@ -13,7 +13,12 @@ namespace syncline::crdt {
 void Engine::insert_plain(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
                           std::string_view text) {
   index = std::min(index, of.length);
-  if (may_change_in_place(of) && typing.insert(transaction, of, index, text)) return;
+  if (!may_change_in_place(of) || !typing.insert(transaction, of, index, text))
+    insert_by_struct(transaction, of, index, text);
+}
+
+[[gnu::noinline]] void Engine::insert_by_struct(RunningTransaction& transaction, TypeState& of,
+                                                std::uint64_t index, std::string_view text) {
   Spot spot{of.index, kNone, left_of(transaction, of, index), kNone};
   const Ref behind = spot.left == kNone ? of.first : store[spot.left].right;
   spot.right = next_visible(of, behind);
@@ -26,16 +31,21 @@ void Engine::insert_plain(RunningTransaction& transaction, TypeState& of, std::u
 void Engine::text_insert(TypeState& of, std::size_t index, std::string_view text,
                          const Attributes* attributes) {
   if (text.empty()) return;
-  change([&](RunningTransaction& transaction) {
-    if (!of.has_formats && (attributes == nullptr || attributes->empty())) {
-      return insert_plain(transaction, of, index, text);
-    }
-    RichEdit edit(*this, transaction, of);
-    attributes != nullptr ? edit.walk_to(index) : edit.jump_to(index);
-    const Attributes wanted = attributes != nullptr ? *attributes : edit.attributes();
-    const auto done = edit.insert(Value(text), wanted);
-    SYNCLINE_CHECK(done.ok(), "text can be inserted");
+  change([=, this, &of](RunningTransaction& transaction) {
+    if (of.has_formats || (attributes != nullptr && !attributes->empty()))
+      return insert_rich(transaction, of, index, text, attributes);
+    insert_plain(transaction, of, index, text);
   });
+}
+
+[[gnu::noinline]] void Engine::insert_rich(RunningTransaction& transaction, TypeState& of,
+                                           std::size_t index, std::string_view text,
+                                           const Attributes* attributes) {
+  RichEdit edit(*this, transaction, of);
+  attributes != nullptr ? edit.walk_to(index) : edit.jump_to(index);
+  const Attributes wanted = attributes != nullptr ? *attributes : edit.attributes();
+  const auto done = edit.insert(Value(text), wanted);
+  SYNCLINE_CHECK(done.ok(), "text can be inserted");
 }
 
 Result<void> Engine::text_embed(TypeState& of, std::size_t index, Input embed,
@@ -63,21 +73,24 @@ Result<void> Engine::text_format(TypeState& of, std::size_t index, std::size_t l
 
 void Engine::text_remove(TypeState& of, std::size_t index, std::size_t length) {
   if (length == 0) return;
-  change([&](RunningTransaction& transaction) { remove_text(transaction, of, index, length); });
+  change([=, this, &of](RunningTransaction& transaction) {
+    if (of.has_formats) return remove_rich(transaction, of, index, length);
+    if (index >= of.length) return;
+    std::uint64_t left_over = std::min<std::uint64_t>(length, of.length - index);
+    if (may_change_in_place(of)) left_over = typing.erase(transaction, of, index, left_over);
+    if (left_over > 0) remove_by_struct(transaction, of, index, left_over);
+  });
 }
 
-void Engine::remove_text(RunningTransaction& transaction, TypeState& of, std::size_t index,
-                         std::size_t length) {
-  if (of.has_formats) {
-    RichEdit edit(*this, transaction, of);
-    edit.jump_to(index);
-    return edit.remove(length);
-  }
-  if (index >= of.length) return;
-  length = std::min<std::uint64_t>(length, of.length - index);
-  std::uint64_t left_over =
-      may_change_in_place(of) ? typing.erase(transaction, of, index, length) : length;
-  if (left_over == 0) return;
+[[gnu::noinline]] void Engine::remove_rich(RunningTransaction& transaction, TypeState& of,
+                                           std::size_t index, std::size_t length) {
+  RichEdit edit(*this, transaction, of);
+  edit.jump_to(index);
+  edit.remove(length);
+}
+
+[[gnu::noinline]] void Engine::remove_by_struct(RunningTransaction& transaction, TypeState& of,
+                                                std::size_t index, std::uint64_t left_over) {
   const auto place = find_position(of, index);
   Ref ref = place.item;
   if (place.offset > 0) ref = split(transaction, ref, place.offset);

@@ -286,7 +286,7 @@ void Engine::encode_in_place(const RunningTransaction& transaction, Bytes& updat
   Typed typed;
   if (!clients.empty()) {
     const StructList& structs = store.client(clients[0].client).structs;
-    const Item& run = store[structs.at(structs.last())];
+    const Item& run = store[structs.back()];
     const Clock before = clients[0].before;
     typed.first = {run.client(), before};
     typed.origin = run.clock() < before ? Unit{run.client(), before - 1} : run.origin();
@@ -329,7 +329,11 @@ void Engine::write_small(const Typed& typed, std::span<const RunningTransaction:
     put_id(typed.origin, wire::kHasOrigin);
     put_id(typed.right_origin, wire::kHasRightOrigin);
     at = put_var_uint(at, typed.text.size());
-    at = std::copy(typed.text.begin(), typed.text.end(), at);
+    if (typed.text.size() == 1) {
+      *at++ = static_cast<std::uint8_t>(typed.text[0]);
+    } else {
+      at = std::copy(typed.text.begin(), typed.text.end(), at);
+    }
   }
   *at++ = deleted.empty() ? 0 : 1;
   if (!deleted.empty()) {

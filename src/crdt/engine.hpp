@@ -134,7 +134,8 @@ class Engine {
   }
   /// Ends the open transaction. Throws the first exception of its callbacks.
   void close() {
-    if (listened_to || !open_->blank() || queued_ != 1) return close_telling();
+    if (listened_to || queued_ != 1) return close_telling();
+    if (!open_->blank()) return close_changed();
     // All that it did was at the caret, as with most, and nobody hears of it.
     queued_ = 0;
     unused_ = std::exchange(open_, nullptr);
@@ -367,22 +368,15 @@ class Engine {
   class Loader;
 
   // transact.cpp
+  /// One that is used again is local until its body says otherwise: nobody is told of its
+  /// beginning.
   RunningTransaction& begin(Origin* origin, bool local, std::exception_ptr& error) {
-    if (origin == nullptr && local && reopen() != nullptr) return *open_;
-    typing.begin_transaction();
-    unused_ = nullptr;
-    if (queued_ == queue_.size()) queue_another();
-    RunningTransaction& begun = *queue_[queued_++];
-    open_ = &begun;
-    begun.begin(origin, local, ++serial_);
-    if (callbacks != nullptr) {
-      tell_begin(begun, error);
-      // Who was called may have typed, and the body has passed the door already.
-      settle();
-    }
-    return begun;
+    return origin == nullptr && reopen() != nullptr ? *open_ : begin_anew(origin, local, error);
   }
-  void queue_another();
+  RunningTransaction& begin_anew(Origin* origin, bool local, std::exception_ptr& error);
+  /// The two ways of close() that are not the shortest: of the only transaction there is where
+  /// nobody listens, and of all.
+  void close_changed();
   void close_telling();
   void end(RunningTransaction& transaction, std::exception_ptr& error);
   /// Whether updates of format 1 are all that anybody hears of transactions.
@@ -465,8 +459,14 @@ class Engine {
   // apply.cpp
   template <typename Body>
   Applied apply_remote(Origin&& origin, Relay relay, const Body& body);
-  Result<Applied> apply_keystroke(ByteView bytes, const Keystroke& keystroke, Origin&& origin,
-                                  Relay relay);
+  /// What is no keystroke. Apart, so that those save no registers for it.
+  Result<Applied> apply_any(ByteView bytes, UpdateFormat format, Origin&& origin, Relay relay,
+                            wire::Bounds bounds);
+  /// One that cannot be made in place.
+  void read_keystroke_by_struct(RunningTransaction& transaction, ByteView bytes);
+  /// Whether an update goes on where one client stands, and needs nothing that is not here, as
+  /// nearly all do: that takes no Schedule to find out.
+  bool follows(const Update& update) const;
   void read_update(RunningTransaction& transaction, Update update);
   PendingStructs integrate_structs(RunningTransaction& transaction, Update& update);
   void add_pending(PendingStructs waiting);
@@ -554,7 +554,14 @@ class Engine {
   Ref end_at(RunningTransaction& transaction, SequenceIndex::Place place);
   void insert_plain(RunningTransaction& transaction, TypeState& type, std::uint64_t index,
                     std::string_view text);
-  void remove_text(RunningTransaction& transaction, TypeState& type, std::size_t index,
+  /// What cannot be done in place. Apart, so that what can saves no registers for it.
+  void insert_by_struct(RunningTransaction& transaction, TypeState& type, std::uint64_t index,
+                        std::string_view text);
+  void insert_rich(RunningTransaction& transaction, TypeState& type, std::size_t index,
+                   std::string_view text, const Attributes* attributes);
+  void remove_by_struct(RunningTransaction& transaction, TypeState& type, std::size_t index,
+                        std::uint64_t left_over);
+  void remove_rich(RunningTransaction& transaction, TypeState& type, std::size_t index,
                    std::size_t length);
   Result<void> apply_delta(RunningTransaction& transaction, TypeState& type, Delta&& delta);
 

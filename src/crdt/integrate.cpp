@@ -69,7 +69,7 @@ Ref Engine::split(RunningTransaction& transaction, Ref left, std::uint64_t offse
 
 Ref Engine::cut(RunningTransaction& transaction, Ref left_ref, std::uint64_t offset) {
   StructList& structs = store.client(store[left_ref].client()).structs;
-  const StructList::Position at = structs.position_of(left_ref);
+  const StructList::Position at = structs.position_of(left_ref, store[left_ref]);
   const Ref right_ref = store.take();
   Item& left = store[left_ref];
   Item& right = store[right_ref];
@@ -201,10 +201,7 @@ void Engine::link(RunningTransaction& transaction, Ref ref) {
   } else {
     parent.last = ref;
   }
-  if (item.key() != kNone) return;
-  ++parent.items;
-  parent.length += item.visible_length();
-  if (parent.positions) parent.positions->insert(ref);
+  if (item.key() == kNone) parent.add(ref, item, item.visible_length());
 }
 
 void Engine::append_structs(RunningTransaction& transaction, ClientIndex owner_index, Ref first,
@@ -212,7 +209,7 @@ void Engine::append_structs(RunningTransaction& transaction, ClientIndex owner_i
   restructured(transaction);
   Client& owner = store.client(owner_index);
   for (std::size_t i = cleaned_; i < queued_; ++i) queue_[i]->touch(owner_index, owner.end);
-  count == 1 ? owner.structs.append(first) : owner.structs.append(first, count);
+  count == 1 ? owner.structs.append(first, store[first]) : owner.structs.append(first, count);
   owner.end = store[first + count - 1].end();
 }
 

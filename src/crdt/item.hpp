@@ -144,6 +144,15 @@ class Item : public PackedItem {
     origin_ = clock_ - 1;
   }
 
+  /// Moves the units from `offset` on to a new item, which is a copy otherwise. REQUIRES: an ASCII
+  /// string.
+  void cut_into(Item& rest, std::uint64_t offset) {
+    rest = *this;
+    rest.begin_at(clock() + offset);
+    rest.set_content(content() + offset);
+    set_length(offset);
+  }
+
   /// The unit to the left when this was made; kNowhere: the list's start.
   Unit origin() const {
     if (is_boxed()) return box()->origin;

@@ -17,14 +17,15 @@ struct Keystroke {
   ID id;
   /// UTF-8 without surrogates; empty: `deleted` units from `id` on go away.
   std::string_view text;
+  bool ascii = true;
   /// Of a text, one at least.
   std::optional<ID> origin;
   std::optional<ID> right_origin;
   std::uint64_t deleted = 0;
 };
 
-/// Reads one into `result`, which is empty. False: the update is of another shape, or malformed;
-/// Update's decoders say which.
+/// Reads one into `result`, which is empty. True: Update's decoders read the same, without an
+/// error. False: the update is of another shape, or malformed; they say which.
 bool read_keystroke(ByteView update_v1, Keystroke& result);
 std::optional<Keystroke> keystroke_of(const Update& update);
 

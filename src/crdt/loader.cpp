@@ -59,8 +59,7 @@ inline Ref Engine::Loader::take(Section& section) {
     item.set_length(length);
     item.kind = StructKind::kDeleted;
   } else {
-    store_.set_string(item, it.text.text, it.text.ascii);
-    length = item.length();
+    length = StructStore::set_string(store_.client(section.client), item, it.text);
   }
   section.end = it.id.clock + length;
   return length;

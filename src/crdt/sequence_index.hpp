@@ -31,12 +31,11 @@ class SequenceIndex {
   /// Indexes the list that begins with `start`. REQUIRES: pool and table outlive the index.
   SequenceIndex(const Pool<Item>& items, LeafTable& leaf_of, Ref start);
 
-  /// An item came into the list.
-  void insert(Ref ref) {
-    const Item& item = items_[ref];
+  /// An item came into the list, with so many visible units.
+  void insert(Ref ref, const Item& item, std::uint64_t units) {
     const std::uint32_t leaf = leaf_of_[item.left != kNone ? item.left : item.right];
     if (item.left == kNone) leaves_[leaf].first = ref;
-    add(leaf, item.visible_length());
+    add(leaf, units);
     put(ref, leaf);
   }
   /// The end of an item was cut off and became the one to its right.

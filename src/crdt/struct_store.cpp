@@ -36,8 +36,8 @@ StructList::Position StructList::find(Clock clock) const {
   return hint_;
 }
 
-StructList::Position StructList::position_of(Ref ref) const {
-  const Clock clock = clock_of(ref);
+StructList::Position StructList::position_of(Ref ref, const Item& item) const {
+  const Clock clock = item.clock();
   const std::uint32_t index = block_of(clock);
   const Block& block = blocks_[index];
   if (block.listed.empty()) return {index, ref - block.from};
@@ -106,7 +106,7 @@ void StructStore::clear() {
 }
 
 ClientIndex StructStore::intern_another(ClientId id) {
-  if (index_of(id) != kNone) return last_found_;
+  if (search(id) != kNone) return last_found_;
   last_found_ = static_cast<ClientIndex>(clients_.size());
   clients_.emplace_back(id, items_);
   ids_.push_back(id);
@@ -120,8 +120,7 @@ ClientIndex StructStore::intern_another(ClientId id) {
   return last_found_;
 }
 
-ClientIndex StructStore::index_of(ClientId id) const {
-  if (last_found_ < clients_.size() && clients_[last_found_].id == id) return last_found_;
+ClientIndex StructStore::search(ClientId id) const {
   if (ids_.size() > kScanned) {
     const auto found = by_id_->find(id);
     if (found == by_id_->end()) return kNone;

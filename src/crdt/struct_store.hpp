@@ -41,7 +41,7 @@ class StructList {
   /// The struct that holds `clock`. REQUIRES: one does (below the client's end).
   Position find(Clock clock) const;
   /// Where a struct of the list is; reads no other.
-  Position position_of(Ref ref) const;
+  Position position_of(Ref ref, const Item& item) const;
   Ref at(Position position) const { return blocks_[position.block].at(position.slot); }
   bool is_first(Position position) const { return position.block == 0 && position.slot == 0; }
   /// The next and previous place; next of the last is past the end (is_end).
@@ -58,6 +58,8 @@ class StructList {
   bool is_end(Position position) const { return position.block == blocks_.size(); }
   Position first() const { return {0, 0}; }
   Position last() const { return previous({static_cast<std::uint32_t>(blocks_.size()), 0}); }
+  /// The last one. REQUIRES: there is one.
+  Ref back() const { return blocks_.back().at(blocks_.back().count - 1); }
   /// How many there are from a place on.
   std::uint64_t count_from(Position from) const {
     std::uint64_t count = 0;
@@ -82,12 +84,12 @@ class StructList {
   /// Adds structs that follow each other in the pool, with their clocks set. REQUIRES: they come
   /// after all others.
   void append(Ref first, std::uint32_t count);
-  void append(Ref ref) {
+  void append(Ref ref, const Item& item) {
     if (blocks_.empty() || blocks_.back().listed.empty() ||
         blocks_.back().count == tuning::kStructBlock) {
       return append(ref, 1);
     }
-    blocks_.back().listed.push_back(listed(ref));
+    blocks_.back().listed.push_back({narrow(item.clock()), ref});
     hint_ = {static_cast<std::uint32_t>(blocks_.size() - 1), blocks_.back().count++};
   }
   /// The struct that begins at `from` is about to begin at `to`, between its neighbours still.
@@ -214,12 +216,9 @@ class StructStore {
   void release(Ref ref) { items_.release(ref); }
 
   /// The number of a client, given one if it is new.
-  ClientIndex intern(ClientId id) {
-    if (last_found_ < clients_.size() && clients_[last_found_].id == id) return last_found_;
-    return intern_another(id);
-  }
+  ClientIndex intern(ClientId id) { return was_last(id) ? last_found_ : intern_another(id); }
   /// kNone where nothing of the client was ever here.
-  ClientIndex index_of(ClientId id) const;
+  ClientIndex index_of(ClientId id) const { return was_last(id) ? last_found_ : search(id); }
   /// In a row of their own, since conflicts are decided by them.
   ClientId client_id(ClientIndex index) const { return ids_[index]; }
   Client& client(ClientIndex index) { return clients_[index]; }
@@ -236,8 +235,8 @@ class StructStore {
     return structs.at(structs.find(clock));
   }
   Ref find(Unit unit) const { return find(unit.client, unit.clock); }
-  ID id_of(Unit unit) const { return {clients_[unit.client].id, unit.clock}; }
-  ID id_of(const Item& item) const { return {clients_[item.client()].id, item.clock()}; }
+  ID id_of(Unit unit) const { return {ids_[unit.client], unit.clock}; }
+  ID id_of(const Item& item) const { return id_of(item.first()); }
   IdRange range_of(const Item& item) const {
     return {clients_[item.client()].id, item.clock(), item.length()};
   }
@@ -260,17 +259,20 @@ class StructStore {
   /// REQUIRES: `item.client` is set, its clock is the
   /// client's end.
   void set_string(Item& item, std::string_view text) {
-    set_string(item, text, encoding::is_ascii(text));
+    set_string(clients_[item.client()], item, {text, encoding::is_ascii(text)});
   }
-  void set_string(Item& item, std::string_view text, bool ascii) {
-    TextArena& arena = clients_[item.client()].text;
-    SYNCLINE_CHECK(text.size() < kNone, "one text of less than 4 GiB");
-    item.set_length(ascii ? text.size() : encoding::utf16_length(text), text.size());
-    item.set_content(arena.size());
+  /// The same for who has its client at hand. Returns its units.
+  static std::uint64_t set_string(Client& owner, Item& item, encoding::TextView text) {
+    const std::size_t bytes = text.text.size();
+    SYNCLINE_CHECK(bytes < kNone, "one text of less than 4 GiB");
+    const std::uint64_t units = text.ascii ? bytes : encoding::utf16_length(text.text);
+    item.set_length(units, bytes);
+    item.set_content(owner.text.size());
     item.kind = StructKind::kString;
     item.countable = true;
-    item.ascii = ascii;
-    arena.append(text);
+    item.ascii = text.ascii;
+    owner.text.append(text.text);
+    return units;
   }
   void set_values(Item& item, std::span<const Value> values);
   /// One more. REQUIRES: the item's values are the last of its client.
@@ -327,6 +329,8 @@ class StructStore {
   }
   void rewrite_text(Client& client);
   void rewrite_values(Client& client);
+  bool was_last(ClientId id) const { return last_found_ < ids_.size() && ids_[last_found_] == id; }
+  ClientIndex search(ClientId id) const;
   ClientIndex intern_another(ClientId id);
   /// Gives the item this text, at the arena's end. What it had before is left to the caller.
   void move_text(Item& item, std::uint64_t units, std::string_view text);

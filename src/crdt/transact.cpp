@@ -14,7 +14,20 @@
 
 namespace syncline::crdt {
 
-void Engine::queue_another() { queue_.push_back(std::make_unique<RunningTransaction>(doc, store)); }
+RunningTransaction& Engine::begin_anew(Origin* origin, bool local, std::exception_ptr& error) {
+  typing.begin_transaction();
+  unused_ = nullptr;
+  if (queued_ == queue_.size()) queue_.push_back(std::make_unique<RunningTransaction>(doc, store));
+  RunningTransaction& begun = *queue_[queued_++];
+  open_ = &begun;
+  begun.begin(origin, local, ++serial_);
+  if (callbacks != nullptr) {
+    tell_begin(begun, error);
+    // Who was called may have typed, and the body has passed the door already.
+    settle();
+  }
+  return begun;
+}
 
 void Engine::tell_begin(RunningTransaction& begun, std::exception_ptr& error) {
   if (queued_ == 1) {
@@ -31,10 +44,30 @@ void Engine::tell(Listeners<Transaction&> Callbacks::* which, RunningTransaction
   });
 }
 
-inline void Engine::end(RunningTransaction& transaction, std::exception_ptr& error) {
+void Engine::close_and_throw(std::exception_ptr error) {
+  end(*open_, error);
+  std::rethrow_exception(error);
+}
+
+[[gnu::noinline]] void Engine::close_changed() {
+  RunningTransaction& transaction = *open_;
+  if (typing.behind() || relays(transaction) || !ends_quietly(transaction)) return close_telling();
+  open_ = nullptr;
+  close_in_place(transaction);
+}
+
+[[gnu::noinline]] void Engine::close_telling() {
+  std::exception_ptr error;
+  RunningTransaction& transaction = *open_;
   if (queued_ == 1 && transaction.blank() && typing.tells_little() && only_updates_heard()) {
-    return tell_typed(transaction, error);
+    tell_typed(transaction, error);
+  } else {
+    end(transaction, error);
   }
+  if (error) std::rethrow_exception(error);
+}
+
+void Engine::end(RunningTransaction& transaction, std::exception_ptr& error) {
   settle();
   open_ = nullptr;
   if (queued_ == 1 && ends_quietly(transaction)) {
@@ -50,27 +83,15 @@ inline void Engine::end(RunningTransaction& transaction, std::exception_ptr& err
   if (queue_.front().get() == &transaction) clean_up_all(error);
 }
 
-void Engine::close_and_throw(std::exception_ptr error) {
-  end(*open_, error);
-  std::rethrow_exception(error);
-}
-
-[[gnu::noinline]] void Engine::close_telling() {
-  std::exception_ptr error;
-  end(*open_, error);
-  if (error) std::rethrow_exception(error);
-}
-
-void Engine::tell_typed(RunningTransaction& transaction, std::exception_ptr& error) {
-  Bytes update = std::move(spare_);
-  typing.tell(transaction, update);
+inline void Engine::tell_typed(RunningTransaction& transaction, std::exception_ptr& error) {
+  // What listeners change is told once they are done, so nobody else needs the buffer.
+  typing.tell(transaction, spare_);
   open_ = nullptr;
-  call_update_listeners(update, transaction, error);
-  keep_spare(std::move(update));
+  call_update_listeners(spare_, transaction, error);
   end_told(transaction, error);
 }
 
-void Engine::end_told(RunningTransaction& transaction, std::exception_ptr& error) {
+inline void Engine::end_told(RunningTransaction& transaction, std::exception_ptr& error) {
   if (queued_ == 1) return close_in_place(transaction);
   // A listener opened another.
   cleaned_ = 1;

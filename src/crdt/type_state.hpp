@@ -91,6 +91,12 @@ class TypeState final : public SharedType {
 
   /// Gives a root its kind. REQUIRES: it has none.
   void open(TypeKind kind);
+  /// An item was linked into the list, with so many visible units.
+  void add(Ref ref, const Item& item, std::uint64_t units) {
+    ++items;
+    length += units;
+    if (positions) positions->insert(ref, item, units);
+  }
   /// So many visible units of an item in the list came, or went.
   void grow(Ref item, std::uint64_t units) {
     length += units;

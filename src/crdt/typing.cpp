@@ -33,32 +33,36 @@ bool may_join(const Item& left, const Item& right) {
   return ((left.end() ^ right.clock()) | std::uint64_t{left.kind != right.kind}) == 0;
 }
 
-encoding::TextView viewed(std::string_view text) { return {text, encoding::is_ascii(text)}; }
-
 }  // namespace
 
-inline SequenceIndex::Place Typing::place_at(TypeState& of, std::uint64_t index) {
+inline Typing::Run Typing::run_at(Ref ref) const {
+  return {ref, ref == kNone ? nullptr : &store_[ref]};
+}
+
+[[gnu::always_inline]] inline SequenceIndex::Place Typing::place_at(TypeState& of,
+                                                                    std::uint64_t index) {
   if (caret_.text == &of) {
+    const Item& run = *caret_.run;
     // Wraps, and so is too much, where the index is further left.
-    const std::uint64_t length = store_[caret_.run].visible_length();
+    const std::uint64_t length = run.visible_length();
     if (const std::uint64_t offset = index - (caret_.end - length); offset < length)
-      return {caret_.run, offset};
-    if (index == caret_.end) return {visible_from(of, store_[caret_.run].right, index), 0};
+      return {caret_.run.ref, offset};
+    if (index == caret_.end) return {visible_from(of, run.right, index).ref, 0};
     if (index + 1 == caret_.end) {
       // Who erases backwards has come to the end of a run.
-      const Ref left = store_[caret_.run].left;
-      if (store_[left].visible()) return {left, store_[left].length() - 1};
+      if (const Item& left = store_[run.left]; left.visible()) return {run.left, left.length() - 1};
     }
   }
   return of.positions ? of.positions->find(index) : engine_.find_position(of, index);
 }
 
-inline Ref Typing::visible_from(TypeState& of, Ref ref, std::uint64_t index) {
+inline Typing::Run Typing::visible_from(TypeState& of, Ref ref, std::uint64_t index) {
   for (std::size_t passed = 0; passed < tuning::kPassedDeleted; ++passed) {
-    if (store_[ref].visible()) return ref;
-    ref = store_[ref].right;
+    Item& item = store_[ref];
+    if (item.visible()) return {ref, &item};
+    ref = item.right;
   }
-  return engine_.find_position(of, index).item;
+  return run_at(engine_.find_position(of, index).item);
 }
 
 inline void Typing::note(RunningTransaction& transaction, TypeState& of) {
@@ -69,43 +73,38 @@ inline void Typing::note(RunningTransaction& transaction, TypeState& of) {
   }
 }
 
-inline bool Typing::continues(const Item& run, std::size_t bytes) const {
-  const Client& owner = store_.client(run.client());
-  if (run.end() != owner.end || run.kind != StructKind::kString || run.deleted || run.redone ||
-      run.key() != kNone || run.content() + run.bytes() != owner.text.size() ||
-      bytes >= kNone - run.bytes()) {
-    return false;
-  }
-  return run.right_origin() == (run.right == kNone ? kNowhere : store_[run.right].first()) &&
+[[gnu::always_inline]] inline bool Typing::continues(const Client& owner, const Item& run,
+                                                     Unit right, std::size_t bytes) const {
+  return run.end() == owner.end && run.kind == StructKind::kString && !run.deleted && !run.redone &&
+         run.key() == kNone && run.content() + run.bytes() == owner.text.size() &&
+         bytes < kNone - run.bytes() && run.right_origin() == right &&
          (run.ascii || !ends_halfway(store_.text(run)));
 }
 
-inline void Typing::grow(RunningTransaction& transaction, TypeState& of, Ref ref,
-                         encoding::TextView text) {
+[[gnu::always_inline]] inline void Typing::grow(RunningTransaction& transaction, TypeState& of,
+                                                Client& owner, Run run, encoding::TextView text) {
   const std::uint64_t units = text.ascii ? text.text.size() : encoding::utf16_length(text.text);
-  Item& run = store_[ref];
-  const ClientIndex index = run.client();
-  Client& owner = store_.client(index);
-  transaction.touch(index, owner.end);
+  transaction.touch(run->client(), owner.end);
   owner.text.append(text.text);
-  run.set_length(run.length() + units, run.bytes() + text.text.size());
-  if (!text.ascii) run.ascii = false;
+  run->set_length(run->length() + units, run->bytes() + text.text.size());
+  if (!text.ascii) run->ascii = false;
   owner.end += units;
-  of.grow(ref, units);
+  of.grow(run.ref, units);
   note(transaction, of);
 }
 
-inline void Typing::put_caret(TypeState& of, Ref ref, Next next, std::uint64_t end) {
-  const Item& run = store_[ref];
+[[gnu::always_inline]] inline void Typing::put_caret(TypeState& of, Run run, Next next,
+                                                     std::uint64_t end) {
+  const ClientIndex owner = run->client();
   std::uint64_t limit = end;
   if (next != Next::kTyping) {
     // A run is never erased as a whole.
-    limit = end - run.length() + 1;
-  } else if (run.ascii || !ends_halfway(store_.text(run))) {
+    limit = end - run->length() + 1;
+  } else if (run->ascii || !ends_halfway(store_.text(*run))) {
     // Its length is one in 32 bits.
-    limit = end + (kNone - 1 - run.bytes());
+    limit = end + (kNone - 1 - run->bytes());
   }
-  caret_ = {&of, &store_.client(run.client()).text, ref, run.client(), next, end, limit, end, end};
+  caret_ = {&of, &store_.client(owner).text, run, owner, next, end, limit, end, end};
 }
 
 void Typing::catch_up(RunningTransaction* open) {
@@ -117,14 +116,14 @@ void Typing::catch_up(RunningTransaction* open) {
   const std::uint64_t earlier = open != nullptr ? since(caret_.begun) : count;
   caret_.told = caret_.begun = caret_.end;
   TypeState& of = *caret_.text;
-  Item& run = store_[caret_.run];
+  Item& run = *caret_.run;
   Clock clock = 0;
   if (caret_.next == Next::kTyping) {
     Client& owner = store_.client(caret_.owner);
     clock = owner.end + earlier;
     owner.end += count;
     run.set_length(run.length() + count, run.bytes() + count);
-    of.grow(caret_.run, count);
+    of.grow(caret_.run.ref, count);
   } else if (caret_.next == Next::kErasingBack) {
     clock = move_border(of, caret_.run, count);
   } else {
@@ -147,11 +146,11 @@ void Typing::tell(RunningTransaction& transaction, Bytes& update) const {
     transaction.note_typed(caret_.owner, first, first + count);
     engine_.write_small({.first = {caret_.owner, first},
                          .origin = {caret_.owner, first - 1},
-                         .right_origin = store_[caret_.run].right_origin(),
+                         .right_origin = caret_.run->right_origin(),
                          .text = owner.text.slice(owner.text.size() - count, count)},
                         {}, update);
   } else {
-    const Item& run = store_[caret_.run];
+    const Item& run = *caret_.run;
     // Erased backwards, the last unit that went is the first of all.
     const Clock first = caret_.next == Next::kErasingBack
                             ? run.end() - (caret_.told - caret_.end)
@@ -161,75 +160,71 @@ void Typing::tell(RunningTransaction& transaction, Bytes& update) const {
   }
 }
 
-Ref Typing::cut_open(RunningTransaction& transaction, TypeState& of, Ref ref,
-                     std::uint64_t offset) {
-  Item& run = store_[ref];
-  if (run.right != kNone && may_join(run, store_[run.right]) && engine_.one_run(ref, run.right))
+Typing::Run Typing::cut_open(RunningTransaction& transaction, TypeState& of, Run run,
+                             std::uint64_t offset) {
+  const Run behind = run_at(run->right);
+  if (behind && may_join(*run, *behind) && engine_.one_run(run.ref, behind.ref))
     engine_.restructured(transaction);
-  if (!run.ascii || run.redone) return engine_.cut(transaction, ref, offset);
-  const Unit begin{run.client(), run.clock() + offset};
+  if (!run->ascii || run->redone) return run_at(engine_.cut(transaction, run.ref, offset));
+  const Unit begin{run->client(), run->clock() + offset};
   StructList& structs = store_.client(begin.client).structs;
-  const StructList::Position at = structs.position_of(ref);
-  const Ref rest_ref = store_.take();
-  Item& rest = store_[rest_ref];
-  rest = run;
-  rest.left = ref;
-  rest.begin_at(begin.clock);
-  rest.set_content(run.content() + offset);
-  run.set_length(offset);
-  (run.right == kNone ? of.last : store_[run.right].left) = rest_ref;
-  run.right = rest_ref;
+  const StructList::Position at = structs.position_of(run.ref, *run);
+  const Ref made = store_.take();
+  const Run rest{made, &store_[made]};
+  run->cut_into(*rest, offset);
+  rest->left = run.ref;
+  run->right = made;
+  (behind ? behind->left : of.last) = made;
   ++of.items;
-  if (of.positions) of.positions->insert_cut(ref, rest_ref);
+  if (of.positions) of.positions->insert_cut(run.ref, made);
   transaction.add_split(begin.client, begin.clock);
-  structs.insert_after(at, rest_ref);
-  return rest_ref;
+  structs.insert_after(at, made);
+  return rest;
 }
 
-[[gnu::always_inline]] inline Ref Typing::insert_run(RunningTransaction& transaction, TypeState& of,
-                                                     ClientIndex owner_index, Ref left, Ref right,
-                                                     encoding::TextView text) {
+[[gnu::always_inline]] inline Typing::Run Typing::insert_run(RunningTransaction& transaction,
+                                                             TypeState& of, ClientIndex owner_index,
+                                                             Run left, Run right,
+                                                             encoding::TextView text) {
   Client& owner = store_.client(owner_index);
-  const Ref ref = store_.take();
-  Item& item = store_[ref];
-  Item* const before = left == kNone ? nullptr : &store_[left];
-  Item* const behind = right == kNone ? nullptr : &store_[right];
-  item.set_ids({owner_index, owner.end}, before == nullptr ? kNowhere : before->last(),
-               behind == nullptr ? kNowhere : behind->first());
+  const Ref made = store_.take();
+  Item& item = store_[made];
+  item.set_ids({owner_index, owner.end}, left ? left->last() : kNowhere,
+               right ? right->first() : kNowhere);
   item.parent = of.index;
-  item.left = left;
-  item.right = right;
-  store_.set_string(item, text.text, text.ascii);
-  const std::uint64_t units = item.length();
+  item.left = left.ref;
+  item.right = right.ref;
+  const std::uint64_t units = StructStore::set_string(owner, item, text);
   transaction.touch(owner_index, owner.end);
-  owner.structs.append(ref);
+  owner.structs.append(made, item);
   owner.end += units;
-  (before == nullptr ? of.first : before->right) = ref;
-  (behind == nullptr ? of.last : behind->left) = ref;
-  ++of.items;
-  of.length += units;
-  if (of.positions) of.positions->insert(ref);
+  (left ? left->right : of.first) = made;
+  (right ? right->left : of.last) = made;
+  of.add(made, item, units);
   note(transaction, of);
-  if (before != nullptr && may_join(*before, item) && engine_.one_run(left, ref))
+  if (left && may_join(*left, item) && engine_.one_run(left.ref, made))
     engine_.restructured(transaction);
-  return ref;
+  return {made, &item};
 }
 
 bool Typing::insert(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
                     std::string_view text) {
-  const encoding::TextView typed = viewed(text);
+  const encoding::TextView typed{text, encoding::is_ascii(text)};
   if (!typed.ascii && !encoding::is_utf8(text)) return false;
   // It goes behind the tombstones that follow its place: before the unit at the index.
-  Ref right = kNone;
+  Run right;
   if (index < of.length) {
-    const auto [item, offset] = place_at(of, index);
-    right = offset == 0 ? item : cut_open(transaction, of, item, offset);
+    const auto [ref, offset] = place_at(of, index);
+    right = {ref, &store_[ref]};
+    if (offset > 0) right = cut_open(transaction, of, right, offset);
   }
   const std::uint64_t behind = of.length - index;
   const ClientIndex own = store_.intern(engine_.client);
-  Ref run = right == kNone ? of.last : store_[right].left;
-  if (run != kNone && store_[run].client() == own && continues(store_[run], text.size())) {
-    grow(transaction, of, run, typed);
+  Client& owner = store_.client(own);
+  Run run = run_at(right ? right->left : of.last);
+  if (run && run->client() == own &&
+      continues(owner, *run, right ? right->first() : kNowhere, text.size())) {
+    grow(transaction, of, owner, run, typed);
   } else {
     run = insert_run(transaction, of, own, run, right, typed);
   }
@@ -237,133 +232,119 @@ bool Typing::insert(RunningTransaction& transaction, TypeState& of, std::uint64_
   return true;
 }
 
-Clock Typing::move_border(TypeState& of, Ref ref, std::uint64_t count) {
-  Item& run = store_[ref];
-  Item& tombstone = store_[run.right];
+Clock Typing::move_border(TypeState& of, Run run, std::uint64_t count) {
+  Item& tombstone = store_[run->right];
   const Clock border = tombstone.clock() - count;
-  store_.client(run.client()).structs.moved(tombstone.clock(), border);
+  store_.client(run->client()).structs.moved(tombstone.clock(), border);
   tombstone.begin_at(border);
   // As the part of the run that it takes in was, which would have been joined from the left.
   tombstone.countable = true;
-  store_.cut_back(run, count);
-  of.shrink(ref, count);
+  store_.cut_back(*run, count);
+  of.shrink(run.ref, count);
   return border;
 }
 
-Clock Typing::move_front_border(TypeState& of, Ref ref, std::uint64_t count) {
-  Item& run = store_[ref];
-  Item& tombstone = store_[run.left];
-  const Clock first = run.clock();
-  store_.client(run.client()).structs.moved(first, first + count);
+Clock Typing::move_front_border(TypeState& of, Run run, std::uint64_t count) {
+  Item& tombstone = store_[run->left];
+  const Clock first = run->clock();
+  store_.client(run->client()).structs.moved(first, first + count);
   tombstone.set_length(tombstone.length() + count);
-  store_.cut_front(run, count);
-  of.shrink(ref, count);
+  store_.cut_front(*run, count);
+  of.shrink(run.ref, count);
   return first;
 }
 
-void Typing::join(TypeState& of, Ref left_ref, Ref right_ref) {
-  Item& left = store_[left_ref];
-  const Item& right = store_[right_ref];
-  StructList& structs = store_.client(right.client()).structs;
-  structs.erase(structs.position_of(right_ref));
-  left.set_length(left.length() + right.length());
-  if (right.keep) left.keep = true;
-  left.right = right.right;
-  (right.right == kNone ? of.last : store_[right.right].left) = left_ref;
+void Typing::join(TypeState& of, Run left, Run right) {
+  StructList& structs = store_.client(right->client()).structs;
+  structs.erase(structs.position_of(right.ref, *right));
+  left->set_length(left->length() + right->length());
+  if (right->keep) left->keep = true;
+  left->right = right->right;
+  (right->right == kNone ? of.last : store_[right->right].left) = left.ref;
   --of.items;
-  if (of.positions) of.positions->join(left_ref, right_ref);
-  store_.release(right_ref);
+  if (of.positions) of.positions->join(left.ref, right.ref);
+  store_.release(right.ref);
 }
 
 [[gnu::always_inline]] inline Typing::Erased Typing::erase_in_run(RunningTransaction& transaction,
-                                                                  TypeState& of,
-                                                                  SequenceIndex::Place first,
+                                                                  TypeState& of, Run run,
+                                                                  std::uint64_t offset,
                                                                   std::uint64_t count) {
-  const Item& run = store_[first.item];
-  const bool ascii = run.ascii;
-  const bool from_front = first.offset == 0;
-  const bool to_end = first.offset + count == run.length();
-  transaction.add_deleted(run.client(), run.clock() + first.offset, count);
-  note(transaction, of);
+  const bool ascii = run->ascii;
+  const bool from_front = offset == 0;
+  const bool to_end = offset + count == run->length();
+  transaction.add_deleted(run->client(), run->clock() + offset, count);
   if (ascii && from_front != to_end) {
-    const Ref beside = to_end ? run.right : run.left;
-    if (beside != kNone && joinable(store_[beside]) &&
-        (to_end ? store_[beside].continues(run) : run.continues(store_[beside]))) {
-      to_end ? move_border(of, first.item, count) : move_front_border(of, first.item, count);
-      return {first.item, to_end ? Next::kErasingBack : Next::kErasingAhead};
+    const Run beside = run_at(to_end ? run->right : run->left);
+    if (beside && joinable(*beside) &&
+        (to_end ? beside->continues(*run) : run->continues(*beside))) {
+      to_end ? move_border(of, run, count) : move_front_border(of, run, count);
+      return {run, to_end ? Next::kErasingBack : Next::kErasingAhead};
     }
   }
-  Ref gone = from_front ? first.item : cut_open(transaction, of, first.item, first.offset);
-  const Ref behind = to_end ? store_[gone].right : cut_open(transaction, of, gone, count);
-  of.shrink(gone, count);
-  Item* tombstone = &store_[gone];
-  store_.bury(*tombstone);
-  if (to_end && behind != kNone && joinable(store_[behind]) && store_[behind].continues(*tombstone))
-    join(of, gone, behind);
-  while (from_front && tombstone->left != kNone) {
-    const Ref left_ref = tombstone->left;
-    Item& left = store_[left_ref];
-    if (!joinable(left) || !tombstone->continues(left)) break;
-    join(of, left_ref, gone);
-    gone = left_ref;
-    tombstone = &left;
+  Run gone = from_front ? run : cut_open(transaction, of, run, offset);
+  const Run right = to_end ? run_at(gone->right) : cut_open(transaction, of, gone, count);
+  of.shrink(gone.ref, count);
+  store_.bury(*gone);
+  if (to_end && right && joinable(*right) && right->continues(*gone)) join(of, gone, right);
+  while (from_front) {
+    const Run left = run_at(gone->left);
+    if (!left || !joinable(*left) || !gone->continues(*left)) break;
+    join(of, left, gone);
+    gone = left;
   }
   if (!ascii || (from_front && to_end)) return {gone, Next::kNothing};
-  return from_front ? Erased{behind, Next::kErasingAhead} : Erased{first.item, Next::kErasingBack};
+  return from_front ? Erased{right, Next::kErasingAhead} : Erased{run, Next::kErasingBack};
 }
 
 std::uint64_t Typing::erase(RunningTransaction& transaction, TypeState& of, std::uint64_t index,
                             std::uint64_t length) {
   if (!engine_.options.gc) return length;
-  for (auto first = place_at(of, index); is_text(store_[first.item]);) {
-    const std::uint64_t count = std::min(length, store_[first.item].length() - first.offset);
-    const auto [item, next] = erase_in_run(transaction, of, first, count);
+  auto [first, offset] = place_at(of, index);
+  for (Run run{first, &store_[first]}; is_text(*run); offset = 0) {
+    const std::uint64_t count = std::min(length, run->length() - offset);
+    note(transaction, of);
+    const auto [ended, next] = erase_in_run(transaction, of, run, offset, count);
     if (length -= count; length == 0) {
-      put_caret(of, item, next,
-                next == Next::kErasingAhead ? index + store_[item].length() : index);
+      put_caret(of, ended, next, next == Next::kErasingAhead ? index + ended->length() : index);
       return 0;
     }
-    first = {visible_from(of, store_[item].right, index), 0};
+    run = visible_from(of, ended->right, index);
   }
   forget_caret();
   return length;
 }
 
-bool Typing::apply(RunningTransaction& transaction, const Keystroke& keystroke) {
-  const ClientIndex owner = store_.index_of(keystroke.id.client);
-  if (engine_.has_pending() || owner == kNone) return false;
-  return keystroke.deleted > 0 ? erase_from(transaction, owner, keystroke)
-                               : type_from(transaction, owner, keystroke);
+inline TypeState* Typing::plain_text_of(const Item& item) const {
+  TypeState& of = engine_.type(item.parent);
+  return engine_.may_change_in_place(of) && !of.has_formats ? &of : nullptr;
 }
 
-bool Typing::type_from(RunningTransaction& transaction, ClientIndex owner,
+bool Typing::type_from(RunningTransaction& transaction, ClientIndex owner_index,
                        const Keystroke& keystroke) {
-  const Client& client_of = store_.client(owner);
-  const Clock end = client_of.end;
-  if (end != keystroke.id.clock || end == 0 || keystroke.id.client == engine_.client ||
-      end > encoding::kMaxSafeInteger - keystroke.text.size()) {
-    return false;
-  }
-  if (keystroke.origin == ID{keystroke.id.client, end - 1}) {
+  Client& owner = store_.client(owner_index);
+  const Clock end = owner.end;
+  if (end != keystroke.id.clock || end == 0 || keystroke.id.client == engine_.client) return false;
+  if (keystroke.origin == ID{keystroke.id.client, end - 1}) [[likely]] {
     // Mostly it goes on where its client stopped, between the same neighbours.
-    const Ref last = client_of.structs.at(client_of.structs.last());
-    const Item& run = store_[last];
+    const Ref last = owner.structs.back();
+    const Run run{last, &store_[last]};
+    const Unit right = run->right == kNone ? kNowhere : store_[run->right].first();
     const bool same_right =
-        keystroke.right_origin
-            ? run.right != kNone && *keystroke.right_origin == store_.id_of(store_[run.right])
-            : run.right == kNone;
-    if (same_right && continues(run, keystroke.text.size())) {
-      TypeState& of = engine_.type(run.parent);
-      if (!engine_.may_change_in_place(of) || of.has_formats) return false;
-      grow(transaction, of, last, viewed(keystroke.text));
+        right == kNowhere ? !keystroke.right_origin : keystroke.right_origin == store_.id_of(right);
+    if (same_right && continues(owner, *run, right, keystroke.text.size())) [[likely]] {
+      TypeState* const of = plain_text_of(*run);
+      if (of == nullptr) [[unlikely]]
+        return false;
+      grow(transaction, *of, owner, run, {keystroke.text, keystroke.ascii});
       return true;
     }
   }
-  return begin_from(transaction, owner, keystroke);
+  return begin_from(transaction, owner_index, keystroke);
 }
 
-bool Typing::begin_from(RunningTransaction& transaction, ClientIndex owner,
-                        const Keystroke& keystroke) {
+[[gnu::noinline]] bool Typing::begin_from(RunningTransaction& transaction, ClientIndex owner,
+                                          const Keystroke& keystroke) {
   const auto unit_of = [&](const std::optional<ID>& id) {
     return id ? Unit{store_.index_of(id->client), id->clock} : kNowhere;
   };
@@ -376,22 +357,22 @@ bool Typing::begin_from(RunningTransaction& transaction, ClientIndex owner,
       (keystroke.right_origin && !is_here(right_origin))) {
     return false;
   }
-  const Ref left = keystroke.origin ? store_.find(origin) : kNone;
-  Ref right = left != kNone ? store_[left].right : store_.find(right_origin);
-  const Item& beside = store_[left != kNone ? left : right];
+  const Run left = run_at(keystroke.origin ? store_.find(origin) : kNone);
+  Run right = run_at(left ? left->right : store_.find(right_origin));
+  const Item& beside = left ? *left : *right;
   if (beside.is_gc() || beside.key() != kNone) return false;
-  TypeState& of = engine_.type(beside.parent);
-  if (!engine_.may_change_in_place(of) || of.has_formats) return false;
-  if (left != kNone && store_[left].last() != origin) {
+  TypeState* const of = plain_text_of(beside);
+  if (of == nullptr) return false;
+  if (left && left->last() != origin) {
     // Within a run, whose next unit is the neighbour to the right.
     if (right_origin != Unit{origin.client, origin.clock + 1}) return false;
-    right = cut_open(transaction, of, left, origin.clock + 1 - store_[left].clock());
-  } else if (right_origin != (right == kNone ? kNowhere : store_[right].first()) ||
-             (left == kNone && store_[right].left != kNone)) {
+    right = cut_open(transaction, *of, left, origin.clock + 1 - left->clock());
+  } else if (right_origin != (right ? right->first() : kNowhere) ||
+             (!left && right->left != kNone)) {
     // Others were there before: their order has to be found.
     return false;
   }
-  insert_run(transaction, of, owner, left, right, viewed(keystroke.text));
+  insert_run(transaction, *of, owner, left, right, {keystroke.text, keystroke.ascii});
   return true;
 }
 
@@ -400,12 +381,12 @@ bool Typing::erase_from(RunningTransaction& transaction, ClientIndex owner,
   const Clock end = keystroke.id.clock + keystroke.deleted;
   if (store_.client(owner).end < end) return false;
   const Ref ref = store_.find(owner, keystroke.id.clock);
-  const Item& run = store_[ref];
-  if (run.deleted || run.key() != kNone) return false;
-  TypeState& of = engine_.type(run.parent);
-  if (!engine_.may_change_in_place(of) || of.has_formats) return false;
-  if (run.end() < end || !is_text(run) || !engine_.options.gc) return false;
-  erase_in_run(transaction, of, {ref, keystroke.id.clock - run.clock()}, keystroke.deleted);
+  Item& run = store_[ref];
+  if (run.deleted || run.key() != kNone || run.end() < end || !is_text(run)) return false;
+  TypeState* const of = plain_text_of(run);
+  if (of == nullptr || !engine_.options.gc) return false;
+  note(transaction, *of);
+  erase_in_run(transaction, *of, {ref, &run}, keystroke.id.clock - run.clock(), keystroke.deleted);
   return true;
 }
 

@@ -87,12 +87,28 @@ class Typing {
                       std::uint64_t length);
 
   /// Integrates somebody else's keystroke by changing the run that it continues or shortens.
-  /// False: nothing was done.
-  bool apply(RunningTransaction& transaction, const Keystroke& keystroke);
+  /// False: nothing was done. REQUIRES: nothing is pending, and its clocks stay below 2^53.
+  bool apply(RunningTransaction& transaction, const Keystroke& keystroke) {
+    const ClientIndex owner = store_.index_of(keystroke.id.client);
+    if (owner == kNone) return false;
+    return keystroke.deleted > 0 ? erase_from(transaction, owner, keystroke)
+                                 : type_from(transaction, owner, keystroke);
+  }
   /// Parts what was joined in this transaction, for observers that came after it.
   void split_again(RunningTransaction& transaction);
 
  private:
+  /// An item and its number, or none: finding one by the other is the dearest part of most steps.
+  struct Run {
+    Ref ref = kNone;
+    Item* item = nullptr;
+
+    explicit operator bool() const { return ref != kNone; }
+    Item& operator*() const { return *item; }
+    Item* operator->() const { return item; }
+  };
+  Run run_at(Ref ref) const;
+
   /// What may be done at the caret next with no more to look at.
   enum class Next : std::uint8_t {
     kNothing,
@@ -111,7 +127,7 @@ class Typing {
     /// Of the owner, while it types. It moves when clients come, which they do by updates alone
     /// then.
     TextArena* arena = nullptr;
-    Ref run = kNone;
+    Run run;
     ClientIndex owner = kNone;
     Next next = Next::kNothing;
     std::uint64_t end = 0;
@@ -124,39 +140,43 @@ class Typing {
     std::uint64_t begun = 0;
   };
 
-  void put_caret(TypeState& of, Ref run, Next next, std::uint64_t end);
+  void put_caret(TypeState& of, Run run, Next next, std::uint64_t end);
   /// What every change in place leaves behind.
   void note(RunningTransaction& transaction, TypeState& of);
 
   /// The unit at an index. REQUIRES: index < of.length.
   SequenceIndex::Place place_at(TypeState& of, std::uint64_t index);
   /// The first visible item from `ref` on, which is at `index`. REQUIRES: there is one.
-  Ref visible_from(TypeState& of, Ref ref, std::uint64_t index);
+  Run visible_from(TypeState& of, Ref ref, std::uint64_t index);
 
-  /// Whether so many bytes that a run's client types right behind it would join the run.
-  bool continues(const Item& run, std::size_t bytes) const;
-  void grow(RunningTransaction& transaction, TypeState& of, Ref run, encoding::TextView text);
-  Ref insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner, Ref left,
-                 Ref right, encoding::TextView text);
+  /// Whether so many bytes that a run's client types right behind it, and before the unit `right`,
+  /// would join the run.
+  bool continues(const Client& owner, const Item& run, Unit right, std::size_t bytes) const;
+  void grow(RunningTransaction& transaction, TypeState& of, Client& owner, Run run,
+            encoding::TextView text);
+  Run insert_run(RunningTransaction& transaction, TypeState& of, ClientIndex owner, Run left,
+                 Run right, encoding::TextView text);
   /// Splits a run where something is about to come in between, or to go; returns the right part.
-  Ref cut_open(RunningTransaction& transaction, TypeState& of, Ref run, std::uint64_t offset);
+  Run cut_open(RunningTransaction& transaction, TypeState& of, Run run, std::uint64_t offset);
 
   /// Where erasing ended: a run that may be erased on, or else an item that ends there.
   struct Erased {
-    Ref item = kNone;
+    Run run;
     Next next = Next::kNothing;
   };
   /// Removes units of one run. Tombstones that continue each other are one afterwards. REQUIRES:
-  /// it is text that nobody wants back, and the document collects.
-  Erased erase_in_run(RunningTransaction& transaction, TypeState& of, SequenceIndex::Place first,
+  /// it is text that nobody wants back, the document collects, and note() knows of `of`.
+  Erased erase_in_run(RunningTransaction& transaction, TypeState& of, Run run, std::uint64_t offset,
                       std::uint64_t count);
   /// Remove units from the end of an ASCII run, or from its front, by moving the border to the
   /// tombstone there. Return the first removed unit's clock.
-  Clock move_border(TypeState& of, Ref run, std::uint64_t count);
-  Clock move_front_border(TypeState& of, Ref run, std::uint64_t count);
+  Clock move_border(TypeState& of, Run run, std::uint64_t count);
+  Clock move_front_border(TypeState& of, Run run, std::uint64_t count);
   /// Makes one of two tombstones, the right of which continues the left.
-  void join(TypeState& of, Ref left, Ref right);
+  void join(TypeState& of, Run left, Run right);
 
+  /// The list of an item, where others' keystrokes may change it in place; else nullptr.
+  TypeState* plain_text_of(const Item& item) const;
   bool type_from(RunningTransaction& transaction, ClientIndex owner, const Keystroke& keystroke);
   bool begin_from(RunningTransaction& transaction, ClientIndex owner, const Keystroke& keystroke);
   bool erase_from(RunningTransaction& transaction, ClientIndex owner, const Keystroke& keystroke);

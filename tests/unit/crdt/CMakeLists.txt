@@ -27,6 +27,7 @@ syncline_test(unit_crdt LABEL unit
     relative_position_test.cpp
     undo_manager_test.cpp
     long_text_test.cpp
+    keystroke_test.cpp
   LINK syncline::crdt)
 target_compile_definitions(unit_crdt PRIVATE
   SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")

@@ -187,8 +187,9 @@ class Session {
   void follow() {
     for (; followed_ < by_struct_.made.size(); ++followed_) {
       const Bytes& update = by_struct_.made[followed_];
-      const Result<Applied> a = follower_.apply_update_v1(update);
-      const Result<Applied> b = observed_follower_.apply_update_v1(update);
+      const Relay relay = below(2) == 0 ? Relay::kYes : Relay::kNo;
+      const Result<Applied> a = follower_.apply_update_v1(update, {}, relay);
+      const Result<Applied> b = observed_follower_.apply_update_v1(update, {}, relay);
       ASSERT_TRUE(a.ok() && b.ok());
       ASSERT_EQ(a->update, b->update);
     }
