@@ -3,7 +3,7 @@
 // time, and its ratio to Syncline's in the same run. Prints a Markdown table and where rivals win; writes that, the
 // figures and a chart to build/bench/. DIR holds recordings as NAME.json.gz; without it a generated session is used.
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { gunzipSync } from 'node:zlib'
 import { chart } from './chart.mjs'
@@ -119,6 +119,7 @@ if (!existsSync(syncline)) {
   console.error(`bench: ${syncline} is not there: make bench builds it`)
   process.exit(1)
 }
+rmSync(`${out}/traces`, { recursive: true, force: true })
 mkdirSync(`${out}/traces`, { recursive: true })
 const native = given.native ? buildNative() : null
 const measured = [...given.peers, ...(native?.built ? Object.keys(nativePeers) : [])]

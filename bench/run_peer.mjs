@@ -1,6 +1,6 @@
 // node bench/run_peer.mjs PEER RECORDING.json|- JOB REPEAT: one job with one rival, answered as `syncline bench engine --json` does.
 // What is timed, and what is not, is the same as in apps/syncline/bench/.
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { peers } from './peers.mjs'
 import { rows, runRow } from './crdt_benchmarks.mjs'
 
@@ -73,19 +73,27 @@ function play () {
 
 let made = null
 const updates = () => (made ??= play().updates.filter(update => update !== null))
-let whole = null
-const state = () => {
-  if (whole !== null) return whole
-  let all = peer.create(firstClient + 1)
+function makeState () {
+  const all = peer.create(concurrent ? firstClient + 1 : firstClient)
   if (concurrent) {
     for (const update of updates()) all.apply(update)
   } else {
-    all = peer.create(firstClient)
     for (const patches of start) all.edit(patches)
     for (const { patches } of edits) all.edit(patches)
   }
-  return (whole = all.encode())
+  return all.encode()
 }
+
+// Making it takes those in WebAssembly up to minutes, so it is kept beside the recording. The others make it in each
+// process: JavaScript is the warmer for it.
+function keptState () {
+  const kept = `${path}.${name.replace(/\W/g, '')}`
+  if (!existsSync(kept)) writeFileSync(kept, makeState())
+  return new Uint8Array(readFileSync(kept))
+}
+
+let whole = null
+const state = () => (whole ??= peer.wasm ? keptState() : makeState())
 
 const jobs = {
   local () {
