@@ -134,7 +134,8 @@ crdt::DeleteSet own_values_at(const crdt::DeleteSet& deletes, const crdt::Doc& d
 void take_as_written(crdt::Doc& doc, const Outbox::Entry& entry) {
   crdt::Update update = decoded(*entry.update);
   close_gaps(update, doc);
-  update.deletes.add(own_values_at(update.deletes, doc));
+  // What is relayed tells of all that was ever deleted, also by the write itself.
+  if (!entry.relayed) update.deletes.add(own_values_at(update.deletes, doc));
   doc.apply(std::move(update));
 }
 
