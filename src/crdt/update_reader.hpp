@@ -1,9 +1,9 @@
 // UpdateReader: an update's bytes, struct by struct, checked.
 //
-// This is the engine's only gate for bytes from the world: whoever takes what it hands out relies
-// on what it checked. Lengths are positive, clocks stay below 2^53, JSON texts parse, and an item
-// refers to units of its own client only before itself (Yjs throws in the middle of integrating
-// the rest).
+// This is the gate for bytes from the world (but for keystroke.hpp's): whoever takes what it hands
+// out relies on what it checked. Lengths are positive, clocks stay below 2^53, JSON texts parse,
+// and an item refers to units of its own client only before itself (Yjs throws in the middle of
+// integrating the rest).
 #pragma once
 
 #include <algorithm>
