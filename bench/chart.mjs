@@ -26,11 +26,12 @@ export function chart (rows, caption) {
     grid.push(`<line x1="${at}" y1="40" x2="${at}" y2="${y}" stroke="#dee2e6"/><text x="${at}" y="34" text-anchor="middle">${10 ** power} ms</text>`)
   }
   const names = [...new Set(rows.flatMap(row => Object.keys(row.values)))]
-  const legend = names.map((name, i) => `<rect x="${left + i * 110}" y="8" width="10" height="10" fill="${colours[name] ?? '#495057'}"/><text x="${left + 15 + i * 110}" y="17">${escape(name.replace('@automerge/automerge', 'automerge (npm)'))}</text>`)
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${left + width + 30} ${y + 24}" font-family="sans-serif" font-size="11">
+  const legend = names.map((name, i) => `<rect x="${8 + i * 118}" y="8" width="10" height="10" fill="${colours[name] ?? '#495057'}"/><text x="${23 + i * 118}" y="17">${escape(name.replace('@automerge/automerge', 'automerge (npm)'))}</text>`)
+  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${left + width + 40} ${y + 40}" font-family="sans-serif" font-size="11">
 <rect width="100%" height="100%" fill="#fff"/>
 ${[...legend, ...grid, ...parts].join('\n')}
-<text x="8" y="${y + 14}" fill="#868e96">CPU time, shorter is better; logarithmic. ${escape(caption)}</text>
+<text x="8" y="${y + 14}" fill="#868e96">CPU time, shorter is better; logarithmic.</text>
+<text x="8" y="${y + 30}" fill="#868e96" font-size="9">${escape(caption)}</text>
 </svg>
 `
 }

@@ -144,8 +144,10 @@ for (const { job, recording } of work) {
   }
   const cells = measure(path, job, ['syncline', ...measured.filter(peer => can(peer, job, recording?.concurrent ?? false))], given.rounds)
   if (native && !native.built) derive(cells, recording?.name, job)
-  rows.push(...rowsOf(recording?.name ?? '', job, cells))
-  console.error(`bench: ${recording?.name ?? ''} ${job} done`)
+  const made = rowsOf(recording?.name ?? '', job, cells)
+  rows.push(...made)
+  // A run takes long: what was measured is not lost with its end.
+  for (const line of table(made, columns).split('\n').slice(2)) console.error(`bench: ${line}`)
 }
 const explanation = `${machine}. Median CPU time of ${given.rounds} alternating rounds (slow rivals: 1); n× = times Syncline's${native && !native.built ? '; derived: yjs’s time here × the ratio in bench/anchors.json' : ''}.`
 const text = `${table(rows, columns)}\n\n${explanation}\n\n${wins(rows)}\n`
