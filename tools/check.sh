@@ -21,5 +21,9 @@ cmake --preset tidy >/dev/null
 node -p 'require("./build/tidy/compile_commands.json").map((unit) => unit.file).filter((file) => /[.]c(xx|pp)$/.test(file)).join("\n")' |
   xargs -P "$(nproc)" -n 1 clang-tidy-19 -p build/tidy --quiet --warnings-as-errors='*' 2> >(grep -v 'warnings generated' >&2 || true)
 
-echo "check: types of the JavaScript parts"
-npm run --silent typecheck --workspace clients/js --workspace web
+echo "check: lint of JavaScript and TypeScript"
+git ls-files -z '*.js' '*.mjs' '*.cjs' '*.jsx' '*.ts' '*.mts' '*.tsx' |
+  xargs -0 node_modules/.bin/eslint --max-warnings 0 --no-warn-ignored
+
+echo "check: types of the TypeScript sources"
+npm run --silent typecheck --workspaces --if-present

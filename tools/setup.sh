@@ -10,7 +10,7 @@ cd "$(dirname "$0")/.."
 build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev libcli11-dev zlib1g-dev
                 liblz4-dev libzstd-dev)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
-               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind)
+               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
@@ -57,7 +57,7 @@ node_major=$(node -p 'process.versions.node.split(".")[0]')
 workspaces=(--workspace clients/js --workspace web)
 stamps=(node_modules/.syncline-build node_modules/.syncline-test node_modules/.syncline-bench)
 if [ "$1" != build ]; then
-  workspaces+=(--workspace tests/e2e --workspace tests/editors)
+  workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tools/lint)
   stamps=("${stamps[@]:1}")
 fi
 if [ "$1" = bench ]; then

@@ -1,0 +1,25 @@
+// ESLint's and typescript-eslint's recommended rules, for every file but those of tools/lint/exempt.txt.
+// The rules need no type information: `npm run typecheck` runs the type checker on the sources.
+import { readFileSync } from "node:fs";
+import js from "@eslint/js";
+import { defineConfig, globalIgnores } from "eslint/config";
+import globals from "globals";
+import typescript from "typescript-eslint";
+
+const exempt = readFileSync(new URL("tools/lint/exempt.txt", import.meta.url), "utf8")
+  .split("\n")
+  .filter((line) => line && !line.startsWith("#"));
+
+export default defineConfig(
+  globalIgnores(["**/build/", "**/dist/", ".cache/", ...exempt]),
+  js.configs.recommended,
+  typescript.configs.recommended,
+  {
+    // Tests run in Node, and pass functions to a browser.
+    languageOptions: { globals: { ...globals.nodeBuiltin, ...globals.browser } },
+    linterOptions: { reportUnusedDisableDirectives: "error" },
+    rules: {
+      "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", ignoreRestSiblings: true }],
+    },
+  },
+);
