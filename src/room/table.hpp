@@ -36,6 +36,8 @@ class RoomTable final : private RoomEvents {
   std::size_t loaded() const { return rooms_.size(); }
   /// nullptr where the object is not in memory.
   const Room* find(const std::string& url) const;
+  /// See Storage::writable.
+  Result<void> writable() const { return ports_.storage.writable(); }
 
  private:
   class TableGate final : public bus::Gate {
@@ -100,6 +102,15 @@ class RoomTable final : private RoomEvents {
   void detach(const std::string& url);
   void look_idle(const std::string& url);
   void forget_if_idle(const std::string& url);
+
+  // Damaged objects (table_damage.cpp).
+  /// Rejects the waiting requests, except a permitted one to delete or replace the object.
+  void load_damaged(const std::string& url, const Error& damage);
+  /// `head`: the stored one, or a stand-in without an owner if that is unreadable too.
+  void discard_if_asked(Head head, const Error& damage);
+  /// Overwrites the object with `tombstone`, then loads it again for the waiting requests.
+  /// `request`: the delete request to answer, if any.
+  void discard(const Head& tombstone, std::optional<bus::Message> request);
 
   // Subdocuments (table_subdocuments.cpp).
   void give_rights(const std::string& url, const std::shared_ptr<const Named>& named);

@@ -9,10 +9,11 @@ namespace syncline::storage {
 void Contents::append(std::span<const Record> records) {
   for (const Record& record : records) {
     Stored& stored = objects_[record.object];
-    if (record.kind == RecordKind::kHead)
-      stored.head = record.bytes;
-    else
+    if (record.kind == RecordKind::kReset) stored = {};
+    if (record.kind == RecordKind::kUpdate)
       stored.tail.push_back(record);
+    else
+      stored.head = record.bytes;
   }
 }
 
@@ -46,20 +47,25 @@ std::vector<ListEntry> Contents::list(std::string_view glob, const std::string& 
 }
 
 Error no_such_object(const std::string& object) {
-  return Error(Code::kNotFound, "storage: " + object + " is not stored, so it cannot be folded");
+  return Error(Code::kNotFound, "storage: cannot compact " + object + ": no such object");
 }
 
 Error stale_fold(const std::string& object, std::uint64_t upto, std::uint64_t stored_upto) {
-  return Error(Code::kConflict, "storage: a fold of " + object + " up to " + std::to_string(upto) +
-                                    " came after one up to " + std::to_string(stored_upto));
+  return Error(Code::kConflict,
+               "storage: cannot compact " + object + " up to update " + std::to_string(upto) +
+                   ": the stored snapshot already covers update " + std::to_string(stored_upto));
 }
 
 Error fold_after_failure(const std::string& object) {
-  return storage_error("storage: an append failed before this fold of " + object);
+  return storage_error("storage: cannot compact " + object + ": an earlier write failed");
 }
 
 Error storage_error(std::string message) {
   return Error(Code::kInternal, "storage", std::move(message));
+}
+
+Error damage_error(std::string message) {
+  return {Code::kInternal, std::string(kDamaged), std::move(message)};
 }
 
 }  // namespace syncline::storage

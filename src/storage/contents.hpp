@@ -44,4 +44,8 @@ Error fold_after_failure(const std::string& object);
 /// The error of whatever the disk refused.
 Error storage_error(std::string message);
 
+/// The error of a load that found the object damaged, and its `reason`.
+Error damage_error(std::string message);
+inline constexpr std::string_view kDamaged = "damaged";
+
 }  // namespace syncline::storage

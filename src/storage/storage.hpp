@@ -18,7 +18,13 @@
 
 namespace syncline::storage {
 
-enum class RecordKind : std::uint8_t { kUpdate = 1, kHead = 2 };
+enum class RecordKind : std::uint8_t {
+  kUpdate = 1,
+  kHead = 2,
+  /// A head that also discards the object's snapshot and log without decoding them. It removes a
+  /// damaged object. Sequence numbers may restart after it.
+  kReset = 3,
+};
 
 /// One entry of an object's log. Head and update of one decision go in one append.
 struct Record {
@@ -76,8 +82,8 @@ class Storage {
                         std::function<void(Result<Ticket>)> on_durable) = 0;
 
   /// Reads what is stored; nullopt where there is no such object. Sees every append made before the
-  /// call. Error: {kInternal, "storage"} when what is stored cannot be read or fails its checksum;
-  /// other objects are not concerned.
+  /// call. Errors: {kInternal, "damaged"} if a part of this object is lost or fails its checksum,
+  /// {kInternal, "storage"} if the disk cannot be read.
   virtual void load(const std::string& object,
                     std::function<void(Result<std::optional<Stored>>)> done) = 0;
 
@@ -98,6 +104,10 @@ class Storage {
 
   /// The newest ticket known to be durable; 0 at first.
   virtual Ticket durable() const = 0;
+
+  /// Fails while the store is known to reject writes, for example on a full disk. Does not wait for
+  /// the writes in progress. The message names no path, so it may be shown to clients.
+  virtual Result<void> writable() const { return {}; }
 };
 
 }  // namespace syncline::storage
