@@ -60,8 +60,8 @@ Command complain_about(const CLI::App& app, const CLI::ParseError& error, int co
   }
   if (app.get_subcommands().empty()) {
     const char* const what = arguments[1][0] == '-' ? "option " : "command ";
-    throw Usage{"there is no " + (what + std::string(arguments[1])) +
-                suggestion(app, arguments[1]) + " (see: syncline --help)"};
+    throw Usage{"unknown " + (what + std::string(arguments[1])) + suggestion(app, arguments[1]) +
+                " (see: syncline --help)"};
   }
   std::string name = "syncline";
   const CLI::App* at = &app;
@@ -86,14 +86,13 @@ Command read_command_line(int count, char** arguments) {
   app.get_formatter()->column_width(34);
   app.footer(
       "Examples:\n"
-      "  syncline demo                               one object in a program and a browser\n"
-      "  syncline hub --data ./board-data            a hub; then, in another terminal:\n"
+      "  syncline demo                               share an object with a browser\n"
+      "  syncline hub --data ./board-data            run a hub; in another terminal:\n"
       "  syncline create comm://local/board --access open\n"
       "  syncline set comm://local/board /title '\"Plan\"'\n"
-      "  syncline watch comm://local/board           every change, as it happens\n\n"
-      "The hub is $SYNCLINE_HUB, or ws://127.0.0.1:4455. Exit status: 0 done, 1 refused or "
-      "failed,\n"
-      "2 wrong usage.");
+      "  syncline watch comm://local/board           print each change\n\n"
+      "Commands connect to $SYNCLINE_HUB, or to ws://127.0.0.1:4455. Defaults are in [brackets].\n"
+      "Exit status: 0 success, 1 rejected or failed, 2 usage error.");
   add_hub_commands(line);
   add_object_commands(line);
   add_people_commands(line);

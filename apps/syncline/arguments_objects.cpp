@@ -12,28 +12,27 @@ void add_create(CommandLine& line) {
   add_object(sub, to.object);
   to.data = "{}";
   to.access = "owner";
-  sub.add_option("--data", to.data,
-                 "The first content, a JSON object; - reads it from standard input")
+  sub.add_option("--data", to.data, "Initial content, a JSON object; - reads standard input [{}]")
       ->type_name("JSON");
   sub.add_option("--access", to.access,
-                 "owner (only the caller writes), open, private, or a file of rules [owner]")
+                 "owner (only the caller writes), open, private, or a rules file [owner]")
       ->type_name("PRESET|FILE");
-  sub.add_option("--invite", to.invite, "Who may read a private object; may be repeated")
+  sub.add_option("--invite", to.invite,
+                 "Identity to invite, which may then read a private object; repeatable")
       ->type_name("ID")
       ->allow_extra_args(false);
-  sub.add_option("--schema", to.schema,
-                 "A file with the JSON Schema that the object has to keep to")
+  sub.add_option("--schema", to.schema, "JSON Schema that the object must always satisfy")
       ->type_name("FILE");
   add_caller(sub, to.caller);
 }
 
 void add_get(CommandLine& line) {
-  auto [sub, to] = line.add<Get>("get", "Print an object, or what is at a pointer, as JSON",
+  auto [sub, to] = line.add<Get>("get", "Print an object, or the value at a path, as JSON",
                                  "  syncline get comm://local/board\n"
                                  "  syncline get comm://local/board /steps/0/text\n"
                                  "  syncline get 'my room' --root notes:text");
   add_object(sub, to.location.object);
-  add_pointer(sub, to.location.pointer, "What to print [everything]");
+  add_pointer(sub, to.location.pointer, "Path of the value to print [the whole object]");
   add_root(sub, to.location.root);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
@@ -42,19 +41,18 @@ void add_get(CommandLine& line) {
 
 void add_set(CommandLine& line) {
   auto [sub, to] = line.add<Set>(
-      "set", "Write a value at a pointer",
+      "set", "Write a value at a path",
       "  syncline set comm://local/board /title '\"Plan B\"'\n"
       "  syncline set comm://local/board /steps/- '{\"text\":\"buy timber\",\"done\":false}'\n"
       "  syncline set comm://local/board /notes '\"first line\"' --text");
   add_object(sub, to.location.object);
-  add_pointer(sub, to.location.pointer, "Where; /- at the end appends to a list")->required();
-  sub.add_option("JSON", to.value, "The value; - reads it from standard input")
+  add_pointer(sub, to.location.pointer, "Path to write; a final /- appends to a list")->required();
+  sub.add_option("JSON", to.value, "Value to write; - reads standard input")
       ->type_name("")
       ->required();
-  CLI::Option* text =
-      sub.add_flag("--text", to.text, "Write a string as a live text, which merges");
-  sub.add_flag("--replace", to.replace,
-               "Put the value in the place of a live text, instead of editing it")
+  CLI::Option* text = sub.add_flag("--text", to.text,
+                                   "Store a string as a live text, which merges concurrent edits");
+  sub.add_flag("--replace", to.replace, "Replace a live text instead of editing it")
       ->excludes(text);
   add_root(sub, to.location.root);
   add_caller(sub, to.caller);
@@ -62,11 +60,11 @@ void add_set(CommandLine& line) {
 }
 
 void add_delete(CommandLine& line) {
-  auto [sub, to] = line.add<Delete>("delete", "Remove what is at a pointer, or the whole object",
+  auto [sub, to] = line.add<Delete>("delete", "Delete the value at a path, or a whole object",
                                     "  syncline delete comm://local/board /steps/0\n"
                                     "  syncline delete comm://local/board");
   add_object(sub, to.location.object);
-  add_pointer(sub, to.location.pointer, "What to remove [the object itself]")
+  add_pointer(sub, to.location.pointer, "Path of the value to delete [the whole object]")
       ->each([&whole = to.whole](const std::string&) { whole = false; });
   add_root(sub, to.location.root);
   add_caller(sub, to.caller);
@@ -78,16 +76,18 @@ void add_watch(CommandLine& line) {
                                    "  syncline watch comm://local/board\n"
                                    "  syncline watch comm://local/board /steps");
   add_object(sub, to.location.object);
-  add_pointer(sub, to.location.pointer, "Only changes here or below [everything]");
+  add_pointer(sub, to.location.pointer,
+              "Print only the changes at or below this path [the whole object]");
   add_root(sub, to.location.root);
   add_caller(sub, to.caller);
 }
 
 void add_list(CommandLine& line) {
-  auto [sub, to] = line.add<List>("ls", "List the objects of the hub",
+  auto [sub, to] = line.add<List>("ls", "List the hub's objects",
                                   "  syncline ls\n"
                                   "  syncline ls 'comm://local/**' --json");
-  sub.add_option("GLOB", to.glob, "Which: * stays within a path segment, ** crosses / [all]")
+  sub.add_option("GLOB", to.glob,
+                 "URL pattern: * matches within a path segment, ** across segments [all]")
       ->type_name("");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
@@ -107,11 +107,11 @@ void add_export(CommandLine& line) {
                                     "  syncline export comm://local/board > board.json\n"
                                     "  syncline export comm://local/board -o board.yjs");
   add_object(sub, to.object);
-  sub.add_option("--format", to.format,
-                 "json: one root; yjs-v1 or yjs-v2: a Yjs update with everything [by the file's "
-                 "name, else json]")
+  sub.add_option(
+         "--format", to.format,
+         "json (one root), yjs-v1 or yjs-v2 (all roots) [from the file extension, else json]")
       ->type_name("FORMAT");
-  sub.add_option("-o,--output", to.output, "The file to write, - for standard output [-]")
+  sub.add_option("-o,--output", to.output, "Output file; - is standard output [-]")
       ->type_name("FILE");
   add_root(sub, to.root);
   add_caller(sub, to.caller);
@@ -124,33 +124,36 @@ void add_import(CommandLine& line) {
                        "  syncline import comm://local/board board.yjs");
   add_object(sub, to.object);
   to.access = "owner";
-  sub.add_option("FILE", to.file, "The file; - reads standard input")->type_name("")->required();
-  sub.add_option("--format", to.format, "json, yjs-v1 or yjs-v2 [by what the file holds]")
+  sub.add_option("FILE", to.file, "Input file; - reads standard input")->type_name("")->required();
+  sub.add_option("--format", to.format, "json, yjs-v1 or yjs-v2 [detected from the content]")
       ->type_name("FORMAT");
-  sub.add_option("--access", to.access,
-                 "owner, open (as Yjs clients make rooms), private, or a file of rules, where the "
-                 "object is new [owner]")
+  sub.add_option(
+         "--access", to.access,
+         "Access of a new object: owner, open (as for Yjs rooms), private, or a rules file [owner]")
       ->type_name("PRESET|FILE");
   add_caller(sub, to.caller);
 }
 
 void add_parked(CommandLine& line) {
   auto [sub, to] =
-      line.add<ParkedEdits>("parked", "List the edits of a data file that wait for a decision",
+      line.add<ParkedEdits>("parked", "List, retry or discard the rejected edits in a data file",
                             "  syncline parked --data board.db\n"
                             "  syncline parked comm://local/board --id 1 --resume --data board.db\n"
                             "  syncline parked comm://local/board --rename comm://local/board-2 "
                             "--data board.db");
-  sub.add_option("URL", to.object, "Of this object only [all]")->type_name("");
-  sub.add_option("--id", to.id, "This edit only; 0 is an object that stopped syncing")
+  sub.add_option("URL", to.object, "Select the edits of this object [all]")->type_name("");
+  sub.add_option("--id", to.id, "Select one edit; 0 selects an object that stopped syncing")
       ->type_name("N");
-  CLI::Option* resume = sub.add_flag("--resume", to.resume, "Make them anew, and send them");
-  CLI::Option* drop = sub.add_flag("--drop", to.drop, "Forget them")->excludes(resume);
-  CLI::Option* merge =
-      sub.add_flag("--merge", to.merge, "Of an object whose URL was taken: make the two one")
-          ->excludes(resume)
-          ->excludes(drop);
-  sub.add_option("--rename", to.rename, "The same: share it under this URL")
+  CLI::Option* resume =
+      sub.add_flag("--resume", to.resume, "Reapply the selected edits and send them again");
+  CLI::Option* drop =
+      sub.add_flag("--drop", to.drop, "Discard the selected edits")->excludes(resume);
+  CLI::Option* merge = sub.add_flag("--merge", to.merge,
+                                    "If the URL is taken: merge the local object into the hub's")
+                           ->excludes(resume)
+                           ->excludes(drop);
+  sub.add_option("--rename", to.rename,
+                 "If the URL is taken: share the local object under this URL")
       ->type_name("URL")
       ->excludes(resume)
       ->excludes(drop)

@@ -10,28 +10,28 @@ CLI::Option* add_identity(CLI::App& app, std::string& identity, const char* what
 }
 
 void add_invite(CommandLine& line) {
-  auto [sub, to] = line.add<Invite>("invite", "Let somebody read a private object, and tell them",
+  auto [sub, to] = line.add<Invite>("invite", "Invite an identity to an object, and notify it",
                                     "  syncline invite comm://local/diary hyperty://local/bob");
   add_object(sub, to.object);
-  add_identity(sub, to.identity, "Whom")->required();
+  add_identity(sub, to.identity, "Identity to invite")->required();
   add_caller(sub, to.caller);
 }
 
 void add_kick(CommandLine& line) {
   auto [sub, to] =
-      line.add<Kick>("kick", "Send somebody away, until they are invited again",
+      line.add<Kick>("kick", "Ban an identity from an object until it is invited again",
                      "  syncline kick comm://local/board hyperty://local/bob --reason spam");
   add_object(sub, to.object);
-  add_identity(sub, to.identity, "Whom")->required();
-  sub.add_option("--reason", to.reason, "What they are told")->type_name("TEXT");
+  add_identity(sub, to.identity, "Identity to ban")->required();
+  sub.add_option("--reason", to.reason, "Reason to send to the identity")->type_name("TEXT");
   add_caller(sub, to.caller);
 }
 
 void add_access(CommandLine& line) {
-  auto [sub, to] = line.add<Access>("access", "Give an object other access rules",
+  auto [sub, to] = line.add<Access>("access", "Replace an object's access rules",
                                     "  syncline access comm://local/board open");
   add_object(sub, to.object);
-  sub.add_option("PRESET|FILE", to.access, "owner, open, private, or a file of rules")
+  sub.add_option("PRESET|FILE", to.access, "owner, open, private, or a rules file")
       ->type_name("")
       ->required();
   add_caller(sub, to.caller);
@@ -43,91 +43,92 @@ void add_transfer(CommandLine& line) {
                          "  syncline transfer comm://local/board hyperty://local/bob\n"
                          "  syncline accept comm://local/board --identity hyperty://local/bob");
   add_object(sub, to.object);
-  add_identity(sub, to.to, "The new owner, who has 24 h to accept");
-  sub.add_flag("--at-once", to.at_once, "Do not ask them: for administrators");
-  sub.add_flag("--leave", to.leave, "Do not stay among the invited, who may read a private object");
-  sub.add_flag("--take-back", to.take_back, "End the offer");
+  add_identity(sub, to.to, "New owner, who has 24 hours to accept");
+  sub.add_flag("--at-once", to.at_once, "Transfer without an offer (administrators only)");
+  sub.add_flag("--leave", to.leave, "Do not keep the old owner as an invited reader");
+  sub.add_flag("--take-back", to.take_back, "Withdraw the pending offer");
   add_caller(sub, to.caller);
 }
 
 void add_accept(CommandLine& line) {
-  auto [sub, to] =
-      line.add<Accept>("accept", "Take over an object that is offered, or take up an invitation",
-                       "  syncline accept comm://local/board");
+  auto [sub, to] = line.add<Accept>("accept", "Accept an ownership offer or an invitation",
+                                    "  syncline accept comm://local/board");
   add_object(sub, to.object);
   add_caller(sub, to.caller);
 }
 
 void add_decline(CommandLine& line) {
-  auto [sub, to] =
-      line.add<Decline>("decline", "Say no to an object that is offered, or to an invitation",
-                        "  syncline decline comm://local/board --reason 'no time'");
+  auto [sub, to] = line.add<Decline>("decline", "Decline an ownership offer or an invitation",
+                                     "  syncline decline comm://local/board --reason 'no time'");
   add_object(sub, to.object);
-  sub.add_option("--reason", to.reason, "What whoever asked is told")->type_name("TEXT");
+  sub.add_option("--reason", to.reason, "Reason to send to the identity that asked")
+      ->type_name("TEXT");
   add_caller(sub, to.caller);
 }
 
 void add_execute(CommandLine& line) {
-  auto [sub, to] = line.add<Execute>("execute", "Have an object's owner carry out a method",
-                                     "  syncline execute comm://local/lamp dim '{\"to\":0.3}'");
+  auto [sub, to] =
+      line.add<Execute>("execute", "Call a method in the owner's program and print the result",
+                        "  syncline execute comm://local/lamp dim '{\"to\":0.3}'");
   add_object(sub, to.object);
-  sub.add_option("METHOD", to.method, "Which")->type_name("")->required();
-  sub.add_option("JSON", to.parameters, "Its parameters; - reads standard input [null]")
+  sub.add_option("METHOD", to.method, "Method name")->type_name("")->required();
+  sub.add_option("JSON", to.parameters, "Method parameters; - reads standard input [null]")
       ->type_name("");
   add_caller(sub, to.caller);
 }
 
 void add_event(CommandLine& line) {
   auto [sub, to] =
-      line.add<Event>("event", "Tell everybody who follows an object something",
+      line.add<Event>("event", "Send an event to an object's subscribers",
                       "  syncline event comm://local/board rang '{\"at\":\"the door\"}'");
   add_object(sub, to.object);
-  sub.add_option("NAME", to.name, "What")->type_name("")->required();
-  sub.add_option("JSON", to.value, "More about it; - reads standard input [null]")->type_name("");
+  sub.add_option("NAME", to.name, "Event name")->type_name("")->required();
+  sub.add_option("JSON", to.value, "Event payload; - reads standard input [null]")->type_name("");
   add_caller(sub, to.caller);
 }
 
 void add_policy(CommandLine& line) {
-  CLI::App& policy = *line.app().add_subcommand("policy", "Ask a file of access rules");
+  CLI::App& policy = *line.app().add_subcommand("policy", "Test access rules");
   policy.require_subcommand(1);
   policy.footer(
       "Examples:\n"
       "  syncline policy check private --identity hyperty://local/bob --action read \\\n"
       "    --object comm://local/board");
   auto [sub, to] = line.add<PolicyCheck>(
-      policy, "check", "Say allow or deny, and which rule decided; asks no hub",
+      policy, "check", "Print allow or deny, and the deciding rule; needs no hub",
       "  syncline policy check rules.json --identity hyperty://local/bob --action change \\\n"
       "    --object comm://local/board --path /messages/m1 --exists\n"
       "  syncline policy check rules.json --identity hyperty://local/bob --action write \\\n"
-      "    --object comm://local/board --config hub.json       groups as that hub knows them");
-  sub.add_option("RULES", to.rules, "A file of rules, or owner, open or private")
+      "    --object comm://local/board --config hub.json       use that hub's groups");
+  sub.add_option("RULES", to.rules, "Rules file, or owner, open or private")
       ->type_name("")
       ->required();
-  sub.add_option("--identity", to.identity, "Who")->type_name("ID")->required();
-  sub.add_option("--action", to.action, "What: read, write, add, execute:METHOD, ...")
+  sub.add_option("--identity", to.identity, "Identity to test")->type_name("ID")->required();
+  sub.add_option("--action", to.action, "Action to test: read, write, add, execute:METHOD, ...")
       ->type_name("ACTION")
       ->required();
-  sub.add_option("--object", to.object, "Of which object")->type_name("URL")->required();
-  sub.add_option("--path", to.path, "The node that is written [the root]")
-      ->type_name("/JSON/POINTER");
-  sub.add_option("--root", to.root, "In which root [data]")->type_name("NAME");
-  sub.add_option("--owner", to.owner, "Who owns the object")->type_name("ID");
-  sub.add_flag("--invited", to.invited, "The identity is invited to the object");
-  sub.add_option("--creator", to.creator, "Who made the node")->type_name("ID");
-  sub.add_option("--group", to.groups, "A group of the identity; may be repeated")
+  sub.add_option("--object", to.object, "Object to test")->type_name("URL")->required();
+  sub.add_option("--path", to.path, "Path that is written [the root]")->type_name("/JSON/POINTER");
+  sub.add_option("--root", to.root, "Root that holds the path [data]")->type_name("NAME");
+  sub.add_option("--owner", to.owner, "Owner of the object")->type_name("ID");
+  sub.add_flag("--invited", to.invited, "Treat the identity as invited to the object");
+  sub.add_option("--creator", to.creator, "Identity that created the value at the path")
+      ->type_name("ID");
+  sub.add_option("--group", to.groups, "Group of the identity; repeatable")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  sub.add_option("--role", to.roles, "A role of the identity; may be repeated")
+  sub.add_option("--role", to.roles, "Role of the identity; repeatable")
       ->type_name("NAME")
       ->allow_extra_args(false);
   sub.add_option("--grant", to.grants,
-                 "What the identity's token grants; may be repeated [a hub without tokens]")
+                 "Grant in the identity's token; repeatable [a hub without tokens]")
       ->type_name("GLOB=ROLE")
       ->allow_extra_args(false);
   add_config(sub, to.config);
-  sub.add_option("--schema", to.schema, "The $id of the object's schema [none]")->type_name("ID");
-  sub.add_option("--at", to.at, "When, UTC, as 2026-11-23T06:00Z [now]")->type_name("TIME");
-  sub.add_flag("--exists", to.exists, "Something is at the path already");
+  sub.add_option("--schema", to.schema, "$id of the object's schema [none]")->type_name("ID");
+  sub.add_option("--at", to.at, "Time of the action in UTC, such as 2026-11-23T06:00Z [now]")
+      ->type_name("TIME");
+  sub.add_flag("--exists", to.exists, "Treat the path as already having a value");
   add_json(sub, to.json);
 }
 

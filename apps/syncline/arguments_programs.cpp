@@ -8,19 +8,18 @@ constexpr const char* kDefaultListen = "127.0.0.1:4455";
 
 void add_hub(CommandLine& line) {
   auto [sub, to] =
-      line.add<Hub>("hub", "Run a hub: it keeps objects and brings changes to everyone",
+      line.add<Hub>("hub", "Run a hub: the server that stores objects and relays changes",
                     "  syncline hub\n"
                     "  syncline hub --listen 127.0.0.1:0 --data /var/lib/syncline");
   to.listen = kDefaultListen;
   to.data = environment("SYNCLINE_HUB_DATA", "./syncline-data");
   sub.add_option("--listen", to.listen,
-                 "Where to listen; port 0 picks a free one [" + to.listen + "]")
+                 "Address to listen on; port 0 picks a free port [" + to.listen + "]")
       ->type_name("ADDRESS:PORT");
-  sub.add_option("--data", to.data,
-                 "Where objects are kept [$SYNCLINE_HUB_DATA, else ./syncline-data]")
+  sub.add_option("--data", to.data, "Data directory [$SYNCLINE_HUB_DATA, else ./syncline-data]")
       ->type_name("DIR");
   sub.add_option("--origin", to.origins,
-                 "A web page's origin that may connect besides loopback's; may be repeated")
+                 "Web origin that may connect, in addition to loopback; repeatable")
       ->type_name("ORIGIN")
       ->allow_extra_args(false);
   add_config(sub, to.config);
@@ -29,91 +28,89 @@ void add_hub(CommandLine& line) {
 
 void add_token(CommandLine& line) {
   auto [sub, to] =
-      line.add<Token>("token", "Make a token for a hub that asks for one",
+      line.add<Token>("token", "Sign a token for a hub that runs with --auth",
                       "  syncline token --auth key.json --identity hyperty://example.org/alice \\\n"
                       "    --grant 'comm://example.org/**=writer' --ttl 8h\n"
                       "  export SYNCLINE_TOKEN=$(syncline token ...)");
-  sub.add_option("--identity", to.identity, "Whose it is")->type_name("ID")->required();
+  sub.add_option("--identity", to.identity, "Identity that the token proves")
+      ->type_name("ID")
+      ->required();
   sub.add_option("--grant", to.grants,
-                 "What it may do where: reader, writer, owner or admin; may be repeated [nothing]")
+                 "Role on the matching objects: reader, writer, owner or admin; repeatable [none]")
       ->type_name("GLOB=ROLE")
       ->allow_extra_args(false);
   to.ttl = "1h";
-  sub.add_option("--ttl", to.ttl, "How long it lasts: 90s, 15m, 8h, 30d [1h]")->type_name("TIME");
+  sub.add_option("--ttl", to.ttl, "Lifetime, such as 90s, 15m, 8h or 30d [1h]")->type_name("TIME");
   add_auth(sub, to.auth)->required();
 }
 
 void add_demo(CommandLine& line) {
   auto [sub, to] =
-      line.add<Demo>("demo", "Show one object in a program, a browser and on the command line",
-                     "  syncline demo                 then open the page it names\n"
+      line.add<Demo>("demo", "Share an object between a program, a browser and the command line",
+                     "  syncline demo                 then open the URL that it prints\n"
                      "  syncline demo --headless      two processes, no browser");
   sub.add_option("--listen", to.listen,
-                 std::string("Where to listen [") + kDefaultListen + ", or a free port]")
+                 std::string("Address to listen on [") + kDefaultListen + ", or a free port]")
       ->type_name("ADDRESS:PORT");
-  sub.add_option("--data", to.data, "Where objects are kept [a temporary directory]")
-      ->type_name("DIR");
+  sub.add_option("--data", to.data, "Data directory [a temporary directory]")->type_name("DIR");
   sub.add_flag("--headless", to.headless,
-               "Run the three flows between two processes and print the message sequence");
+               "Share an object between two processes and print the message sequence");
 
   auto [partner, its] =
-      line.add<DemoPartner>("demo-partner", "The second hyperty of demo --headless", "");
+      line.add<DemoPartner>("demo-partner", "The second process of demo --headless", "");
   partner.group("");
   partner.add_option("HUB", its.hub)->required();
 }
 
 void add_bench_engine(CommandLine& line, CLI::App& bench) {
   auto [sub, to] =
-      line.add<BenchEngine>(bench, "engine", "One job of the engine on one recorded session", "");
+      line.add<BenchEngine>(bench, "engine", "Run one benchmark of the document engine", "");
   sub.footer(
-      "Jobs on a recording: local, local_update, remote, live, merge, load_v1, load_v2,\n"
+      "Jobs that need --trace: local, local_update, remote, live, merge, load_v1, load_v2,\n"
       "encode_v1, encode_v2, load_snapshot, wake_snapshot, encode_snapshot, memory, b4x100 (the\n"
-      "session a hundred times over), hub_update, diff, diff_loaded, merge_small.\n"
-      "Others: tombstones, tombstones_20 (200 and 20 MB of them),\n"
+      "trace repeated 100 times), hub_update, diff, diff_loaded, merge_small.\n"
+      "Other jobs: tombstones (200 MB), tombstones_20 (20 MB),\n"
       "small_objects, field, observed, observed_field, observed_fields, observed_among_many,\n"
-      "verdict_all, verdict_path, verdict_path_1000, and of crdt-benchmarks b1.1 to b1.11, b2.1 to "
-      "b2.4,\n"
-      "b3.1 to b3.4.\n"
+      "verdict_all, verdict_path, verdict_path_1000.\n"
+      "From crdt-benchmarks: b1.1 to b1.11, b2.1 to b2.4, b3.1 to b3.4.\n"
       "Examples:\n"
       "  syncline bench engine --trace automerge-paper.json.gz --job local_update\n"
       "  syncline bench engine --trace friendsforever.json.gz --job live --repeat 9 --json\n"
       "  syncline bench engine --job b2.4");
-  sub.add_option("--trace", to.trace, "The recording, gzipped or not")->type_name("FILE");
-  sub.add_option("--job", to.job, "What to measure")->type_name("JOB")->required();
-  sub.add_option("--repeat", to.repeat, "How often [5]")
+  sub.add_option("--trace", to.trace, "Editing trace, as JSON or gzipped JSON")->type_name("FILE");
+  sub.add_option("--job", to.job, "Benchmark to run (listed below)")->type_name("JOB")->required();
+  sub.add_option("--repeat", to.repeat, "Number of runs [5]")
       ->type_name("N")
       ->check(CLI::Range(1, 10000));
   add_json(sub, to.json);
 }
 
 void add_bench_hub(CommandLine& line, CLI::App& bench) {
-  auto [sub, to] =
-      line.add<BenchHub>(bench, "hub", "How fast a hub is for programs that use it", "");
+  auto [sub, to] = line.add<BenchHub>(bench, "hub", "Measure a hub's latency or throughput", "");
   sub.footer(
-      "Jobs: relay, relay_durable (one change after the other, until somebody else observes "
-      "it),\n"
-      "updates, creates, subscribes (many at a time). Plain Yjs clients do relay and updates.\n"
+      "Latency jobs: relay, relay_durable (from a change until another client observes it).\n"
+      "Throughput jobs: updates, creates, subscribes. Yjs framings support relay and updates.\n"
       "Examples:\n"
       "  syncline bench hub --job relay_durable\n"
       "  syncline bench hub --job subscribes --operations 100000 --json\n"
       "  syncline bench hub --job updates --framing y-websocket --hub ws://127.0.0.1:4455");
-  sub.add_option("--job", to.job, "What to measure")->type_name("JOB")->required();
-  sub.add_option("--hub", to.hub, "A hub that runs already [one of its own]")->type_name("URL");
+  sub.add_option("--job", to.job, "Benchmark to run (listed below)")->type_name("JOB")->required();
+  sub.add_option("--hub", to.hub, "Running hub to measure [a temporary hub]")->type_name("URL");
   sub.add_option("--framing", to.framing,
-                 "sync-api, or as plain Yjs clients: y-websocket, hocuspocus [sync-api]")
+                 "Protocol: sync-api, y-websocket or hocuspocus [sync-api]")
       ->type_name("NAME")
       ->check(CLI::IsMember({"sync-api", "y-websocket", "hocuspocus"}));
-  sub.add_option("--operations", to.operations, "How many [2000]")
+  sub.add_option("--operations", to.operations, "Number of operations [2000]")
       ->type_name("N")
       ->check(CLI::Range(1, 10'000'000));
-  sub.add_option("--in-flight", to.in_flight, "How many at a time [64]")
+  sub.add_option("--in-flight", to.in_flight, "Number of concurrent operations [64]")
       ->type_name("N")
       ->check(CLI::Range(1, 10'000));
   add_json(sub, to.json);
 }
 
 void add_bench(CommandLine& line) {
-  CLI::App& bench = *line.app().add_subcommand("bench", "Measure the document engine, or a hub");
+  CLI::App& bench = *line.app().add_subcommand("bench", "Benchmark the document engine or a hub");
   bench.require_subcommand(1);
   bench.footer(
       "Examples:\n"
@@ -132,7 +129,8 @@ void add_hub_commands(CommandLine& line) {
 }
 
 void add_engine_commands(CommandLine& line) {
-  line.add<Engine>("engine", "Drive documents from any language: JSON lines in, JSON lines out",
+  line.add<Engine>("engine",
+                   "Run the document engine, with JSON Lines on standard input and output",
                    "  echo '{\"id\":1,\"op\":\"doc.new\",\"doc\":\"a\"}' | syncline engine");
   add_bench(line);
 }

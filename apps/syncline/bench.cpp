@@ -18,7 +18,7 @@ const bench::Job& job_of(const std::string& name) {
   std::string all;
   for (const bench::Job& one : bench::jobs())
     all += (all.empty() ? "" : ", ") + std::string(one.name);
-  throw Usage{"--job " + name + ": there are " + all};
+  throw Usage{"invalid --job \"" + name + "\": expected one of " + all};
 }
 
 std::string in_words(const std::string& what, const bench::Measured& measured) {
@@ -43,7 +43,8 @@ int run(const BenchEngine& arguments) {
   const bench::Job& job = job_of(arguments.job);
   if (job.needs_recording() == arguments.trace.empty())
     throw Usage{"--job " + arguments.job +
-                (job.needs_recording() ? " needs a recording: --trace FILE" : " takes no --trace")};
+                (job.needs_recording() ? " needs an editing trace: pass --trace FILE"
+                                       : " does not use --trace")};
   std::optional<bench::Recording> recording;
   if (job.needs_recording()) recording = bench::read_recording(arguments.trace);
   const bench::Measured measured =
@@ -64,8 +65,8 @@ int run(const BenchEngine& arguments) {
           "\n");
   }
   if (!measured.ok)
-    complain(recording ? "the text differs from what the recording ends with"
-                       : "the result is not what it has to be");
+    complain(recording ? "verification failed: the text differs from the trace's final text"
+                       : "verification failed: the job's result is wrong");
   return measured.ok ? kDone : kFailed;
 }
 

@@ -21,14 +21,15 @@ const bench::LoadJob& job_of(const BenchHub& arguments) {
     if (job.name == arguments.job) return job;
     all += (all.empty() ? "" : ", ") + std::string(job.name);
   }
-  throw Usage{"--job " + arguments.job + ": over " + arguments.framing + " there are " + all};
+  throw Usage{"invalid --job \"" + arguments.job + "\" for " + arguments.framing +
+              ": expected one of " + all};
 }
 
 std::string in_words(const bench::LoadJob& job, const bench::Load& load, double fsync_us) {
   char line[256];
   if (load.latency_us.empty()) {
-    std::snprintf(line, sizeof line, "%s: %zu %s: %.0f a second", job.name.data(), load.operations,
-                  job.meaning.data(), load.per_second());
+    std::snprintf(line, sizeof line, "%s: %zu %s: %.0f per second", job.name.data(),
+                  load.operations, job.meaning.data(), load.per_second());
   } else {
     std::snprintf(line, sizeof line, "%s: %s: %.0f us (p50), %.0f us (p99), of %zu",
                   job.name.data(), job.meaning.data(), load.percentile_us(0.5),
@@ -84,7 +85,7 @@ int run(const BenchHub& arguments) {
   } else {
     print(in_words(job, load, fsync_us) + "\n");
   }
-  if (!load.ok) complain("what arrived is not what was sent");
+  if (!load.ok) complain("verification failed: the received data differs from the sent data");
   return load.ok ? kDone : kFailed;
 }
 

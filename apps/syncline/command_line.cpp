@@ -35,31 +35,26 @@ void add_caller(CLI::App& app, Caller& caller) {
   caller = {environment("SYNCLINE_HUB", kDefaultHub), bearer.empty() ? user_identity() : bearer,
             token, environment("SYNCLINE_DATA", "")};
   app.add_option("--hub", caller.hub,
-                 "The hub [$SYNCLINE_HUB, else " + std::string(kDefaultHub) + "]")
+                 "Hub to connect to [$SYNCLINE_HUB, else " + std::string(kDefaultHub) + "]")
       ->type_name("URL");
   app.add_option("--identity", caller.identity,
-                 "Who asks, hyperty://DOMAIN/NAME [" + caller.identity + "]")
+                 "Identity to act as, hyperty://DOMAIN/NAME [" + caller.identity + "]")
       ->each([&caller](const std::string&) { caller.identity_given = true; })
       ->type_name("ID");
 }
 
 void add_data(CLI::App& app, Caller& caller) {
   app.add_option("--data", caller.data,
-                 "A data file to work on, hub or no hub [$SYNCLINE_DATA, else the hub]")
+                 "Local data file, which also works offline [$SYNCLINE_DATA, else none]")
       ->type_name("FILE");
 }
 
 void add_object(CLI::App& app, std::string& object) {
-  app.add_option("URL", object, "The object's URL, or the name of a Yjs room")
-      ->type_name("")
-      ->required();
+  app.add_option("URL", object, "Object URL, or Yjs room name")->type_name("")->required();
 }
 
 void add_root(CLI::App& app, std::string& root) {
-  app.add_option(
-         "--root", root,
-         "Another root of the Yjs document than data: NAME, NAME:map, NAME:array, NAME:text "
-         "or NAME:xml")
+  app.add_option("--root", root, "Root of the Yjs document; KIND is map, array, text or xml [data]")
       ->type_name("NAME[:KIND]");
 }
 
@@ -68,19 +63,16 @@ CLI::Option* add_pointer(CLI::App& app, std::string& pointer, const char* what) 
 }
 
 void add_json(CLI::App& app, bool& json) {
-  app.add_flag("--json", json, "Print JSON, one line, also on a terminal");
+  app.add_flag("--json", json, "Print JSON on one line, even on a terminal");
 }
 
 void add_config(CLI::App& app, std::string& config) {
-  app.add_option("--config", config,
-                 "A hub's file of groups, roles and rules that hold for all its objects")
+  app.add_option("--config", config, "Hub configuration: groups, roles, hub-wide rules and limits")
       ->type_name("FILE");
 }
 
 CLI::Option* add_auth(CLI::App& app, std::string& auth) {
-  return app
-      .add_option("--auth", auth,
-                  "The keys that tokens are signed with: a file with a JWK or a JWK set")
+  return app.add_option("--auth", auth, "Keys that sign tokens, as a JWK or a JWK set")
       ->type_name("FILE");
 }
 

@@ -26,8 +26,8 @@ void note_other_roots(Client& hub, const std::string& url) {
     for (const auto& [name, kind] : roots->members())
       if (name != "data") names += (names.empty() ? "" : ", ") + name;
   if (!names.empty())
-    note("this is the root \"data\"; there is more in others: " + names +
-         " (--root NAME reads one, `syncline export -o FILE.yjs` keeps all)");
+    note("showing only the root \"data\"; other roots: " + names +
+         " (--root NAME reads one, `syncline export -o FILE.yjs` exports all)");
 }
 
 }  // namespace syncline::command

@@ -72,7 +72,7 @@ class Publisher {
       try {
         object_.transact([this] { write_figures(object_.at(""), machine_.read()); });
       } catch (const Error& error) {
-        log::error("demo", "cannot publish the machine's figures: " + error.message());
+        log::error("demo", "cannot publish the machine's statistics: " + error.message());
       }
     }
   }
@@ -90,7 +90,7 @@ std::string line_of(const Change& change) {
   std::string line = out.str();
   const std::size_t end = encoding::utf16_offset(line, kLettersMax);
   if (end == line.size()) return line;
-  return line.substr(0, end) + "… by " + change.by.value_or("somebody");
+  return line.substr(0, end) + "… by " + change.by.value_or("an unknown author");
 }
 
 /// Makes a live text of a plain string, which changes no value: whoever types in it at once with
@@ -155,7 +155,7 @@ std::unique_ptr<DemoHub> start_hub(const Demo& arguments) {
     return std::make_unique<DemoHub>(arguments, kListen);
   } catch (const Error& error) {
     if (error.code() != Code::kConflict || error.reason() == "in_use") throw;
-    note(error.message() + "; taking a free port instead");
+    note(error.message() + "; using a free port instead");
     return std::make_unique<DemoHub>(arguments, "127.0.0.1:0");
   }
 }
@@ -168,9 +168,9 @@ void introduce(const DemoHub& hub) {
         "  (in two windows, if you like)\n\n"
         "  " +
         kBoard +
-        "    the shared board: the page, this program and you write it\n"
+        "    the shared board: open to all writers\n"
         "  " +
-        kMachine + "  this machine's figures: only " + kIdentity +
+        kMachine + "  machine statistics: only " + kIdentity +
         " may write them\n\n"
         "Change the board from another terminal:\n"
         "  " +
@@ -179,7 +179,7 @@ void introduce(const DemoHub& hub) {
         "  " +
         program + " watch " + kBoard +
         "\n\n"
-        "What others change on the board (Ctrl-C ends the demo):\n");
+        "Changes that other clients make to the board (Ctrl-C stops the demo):\n");
 }
 
 }  // namespace
@@ -196,7 +196,7 @@ int run(const Demo& arguments) {
     hub->process().wait_for_signal();
   }
   hub->process().stop();
-  print("\nThe demo is over.\n");
+  print("\nDemo stopped.\n");
   return kDone;
 }
 

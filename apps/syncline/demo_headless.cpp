@@ -111,7 +111,7 @@ class Partner {
 Partner::Partner(const std::string& hub, std::function<void(const std::string&)> on_line) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0)
-    throw Error(Code::kInternal, std::string("cannot make a pipe: ") + std::strerror(errno));
+    throw Error(Code::kInternal, std::string("cannot create a pipe: ") + std::strerror(errno));
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
@@ -125,7 +125,7 @@ Partner::Partner(const std::string& hub, std::function<void(const std::string&)>
   if (failed != 0) {
     close(ends[0]);
     throw Error(Code::kInternal,
-                std::string("cannot start the second hyperty: ") + std::strerror(failed));
+                std::string("cannot start the second process: ") + std::strerror(failed));
   }
   output_ = fdopen(ends[0], "r");
   listener_ = std::thread([this, on_line = std::move(on_line)] {
@@ -161,7 +161,7 @@ void hear_partner(const std::string& text, Story& story, FromPartner& partner) {
 }
 
 [[noreturn]] void too_late(const char* what) {
-  throw Error(Code::kTimeout, std::string(what) + " did not happen within 20 s");
+  throw Error(Code::kTimeout, std::string(what) + " timed out after 20 s");
 }
 
 /// Hyperty 1's part of the three flows. Returns its copy.
@@ -208,7 +208,7 @@ int run_headless(const Demo& arguments) {
   const Partner partner(hub.url(),
                         [&](const std::string& text) { hear_partner(text, story, said); });
   if (said.ready.get_future().wait_until(deadline) != std::future_status::ready)
-    too_late("starting the second hyperty");
+    too_late("starting the second process");
   const Value mine = play_flows(syncer, teller, story, deadline);
   std::future<Value> copy = said.copy.get_future();
   if (copy.wait_until(deadline) != std::future_status::ready) too_late("the last comparison");

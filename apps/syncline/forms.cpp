@@ -51,7 +51,7 @@ Value json_of(std::string_view what, const std::string& text) {
   if (text != kStandardStream && !text.empty() &&
       text.find_first_of("\"{}[]:'") == std::string::npos)
     hint = R"( (a string is written '")" + text + R"("'))";
-  throw Usage{std::string(what) + " cannot be read as JSON: " + value.error().message() + hint};
+  throw Usage{std::string(what) + " is not valid JSON: " + value.error().message() + hint};
 }
 
 Value access_of(const std::string& text) {
@@ -60,7 +60,7 @@ Value access_of(const std::string& text) {
   std::error_code unreadable;
   if (text.find_first_of("./") == std::string::npos &&
       !std::filesystem::is_regular_file(text, unreadable))
-    throw Usage{text + ": neither owner, open or private, nor a file of rules"};
+    throw Usage{"invalid access \"" + text + "\": expected owner, open, private or a rules file"};
   const Bytes content = read_file(text);
   try {
     Value rules = Value::parse(text_of(content));
@@ -79,8 +79,8 @@ Value access_to_have(const std::string& text) {
                               .allow;
   if (!changeable) {
     tell(
-        "note: under these rules nobody may change them again, not even the owner; this one would "
-        "let the owner:");
+        "note: these rules lock out all further rule changes, even the owner's; to allow the "
+        "owner, add:");
     tell(R"(      {"effect": "allow", "actions": ["administer"], "who": ["owner"]})");
   }
   return access;
@@ -180,8 +180,8 @@ access::Grant grant_of(const std::string& text) {
   const auto role =
       equals == std::string::npos ? std::nullopt : access::role_from(text.substr(equals + 1));
   if (!role || equals == 0)
-    throw Usage{"--grant " + text +
-                ": write GLOB=ROLE, with reader, writer, owner or admin as the role"};
+    throw Usage{"invalid --grant \"" + text +
+                "\": expected GLOB=ROLE, where ROLE is reader, writer, owner or admin"};
   return {object_glob(text.substr(0, equals)), *role};
 }
 

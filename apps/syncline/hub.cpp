@@ -23,11 +23,11 @@ void read_again(const Hub& arguments, HubProcess& hub) {
     access::Policy policy = configuration_of(arguments.config).policy;
     if (!arguments.auth.empty()) hub.set_keys(keys_of(arguments.auth));
     hub.set_policy(std::move(policy));
-    log::info("hub", "the configuration was read again, and is in force");
+    log::info("hub", "configuration reloaded");
   } catch (const Usage& usage) {
-    log::error("hub", "the old configuration stays in force: " + usage.message);
+    log::error("hub", "reload failed, keeping the old configuration: " + usage.message);
   } catch (const Error& error) {
-    log::error("hub", "the old configuration stays in force: " + error.message());
+    log::error("hub", "reload failed, keeping the old configuration: " + error.message());
   }
 }
 
@@ -74,7 +74,7 @@ int run(const Hub& arguments) {
   raise_file_limit(configuration.limits.connections);
   if (!arguments.auth.empty()) options.keys = keys_of(arguments.auth);
   const auto hub = must_mean([&] { return std::make_unique<HubProcess>(std::move(options)); });
-  log::info("hub", "the data is in " + std::filesystem::canonical(arguments.data).string());
+  log::info("hub", "data directory: " + std::filesystem::canonical(arguments.data).string());
   // Without files there is nothing to read again: then a SIGHUP stops it, as a closed terminal
   // does.
   const bool reads = !arguments.config.empty() || !arguments.auth.empty();
@@ -82,7 +82,7 @@ int run(const Hub& arguments) {
     if (reads)
       read_again(arguments, *hub);
     else
-      log::info("hub", "the terminal was closed: the hub goes on");
+      log::info("hub", "terminal closed: the hub keeps running");
   }
   log::info("hub", "stopping");
   hub->stop();

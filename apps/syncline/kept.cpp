@@ -116,8 +116,8 @@ class DataFile {
   /// Says that what open() gave may be old.
   void tell_age(const std::string& url) {
     if (!apart_) return;
-    note("this is what " + caller_.data +
-         " has: " + (syncer_->connected() ? why(url, *apart_) : apart_->message()));
+    note("showing the local copy in " + caller_.data + ": " +
+         (syncer_->connected() ? why(url, *apart_) : apart_->message()));
   }
 
   /// What was written is stored here for certain, and at the hub if that answers. Throws what the
@@ -129,7 +129,7 @@ class DataFile {
       if (edit.url == url) throw Error(edit.why.code(), why(edit));
       note(why(edit));
     }
-    if (apart_) note("kept in " + caller_.data + "; " + why(url, *apart_));
+    if (apart_) note("saved in " + caller_.data + "; " + why(url, *apart_));
   }
 
  private:
@@ -148,17 +148,18 @@ class DataFile {
   }
 
   std::string why(const Parked& edit) const {
-    return edit.why.message() + "; what was written is not lost: " + deciding(edit.url);
+    return edit.why.message() + "; the rejected edit is saved, see: " + deciding(edit.url);
   }
 
   std::string why(const std::string& url, const Error& apart) const {
     if (!syncer_->connected())
-      return "it goes up when the hub at " + caller_.hub + " is reached (" + apart.message() + ")";
+      return "it will sync when the hub at " + caller_.hub + " is reachable (" + apart.message() +
+             ")";
     const std::vector<Parked> all = syncer_->parked();
     const bool waits = std::ranges::any_of(
         all, [&](const Parked& edit) { return edit.url == url && edit.id == 0; });
-    if (!waits) return "the hub says: " + apart.message();
-    return apart.message() + "; decide with " + deciding(url) +
+    if (!waits) return "the hub answered: " + apart.message();
+    return apart.message() + "; resolve this with " + deciding(url) +
            (apart.reason() == "exists" ? " --rename URL, --merge or --drop" : " --drop");
   }
 
@@ -253,20 +254,20 @@ std::string line_of(const Parked& parked) {
 
 int run(const ParkedEdits& arguments) {
   if (arguments.caller.data.empty())
-    throw Usage{"parked looks into a data file: give --data FILE or $SYNCLINE_DATA"};
+    throw Usage{"parked needs a data file: pass --data FILE or set $SYNCLINE_DATA"};
   const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);
   const bool decides = arguments.merge || !arguments.rename.empty();
-  if (decides && url.empty()) throw Usage{"--merge and --rename are about one object: name it"};
+  if (decides && url.empty()) throw Usage{"--merge and --rename need an object URL"};
   // Opening would make one.
   if (!std::filesystem::exists(arguments.caller.data))
-    throw Error(Code::kNotFound, "there is no data file " + arguments.caller.data);
+    throw Error(Code::kNotFound, "data file not found: " + arguments.caller.data);
   const auto asked = std::make_shared<bool>(false);
   DataFile file(arguments.caller, chosen(arguments, url, asked));
   if (decides) {
     const std::string now = arguments.merge ? url : object_url(arguments.rename);
     for (const std::string& each : {url, now})
       if (const auto apart = file.apart(each)) throw Error(*apart);
-    if (!*asked) throw Error(Code::kNotFound, url + " does not wait for a decision");
+    if (!*asked) throw Error(Code::kNotFound, url + " has no URL conflict to resolve");
     file.finish(now);
     return kDone;
   }
@@ -287,7 +288,7 @@ int run(const ParkedEdits& arguments) {
     print(line_of(parked));
   }
   if (!found && arguments.id)
-    throw Error(Code::kNotFound, "nothing is parked under the id " + std::to_string(*arguments.id));
+    throw Error(Code::kNotFound, "no rejected edit has the ID " + std::to_string(*arguments.id));
   file.syncer().save().get();
   return kDone;
 }

@@ -39,7 +39,7 @@ int main(int count, char** arguments) {
     const bool token = error.code() == Code::kUnauthenticated;
     command::complain(
         error.message() +
-        (token ? "; give a token in $SYNCLINE_TOKEN (see: syncline token --help)" : ""));
+        (token ? "; set $SYNCLINE_TOKEN to a valid token (see: syncline token --help)" : ""));
     return command::kFailed;
   } catch (const std::exception& error) {
     command::complain(error.what());

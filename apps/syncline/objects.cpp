@@ -53,14 +53,13 @@ std::string date(const Value* created_ms) {
 }
 
 void only_data_root(const Location& location) {
-  if (!location.root.empty())
-    throw Usage{"--root is not in this version for a data file: leave out --data"};
+  if (!location.root.empty()) throw Usage{"--root is not supported with a data file: omit --data"};
 }
 
 void edit(const Caller& caller, const Location& location, const char* op, Value value) {
   const std::string url = object_url(location.object);
   const sync::Place place = place_of(location);
-  if (place.kind == "xml") throw Usage{"editing XML is not in this version"};
+  if (place.kind == "xml") throw Usage{"editing XML is not supported: use a Yjs client"};
   ask_hub(caller, [&](Client& hub) {
     hub.edit(url, place, {{.op = op, .pointer = place.pointer, .value = std::move(value)}});
   });
@@ -71,7 +70,7 @@ void edit(const Caller& caller, const Location& location, const char* op, Value 
 int run(const Create& arguments) {
   const std::string url = object_url(arguments.object);
   const Value data = json_of("--data", arguments.data);
-  if (!data.is_object()) throw Usage{"--data must be a JSON object: {\"title\":\"Plan\"}"};
+  if (!data.is_object()) throw Usage{"--data must be a JSON object, such as {\"title\":\"Plan\"}"};
   const CreateOptions options{.access = access_to_have(arguments.access),
                               .invite = identities_of(arguments.invite),
                               .schema = schema_of(arguments.schema)};
@@ -103,10 +102,10 @@ int run(const Get& arguments) {
 
 int run(const Set& arguments) {
   Value value = json_of("the value", arguments.value);
-  if (arguments.text && !value.is_string()) throw Usage{"--text takes a JSON string"};
+  if (arguments.text && !value.is_string()) throw Usage{"--text needs a JSON string as the value"};
   if (is_kept(arguments.caller)) {
     only_data_root(arguments.location);
-    if (arguments.replace) throw Usage{"--replace is not in this version for a data file"};
+    if (arguments.replace) throw Usage{"--replace is not supported with a data file: omit --data"};
     set_kept(arguments.caller, object_url(arguments.location.object),
              place_of(arguments.location).pointer, value, arguments.text);
     return kDone;
@@ -154,8 +153,9 @@ int run(const List& arguments) {
     if (arguments.json)
       print(lines);
     else if (entries.empty())
-      tell(arguments.glob.empty() ? "no objects yet: syncline create comm://local/board"
-                                  : "no object matches " + arguments.glob);
+      tell(arguments.glob.empty()
+               ? "no objects yet; create one with: syncline create comm://local/board"
+               : "no object matches " + arguments.glob);
     else
       print(table(rows));
   });

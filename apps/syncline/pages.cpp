@@ -18,7 +18,7 @@ constexpr std::string_view kFallbackText = R"(<!doctype html>
 </style>
 <h1>Syncline</h1>
 <p>The hub is running, but this binary was built without the demo page.</p>
-<p>To have it, run <code>make build</code> in the source tree (or <code>make demo</code>, which also starts it): that
+<p>To include the page, run <code>make build</code> in the source tree (or <code>make demo</code>, which also starts it). That
 builds the page with npm, and then <code>build/release/syncline</code> with the page inside.</p>
 </html>
 )";

@@ -41,7 +41,7 @@ int run(const Kick& arguments) {
 int run(const Transfer& arguments) {
   const std::string url = object_url(arguments.object);
   if (arguments.to.empty() != arguments.take_back)
-    throw Usage{"transfer takes the identity of the new owner, or --take-back"};
+    throw Usage{"transfer needs either the new owner's identity or --take-back"};
   const std::string to = arguments.take_back ? "" : identity_of(arguments.to);
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
     hub.transfer(url, to, {.at_once = arguments.at_once, .leave = arguments.leave},

@@ -49,7 +49,7 @@ std::int64_t moment(const std::string& text) {
                             std::chrono::day(day)};
   if (read != 5 || !date.ok() || hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 ||
       second > 59 || (!rest.empty() && rest != "Z"))
-    throw Usage{"--at " + text + ": write a time in UTC as 2026-11-23T06:00Z"};
+    throw Usage{"invalid --at \"" + text + "\": expected a UTC time such as 2026-11-23T06:00Z"};
   return (sys_days(date).time_since_epoch() / milliseconds(1)) +
          milliseconds(hours(hour) + minutes(minute) + seconds(second)).count();
 }
@@ -82,9 +82,8 @@ access::Decision decide_write(const access::Rules& rules, const access::Subject&
     actions = {arguments.exists ? access::Action::kChange : access::Action::kAdd};
   const bool whole = arguments.exists && actions != access::ActionSet{access::Action::kAdd};
   if (whole && verdict.way_to(place).looks_below())
-    tell("rules name what may stand below " +
-         (arguments.path.empty() ? "the root" : arguments.path) +
-         ": whoever removes or replaces it needs to be allowed to remove that, too");
+    tell("some rules apply below " + (arguments.path.empty() ? "the root" : arguments.path) +
+         ": removing or replacing it also needs permission to remove the values below it");
   access::Decision decision;
   for (const access::Action action :
        {access::Action::kAdd, access::Action::kChange, access::Action::kRemove}) {
@@ -116,7 +115,7 @@ void tell_memberships(const access::Rules& rules, const access::Subject& subject
 /// Whoever asks whether a list's element may be changed may mean another in its place.
 void tell_of_elements(const PolicyCheck& arguments) {
   if (arguments.action == "change" && arguments.path.ends_with("/*"))
-    tell("change is what happens inside an element; to set it is to remove it and add another");
+    tell("\"change\" covers edits inside an element; replacing one needs \"remove\" and \"add\"");
 }
 
 bool asks_schema(const access::Rules& rules) {
@@ -156,10 +155,9 @@ int run(const PolicyCheck& arguments) {
                      {{"effect", "allow"}, {"actions", arguments.action}, {"who", "*"}})}}});
   const Result<access::Rules> question = access::Rules::parse(asked);
   if (!question.ok())
-    throw Usage{
-        "--action " + arguments.action +
-        ": there are read, subscribe, add, change, remove, write, invite, transfer, delete, "
-        "execute, execute:METHOD, event, presence and administer"};
+    throw Usage{"invalid --action \"" + arguments.action +
+                "\": expected read, subscribe, add, change, remove, write, invite, transfer, "
+                "delete, execute, execute:METHOD, event, presence or administer"};
   const access::Rule& act = question->rules().front();
   access::Decision decision;
   if (!(act.actions & access::kWrite).empty()) {
@@ -176,7 +174,7 @@ int run(const PolicyCheck& arguments) {
   tell_memberships(rules, subject, now);
   tell_of_elements(arguments);
   if (arguments.schema.empty() && (asks_schema(rules) || asks_schema(policy.rules())))
-    tell("rules ask for the object's schema: --schema says which it is, here it has none");
+    tell("some rules depend on the object's schema; assuming it has none (set it with --schema)");
   const Value answer = Value::object({{"allow", decision.allow}, {"rule", decision.rule}});
   print(arguments.json ? encoding::write_json(answer) + "\n"
                        : (decision.allow ? "allow (" : "deny (") + decision.rule + ")\n");

@@ -16,7 +16,7 @@ TemporaryDirectory::TemporaryDirectory() {
   std::string made = (parent / "syncline-XXXXXX").string();
   if (mkdtemp(made.data()) == nullptr) {
     throw Error(Code::kInternal,
-                "cannot make a directory in " + parent.string() + ": " + std::strerror(errno));
+                "cannot create a directory in " + parent.string() + ": " + std::strerror(errno));
   }
   path_ = made;
 }

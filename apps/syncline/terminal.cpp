@@ -160,7 +160,7 @@ void log_to_stderr(log::Level least) {
     if (lost > 0)
       text =
           log_line(log::Level::kWarning, "log",
-                   std::to_string(lost) + " lines of the log were lost: its reader stood still") +
+                   std::to_string(lost) + " log lines were dropped: standard error was blocked") +
           "\n";
     text += log_line(level, part, line);
     text.resize(std::min(text.size(), std::size_t{PIPE_BUF} - 1));  // a line end follows

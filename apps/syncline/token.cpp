@@ -24,7 +24,7 @@ std::int64_t time_of(const std::string& text) {
                                : rest == "d" ? 24 * 60 * 60
                                              : 0;
   if (error != std::errc() || seconds == 0 || number <= 0 || number > kMost / seconds)
-    throw Usage{"--ttl " + text + ": write a time as 90s, 15m, 8h or 30d"};
+    throw Usage{"invalid --ttl \"" + text + "\": expected a duration such as 90s, 15m, 8h or 30d"};
   return number * seconds * 1000;
 }
 

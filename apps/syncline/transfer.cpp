@@ -17,7 +17,7 @@ Format format_of(const std::string& name) {
   if (name == "json") return Format::kJson;
   if (name == "yjs-v1") return Format::kYjs1;
   if (name == "yjs-v2") return Format::kYjs2;
-  throw Usage{"--format " + name + ": there are json, yjs-v1 and yjs-v2"};
+  throw Usage{"invalid --format \"" + name + "\": expected json, yjs-v1 or yjs-v2"};
 }
 
 /// By the file's name; nothing where that does not tell.
@@ -45,7 +45,7 @@ Value tree_of(const std::string& path, ByteView content) {
   auto tree = encoding::parse_json(text_of(content), encoding::LargeNumbers::kBigInt);
   if (!tree) throw Error(Code::kMalformed, path + ": " + tree.error().message());
   if (!tree->is_object())
-    throw Error(Code::kMalformed, path + ": an object's content is a JSON object");
+    throw Error(Code::kMalformed, path + ": expected a JSON object at the top level");
   return std::move(tree).value();
 }
 
@@ -59,7 +59,7 @@ Bytes update_of(const std::string& path, const Bytes& content, Format format) {
     update = decoded.error();
   }
   throw Error(Code::kMalformed,
-              path + " is not a Yjs update of that format: " + update.error().message());
+              path + " is not a valid Yjs update in that format: " + update.error().message());
 }
 
 }  // namespace
@@ -72,9 +72,9 @@ int run(const Export& arguments) {
                             : format_of(arguments.format);
   const bool binary = format != Format::kJson;
   if (binary && !arguments.root.empty())
-    throw Usage{"--root is for JSON: a Yjs update holds every root"};
+    throw Usage{"--root applies only to JSON: a Yjs update contains every root"};
   if (binary && arguments.output.empty() && output_is_terminal())
-    throw Usage{"a Yjs update is binary: give it a file with -o FILE"};
+    throw Usage{"a Yjs update is binary: write it to a file with -o FILE"};
   ask_hub(arguments.caller, [&](Client& hub) {
     std::string content;
     if (format == Format::kYjs1)

@@ -16,7 +16,7 @@
 namespace syncline::command {
 namespace {
 
-constexpr const char* kNoXml = "watching XML is not in this version";
+constexpr const char* kNoXml = "watching XML is not supported: use a Yjs client";
 
 /// Tells which changes concern the pointer's place, as observers of a part of an object hear them.
 std::function<bool(const Change&)> at(const std::vector<std::string>& pointer) {
@@ -37,7 +37,8 @@ crdt::TypeKind kind_of(object::LiveObject& live, const sync::Place& place) {
   const crdt::TypeKind kind = crdt::kind_of_root(live.doc(), place.root);
   if (kind == crdt::TypeKind::kXmlFragment) throw Error(Code::kSchema, kNoXml);
   if (kind != crdt::TypeKind::kUntyped) return kind;
-  throw Error(Code::kSchema, "the root " + place.root + " is empty: say what it is, as in --root " +
+  throw Error(Code::kSchema, "the root " + place.root +
+                                 " is empty, so its kind is unknown: specify it, as in --root " +
                                  place.root + ":text");
 }
 
@@ -78,9 +79,10 @@ int run(const Watch& arguments) {
     // There is no other token to come back with.
     if (down != nullptr && down->code() == Code::kUnauthenticated)
       end->failed = std::make_unique<Error>(*down);
-    if (down == nullptr && link->lost) note("the hub at " + hub_url + " is back");
+    if (down == nullptr && link->lost) note("reconnected to the hub at " + hub_url);
     if (down != nullptr && link->was_up && !link->lost && !end->come())
-      note("lost the hub at " + hub_url + " (" + down->message() + "); trying again");
+      note("lost the connection to the hub at " + hub_url + " (" + down->message() +
+           "); reconnecting");
     link->lost = down != nullptr && link->was_up;
     link->was_up = link->was_up || down == nullptr;
   };
@@ -100,7 +102,7 @@ int run(const Watch& arguments) {
       signals = std::make_unique<adapters::SignalWatch>(hub.runtime()->executor(),
                                                         [end](int) { end->interrupted = true; });
     }
-    note("watching " + url + " (Ctrl-C ends)");
+    note("watching " + url + " (Ctrl-C stops)");
     hub.runtime()->wait([end] { return end->come(); }, Duration::max());
     const Executor::Guard guard = live.enter();
     watching.reset();

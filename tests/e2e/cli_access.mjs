@@ -44,7 +44,7 @@ test("rules that nobody may change again are told of", async () => {
   await ok(["create", url]);
   const { status, stderr } = await run(["access", url, file("rules.json", { rules: [] })], hub.env);
   assert.equal(status, 0);
-  assert.match(stderr, /^note: under these rules nobody may change them again/);
+  assert.match(stderr, /^note: these rules lock out all further rule changes/);
 });
 
 test("accept fails where nothing is to be accepted", async () => {
@@ -123,10 +123,10 @@ test("policy check says which rule decided, and who is in the groups that rules 
   const invited = ["policy", "check", "private", ...as("eve"), "--action", "read", "--object", "comm://a/b"];
   assert.equal((await run(invited)).stdout, "deny (default)");
   assert.match((await run([...invited, "--invited"])).stdout, /^allow /);
-  assert.match((await check("eve", "change", "--path", "/steps/*")).stderr, /to set it is to remove it and add another/);
+  assert.match((await check("eve", "change", "--path", "/steps/*")).stderr, /replacing one needs "remove" and "add"/);
   const typo = await check("ida", "raed");
   assert.equal(typo.status, 2);
-  assert.match(typo.stderr, /^syncline: --action raed: there are read, subscribe, .*\n$/);
+  assert.match(typo.stderr, /^syncline: invalid --action "raed": expected read, subscribe, .*\n$/);
   const bad = await check("ida", "write", "--config", file("bad.json", { group: {} }));
   assert.equal(bad.status, 2);
   assert.match(bad.stderr, /bad\.json: policy: unknown field "group"/);
@@ -138,13 +138,13 @@ test("policy check says what else a decision depends on: the object's schema, an
   const read = ["policy", "check", boards, ...as("eve"), "--action", "read", "--object", "comm://a/b"];
   const without = await run(read);
   assert.deepEqual([without.status, without.stdout], [1, "deny (default)"]);
-  assert.match(without.stderr, /--schema says which it is/);
+  assert.match(without.stderr, /assuming it has none \(set it with --schema\)/);
   const board = await run([...read, "--schema", schema]);
   assert.deepEqual([board.status, board.stdout], [0, "allow (rule 1)"]);
   assert.doesNotMatch(board.stderr, /--schema/);
   const below = file("below.json", { rules: [{ effect: "allow", actions: "write", who: "*", path: "/a" }, { effect: "deny", actions: "write", who: "*", path: "/a/b" }] });
   const write = ["policy", "check", below, ...as("eve"), "--action", "write", "--object", "comm://a/b", "--path"];
-  assert.match((await run([...write, "/a", "--exists"])).stderr, /name what may stand below \/a: whoever removes or replaces it/);
+  assert.match((await run([...write, "/a", "--exists"])).stderr, /rules apply below \/a: removing or replacing it/);
   assert.doesNotMatch((await run([...write, "/a/c", "--exists"])).stderr, /below/);
 });
 

@@ -55,7 +55,7 @@ test("unknown commands, options and missing arguments", async () => {
   await refused(["set", "comm://a/b", "/x"], /JSON is required/);
   await refused(["ls", "--nonsense"], /--nonsense/);
   await refused(["set", "comm://a/b", "/x", '"y"', "--text", "--replace"], /--replace/);
-  await refused(["parked", "--merge", "--data", "x.db"], /name it/);
+  await refused(["parked", "--merge", "--data", "x.db"], /need an object URL/);
   await refused(["parked", "comm://a/b", "--merge", "--rename", "comm://a/c", "--data", "x.db"], /--merge/);
 });
 
@@ -63,17 +63,17 @@ test("what comes later says so", async () => {
   for (const command of ["log", "backup", "check", "patch", "soak"]) {
     await refused([command, "some", "--thing"], /not in this version/);
   }
-  await refused(["set", "comm://a/b", "/0", "5", "--root", "page:xml"], /editing XML is not in this version/);
-  await refused(["delete", "comm://a/b", "/0", "--root", "page:xml"], /editing XML is not in this version/);
-  await refused(["watch", "comm://a/b", "--root", "page:xml"], /watching XML is not in this version/);
+  await refused(["set", "comm://a/b", "/0", "5", "--root", "page:xml"], /editing XML is not supported/);
+  await refused(["delete", "comm://a/b", "/0", "--root", "page:xml"], /editing XML is not supported/);
+  await refused(["watch", "comm://a/b", "--root", "page:xml"], /watching XML is not supported/);
 });
 
 test("malformed JSON names the place, and how a string is written", async () => {
-  await refused(["set", "comm://a/b", "/x", '{"a":}'], /cannot be read as JSON.*column 6/);
+  await refused(["set", "comm://a/b", "/x", '{"a":}'], /is not valid JSON.*column 6/);
   await refused(["set", "comm://a/b", "/x", "hello"], /'"hello"'/);
-  await refused(["create", "comm://a/b", "--data", "{"], /--data cannot be read as JSON/);
+  await refused(["create", "comm://a/b", "--data", "{"], /--data is not valid JSON/);
   await refused(["create", "comm://a/b", "--data", "[1]"], /--data must be a JSON object/);
-  await refused(["set", "comm://a/b", "/x", "3", "--text"], /--text takes a JSON string/);
+  await refused(["set", "comm://a/b", "/x", "3", "--text"], /--text needs a JSON string/);
   await refused(["set", "comm://a/b", "/x", "9007199254740993"], /too large to be kept exactly.*'"9007199254740993"'/);
 });
 
@@ -94,7 +94,7 @@ test("malformed pointers, roots, URLs, identities and hubs", async () => {
 });
 
 test("access is a preset or a file of rules", async () => {
-  await refused(["create", "comm://a/b", "--access", "secret"], /neither owner, open or private, nor a file/);
+  await refused(["create", "comm://a/b", "--access", "secret"], /invalid access "secret": expected owner, open, private or a rules file/);
   const rules = join(temporaryDirectory(), "rules.json");
   writeFileSync(rules, '{"rules": [}');
   await refused(["create", "comm://a/b", "--access", rules], /rules\.json: .*column/);
@@ -103,9 +103,9 @@ test("access is a preset or a file of rules", async () => {
 });
 
 test("import and export know their formats", async () => {
-  await refused(["export", "comm://a/b", "--format", "yaml"], /there are json, yjs-v1 and yjs-v2/);
-  await refused(["export", "comm://a/b", "--format", "yjs-v1", "--root", "x"], /--root is for JSON/);
-  await refused(["import", "comm://a/b", "board.json", "--format", "yaml"], /there are json, yjs-v1 and yjs-v2/);
+  await refused(["export", "comm://a/b", "--format", "yaml"], /invalid --format "yaml": expected json, yjs-v1 or yjs-v2/);
+  await refused(["export", "comm://a/b", "--format", "yjs-v1", "--root", "x"], /--root applies only to JSON/);
+  await refused(["import", "comm://a/b", "board.json", "--format", "yaml"], /invalid --format "yaml": expected json, yjs-v1 or yjs-v2/);
 });
 
 test("without a hub the message says how to start one", async () => {
@@ -131,7 +131,7 @@ test("files that cannot be read or are not what they seem fail before anything i
   const data = join(directory, "none.db");
   const parked = await run(["parked", "--data", data], nowhere);
   assert.equal(parked.status, 1);
-  assert.match(parked.stderr, /there is no data file .*none\.db/);
+  assert.match(parked.stderr, /data file not found: .*none\.db/);
   assert.ok(!existsSync(data));
   const folder = await run(["import", "comm://a/b", directory, "--format", "json"], nowhere);
   assert.match(folder.stderr, /is a directory/);
@@ -139,5 +139,5 @@ test("files that cannot be read or are not what they seem fail before anything i
   writeFileSync(update, "this is no update");
   const broken = await run(["import", "comm://a/b", update], nowhere);
   assert.equal(broken.status, 1);
-  assert.match(broken.stderr, /broken\.yjs is not a Yjs update/);
+  assert.match(broken.stderr, /broken\.yjs is not a valid Yjs update/);
 });

@@ -93,7 +93,7 @@ test("a text that comes out otherwise is a failure", async () => {
   const path = recording("wrong.json", { ...sequential, endContent: "something else" });
   const { status, stderr } = await run(["bench", "engine", "--trace", path, "--job", "local"]);
   assert.equal(status, 1);
-  assert.match(stderr, /the text differs from what the recording ends with/);
+  assert.match(stderr, /the text differs from the trace's final text/);
 });
 
 test("what is no recording says so", async () => {
@@ -101,9 +101,9 @@ test("what is no recording says so", async () => {
     ["{", /no\.json: .*/],
     ["[]", /"endContent" is missing/],
     [{ endContent: 1, startContent: "", txns: [] }, /endContent must be a string/],
-    [{ endContent: "", startContent: "", txns: [{ patches: [[0, "1", ""]] }] }, /what a patch removes must be a count/],
-    [{ ...concurrent, txns: [{ parents: [3], agent: 0, patches: [] }] }, /a parent that comes later/],
-    [{ ...concurrent, txns: [{ parents: [], agent: 2, patches: [] }] }, /an author beyond numAgents/],
+    [{ endContent: "", startContent: "", txns: [{ patches: [[0, "1", ""]] }] }, /a patch's removed count must be a non-negative integer/],
+    [{ ...concurrent, txns: [{ parents: [3], agent: 0, patches: [] }] }, /a parent must come before its child/],
+    [{ ...concurrent, txns: [{ parents: [], agent: 2, patches: [] }] }, /an author's index is not below numAgents/],
   ];
   for (const [content, why] of cases) {
     const { status, stdout, stderr } = await run(["bench", "engine", "--trace", recording("no.json", content), "--job", "load_v1"]);
@@ -119,12 +119,12 @@ test("what is no recording says so", async () => {
 test("jobs that do not suit", async () => {
   const one = recording("one.json", sequential);
   const answer = async (path, job) => run(["bench", "engine", "--trace", path, "--job", job]);
-  assert.match((await answer(one, "live")).stderr, /has one author: the job for it is local/);
-  assert.match((await answer(recording("two.json", concurrent), "local")).stderr, /has several authors: the job for it is live/);
+  assert.match((await answer(one, "live")).stderr, /has one author: use --job local/);
+  assert.match((await answer(recording("two.json", concurrent), "local")).stderr, /has several authors: use --job live/);
   const unknown = await answer(one, "fly");
   assert.equal(unknown.status, 2);
-  assert.match(unknown.stderr, /there are local, local_update/);
-  for (const [args, why] of [[["--job", "local"], /needs a recording: --trace FILE/], [["--job", "b1.1", "--trace", one], /takes no --trace/]]) {
+  assert.match(unknown.stderr, /expected one of local, local_update/);
+  for (const [args, why] of [[["--job", "local"], /needs an editing trace: pass --trace FILE/], [["--job", "b1.1", "--trace", one], /does not use --trace/]]) {
     const { status, stderr } = await run(["bench", "engine", ...args]);
     assert.equal(status, 2);
     assert.match(stderr, why);
@@ -148,8 +148,8 @@ test("a hub of its own is loaded", async () => {
   }
   const refused = await run(["bench", "hub", "--framing", "y-websocket", "--job", "creates"]);
   assert.equal(refused.status, 2);
-  assert.match(refused.stderr, /over y-websocket there are relay, updates/);
+  assert.match(refused.stderr, /for y-websocket: expected one of relay, updates/);
   const unknown = await run(["bench", "hub", "--job", "fly"]);
   assert.equal(unknown.status, 2);
-  assert.match(unknown.stderr, /there are relay, relay_durable/);
+  assert.match(unknown.stderr, /expected one of relay, relay_durable/);
 });

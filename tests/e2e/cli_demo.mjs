@@ -84,6 +84,6 @@ test("without a wish it takes a free port where the usual one is in use", async 
   for (const demo of demos)
     addresses.push((await demo.until(({ lines }) => /http:\/\/(\S+)\//.exec(lines.join("\n")), "its address"))[1]);
   assert.notEqual(addresses[0], addresses[1]);
-  assert.match(demos.map(({ stderr }) => stderr).join(""), /port 4455 .*in use.*taking a free port/);
+  assert.match(demos.map(({ stderr }) => stderr).join(""), /port 4455 .*in use.*using a free port/);
   for (const demo of demos) assert.equal((await demo.stop("SIGINT")).status, 0);
 });

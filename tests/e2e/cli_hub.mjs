@@ -62,7 +62,7 @@ test("what was stored is there after a restart, and $SYNCLINE_HUB_DATA says wher
   assert.ok(existsSync(join(data, "syncline.db")));
   const second = new Running(["hub", ...free], { SYNCLINE_HUB_DATA: data });
   const [, address] = await second.until(({ stderr }) => /listening on (\S+)/.exec(stderr), "its address");
-  await second.until(({ stderr }) => stderr.includes(`the data is in ${data}\n`), "its directory");
+  await second.until(({ stderr }) => stderr.includes(`data directory: ${data}\n`), "its directory");
   assert.equal((await run(["get", "comm://a/b"], { SYNCLINE_HUB: `ws://${address}` })).stdout, '{"x":1}');
   await second.stop();
 });
@@ -94,7 +94,7 @@ test("whoever reads its log may stand still: lines are lost, and counted", async
 test("started with nohup, it outlives its terminal", async () => {
   const hub = await startHub({ through: ["nohup"] });
   hub.child.kill("SIGHUP");
-  await hub.until(({ stderr }) => stderr.includes("the hub goes on"), "what it does");
+  await hub.until(({ stderr }) => stderr.includes("the hub keeps running"), "what it does");
   assert.equal((await get(hub, "/healthz")).status, 200);
   assert.equal((await hub.stop()).status, 0);
 });
@@ -149,7 +149,7 @@ test("a data file of the command is no hub's", async () => {
   const data = temporaryDirectory();
   const own = { SYNCLINE_HUB: "ws://127.0.0.1:1", SYNCLINE_DATA: join(data, "syncline.db") };
   assert.equal((await run(["create", "comm://a/b"], own)).status, 0);
-  await refusesToStart([...free, "--data", data], /holds what hyperty:\S+ shares through a hub/);
+  await refusesToStart([...free, "--data", data], /holds the client data file of hyperty:\S+: choose another directory/);
 });
 
 test("data below a file, of a newer version, or broken", async () => {

@@ -212,8 +212,8 @@ test("what a root is need not be said where the object tells", async () => {
   await watch.stop();
   await ok(["set", url, "/a", "1", "--root", "new"]);
   assert.equal(await ok(["get", url, "--root", "new"]), '{"a":1}');
-  await fails(["set", url, "/0", "5", "--root", "page"], /editing XML is not in this version/);
-  await fails(["watch", url, "--root", "page"], /watching XML is not in this version/);
+  await fails(["set", url, "/0", "5", "--root", "page"], /editing XML is not supported/);
+  await fails(["watch", url, "--root", "page"], /watching XML is not supported/);
 });
 
 test("export and import of JSON", async () => {
@@ -341,7 +341,7 @@ test("export and import of Yjs updates in format 2", async () => {
   await ok(["import", to, file]);
   assert.deepEqual(await json(["get", to]), { a: [1, { b: "ä" }], c: 3 });
   writeFileSync(file, Y.encodeStateAsUpdate(doc));
-  await fails(["import", unique(), file, "--format", "yjs-v2"], /is not a Yjs update of that format/);
+  await fails(["import", unique(), file, "--format", "yjs-v2"], /is not a valid Yjs update in that format/);
 });
 
 test("import reads what export wrote, whatever the file is called", async () => {
@@ -425,11 +425,11 @@ test("watch survives the hub's restart", async () => {
   const watch = new Running(["watch", url], own.env);
   await watch.until(({ stderr }) => stderr.includes("watching"), "its beginning");
   await own.stop();
-  await watch.until(({ stderr }) => stderr.includes("lost the hub"), "its complaint");
+  await watch.until(({ stderr }) => stderr.includes("lost the connection to the hub"), "its complaint");
   const again = await startHub({ data, port: own.port });
   await run(["set", url, "/x", "1"], again.env);
   await watch.until(({ lines }) => lines.length > 0, "the change after the restart");
-  assert.match(watch.stderr, /is back/);
+  assert.match(watch.stderr, /reconnected to the hub/);
   assert.equal((await watch.stop("SIGINT")).status, 0);
   assert.equal((await again.stop()).status, 0);
 });

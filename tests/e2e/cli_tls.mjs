@@ -57,7 +57,7 @@ test("a syncer with a data file does so, too", async () => {
 
 test("whoever cannot prove to be the hub hears nothing", async () => {
   await fails(["ls", "--hub", `wss://127.0.0.1:${port}`], /certificate is not for 127\.0\.0\.1/);
-  await fails(["ls", "--hub", `wss://127.0.0.1:${hub.port}`], /speaks no TLS: use ws:\/\//);
+  await fails(["ls", "--hub", `wss://127.0.0.1:${hub.port}`], /does not speak TLS: use ws:\/\//);
   const strangers = asking({ env: { ...trusting, SSL_CERT_FILE: join(directory, "nothing.pem") } });
-  await strangers.fails(["ls"], /signed by nobody whom this machine trusts: .*SSL_CERT_FILE/);
+  await strangers.fails(["ls"], /not signed by a trusted authority: .*SSL_CERT_FILE/);
 });

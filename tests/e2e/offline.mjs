@@ -20,7 +20,7 @@ const done = [];
 test("an object begins without a hub", async () => {
   const made = await run(["create", URL, "--data", '{"list":[]}', "--access", "open"], nowhere);
   assert.equal(made.status, 0, made.stderr);
-  assert.match(made.stderr, /goes up when the hub/);
+  assert.match(made.stderr, /will sync when the hub/);
   assert.deepEqual(await numbers(nowhere), []);
 });
 
@@ -88,7 +88,7 @@ test("get prints what the hub has, or says that it prints what is kept", async (
   succeeds(await alice.online("get", url), '{"x":2}');
   const old = await alice.offline("get", url);
   assert.deepEqual([old.status, old.stdout], [0, '{"x":2}']);
-  assert.match(old.stderr, /alice\.db has: .*no hub answers/);
+  assert.match(old.stderr, /showing the local copy in .*alice\.db: .*no hub answers/);
   fails(await alice.offline("get", "comm://example.org/unknown"), /no hub answers/);
   succeeds(await bob.online("delete", url));
   fails(await alice.online("get", url), /deleted/);
@@ -106,7 +106,7 @@ test("what the hub refuses fails, and what was refused later waits for better ru
   fails(await alice.online("set", url, "/x", "3"), /read only/);
   succeeds(await bob.online("access", url, "open"));
   succeeds(await alice.online("set", url, "/x", "4"));
-  kept(await alice.offline("set", url, "/x", "5"), /goes up when the hub/);
+  kept(await alice.offline("set", url, "/x", "5"), /will sync when the hub/);
   succeeds(await bob.online("access", url, "owner"));
   for (const when of ["when it is parked", "later"]) {
     const told = await alice.online("parked");
@@ -127,12 +127,12 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
   const [alice, bob] = [person("alice", hub), person("bob", hub)];
   const [renamed, merged, dropped, other] = ["renamed", "merged", "dropped", "other"].map((name) => `comm://example.org/taken-${name}`);
   for (const url of [renamed, merged, dropped, other])
-    kept(await alice.offline("create", url, "--data", '{"mine":1}'), /goes up when the hub/);
+    kept(await alice.offline("create", url, "--data", '{"mine":1}'), /will sync when the hub/);
   for (const url of [renamed, merged, dropped])
     succeeds(await bob.online("create", url, "--access", "open", "--data", '{"theirs":1}'));
   succeeds(await alice.online("set", other, "/n", "1"));
   holds(await bob.online("get", other), { mine: 1, n: 1 });
-  kept(await alice.online("set", renamed, "/n", "1"), /kept in .*parked \S+taken-renamed --data \S+alice\.db --rename URL, --merge or --drop/);
+  kept(await alice.online("set", renamed, "/n", "1"), /saved in .*parked \S+taken-renamed --data \S+alice\.db --rename URL, --merge or --drop/);
   const waiting = (await alice.online("parked")).stdout.split("\n").map(JSON.parse);
   assert.deepEqual(waiting.map(({ url, id, reason }) => [url, id, reason]), [dropped, merged, renamed].map((url) => [url, 0, "exists"]));
   succeeds(await alice.online("parked", renamed, "--rename", `${renamed}-2`));
@@ -142,7 +142,7 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
   assert.equal((await alice.online("parked", dropped, "--drop")).status, 0);
   succeeds(await alice.online("get", dropped), '{"theirs":1}');
   succeeds(await alice.online("parked"));
-  fails(await alice.online("parked", merged, "--merge"), /does not wait/);
+  fails(await alice.online("parked", merged, "--merge"), /has no URL conflict/);
   await hub.stop();
 });
 
@@ -153,7 +153,7 @@ test("what no hub takes is named and holds up nothing else", async () => {
   const input = JSON.stringify({ much: "x".repeat(17 << 20) });
   const data = join(temporaryDirectory(), "large.db");
   const made = await run(["create", large, "--data", "-"], { SYNCLINE_HUB: nowhere.SYNCLINE_HUB, SYNCLINE_DATA: data }, input);
-  kept(made, /goes up when the hub/);
+  kept(made, /will sync when the hub/);
   const env = { ...hub.env, SYNCLINE_DATA: data };
   assert.deepEqual(await run(["create", small], env), { status: 0, stdout: "", stderr: "" });
   assert.deepEqual(await run(["set", small, "/n", "1"], env), { status: 0, stdout: "", stderr: "" });
@@ -179,7 +179,7 @@ test("an object that no hub has heard of is deleted here", async () => {
   const hub = await startHub();
   const alice = person("alice", hub);
   const url = "comm://example.org/unsent";
-  kept(await alice.offline("create", url), /goes up when the hub/);
+  kept(await alice.offline("create", url), /will sync when the hub/);
   fails(await alice.offline("delete", url, "/nope"), /nothing is at \/nope/);
   succeeds(await alice.offline("delete", url));
   fails(await alice.online("get", url), /no object/);

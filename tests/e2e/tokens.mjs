@@ -153,7 +153,7 @@ test("watch ends with its token, since it has no other", async () => {
   const watch = new Running(["watch", url], { ...hub.env, SYNCLINE_TOKEN: token("bob", "reader", { seconds: 2 }) });
   assert.equal((await within(watch.exited, "its end")).status, 1);
   assert.match(watch.stderr, /the token has expired/);
-  assert.doesNotMatch(watch.stderr, /trying again/);
+  assert.doesNotMatch(watch.stderr, /reconnecting/);
 });
 
 test("syncline token makes what the hub takes", async () => {
@@ -182,7 +182,7 @@ test("syncline token makes what the hub takes", async () => {
   }
   const verifying = await run(["token", "--auth", file("public.json", jwkOf("ES256")), "--identity", identity("alice")]);
   assert.equal(verifying.status, 1);
-  assert.match(verifying.stderr, /private part/);
+  assert.match(verifying.stderr, /needs the private key/);
 });
 
 test("y-websocket clients sync with a token, and cannot write with a reader's", async () => {
@@ -280,10 +280,10 @@ test("SIGHUP: the files are read again, and what is wrong changes nothing", asyn
     await hub.until(({ stderr }) => said.test(stderr.slice(before)), String(said));
   };
   writeFileSync(config, '{"groups": {"staff": "nobody"}}');
-  await reload(/stays in force: .*hub\.json: .*staff/);
+  await reload(/keeping the old configuration: .*hub\.json: .*staff/);
   await ok(["set", url, "/n", "2"], token("bob", "writer"));
   file("hub.json", { groups: { staff: [identity("carol")] } });
-  await reload(/read again/);
+  await reload(/configuration reloaded/);
   await fails(["set", url, "/n", "3"], token("bob", "writer"), /may not write/);
   await ok(["set", url, "/n", "3"], token("carol", "writer"));
 
@@ -291,8 +291,8 @@ test("SIGHUP: the files are read again, and what is wrong changes nothing", asyn
   const revoked = within(new Promise((resolve) => socket.on("close", resolve)), "the end of a revoked token");
   await within(new Promise((resolve) => socket.on("open", resolve)), "a connection");
   file("keys.json", { keys: keys.keys.slice(1) });
-  await reload(/read again/);
+  await reload(/configuration reloaded/);
   assert.equal(await revoked, 4401);
-  await fails(["ls"], token("bob", "writer"), /signed by no key/);
+  await fails(["ls"], token("bob", "writer"), /matches none of this hub's keys/);
   await ok(["ls"], token("bob", "writer", { alg: "ES256" }));
 });

@@ -139,8 +139,8 @@ double Load::percentile_us(double share) const {
 
 const std::vector<LoadJob>& load_jobs() {
   static const std::vector<LoadJob> jobs = {
-      {"relay", "a change until somebody else observes it, the object in memory", relay_in_memory},
-      {"relay_durable", "the same, the change stored first", relay_durable},
+      {"relay", "time until another client observes a change, in memory", relay_in_memory},
+      {"relay_durable", "time until another client observes a durable change", relay_durable},
       {"updates", "durable updates of 40 objects", updates},
       {"creates", "objects created", creates},
       {"subscribes", "objects subscribed to", subscribes},
@@ -152,7 +152,7 @@ double fsync_us(const std::string& folder) {
   constexpr std::size_t kTimes = 51;
   const std::string path = folder + "/fsync-probe";
   const int file = ::open(path.c_str(), O_CREAT | O_WRONLY | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) throw Error(Code::kInternal, path + ": cannot be written");
+  if (file < 0) throw Error(Code::kInternal, "cannot write " + path);
   const std::array<char, 512> block{};
   std::vector<double> times;
   for (std::size_t i = 0; i < kTimes; ++i) {
@@ -164,7 +164,7 @@ double fsync_us(const std::string& folder) {
   }
   ::close(file);
   ::unlink(path.c_str());
-  if (times.size() < kTimes) throw Error(Code::kInternal, path + ": cannot be written");
+  if (times.size() < kTimes) throw Error(Code::kInternal, "cannot write " + path);
   std::sort(times.begin(), times.end());
   return times[kTimes / 2];
 }

@@ -12,9 +12,9 @@ namespace {
 void check_suits(std::string_view job, const Recording& recording) {
   const bool one_author = job.starts_with("local") || job == "b4x100";
   if (recording.concurrent && one_author)
-    throw Error(Code::kMalformed, recording.name + " has several authors: the job for it is live");
+    throw Error(Code::kMalformed, recording.name + " has several authors: use --job live");
   if (!recording.concurrent && job == "live")
-    throw Error(Code::kMalformed, recording.name + " has one author: the job for it is local");
+    throw Error(Code::kMalformed, recording.name + " has one author: use --job local");
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ std::string read_file(const std::string& path) {
   std::string block(1 << 20, '\0');
   for (;;) {
     const int count = gzread(file.get(), block.data(), static_cast<unsigned>(block.size()));
-    if (count < 0) fail(path, "cannot be read, or is a broken gzip file");
+    if (count < 0) fail(path, "cannot be read, or is a corrupt gzip file");
     if (count == 0) return content;
     content.append(block, 0, static_cast<std::size_t>(count));
   }
@@ -37,7 +37,7 @@ std::string read_file(const std::string& path) {
 const Value& member(const std::string& path, const Value& of, std::string_view name) {
   const Value* found = of.is_object() ? of.find(name) : nullptr;
   if (found == nullptr)
-    fail(path, "is no recording of editing: \"" + std::string(name) + "\" is missing");
+    fail(path, "is not an editing trace: \"" + std::string(name) + "\" is missing");
   return *found;
 }
 
@@ -53,7 +53,7 @@ const std::string& text(const std::string& path, const Value& value, const char*
 
 std::uint32_t count(const std::string& path, const Value& value, const char* what) {
   if (!value.is_number() || value.number() < 0 || value.number() > 0xffff'ffff)
-    fail(path, std::string(what) + " must be a count");
+    fail(path, std::string(what) + " must be a non-negative integer");
   return value.as<std::uint32_t>();
 }
 
@@ -62,13 +62,13 @@ void read_patches(const std::string& path, const Value& txn, Recording& recordin
   std::vector<char>& inserted = recording.inserted;
   for (const Value& patch : list(path, member(path, txn, "patches"), "patches")) {
     const Value::Array& fields = list(path, patch, "a patch");
-    if (fields.size() != 3) fail(path, "a patch is [position, removed, inserted]");
-    const std::string& added = text(path, fields[2], "what a patch inserts");
+    if (fields.size() != 3) fail(path, "a patch must be [position, removed, inserted]");
+    const std::string& added = text(path, fields[2], "a patch's inserted text");
     SYNCLINE_CHECK(added.size() <= inserted.capacity() - inserted.size(),
                    "what is inserted stays where it is, and is no longer than its file");
     const auto at = inserted.insert(inserted.end(), added.begin(), added.end());
     recording.patches.push_back({.position = count(path, fields[0], "a patch's position"),
-                                 .removed = count(path, fields[1], "what a patch removes"),
+                                 .removed = count(path, fields[1], "a patch's removed count"),
                                  .inserted = {at, inserted.end()}});
   }
 }
@@ -147,7 +147,10 @@ class Deliveries {
       received.push_back(seen);
       open.insert(open.end(), parents_[seen].begin(), parents_[seen].end());
     }
-    if (!own_seen) fail(path_, "an author did not see its own edit before: it has branches");
+    if (!own_seen)
+      fail(
+          path_,
+          "branching traces are not supported: an edit does not follow its author's previous edit");
     std::sort(received.begin(), received.end());
     known[index] = true;
     last_of_[agent] = index;
@@ -172,19 +175,20 @@ void read_concurrent(const std::string& path, const Value& parsed, Recording& re
   for (const Value& txn : list(path, member(path, parsed, "txns"), "txns")) {
     Edit edit{.agent = count(path, member(path, txn, "agent"), "agent"),
               .first = static_cast<std::uint32_t>(recording.patches.size())};
-    if (edit.agent >= recording.agents) fail(path, "an author beyond numAgents");
+    if (edit.agent >= recording.agents) fail(path, "an author's index is not below numAgents");
     read_patches(path, txn, recording);
     edit.count = static_cast<std::uint32_t>(recording.patches.size()) - edit.first;
     std::vector<std::size_t> parents;
     for (const Value& parent : list(path, member(path, txn, "parents"), "parents")) {
       parents.push_back(count(path, parent, "a parent"));
-      if (parents.back() >= deliveries.count()) fail(path, "a parent that comes later");
+      if (parents.back() >= deliveries.count()) fail(path, "a parent must come before its child");
     }
     recording.received.push_back(deliveries.add(edit.agent, std::move(parents)));
     recording.edits.push_back(edit);
   }
   if (beyond_bmp({recording.inserted.begin(), recording.inserted.end()}))
-    fail(path, "concurrent recordings with text beyond the Basic Multilingual Plane are not read");
+    fail(path,
+         "concurrent traces with text outside the Basic Multilingual Plane are not supported");
 }
 
 }  // namespace

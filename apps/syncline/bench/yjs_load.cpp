@@ -67,7 +67,7 @@ class YjsClient final : private transport::ConnectionEvents {
   void wait(const Done& done) {
     const bool in_time = runtime_.wait([&] { return failure_ != nullptr || done(); }, kPatience);
     if (failure_) throw Error(*failure_);
-    if (!in_time) throw Error(Code::kTimeout, "the hub did not answer in time");
+    if (!in_time) throw Error(Code::kTimeout, "timed out waiting for the hub");
   }
 
  private:
@@ -89,7 +89,7 @@ class YjsClient final : private transport::ConnectionEvents {
       reader.var_string();
       message = message.last(reader.left());
       if (message.size() > 1 && message[0] == kAuth && message[1] == kDenied)
-        failure_ = std::make_unique<Error>(Code::kDenied, "the hub lets nobody in without a token");
+        failure_ = std::make_unique<Error>(Code::kDenied, "the hub requires a token");
     }
     auto frame = y::decode(message);
     const auto* sync = frame.ok() ? std::get_if<y::SyncFrame>(&*frame) : nullptr;
@@ -200,8 +200,8 @@ Load updates(const LoadOptions& options) {
 
 const std::vector<LoadJob>& yjs_load_jobs() {
   static const std::vector<LoadJob> jobs = {
-      {"relay", "an update until another Yjs client has it", relay},
-      {"updates", "updates of 40 rooms, until other Yjs clients had them", updates},
+      {"relay", "time until another Yjs client receives an update", relay},
+      {"updates", "updates of 40 rooms, received by other Yjs clients", updates},
   };
   return jobs;
 }

@@ -14,7 +14,7 @@ crdt::SharedType& target_of(crdt::Doc& doc, const Value& operation) {
 
 [[noreturn]] void wrong_type(const crdt::SharedType& type, const char* wanted) {
   refuse("type_mismatch", std::string("the target is of type ") + type_name(type.kind()) +
-                              ", the operation is for " + wanted);
+                              ", but the operation needs " + wanted);
 }
 
 crdt::Text text_at(crdt::SharedType& type) {
@@ -102,7 +102,7 @@ void insert_as_yjs(std::vector<crdt::Input> inputs, const Insert& insert) {
   pass_on(insert(std::move(inputs)));
   if (kept)
     refuse("not_supported",
-           "a list takes neither undefined nor bigint; the elements before it stand");
+           "a list cannot contain undefined or bigint; the earlier elements were inserted");
 }
 
 void insert_text(crdt::Doc& doc, const Value& operation) {
@@ -234,11 +234,11 @@ constexpr std::array kOperations{
 
 void carry_out(crdt::Doc& doc, const Value& operation) {
   if (!operation.is_object())
-    bad_request("an operation must be an object, and is " + describe(operation));
+    bad_request("an operation must be an object, not " + describe(operation));
   const std::string& name = text_field(operation, "op");
   for (const Operation& known : kOperations)
     if (name == known.name) return known.carry_out(doc, operation);
-  bad_request("there is no operation \"" + name + "\"");
+  bad_request("unknown operation \"" + name + "\"");
 }
 
 }  // namespace syncline::json_lines

@@ -16,7 +16,7 @@ std::int64_t read_assoc(const Value& request) {
   const double number = assoc->is_number() ? assoc->number() : std::nan("");
   if (!(std::abs(number) <= static_cast<double>(encoding::kMaxSafeInteger)) ||
       number != std::floor(number))
-    bad_request("\"assoc\" must be a whole number, and is " + assoc->to_json());
+    bad_request("\"assoc\" must be an integer, not " + assoc->to_json());
   return static_cast<std::int64_t>(number);
 }
 

@@ -36,7 +36,7 @@ std::string describe(const Value& value) {
 namespace {
 
 [[noreturn]] void ill_typed(std::string_view name, const char* wanted, const Value& value) {
-  bad_request("\"" + std::string(name) + "\" must be " + wanted + ", and is " + describe(value));
+  bad_request("\"" + std::string(name) + "\" must be " + wanted + ", not " + describe(value));
 }
 
 }  // namespace
@@ -68,18 +68,18 @@ bool flag_field(const Value& object, std::string_view name, bool fallback) {
 
 std::uint64_t whole_field(const Value& object, std::string_view name) {
   const Value& value = field(object, name);
-  constexpr const char* kWanted = "a whole number from 0 to 2^53 - 1";
+  constexpr const char* kWanted = "an integer from 0 to 2^53 - 1";
   if (!value.is_number()) ill_typed(name, kWanted, value);
   const double number = value.number();
   if (number < 0 || number > static_cast<double>(encoding::kMaxSafeInteger) ||
       number != std::floor(number)) {
-    bad_request("\"" + std::string(name) + "\" must be " + kWanted + ", and is " + value.to_json());
+    bad_request("\"" + std::string(name) + "\" must be " + kWanted + ", not " + value.to_json());
   }
   return static_cast<std::uint64_t>(number);
 }
 
 Bytes bytes_of(const Value& value, std::string_view name) {
-  if (!value.is_string()) ill_typed(name, "a string of base64", value);
+  if (!value.is_string()) ill_typed(name, "a base64 string", value);
   auto bytes = encoding::from_base64(value.string());
   if (!bytes) bad_request("\"" + std::string(name) + "\": " + bytes.error().message());
   return std::move(bytes).value();

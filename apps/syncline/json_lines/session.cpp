@@ -96,7 +96,8 @@ Value read_request(std::string_view line, Value& id) {
     bad_request(request.error().message());
   }
   if (const Value* given = request->find("id")) id = *given;
-  if (!request->is_object()) bad_request("a request is a JSON object, not " + describe(*request));
+  if (!request->is_object())
+    bad_request("a request must be a JSON object, not " + describe(*request));
   if (has_infinity(*request)) bad_request("a number is too large for a double");
   return std::move(request).value();
 }
@@ -153,7 +154,7 @@ std::string Session::answer(std::string_view line) {
   } catch (const Refusal& refusal) {
     rest = not_ok(refusal);
   } catch (const std::bad_alloc&) {
-    rest = not_ok({"not_supported", "there is not enough memory for this request"});
+    rest = not_ok({"not_supported", "not enough memory for this request"});
   }
   for (Value::Member& member : rest) out.push_back(std::move(member));
   return encoding::write_json(out);
@@ -168,13 +169,13 @@ Value::Object Session::carry_out(const Value& request) {
     if (command.of_undo != nullptr) return ok((undo_managers_.get()->*command.of_undo)(request));
     return (this->*command.of_session)(request);
   }
-  bad_request("there is no operation \"" + name + "\"");
+  bad_request("unknown operation \"" + name + "\"");
 }
 
 Document& Session::document(const Value& request) {
   const std::string& name = text_field(request, "doc");
   const auto found = documents_.find(name);
-  if (found == documents_.end()) refuse("unknown_doc", "there is no document \"" + name + "\"");
+  if (found == documents_.end()) refuse("unknown_doc", "unknown document \"" + name + "\"");
   return *found->second;
 }
 
@@ -185,7 +186,7 @@ Value::Object Session::doc_new(const Value& request) {
   options.gc = flag_field(request, "gc", true);
   if (request.find("guid") != nullptr) options.guid = text_field(request, "guid");
   options.cleanup = flag_field(request, "cleanup", true);
-  if (documents_.contains(name)) bad_request("there is a document \"" + name + "\" already");
+  if (documents_.contains(name)) bad_request("document \"" + name + "\" already exists");
   documents_.emplace(name, std::make_unique<Document>(std::move(options)));
   return ok();
 }
@@ -246,11 +247,10 @@ Value::Object Session::doc_from_snapshot(const Value& request) {
   Document& from = document(request);
   const std::string& name = text_field(request, "as");
   const Bytes bytes = bytes_field(request, "snapshot");
-  if (documents_.contains(name)) bad_request("there is a document \"" + name + "\" already");
+  if (documents_.contains(name)) bad_request("document \"" + name + "\" already exists");
   if (from.doc.options().gc)
     refuse("not_supported",
-           "a document that collects what is deleted cannot show what it held: "
-           "make it with \"gc\": false");
+           "a garbage-collected document cannot restore a snapshot: create it with \"gc\": false");
   const auto snapshot = readable(crdt::decode_snapshot_v1(bytes));
   auto made = std::make_unique<Document>(crdt::DocOptions{.client = from.doc.client()});
   const auto filled = crdt::create_doc_from_snapshot(from.doc, snapshot, made->doc);

@@ -14,7 +14,7 @@ std::int64_t wall_ms() {
 
 Value::Object UndoManagers::make(Document& document, const Value& request) {
   const std::string& name = text_field(request, "undo");
-  if (entries_.contains(name)) bad_request("there is an undo manager \"" + name + "\" already");
+  if (entries_.contains(name)) bad_request("undo manager \"" + name + "\" already exists");
   crdt::UndoOptions options{.now_ms = [this] { return now_ms_ ? *now_ms_ : wall_ms(); }};
   if (request.find("capture_timeout") != nullptr)
     options.capture_timeout_ms = static_cast<std::int64_t>(whole_field(request, "capture_timeout"));
@@ -31,7 +31,8 @@ Value::Object UndoManagers::make(Document& document, const Value& request) {
     std::vector<crdt::SharedType*> scope;
     for (const Value& target : list_field(request, "scope"))
       scope.push_back(&resolve(document.doc, target));
-    if (scope.empty()) bad_request("\"scope\" is empty: give targets, or \"doc\" for everything");
+    if (scope.empty())
+      bad_request("\"scope\" is empty: list its targets, or use \"doc\" for the whole document");
     manager = std::make_unique<crdt::UndoManager>(std::move(scope), std::move(options));
   }
   entries_.emplace(name, Entry{document, std::move(manager)});
@@ -45,7 +46,7 @@ void UndoManagers::drop(const Document& document) {
 UndoManagers::Entry& UndoManagers::find(const Value& request) {
   const std::string& name = text_field(request, "undo");
   const auto found = entries_.find(name);
-  if (found == entries_.end()) bad_request("there is no undo manager \"" + name + "\"");
+  if (found == entries_.end()) bad_request("unknown undo manager \"" + name + "\"");
   return found->second;
 }
 

@@ -30,7 +30,7 @@ constexpr std::array kTypeNames{
 crdt::TypeKind read_type_name(const std::string& name) {
   for (const TypeName& entry : kTypeNames)
     if (name == entry.name) return entry.kind;
-  bad_request("there is no shared type \"" + name + "\"");
+  bad_request("unknown shared type \"" + name + "\"");
 }
 
 /// The tag of an object with one member; nullptr for plain objects.
@@ -79,7 +79,7 @@ std::vector<crdt::Input> read_elements(const Value& json, std::string_view name,
     elements.push_back(read_input(value, depth));
     const auto* plain = std::get_if<Value>(&elements.back().content);
     if (plain != nullptr && has_no_place(*plain))
-      refuse("not_supported", "a list takes neither undefined nor BigInt, as in Yjs");
+      refuse("not_supported", "a list cannot contain undefined or BigInt, as in Yjs");
   }
   return elements;
 }
@@ -90,7 +90,7 @@ std::vector<std::pair<std::string, crdt::Input>> read_entries(const Value& json,
   const Value* given = json.find(name);
   if (given == nullptr) return entries;
   if (!given->is_object())
-    bad_request("\"" + std::string(name) + "\" must be an object, and is " + describe(*given));
+    bad_request("\"" + std::string(name) + "\" must be an object, not " + describe(*given));
   for (const auto& [key, value] : given->members())
     entries.emplace_back(key, read_input(value, depth));
   return entries;
@@ -137,7 +137,7 @@ crdt::Subdoc read_subdocument(const Value& json) {
   made.guid = text_field(json, "guid");
   if (const Value* options = json.find("options")) {
     if (!options->is_object())
-      bad_request("\"options\" must be an object, and is " + describe(*options));
+      bad_request("\"options\" must be an object, not " + describe(*options));
     made.options = read_value(*options);
   }
   return made;
@@ -230,12 +230,12 @@ crdt::Input read_input(const Value& json, int depth) {
 }
 
 Value read_attributes(const Value& json) {
-  if (!json.is_object()) bad_request("\"attributes\" must be an object, and is " + describe(json));
+  if (!json.is_object()) bad_request("\"attributes\" must be an object, not " + describe(json));
   Value attributes = read_value(json);
   if (!attributes.is_object()) bad_request("\"attributes\" must be a plain object");
   for (const auto& [key, value] : attributes.members()) {
     if (value.is_undefined() || holds_bigint(value))
-      refuse("not_supported", "an attribute can be neither undefined nor hold a BigInt, as in Yjs");
+      refuse("not_supported", "an attribute cannot be undefined or contain a BigInt, as in Yjs");
   }
   return attributes;
 }
@@ -244,8 +244,8 @@ crdt::Input read_embed(const Value& json, int depth) {
   crdt::Input embed = read_input(json, depth);
   if (std::holds_alternative<Boxed<crdt::Subdoc>>(embed.content))
     refuse("not_supported",
-           "a text takes no subdocument: Yjs would write an object that no other replica reads as "
-           "one; put it into a map or a list");
+           "a text cannot contain a subdocument, because other replicas would read it as a plain "
+           "object; put it into a map or a list");
   const auto* plain = std::get_if<Value>(&embed.content);
   if (plain != nullptr && holds_bigint(*plain))
     refuse("not_supported", "an embed cannot hold a BigInt, as in Yjs");
@@ -255,7 +255,7 @@ crdt::Input read_embed(const Value& json, int depth) {
 crdt::Delta read_delta(const Value::Array& json, int depth) {
   crdt::Delta delta;
   for (const Value& op : json) {
-    if (!op.is_object()) bad_request("the operations of a delta are objects, not " + describe(op));
+    if (!op.is_object()) bad_request("delta operations must be objects, not " + describe(op));
     const Value* attributes = op.find("attributes");
     Value holding = attributes != nullptr ? read_attributes(*attributes) : Value();
     if (const Value* insert = op.find("insert")) {
@@ -358,7 +358,7 @@ crdt::SharedType* step_into(crdt::SharedType& type, const Value& step) {
 }  // namespace
 
 crdt::SharedType& resolve(crdt::Doc& doc, const Value& target) {
-  if (!target.is_object()) bad_request("a target must be an object, and is " + describe(target));
+  if (!target.is_object()) bad_request("a target must be an object, not " + describe(target));
   const std::string& name = text_field(target, "root");
   const crdt::TypeKind kind = read_type_name(text_field(target, "type"));
   const Value* path = target.find("path");
@@ -367,7 +367,7 @@ crdt::SharedType& resolve(crdt::Doc& doc, const Value& target) {
       const bool index = step.is_number() && step.number() == std::floor(step.number()) &&
                          std::abs(step.number()) <= static_cast<double>(encoding::kMaxSafeInteger);
       if (!step.is_string() && !index)
-        bad_request("the steps of a path are keys and whole numbers, not " + step.to_json());
+        bad_request("path steps must be keys or non-negative integers, not " + step.to_json());
     }
   }
   auto root = doc.root(name, kind);
@@ -379,7 +379,7 @@ crdt::SharedType& resolve(crdt::Doc& doc, const Value& target) {
     walked += "/" + (step.is_string() ? step.string() : step.to_json());
     type = step_into(*type, step);
     if (type == nullptr)
-      refuse("unknown_target", "there is no shared type at " + walked + " below root " + name);
+      refuse("unknown_target", "no shared type at " + walked + " below root " + name);
   }
   return *type;
 }
