@@ -37,8 +37,8 @@ bool wants_answer(const Body& body) {
 Error nobody_at(const Message& message) {
   if (std::holds_alternative<Update>(message.body))
     return {Code::kUnavailable, "unsubscribed",
-            "this session is not subscribed to " + message.to + " (any more): subscribe again"};
-  return {Code::kNotFound, "nobody is at " + message.to};
+            "this session is not subscribed to " + message.to + ": subscribe again"};
+  return {Code::kNotFound, "no recipient at " + message.to};
 }
 
 }  // namespace

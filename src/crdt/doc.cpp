@@ -65,9 +65,9 @@ Result<SharedType*> Doc::root(std::string_view name, TypeKind kind) {
     if (filled) engine.pass_empty_transaction();
   }
   if (kind != TypeKind::kUntyped && found.type_kind != kind) {
-    return Error(Code::kSchema, "the root \"" + std::string(name) +
-                                    "\" has another type already; open it as what it is, or use "
-                                    "another name");
+    return Error(Code::kSchema,
+                 "the root \"" + std::string(name) +
+                     "\" already has another type: open it as that type, or use another name");
   }
   return &found;
 }

@@ -35,9 +35,9 @@ Result<void> cut_refused(std::vector<Input>& values) {
     return kind && kind != Value::Kind::kBinary;
   };
   while (undefined && !values.empty() && waits(values.back())) values.pop_back();
-  return Error(Code::kSchema,
-               "a list takes neither undefined nor BigInt, as in Yjs; use null, a number or a "
-               "string");
+  return Error(
+      Code::kSchema,
+      "a list cannot contain undefined or BigInt, as in Yjs; use null, a number or a string");
 }
 
 }  // namespace

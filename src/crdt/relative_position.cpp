@@ -28,7 +28,7 @@ ID read_id(encoding::Reader& reader) {
 Value id_json(ID id) { return Value::object({{"client", id.client}, {"clock", id.clock}}); }
 
 Error malformed(const std::string& what) {
-  return {Code::kMalformed, "a position's JSON form: " + what};
+  return {Code::kMalformed, "invalid relative position: " + what};
 }
 
 std::optional<std::uint64_t> whole(const Value* value) {
@@ -145,12 +145,12 @@ Result<RelativePosition> RelativePosition::decode(ByteView bytes) {
       position.type = read_id(reader);
       break;
     default:
-      reader.fail("a position begins with 0, 1 or 2");
+      reader.fail("a relative position must begin with 0, 1 or 2");
   }
   if (!reader.failed() && !reader.at_end()) {
     const encoding::SignedVar assoc = reader.var_int();
     position.assoc = static_cast<std::int64_t>(assoc.magnitude);
-    if (assoc.magnitude > encoding::kMaxSafeInteger) reader.fail("an assoc is below 2^53");
+    if (assoc.magnitude > encoding::kMaxSafeInteger) reader.fail("assoc must be below 2^53");
     if (assoc.negative) position.assoc = -position.assoc;
   }
   if (reader.failed()) return reader.error();

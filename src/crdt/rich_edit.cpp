@@ -11,8 +11,8 @@ namespace {
 
 Error refused_embed() {
   return {Code::kSchema,
-          "a text takes no null, undefined, BigInt or subdocument as an embed, as in Yjs; use an "
-          "object, or a shared type"};
+          "an embed cannot be null, undefined, a BigInt or a subdocument, as in Yjs; use an object "
+          "or a shared type"};
 }
 
 bool is_embed(const Input& input) {
@@ -159,7 +159,7 @@ Result<void> RichEdit::format(std::uint64_t length, const Attributes& attributes
   if (length > tuning::kPaddingMax) {
     return Error(Code::kTooLarge, "out_of_range",
                  "formatting ends " + std::to_string(length) +
-                     " units past the text's end; the text would be filled up with line ends");
+                     " units past the end of the text, which is too far to pad with newlines");
   }
   if (length > 0) {
     const Ref padding = engine_.new_item({text_.index, kNone, cursor_.left, cursor_.right});

@@ -61,7 +61,7 @@ Result<void> create_doc_from_snapshot(Doc& from, const Snapshot& snapshot, Doc& 
   for (const auto& [client, clock] : snapshot.state.clocks()) {
     if (clock > from.state_vector().get(client)) {
       return Error(Code::kMalformed,
-                   "the snapshot is of another document, or of a later moment: it has clock " +
+                   "the snapshot belongs to another document or a later version: it has clock " +
                        std::to_string(clock) + " of client " + std::to_string(client));
     }
   }

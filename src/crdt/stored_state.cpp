@@ -47,7 +47,7 @@ Result<Bytes> open_frame(ByteView frame) {
   if (LZ4F_isError(LZ4F_getFrameInfo(made, &info, frame.data(), &header)) != 0 ||
       info.blockChecksumFlag != LZ4F_blockChecksumEnabled || info.contentSize == 0 ||
       info.contentSize > frame.size() * kLz4Most) {
-    return damaged("its beginning cannot be read");
+    return damaged("its header cannot be read");
   }
   Bytes content(info.contentSize);
   std::size_t written = content.size();
@@ -55,7 +55,7 @@ Result<Bytes> open_frame(ByteView frame) {
   const std::size_t more =
       LZ4F_decompress(made, content.data(), &written, frame.data() + header, &read, nullptr);
   if (more != 0 || written != content.size() || header + read != frame.size()) {
-    return damaged("a checksum is wrong, or its end is missing");
+    return damaged("checksum mismatch or truncated data");
   }
   return content;
 }
@@ -94,7 +94,7 @@ Bytes write_stored_state(const StateVector& state, const std::vector<RootText>& 
 }
 
 Result<StoredState> StoredState::read(ByteView bytes) {
-  if (bytes.empty()) return damaged("nothing is there");
+  if (bytes.empty()) return damaged("it is empty");
   if (bytes[0] > kFormat) {
     return Error(Code::kUnavailable,
                  "a document was stored by a newer version of Syncline (format " +

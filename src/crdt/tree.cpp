@@ -79,8 +79,8 @@ Error nowhere(const Found& found, const Path& asked) {
   const Step& step = asked[found.path.size()];
   if (found.outcome == Found::Outcome::kMissing)
     return Error(Code::kNotFound, "nothing is at " + to_pointer(asked) + ": " +
-                                      name_of(found.path) + " is the deepest place there is, and " +
-                                      name_of(step) + " of it does not exist");
+                                      name_of(found.path) + " exists, but " + name_of(step) +
+                                      " does not");
   const bool container =
       is_type(found.element, TypeKind::kMap) || is_type(found.element, TypeKind::kArray);
   return Error(Code::kSchema, name_of(found.path) + " is " + describe(found.element) +
@@ -133,7 +133,7 @@ Result<void> check(const Value& value, Path& path, bool in_list) {
                                       " levels from the top of the object");
   if (in_list && (value.is_undefined() || value.kind() == Value::Kind::kBigInt))
     return Error(Code::kSchema, to_pointer(path) + " cannot be " + describe(value) +
-                                    ": a list has no place for it (null, a string or a number?)");
+                                    ": in a list, use null, a string or a number");
   if (value.is_object()) {
     for (const Value::Member& member : value.members()) {
       path.emplace_back(member.first);

@@ -80,7 +80,7 @@ class Cutter {
       } else if (const auto need = missing((*rest.structs)[rest.next])) {
         // Each client is waited for once, or in a circle.
         if (wanted.size() == rests_.size())
-          return Error(Code::kMalformed, "structs of the update need each other");
+          return Error(Code::kMalformed, "the update's structs have a circular dependency");
         wanted.push_back(*need);
       } else {
         take(std::move((*rest.structs)[rest.next++]));

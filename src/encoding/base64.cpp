@@ -73,7 +73,7 @@ std::string to_base64url(ByteView bytes) {
 
 Result<Bytes> from_base64url(std::string_view text) {
   if (text.find_first_of("+/=") != std::string_view::npos)
-    return malformed("this is not the alphabet for URLs");
+    return malformed("expected base64url, without + / or =");
   std::string standard(text);
   std::replace(standard.begin(), standard.end(), '-', '+');
   std::replace(standard.begin(), standard.end(), '_', '/');

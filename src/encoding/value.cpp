@@ -119,7 +119,8 @@ std::ostream& operator<<(std::ostream& out, const Value& value) { return out << 
 namespace detail {
 
 void throw_too_large(std::uint64_t number) {
-  throw Error(Code::kSchema, std::to_string(number) + ": a value holds integers below 2^63");
+  throw Error(Code::kSchema,
+              std::to_string(number) + "is out of range: integers must be below 2^63");
 }
 
 void throw_wrong_kind(const Value& value, const char* wanted) {

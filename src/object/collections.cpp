@@ -34,7 +34,7 @@ Value::Object members_of(const Node& place, const char* what) {
 /// One text for one element, whatever order its members have.
 Value sorted(const Value& value) {
   if (value.is_number() && !std::isfinite(value.number()))
-    throw Error(Code::kSchema, "a set tells elements apart by their JSON text, which has no " +
+    throw Error(Code::kSchema, "a set compares elements as JSON, so it cannot contain " +
                                    std::string(std::isnan(value.number()) ? "NaN" : "infinity"));
   if (value.is_array()) {
     Value::Array items;
@@ -57,7 +57,7 @@ void Counter::add(std::int64_t amount) const {
   constexpr std::int64_t kMost = std::int64_t{1} << 53;
   const auto check = [](std::int64_t number) {
     if (number > kMost || number < -kMost)
-      throw Error(Code::kTooLarge, "each copy of a counter counts to 2^53 at most");
+      throw Error(Code::kTooLarge, "counter overflow: each replica's total is limited to 2^53");
     return number;
   };
   check(amount);

@@ -91,7 +91,7 @@ Result<void> remake(const Change& change, crdt::Tree& tree) {
         SYNCLINE_TRY(tree.require_text(change.path));
         return remake_text(change, tree, now.string());
       }
-      return Error(Code::kSchema, to_pointer(change.path) + " has become something else");
+      return Error(Code::kSchema, to_pointer(change.path) + " has changed its type");
     }
     case Change::Type::kFormat:
       return {};

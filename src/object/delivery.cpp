@@ -43,8 +43,9 @@ void Delivery::deliver() {
   std::size_t next = 0;
   for (std::size_t done = 0; next < closed_.size(); ++done) {
     if (done == kBatchesBeforeWarning)
-      log::warning("object", "observers of " + subject_ + " keep changing it: " +
-                                 std::to_string(done) + " batches in one delivery, and more");
+      log::warning("object", "observers of " + subject_ +
+                                 " keep changing it: " + std::to_string(done) +
+                                 " batches in one delivery so far; check them for a loop");
     Batch batch = std::move(closed_[next++]);
     if (next == closed_.size()) {
       closed_.clear();
@@ -103,7 +104,7 @@ void Delivery::call(const Observation& observation, const Changes& changes) cons
   } catch (const std::exception& thrown) {
     tell_thrown(std::current_exception(), std::string(": ") + thrown.what());
   } catch (...) {
-    tell_thrown(std::current_exception(), " something unknown");
+    tell_thrown(std::current_exception(), " an exception of unknown type");
   }
 }
 
@@ -112,7 +113,7 @@ void Delivery::tell_thrown(std::exception_ptr thrown, const std::string& what) c
   std::exception_ptr again;
   throw_listeners_.each(
       [&](const auto& listener) { crdt::guarded(again, [&] { listener(thrown); }); });
-  if (again) log::error("object", "who hears of that threw as well");
+  if (again) log::error("object", "the error handler threw too");
 }
 
 }  // namespace syncline::object

@@ -106,9 +106,10 @@ void LiveObject::watch_root(OtherRoot& watched) {
 Result<void> LiveObject::ask_to_write() const {
   if (events_ != nullptr) return events_->may_write();
   if (url().empty()) return {};
-  return Error(Code::kUnavailable, url() +
-                                       " can be read but not written: its syncer is gone, or has "
-                                       "unsubscribed; subscribe again");
+  return Error(
+      Code::kUnavailable,
+      url() +
+          " is read-only because its syncer was destroyed or has unsubscribed: subscribe again");
 }
 
 void LiveObject::transact(FunctionRef<void()> body) {
@@ -173,9 +174,9 @@ Result<void> LiveObject::check_size(const Path& path, const Value& value) const 
   const crdt::Found here = crdt::Tree(*root_).find(path);
   if (value.is_string() && here.found() && here.type(crdt::TypeKind::kText) != nullptr) return {};
   return Error(Code::kTooLarge, (path.empty() ? "the top" : to_pointer(path)) + ": a value of " +
-                                    std::to_string(bytes) + " bytes is larger than hubs take (" +
+                                    std::to_string(bytes) + " bytes exceeds the size limit (" +
                                     std::to_string(most) +
-                                    "): write it as a list of smaller ones, or as a live text");
+                                    "): write it as a list of smaller values, or as a live text");
 }
 
 Result<void> LiveObject::check_value(const Path& path, const Value& value) const {
@@ -348,7 +349,7 @@ void LiveObject::report_violation(std::span<const RemotePart> parts) {
   const std::optional<schema::Violation> violation = guard_->violation();
   if (!violation) return;
   const Error error = violation->error(url());
-  log::warning("object", "what others wrote breaks the schema: " + error.message());
+  log::warning("object", "a remote change violates the schema: " + error.message());
   if (events_ != nullptr) events_->on_violation(error);
 }
 

@@ -47,8 +47,8 @@ void HubProcess::open_data(const std::string& directory) {
   }
   if (owner)
     throw Error(Code::kConflict, "other_use",
-                directory + " holds what " + *owner +
-                    " shares through a hub: choose another directory for the hub's own data");
+                directory + " holds the client data file of " + *owner +
+                    ": choose another directory for the hub's data");
 }
 
 void HubProcess::open(HubProcessOptions options) {

@@ -27,10 +27,10 @@ void Runtime::poll() {
 bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds timeout) {
   if (executor_->inside())
     throw Error(Code::kConflict, "inside",
-                "waiting inside a callback, an observer or a transaction of the same syncer would "
-                "wait for ever: wait outside of it");
+                "waiting inside a callback, observer or transaction of the same syncer would "
+                "deadlock: wait outside of it");
   if (executor_->run_until(done, timeout)) return true;
-  if (executor_->closed()) throw Error(Code::kUnavailable, "the syncer ended");
+  if (executor_->closed()) throw Error(Code::kUnavailable, "the syncer was destroyed");
   return false;
 }
 

@@ -23,14 +23,13 @@ constexpr Duration kStopTimeout = std::chrono::seconds(20);
 void check(const SyncerOptions& options) {
   if (options.hub.empty()) {
     if (options.on_conflict)
-      throw Error(Code::kMalformed,
-                  "a syncer that hosts its objects meets no conflicts: give a hub, or no "
-                  "on_conflict");
+      throw Error(Code::kMalformed, "on_conflict needs a hub: set hub, or remove on_conflict");
     return;
   }
   if (!options.listen.empty()) {
-    throw Error(Code::kMalformed,
-                "a syncer either uses a hub or hosts its objects: give hub or listen, not both");
+    throw Error(
+        Code::kMalformed,
+        "hub and listen cannot both be set: a syncer either uses a hub or hosts its objects");
   }
 }
 
@@ -43,9 +42,11 @@ std::function<Result<std::string>()> guarded(std::function<std::string()> new_to
     } catch (const Error& error) {
       return error;
     } catch (const std::exception& error) {
-      return Error(Code::kUnauthenticated, std::string("no token: ") + error.what());
+      return Error(Code::kUnauthenticated,
+                   std::string("the token callback failed: ") + error.what());
     } catch (...) {
-      return Error(Code::kUnauthenticated, "no token: what was thrown is no std::exception");
+      return Error(Code::kUnauthenticated,
+                   "the token callback threw an exception that is not a std::exception");
     }
   };
 }
@@ -90,8 +91,8 @@ void Syncer::Impl::open_data(const SyncerOptions& options) {
   }
   if (hosts && known)
     throw Error(Code::kConflict, "other_use",
-                options.data + " holds what " + *known +
-                    " shares through a hub: give that hub, or choose another file");
+                options.data + " is the client data file of " + *known +
+                    ": set hub, or choose another file");
   // A token says whose changes these are, also where the file is somebody else's.
   if (identity.empty())
     identity = checked_identity(

@@ -31,7 +31,7 @@ void call_contained(const Call& call) {
   } catch (const std::exception& error) {
     log::error("syncline", std::string("a callback threw: ") + error.what());
   } catch (...) {
-    log::error("syncline", "a callback threw what is no std::exception");
+    log::error("syncline", "a callback threw an exception that is not a std::exception");
   }
 }
 

@@ -57,22 +57,23 @@ Handle Syncer::handle_action(const std::string& url, const std::string& action,
   const std::string canonical = checked_url(url);
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Talk& talk = impl_->syncer->talk(canonical);
-  return entered(impl_->runtime,
-                 talk.handle(action, [runtime = std::weak_ptr(impl_->runtime), &talk,
-                                      callback = std::move(callback)](const bus::Asked& asked,
-                                                                      sync::Talk::Reply reply) {
-                   const Question question(std::make_shared<Question::State>(
-                       runtime.lock(), talk.url(), asked.by, asked.value, std::move(reply)));
-                   try {
-                     callback(question);
-                   } catch (const Error& error) {
-                     question.refuse(error);
-                   } catch (const std::exception& error) {
-                     question.refuse(Error(Code::kInternal, error.what()));
-                   } catch (...) {
-                     question.refuse(Error(Code::kInternal, "it threw what is no std::exception"));
-                   }
-                 }));
+  return entered(
+      impl_->runtime, talk.handle(action, [runtime = std::weak_ptr(impl_->runtime), &talk,
+                                           callback = std::move(callback)](
+                                              const bus::Asked& asked, sync::Talk::Reply reply) {
+        const Question question(std::make_shared<Question::State>(
+            runtime.lock(), talk.url(), asked.by, asked.value, std::move(reply)));
+        try {
+          callback(question);
+        } catch (const Error& error) {
+          question.refuse(error);
+        } catch (const std::exception& error) {
+          question.refuse(Error(Code::kInternal, error.what()));
+        } catch (...) {
+          question.refuse(Error(Code::kInternal,
+                                "the handler threw an exception that is not a std::exception"));
+        }
+      }));
 }
 
 Handle Syncer::on_execute(const std::string& url, const std::string& method,

@@ -143,7 +143,7 @@ Decoded FrameDecoder::begin_frame() {
   const ByteView header(header_);
   const std::uint64_t extended = big_endian(header.subspan(2, length_end - 2));
   if ((length_end == 4 && extended < 126) || (length_end == 10 && extended <= 0xFFFF))
-    return fail(kCloseProtocol, "a length in more bytes than it needs");
+    return fail(kCloseProtocol, "a frame length is not minimally encoded");
   if (extended >> 63 != 0) return fail(kCloseProtocol, "a length of more than 63 bits");
   payload_left_ = length_end == 2 ? header_[1] & 0x7F : extended;
   if (masked)
@@ -157,7 +157,7 @@ Decoded FrameDecoder::begin_frame() {
     return {};
   }
   if (payload_left_ > message_bytes_max_ - std::min(message_bytes_max_, message_.size()))
-    return fail(kCloseTooLarge, "the message is larger than this side takes");
+    return fail(kCloseTooLarge, "the message exceeds the size limit");
   if (opcode_ != Opcode::kContinuation) {
     in_message_ = true;
     message_is_text_ = opcode_ == Opcode::kText;
@@ -181,7 +181,7 @@ const char* FrameDecoder::fault_of_first_bytes() {
     return nullptr;
   }
   const bool continues = opcode_ == Opcode::kContinuation;
-  if (continues && !in_message_) return "a continuation of nothing";
+  if (continues && !in_message_) return "a continuation frame without a first frame";
   if (!continues && in_message_) return "a new message inside an unfinished one";
   return nullptr;
 }
@@ -241,11 +241,11 @@ Decoded FrameDecoder::end_of_control(ByteView payload) {
 
 Decoded FrameDecoder::end_of_close(ByteView payload) {
   Close close{.code = kCloseNoCode, .reason = {}};
-  if (payload.size() == 1) return fail(kCloseProtocol, "a close frame with half a code");
+  if (payload.size() == 1) return fail(kCloseProtocol, "a close frame with a truncated code");
   if (payload.size() >= 2) {
     close.code = static_cast<std::uint16_t>(big_endian(payload.first(2)));
     close.reason = text_of(payload.subspan(2));
-    if (!may_be_sent(close.code)) return fail(kCloseProtocol, "a close code that may not be sent");
+    if (!may_be_sent(close.code)) return fail(kCloseProtocol, "an invalid close code");
     Utf8Check check;
     if (!check.feed(payload.subspan(2)) || !check.complete())
       return fail(kCloseBadText, "a close reason that is not UTF-8");

@@ -66,7 +66,7 @@ class WebSocketCore final : public StreamEvents,
     state_ = State::kClosing;
     asked_ = std::move(close);
     timer_ = executor_.after(group_->timing_.close_timeout, [this] {
-      drop({.code = kCloseAbnormal, .reason = "the other side did not answer the close in time"});
+      drop({.code = kCloseAbnormal, .reason = "the closing handshake timed out"});
     });
   }
 
@@ -109,7 +109,7 @@ class WebSocketCore final : public StreamEvents,
       return;
     }
     if (is_stuck()) {
-      fail({.code = kCloseTryLater, .reason = "a message was begun and does not come to its end"});
+      fail({.code = kCloseTryLater, .reason = "timed out waiting for the rest of a message"});
       return;
     }
     queued_at_tick_ = queued;
@@ -176,7 +176,7 @@ class WebSocketCore final : public StreamEvents,
           if (state_ == State::kOpen && events_) events_->on_message(decoded.payload);
           break;
         case Decoded::Kind::kText:
-          fail({.code = kCloseUnsupported, .reason = "only binary messages are spoken here"});
+          fail({.code = kCloseUnsupported, .reason = "only binary messages are supported"});
           break;
         case Decoded::Kind::kPing:
           // A flood of pings by someone who does not read must not fill our memory.
@@ -374,7 +374,7 @@ void WebSocketGroup::drop_oldest_message() {
       if (core->begun_counted_ > 0 && (!oldest || core->begun_as_ < oldest->begun_as_))
         oldest = core->shared_from_this();
   if (oldest)
-    oldest->fail({.code = kCloseTryLater, .reason = "too many large messages are under way"});
+    oldest->fail({.code = kCloseTryLater, .reason = "too many large messages are in progress"});
 }
 
 void WebSocketGroup::arm() {

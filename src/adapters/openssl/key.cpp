@@ -51,7 +51,7 @@ std::string text_member(const Value& jwk, const char* name) {
 Result<Bytes> bytes_member(const Value& jwk, const char* name) {
   Result<Bytes> bytes = encoding::from_base64url(text_member(jwk, name));
   if (!bytes.ok())
-    return malformed(std::string("has a bad \"") + name + "\": " + bytes.error().message());
+    return malformed(std::string("has an invalid \"") + name + "\": " + bytes.error().message());
   return bytes;
 }
 
@@ -123,7 +123,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_rsa(const Value& jwk
     OSSL_PARAM_BLD_push_BN(builder.get(), parameter, numbers.back().get());
   }
   out->pair = make_pair_of("RSA", builder.get(), out->is_private);
-  if (!out->pair) return malformed("is no RSA key");
+  if (!out->pair) return malformed("is not a valid RSA key");
   if (EVP_PKEY_get_bits(out->pair.get()) < tuning::kRsaBitsMin)
     return malformed("for RS256 needs at least " + std::to_string(tuning::kRsaBitsMin) + " bits");
   return out;
@@ -135,7 +135,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_p256(const Value& jw
   SYNCLINE_TRY_ASSIGN(x, bytes_member(jwk, "x"));
   SYNCLINE_TRY_ASSIGN(y, bytes_member(jwk, "y"));
   SYNCLINE_TRY_ASSIGN(d, bytes_member(jwk, "d"));
-  if (x.size() != kHalf || y.size() != kHalf) return malformed("is no point of P-256");
+  if (x.size() != kHalf || y.size() != kHalf) return malformed("is not a point on P-256");
   out->is_private = !d.empty();
   Bytes point{POINT_CONVERSION_UNCOMPRESSED};
   point.insert(point.end(), x.begin(), x.end());
@@ -148,7 +148,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_p256(const Value& jw
   if (out->is_private)
     OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_PRIV_KEY, number.get());
   out->pair = make_pair_of("EC", builder.get(), out->is_private);
-  if (!out->pair) return malformed("is no point of P-256");
+  if (!out->pair) return malformed("is not a point on P-256");
   return out;
 }
 
@@ -161,12 +161,12 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_ed25519(const Value&
   out->pair.reset(out->is_private
                       ? EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, d.data(), d.size())
                       : EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, x.data(), x.size()));
-  if (!out->pair) return malformed("is no Ed25519 key");
+  if (!out->pair) return malformed("is not a valid Ed25519 key");
   return out;
 }
 
 Result<std::shared_ptr<Key::Material>> Key::Material::parse(const Value& jwk) {
-  if (!jwk.is_object()) return malformed("is no JSON object");
+  if (!jwk.is_object()) return malformed("is not a JSON object");
   const std::string type = text_member(jwk, "kty");
   const std::string curve = text_member(jwk, "crv");
   if (type == "oct") return parse_secret(jwk);
@@ -174,7 +174,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse(const Value& jwk) {
   if (type == "EC" && curve == "P-256") return parse_p256(jwk);
   if (type == "OKP" && curve == "Ed25519") return parse_ed25519(jwk);
   return malformed(
-      "has to be oct (HS256), EC with P-256 (ES256), OKP with Ed25519 (EdDSA) or RSA (RS256)");
+      "must be oct (HS256), EC with P-256 (ES256), OKP with Ed25519 (EdDSA) or RSA (RS256)");
 }
 
 Bytes Key::Material::mac(std::string_view text) const {
@@ -235,7 +235,7 @@ bool Key::verify(std::string_view text, ByteView signature) const {
 Result<Bytes> Key::sign(std::string_view text) const {
   const Material& key = *material_;
   if (!key.is_private)
-    return Error(Code::kDenied, "this key can only verify: signing takes its private part");
+    return Error(Code::kDenied, "this key can only verify: signing needs the private key");
   if (key.algorithm == Algorithm::kHs256) return key.mac(text);
   const DigestContext context(EVP_MD_CTX_new());
   const ByteView bytes = view_of(text);
@@ -246,7 +246,7 @@ Result<Bytes> Key::sign(std::string_view text) const {
       EVP_DigestSign(context.get(), nullptr, &size, bytes.data(), bytes.size()) == 1 &&
       (out.resize(size), true) &&
       EVP_DigestSign(context.get(), out.data(), &size, bytes.data(), bytes.size()) == 1;
-  if (!signs) return Error(Code::kInternal, "OpenSSL does not sign with this key");
+  if (!signs) return Error(Code::kInternal, "OpenSSL cannot sign with this key");
   out.resize(size);
   if (key.algorithm != Algorithm::kEs256) return out;
   const std::uint8_t* begin = out.data();

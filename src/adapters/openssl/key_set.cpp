@@ -16,7 +16,8 @@ Error refused(const std::string& why) { return {Code::kUnauthenticated, why}; }
 Result<Value> read_part(std::string_view part) {
   SYNCLINE_TRY_ASSIGN(bytes, encoding::from_base64url(part));
   SYNCLINE_TRY_ASSIGN(value, encoding::parse_json(text_of(bytes)));
-  if (!value.is_object()) return Error(Code::kMalformed, "no object");
+  if (!value.is_object())
+    return Error(Code::kMalformed, "expected a JWK or a JWK set (a JSON object)");
   return std::move(value);
 }
 
@@ -31,10 +32,10 @@ Result<KeySet> KeySet::parse(const Value& value) {
     return out;
   }
   if (!keys->is_array() || keys->items().size() > tuning::kKeysMax)
-    return Error(Code::kMalformed, "\"keys\" has to be a list of at most " +
+    return Error(Code::kMalformed, "\"keys\" must be a list of at most " +
                                        std::to_string(tuning::kKeysMax) + " keys");
   KeySet out;
-  std::string why = "there is no key in it";
+  std::string why = "the set is empty";
   for (const Value& one : keys->items()) {
     if (Result<Key> key = Key::parse(one); key.ok()) {
       out.keys_.push_back(std::move(*key));
@@ -42,13 +43,13 @@ Result<KeySet> KeySet::parse(const Value& value) {
       why = key.error().message();
     }
   }
-  if (out.keys_.empty()) return Error(Code::kMalformed, "no key can be used: " + why);
+  if (out.keys_.empty()) return Error(Code::kMalformed, "no usable key: " + why);
   return out;
 }
 
 Result<Value> KeySet::read(std::string_view token) const {
-  if (token.empty()) return refused("this hub asks for a token");
-  const Error malformed = refused("the token is no JSON Web Token");
+  if (token.empty()) return refused("this hub requires a token");
+  const Error malformed = refused("the token is not a JSON Web Token");
   if (token.size() > tuning::kTokenBytesMax) return malformed;
   const std::size_t first = token.find('.');
   const std::size_t second = token.find('.', first + 1);
@@ -57,7 +58,8 @@ Result<Value> KeySet::read(std::string_view token) const {
   const Result<Bytes> signature = encoding::from_base64url(token.substr(second + 1));
   if (!header.ok() || !signature.ok()) return malformed;
   // Extensions that have to be understood: none is.
-  if (header->find("crit") != nullptr) return refused("the token asks for extensions");
+  if (header->find("crit") != nullptr)
+    return refused("the token has an unsupported \"crit\" header");
 
   const Value* const algorithm = header->find("alg");
   const Value* const id = header->find("kid");
@@ -66,13 +68,13 @@ Result<Value> KeySet::read(std::string_view token) const {
     return algorithm != nullptr && *algorithm == Value(key.algorithm()) &&
            (id == nullptr || *id == Value(key.id())) && key.verify(signed_text, *signature);
   });
-  if (!valid) return refused("the token is signed by no key of this hub");
+  if (!valid) return refused("the token's signature matches none of this hub's keys");
   Result<Value> payload = read_part(token.substr(first + 1, second - first - 1));
   return payload.ok() ? payload : Result<Value>(malformed);
 }
 
 Result<std::string> KeySet::sign(const Value& payload) const {
-  Error why(Code::kDenied, "there is no key");
+  Error why(Code::kDenied, "no signing key");
   for (const Key& key : keys_) {
     Value header = Value::object({{"alg", key.algorithm()}, {"typ", "JWT"}});
     if (!key.id().empty()) header.set("kid", key.id());

@@ -42,30 +42,30 @@ std::string refusal(const SSL* ssl, const std::string& host) {
     case X509_V_OK:
       break;
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return "its certificate has expired: it has to be renewed, unless this machine's clock is "
-             "wrong";
+      return "its certificate has expired: renew it, or check this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return "its certificate is not valid yet: look whether this machine's clock is right";
+      return "its certificate is not valid yet: check this machine's clock";
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return "its certificate is not for " + host + ": use the name that it is for";
+      return "its certificate is not for " + host +
+             ": connect with a host name that the certificate lists";
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:  // another authority of that name
-      return "its certificate is signed by nobody whom this machine trusts: install "
-             "ca-certificates, or let SSL_CERT_FILE name the certificate of your own authority";
+      return "its certificate is not signed by a trusted authority: install ca-certificates, or "
+             "set SSL_CERT_FILE to your authority's certificate";
     default:
       return std::string("its certificate is not valid: ") + X509_verify_cert_error_string(verdict);
   }
   switch (ERR_GET_REASON(ERR_peek_error())) {
     case SSL_R_WRONG_VERSION_NUMBER:
-      return "what listens there speaks no TLS: use ws://, or the port of the proxy that adds TLS";
+      return "the server does not speak TLS: use ws://, or the port of your TLS proxy";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
-      return "it speaks only old versions of TLS: the proxy has to offer 1.2 or newer";
+      return "the server's TLS version is too old: enable TLS 1.2 or newer";
     default:
       return "TLS failed: " + last_reason();
   }
@@ -162,7 +162,8 @@ class TlsCore final : public transport::StreamEvents, public std::enable_shared_
 
   void on_closed(const std::string& why) override {
     const auto self = shared_from_this();
-    if (done_) return refuse("it ended the connection before TLS began (" + why + ")");
+    if (done_)
+      return refuse("the server closed the connection before the TLS handshake (" + why + ")");
     // A paused stream hears only that it broke.
     if (paused_) return report(why);
     ended_ = why;

@@ -247,14 +247,15 @@ TEST_F(TlsTest, ACertificateMayNameAnAddress) {
     EXPECT_EQ(server_->asked_for(), "") << "RFC 6066 has names only";
     client_.stream.reset();
   }
-  EXPECT_EQ(refusal(hub_, "192.0.2.2"),
-            "its certificate is not for 192.0.2.2: use the name that it is for");
+  EXPECT_EQ(
+      refusal(hub_, "192.0.2.2"),
+      "its certificate is not for 192.0.2.2: connect with a host name that the certificate lists");
 }
 
 TEST_F(TlsTest, ACertificateForSomebodyElseIsRefused) {
   for (const char* host : {"example.org", "other.example.org", "hub.example.org.evil.org"}) {
-    EXPECT_EQ(refusal(hub_, host),
-              "its certificate is not for " + std::string(host) + ": use the name that it is for");
+    EXPECT_EQ(refusal(hub_, host), "its certificate is not for " + std::string(host) +
+                                       ": connect with a host name that the certificate lists");
   }
 }
 
@@ -276,7 +277,7 @@ TEST_F(TlsTest, ACertificateHoldsInItsTimeOnly) {
 
 TEST_F(TlsTest, OldVersionsAreRefused) {
   connect(hub_, "hub.example.org", TLS1_1_VERSION);
-  EXPECT_TRUE(refusal_.starts_with("it speaks only old versions of TLS")) << refusal_;
+  EXPECT_TRUE(refusal_.starts_with("the server's TLS version is too old")) << refusal_;
 }
 
 TEST_F(TlsTest, WhoeverSpeaksNoTlsIsNamed) {
@@ -284,9 +285,7 @@ TEST_F(TlsTest, WhoeverSpeaksNoTlsIsNamed) {
     const auto server = start();
     server->write(view_of(answer));
     executor_.run();
-    EXPECT_EQ(refusal_,
-              "what listens there speaks no TLS: use ws://, or the port of the proxy that adds "
-              "TLS");
+    EXPECT_EQ(refusal_, "the server does not speak TLS: use ws://, or the port of your TLS proxy");
     answers_ = 0;
   }
 }
@@ -295,7 +294,7 @@ TEST_F(TlsTest, AStreamThatEndsBeforeIsRefused) {
   start().reset();
   executor_.run();
   EXPECT_EQ(answers_, 1);
-  EXPECT_TRUE(refusal_.starts_with("it ended the connection")) << refusal_;
+  EXPECT_TRUE(refusal_.starts_with("the server closed the connection")) << refusal_;
 }
 
 TEST_F(TlsTest, AnAttemptThatIsGivenUpIsNotAnswered) {

@@ -62,8 +62,8 @@ std::string why_not(const KeySet& keys, const std::string& token) {
   return payload.error().message();
 }
 
-constexpr const char* kUnsigned = "the token is signed by no key of this hub";
-constexpr const char* kNoToken = "the token is no JSON Web Token";
+constexpr const char* kUnsigned = "the token's signature matches none of this hub's keys";
+constexpr const char* kNoToken = "the token is not a JSON Web Token";
 
 TEST(Tokens, TheVectorsOfTheRfcsHold) {
   for (const auto& [algorithm, jwk, token] : vectors()) {
@@ -148,7 +148,7 @@ TEST(Tokens, TheKeyIdChoosesAmongSeveral) {
 
 TEST(Tokens, WhatIsNoTokenIsRefusedWhateverItsSize) {
   const KeySet hub = keys(key_of("HS256"));
-  EXPECT_EQ(why_not(hub, ""), "this hub asks for a token");
+  EXPECT_EQ(why_not(hub, ""), "this hub requires a token");
   for (const std::string& token :
        {std::string("x"), std::string("."), std::string(".."), std::string("a.b"),
         std::string("....."), std::string("e30.e30.+/=="), std::string("bnVsbA.e30.AA"),
@@ -156,7 +156,7 @@ TEST(Tokens, WhatIsNoTokenIsRefusedWhateverItsSize) {
         coded(std::string(5000, '[')) + ".e30.AA"})
     EXPECT_EQ(why_not(hub, token), kNoToken) << token.substr(0, 20);
   EXPECT_EQ(why_not(hub, coded(R"({"alg":"HS256","crit":["exp"]})") + ".e30.AA"),
-            "the token asks for extensions");
+            "the token has an unsupported \"crit\" header");
 }
 
 TEST(Tokens, WhatIsNoKeyIsRefusedAndSaysWhy) {

@@ -121,7 +121,7 @@ TEST(Value, IntegersThatADoubleMayNotHoldStayExact) {
   EXPECT_EQ(Value(std::numeric_limits<std::int64_t>::min()).as<std::int64_t>(),
             std::numeric_limits<std::int64_t>::min());
   EXPECT_EQ(schema_error([] { Value(std::uint64_t{1} << 63); }),
-            "9223372036854775808: a value holds integers below 2^63");
+            "9223372036854775808 is out of range: integers must be below 2^63");
 }
 
 TEST(Value, WhatATemporaryHoldsOutlivesIt) {

@@ -137,14 +137,12 @@ TEST(Node, RefusesInListsWhatYjsRefuses) {
   const DataObject object = board();
   const Value before = object.get();
   EXPECT_EQ(message_of([&] { object["steps"].push_back(Value::Undefined{}); }),
-            "/steps/2 cannot be undefined: a list has no place for it (null, a string or a "
-            "number?)");
+            "/steps/2 cannot be undefined: in a list, use null, a string or a number");
   EXPECT_EQ(code_of([&] { object["steps"][0] = Value::BigInt{1}; }), Code::kSchema);
   EXPECT_EQ(message_of([&] {
               object["x"] = {{"a", 1}, {"l", Value::array({1, Value::array({Value::BigInt{1}})})}};
             }),
-            "/x/l/1/0 cannot be a bigint: a list has no place for it (null, a string or a "
-            "number?)");
+            "/x/l/1/0 cannot be a bigint: in a list, use null, a string or a number");
   EXPECT_EQ(object.get(), before);
   object["steps"].push_back(Value::Binary{1});
   EXPECT_EQ(object["steps"][2].get(), Value(Value::Binary{1}));
@@ -188,14 +186,12 @@ static_assert(!IndexesAnObject<int> && IndexesAnObject<const char*>);
 TEST(Node, NamesTheDeepestPlaceOfAPathThatLeadsNowhere) {
   const DataObject object = board();
   EXPECT_EQ(message_of([&] { object["progress"]["a"]["b"]["c"] = 1; }),
-            "nothing is at /progress/a/b/c: /progress is the deepest place there is, and the "
-            "member \"a\" of it does not exist");
+            "nothing is at /progress/a/b/c: /progress exists, but the "
+            "member \"a\" does not");
   EXPECT_EQ(message_of([&] { (void)object["steps"][9].get(); }),
-            "nothing is at /steps/9: /steps is the deepest place there is, and the element 9 of it "
-            "does not exist");
+            "nothing is at /steps/9: /steps exists, but the element 9 does not");
   EXPECT_EQ(message_of([&] { (void)object["x"].get(); }),
-            "nothing is at /x: the top is the deepest place there is, and the member \"x\" of it "
-            "does not exist");
+            "nothing is at /x: the top exists, but the member \"x\" does not");
   EXPECT_EQ(code_of([&] { object["x"]["y"] = 1; }), Code::kNotFound);
 }
 

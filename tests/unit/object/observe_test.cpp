@@ -204,7 +204,7 @@ TEST(Delivery, SurvivesAnObserverThatThrows) {
   EXPECT_EQ(heard.take().size(), 2U);
   ASSERT_EQ(lines.size(), 4U);
   EXPECT_EQ(lines[0], "object: an observer of a local object threw: oops");
-  EXPECT_EQ(lines[1], "object: an observer of a local object threw something unknown");
+  EXPECT_EQ(lines[1], "object: an observer of a local object threw an exception of unknown type");
 }
 
 TEST(Delivery, EndsWithItsHandleAtOnce) {
@@ -267,7 +267,8 @@ TEST(Delivery, WarnsOfObserversThatAnswerEachOther) {
   EXPECT_EQ(object["n"].as<int>(), 1500);
   ASSERT_EQ(lines.size(), 1U);
   EXPECT_EQ(lines[0],
-            "observers of a local object keep changing it: 1000 batches in one delivery, and more");
+            "observers of a local object keep changing it: 1000 batches in one delivery so far; "
+            "check them for a loop");
 }
 
 TEST(Handle, OutlivesTheObjectItObserves) {
