@@ -2,7 +2,8 @@
 # tools/check.sh: format, layers and lint. `tools/check.sh fix` reformats instead of complaining.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp')
+# The release checks stay byte for byte as they were released.
+mapfile -t cpp < <(git ls-files '*.cpp' '*.hpp' ':!tests/release/*/*')
 
 if [ "${1:-}" = fix ]; then
   clang-format-19 -i "${cpp[@]}"
@@ -15,11 +16,8 @@ clang-format-19 --dry-run -Werror "${cpp[@]}"
 echo "check: layers"
 cmake -P tests/tidy/check_layers.cmake
 
-echo "check: lint"
-cmake --preset tidy >/dev/null
-# The units as they are compiled, several sources in each: their headers are read once.
-node -p 'require("./build/tidy/compile_commands.json").map((unit) => unit.file).filter((file) => /[.]c(xx|pp)$/.test(file)).join("\n")' |
-  xargs -P "$(nproc)" -n 1 clang-tidy-19 -p build/tidy --quiet --warnings-as-errors='*' 2> >(grep -v 'warnings generated' >&2 || true)
+echo "check: lint of C++"
+tools/lint/cpp.sh
 
 echo "check: lint of JavaScript and TypeScript"
 git ls-files -z '*.js' '*.mjs' '*.cjs' '*.jsx' '*.ts' '*.mts' '*.tsx' |

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Runs clang-tidy over every C++ file that tools/lint/exempt.txt does not list.
+#
+#   tools/lint/cpp.sh [PATH...]   only the files below these paths
+#
+# Most of clang-tidy's time goes into headers. So it reads the unity build's units, which have several sources each,
+# after the exempt sources have been cut out of them. build/tidy is never compiled, and CMake restores its units.
+set -euo pipefail
+cd -P "$(dirname "$0")/../.."
+
+cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON >/dev/null
+
+declare -A pending  # the files to lint that no job covers yet
+while read -r file; do pending[$PWD/$file]=1; done \
+  < <(git ls-files -- "$@" | grep -E '\.[ch]pp$' | grep -vxFf tools/lint/exempt.txt)
+
+jobs=()    # one line of arguments for each run of clang-tidy
+sources=() # the sources that these runs read
+cover() { sources+=("$1"); unset 'pending[$1]'; }
+
+while read -r unit; do
+  if [[ $unit == */Unity/* ]]; then
+    includes=()
+    while read -r source; do
+      if [ -n "${pending[$source]:-}" ]; then includes+=("$source"); cover "$source"; fi
+    done < <(sed -n 's/^#include "\(.*\)"$/\1/p' "$unit")
+    [ ${#includes[@]} -gt 0 ] || continue
+    printf '#include "%s"\n' "${includes[@]}" >"$unit"
+  else
+    [ -n "${pending[$unit]:-}" ] || continue
+    cover "$unit"
+  fi
+  jobs+=("-p build/tidy ${unit#"$PWD/"}")
+done < <(jq -r '.[].file' build/tidy/compile_commands.json)
+
+# Sources of stand-alone projects, such as the examples, and then the headers that no linted source includes.
+alone() { jobs+=("${1#"$PWD/"} -- -xc++ -std=c++20 -Iinclude -Isrc -Iapps/syncline -Itests"); }
+headers=()
+for file in "${!pending[@]}"; do
+  if [[ $file == *.cpp ]]; then alone "$file"; cover "$file"; else headers+=("$file"); fi
+done
+for header in "${headers[@]}"; do
+  grep -qE "^#include .*[\"</]${header##*/}[\">]" "${sources[@]}" "${headers[@]}" || alone "$header"
+done
+
+if [ ${#jobs[@]} -eq 0 ]; then
+  echo "lint: no C++ file to lint in: $*" >&2
+  exit 2
+fi
+exempt_headers=$(grep '\.hpp$' tools/lint/exempt.txt | paste -sd '|')
+printf '%s\n' "${jobs[@]}" |
+  xargs -P "$(nproc)" -L 1 clang-tidy-19 --quiet --warnings-as-errors='*' \
+    --header-filter='.*' --exclude-header-filter="/($exempt_headers)\$" 2> >(grep -v 'warnings\? generated' >&2 || true)
