@@ -1,4 +1,4 @@
-# All tests. Labels: unit, property, sim, e2e, instructions, tidy, install; `ctest -L unit` runs one kind.
+# All tests. Labels: unit, property, sim, e2e, instructions, tidy, install, release, docs; `ctest -L unit` runs one kind.
 find_package(GTest REQUIRED)
 include(GoogleTest)
 include(CTest)
@@ -28,6 +28,6 @@ endfunction()
 foreach(layer base encoding schema crdt object access bus storage room transport sync hub adapters simulation syncline)
   add_subdirectory(unit/${layer})
 endforeach()
-foreach(kind property conformance sim e2e instructions tidy install)
+foreach(kind property conformance sim e2e instructions tidy install release)
   add_subdirectory(${kind})
 endforeach()

@@ -1,0 +1,12 @@
+# What each release promised (README.md), checked against the release build.
+set(command ${SYNCLINE_RELEASE_TREE}/syncline)
+foreach(commit 2d07478)
+  set(folder ${CMAKE_CURRENT_SOURCE_DIR}/${commit})
+  set(test release.${commit})
+  add_test(NAME ${test}.api COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/api.mjs ${command} ${folder})
+  add_test(NAME ${test}.cli COMMAND bash ${folder}/cli.sh ${command})
+  add_test(NAME ${test}.stored COMMAND bash ${folder}/stored.sh ${command})
+  add_test(NAME ${test}.client COMMAND ${SYNCLINE_NODE} ${folder}/client.mjs ${command})
+  set_tests_properties(${test}.api ${test}.cli ${test}.stored ${test}.client PROPERTIES LABELS release TIMEOUT 600)
+  set_tests_properties(${test}.api ${test}.client PROPERTIES FIXTURES_REQUIRED client_js)
+endforeach()
