@@ -1,9 +1,9 @@
-# syncline_example(NAME DOCUMENT LINK lib...): the first C++ example of a document, as it stands there, is compiled and run as the test unit.NAME.
+# syncline_example(NAME DOCUMENT LINK lib...): the first C++ block with a main(), as it stands there, is compiled and run as the test unit.NAME.
 function(syncline_example name document)
   cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${document})
   file(READ ${document} text)
-  string(REGEX MATCH "```cpp\n([^`]*)```" example "${text}")
+  string(REGEX MATCH "```cpp\n([^`]*int main[^`]*)```" example "${text}")
   file(CONFIGURE OUTPUT ${name}.cpp CONTENT "${CMAKE_MATCH_1}" @ONLY)
   add_executable(${name} ${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp)
   target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK})

@@ -7,4 +7,4 @@ syncline_test(property_object LABEL property TIMEOUT none
   LINK syncline::object)
 
 include(${PROJECT_SOURCE_DIR}/tests/example.cmake)
-syncline_example(described_example ${PROJECT_SOURCE_DIR}/docs/STRUCTS.md LINK syncline::object)
+syncline_example(described_example ${PROJECT_SOURCE_DIR}/docs/guides/objects.md LINK syncline::object)
