@@ -1,25 +1,39 @@
 # Syncline: live data objects, identical in every program that shares them.
 #
 # This file names the parts; cmake/layers.cmake holds the table of which layer may use which.
+# As a subproject (add_subdirectory, FetchContent) it defines only the library, syncline::syncline.
 cmake_minimum_required(VERSION 3.25)
-project(Syncline VERSION 0.1.0 LANGUAGES CXX ASM
+project(Syncline VERSION 0.1.0 LANGUAGES CXX
         DESCRIPTION "Live data objects, identical in every program that shares them")
 
-option(SYNCLINE_TESTS "Build the tests" ON)
+option(SYNCLINE_COMMAND "Build the syncline command (needs CLI11 and zlib)" ${PROJECT_IS_TOP_LEVEL})
+option(SYNCLINE_TESTS "Build the tests (needs GoogleTest and Node)" ${PROJECT_IS_TOP_LEVEL})
+option(SYNCLINE_INSTALL "Add the install rules" ${PROJECT_IS_TOP_LEVEL})
 option(SYNCLINE_FUZZ "Build the libFuzzer targets (clang)" OFF)
 option(SYNCLINE_WERROR "Treat warnings as errors (the dev preset does, and .ci/run by the environment)" $ENV{SYNCLINE_WERROR})
 set(SYNCLINE_SANITIZE "" CACHE STRING "Value of -fsanitize=, empty for none")
 set(SYNCLINE_WEB_DIST "" CACHE PATH "The built demo page to embed; empty: a page that says how to build it")
 
-list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
-include(options)
-include(layers)
+if((SYNCLINE_TESTS OR SYNCLINE_FUZZ) AND NOT SYNCLINE_COMMAND)
+  message(FATAL_ERROR "The tests and fuzzers need the command, but SYNCLINE_COMMAND is off. "
+                      "Pass -DSYNCLINE_TESTS=OFF -DSYNCLINE_FUZZ=OFF, or -DSYNCLINE_COMMAND=ON.")
+endif()
+
+# Included by path, so that a parent project's modules of the same names are not picked up.
+include(cmake/options.cmake)
+include(cmake/optimization.cmake)
+include(cmake/layers.cmake)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   add_subdirectory(${SYNCLINE_FOLDER_${layer}})
 endforeach()
-add_subdirectory(apps/syncline)
+include(cmake/library.cmake)
 
+if(SYNCLINE_COMMAND)
+  enable_language(ASM)
+  include(cmake/embed.cmake)
+  add_subdirectory(apps/syncline)
+endif()
 if(SYNCLINE_TESTS)
   enable_testing()
   add_subdirectory(tests)
@@ -27,5 +41,6 @@ endif()
 if(SYNCLINE_FUZZ)
   add_subdirectory(fuzz)
 endif()
-
-include(install)
+if(SYNCLINE_INSTALL)
+  include(cmake/install.cmake)
+endif()

@@ -1,21 +1,36 @@
-# `cmake --install`: the command, the public headers, the libraries and a package for find_package(Syncline).
+# Install rules. The component `command` is the syncline command. The component `library` is the headers, the libraries,
+# the package for find_package(Syncline) and the pkg-config file.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-set(targets "")
-foreach(layer IN LISTS SYNCLINE_LAYERS)
-  if(NOT layer STREQUAL "simulation")
-    list(APPEND targets syncline_${layer})
-  endif()
-endforeach()
-install(TARGETS ${targets} EXPORT SynclineTargets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
-install(TARGETS syncline_command RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-install(DIRECTORY include/syncline DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+if(SYNCLINE_COMMAND)
+  install(TARGETS syncline_command COMPONENT command)
+endif()
+
+if(BUILD_SHARED_LIBS)
+  set(targets syncline_shared)
+  set(pc_requires "")
+  set(pc_libraries -lsyncline)
+else()
+  set(targets ${SYNCLINE_ARCHIVES})
+  set(pc_requires "sqlite3 libssl libcrypto liblz4 libzstd")
+  # A linker reads archives once, so each layer comes before the layers that it uses.
+  list(TRANSFORM targets PREPEND -l OUTPUT_VARIABLE pc_libraries)
+  list(REVERSE pc_libraries)
+  list(JOIN pc_libraries " " pc_libraries)
+endif()
+install(TARGETS ${targets} EXPORT SynclineTargets COMPONENT library INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+install(DIRECTORY include/syncline DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT library)
+
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/Syncline)
-install(EXPORT SynclineTargets NAMESPACE syncline:: DESTINATION ${package_dir})
-configure_package_config_file(cmake/SynclineConfig.cmake.in ${CMAKE_CURRENT_BINARY_DIR}/SynclineConfig.cmake
+install(EXPORT SynclineTargets NAMESPACE syncline:: DESTINATION ${package_dir} COMPONENT library)
+configure_package_config_file(cmake/SynclineConfig.cmake.in ${PROJECT_BINARY_DIR}/SynclineConfig.cmake
                               INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(${CMAKE_CURRENT_BINARY_DIR}/SynclineConfigVersion.cmake
-                                 COMPATIBILITY SameMinorVersion)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/SynclineConfig.cmake
-              ${CMAKE_CURRENT_BINARY_DIR}/SynclineConfigVersion.cmake DESTINATION ${package_dir})
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+install(FILES ${PROJECT_BINARY_DIR}/SynclineConfig.cmake ${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake
+        DESTINATION ${package_dir} COMPONENT library)
+
+# Paths are relative to the file itself, so it stays valid under any install prefix.
+file(RELATIVE_PATH pc_includedir ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig ${CMAKE_INSTALL_FULL_INCLUDEDIR})
+configure_file(cmake/syncline.pc.in ${PROJECT_BINARY_DIR}/syncline.pc @ONLY)
+install(FILES ${PROJECT_BINARY_DIR}/syncline.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT library)

@@ -40,24 +40,21 @@ set(SYNCLINE_PUBLIC_syncline described syncer syncline)
 
 # syncline_layer(NAME SOURCES file... [LINK lib...] [PUBLIC_LINK lib...])
 #
-# Defines the target syncline::NAME of the folder this is called in. LINK: third-party libraries that no header of the
-# layer shows.
+# Defines the static library syncline_NAME of the folder this is called in, and its alias syncline::NAME. LINK:
+# third-party libraries that no header of the layer shows. cmake/library.cmake defines syncline::syncline.
 function(syncline_layer name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;PUBLIC_LINK" ${ARGN})
   set(target syncline_${name})
-  if(NOT ARG_SOURCES)
-    add_library(${target} INTERFACE)
-    add_library(syncline::${name} ALIAS ${target})
-    return()
-  endif()
   add_library(${target} STATIC ${ARG_SOURCES})
   target_compile_features(${target} PUBLIC cxx_std_20)
-  add_library(syncline::${name} ALIAS ${target})
+  if(NOT name STREQUAL "syncline")
+    add_library(syncline::${name} ALIAS ${target})
+  endif()
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
-  target_include_directories(${target} PUBLIC
-    $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>
-    $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>
-    $<INSTALL_INTERFACE:include>)
+  if(PROJECT_IS_TOP_LEVEL)
+    target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>)
+  endif()
+  target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:syncline_flags> ${ARG_LINK} PUBLIC ${ARG_PUBLIC_LINK})
   foreach(used IN LISTS SYNCLINE_USES_${name})
     target_link_libraries(${target} PUBLIC syncline::${used})

@@ -3,7 +3,12 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+
+# Unity builds take less than half the time. A parent project that sets the variable keeps its choice.
+if(NOT DEFINED CMAKE_UNITY_BUILD)
+  set(CMAKE_UNITY_BUILD ON)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
+endif()
 
 # The flags of our own code; third-party headers come as SYSTEM and are spared.
 add_library(syncline_flags INTERFACE)
@@ -31,13 +36,33 @@ if(SYNCLINE_SANITIZE)
   target_link_options(syncline_flags INTERFACE -fsanitize=${SYNCLINE_SANITIZE})
 endif()
 
-find_program(SYNCLINE_MOLD mold)
+# A parent project chooses the build type, linker and compiler cache, and its targets do not see src/.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  include_directories(${PROJECT_SOURCE_DIR}/src)
+  return()
+endif()
+
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
+endif()
+
+# Looks for an optional tool only when a build tree is first configured. find_program alone would look again after a
+# miss, and a tool that was installed in between would change every command line and so rebuild everything.
+# `cmake -U VARIABLE BUILD_DIR` repeats the search.
+function(syncline_find_once variable program)
+  if(NOT DEFINED ${variable})
+    find_program(${variable} ${program})
+  endif()
+endfunction()
+
+syncline_find_once(SYNCLINE_MOLD mold)
 if(SYNCLINE_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_link_options(-fuse-ld=mold)
 elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   add_link_options(-fuse-ld=lld)
 endif()
-find_program(SYNCLINE_CCACHE ccache)
+syncline_find_once(SYNCLINE_CCACHE ccache)
 if(SYNCLINE_CCACHE)
   # Paths count from the source folder, so that every clone finds what another one compiled.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${SYNCLINE_CCACHE})

@@ -14,17 +14,16 @@ add_library(syncline_bench STATIC
   bench/access_jobs.cpp bench/crdt_benchmarks.cpp bench/hub_jobs.cpp bench/hub_load.cpp bench/jobs.cpp bench/measure.cpp
   bench/object_jobs.cpp bench/recorded_jobs.cpp bench/recording.cpp bench/replica.cpp bench/tombstones.cpp bench/yjs_load.cpp)
 target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline::syncline)
+target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 
 add_executable(syncline_command
   main.cpp arguments.cpp arguments_objects.cpp arguments_people.cpp arguments_programs.cpp bench.cpp bench_hub.cpp
   command_line.cpp connection.cpp demo.cpp demo_headless.cpp demo_parts.cpp engine.cpp forms.cpp hub.cpp
   kept.cpp machine.cpp objects.cpp page_table.cpp pages.cpp people.cpp policy.cpp story.cpp temporary_directory.cpp
   terminal.cpp token.cpp transfer.cpp watch.cpp)
-include(embed)
 syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
 set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 set_source_files_properties(arguments.cpp PROPERTIES
   COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(syncline_command PRIVATE
-  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::bus syncline::syncline CLI11::CLI11)
+  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::bus syncline_syncline CLI11::CLI11)

@@ -1,6 +1,10 @@
 // All of Syncline's public API.
 #pragma once
 
+#if __cplusplus < 202002L
+#error "Syncline requires C++20: compile with -std=c++20 or later"
+#endif
+
 #include "syncline/changes.hpp"
 #include "syncline/conflict.hpp"
 #include "syncline/counter.hpp"
