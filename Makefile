@@ -5,6 +5,7 @@ JOBS ?= $(shell nproc)
 STAGE := tools/stage.sh
 ARGS ?=
 PEERS ?=
+PREFIX ?= /usr/local
 
 ## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser)
 demo: setup-build release
@@ -12,6 +13,24 @@ demo: setup-build release
 
 ## build: the command, at build/release/syncline
 build: setup-build release
+
+## install: install the command and the library under /usr/local (make install PREFIX=DIR)
+install: build
+	cmake --install build/release --prefix "$(PREFIX)"
+
+## package: the Debian packages and the npm tarball, in build/packages
+package: build setup-package
+	@packaging/build.sh build/release build/packages
+
+## examples: the C++ examples, at build/examples/NAME/NAME
+examples: build
+	@cmake --install build/release --component library --prefix build/prefix >/dev/null
+	@cmake -S examples -B build/examples -G Ninja -D CMAKE_PREFIX_PATH="$(CURDIR)/build/prefix" >/dev/null
+	cmake --build build/examples -j $(JOBS)
+
+## docs: the C++ and JavaScript API references, in build/docs
+docs: setup-docs
+	@docs/api/build.sh build/docs
 
 ## test: build everything and run every test, most under AddressSanitizer and UBSan; ends in `N passed, N failed`
 test: setup-test
@@ -39,6 +58,10 @@ instructions: setup-test release
 soak: setup-test
 	tools/soak.sh $(ARGS)
 
+## build-time: the CPU time of a cold `make build`, beside that of another commit (make build-time ARGS=COMMIT)
+build-time: setup-build
+	@bench/build_time.sh $(ARGS)
+
 ## clean: remove what was built
 clean:
 	rm -rf build
@@ -56,17 +79,14 @@ build/web/index.html: $(WEB_SOURCES) package-lock.json
 	npm run --silent build --workspace clients/js
 	npm run --silent build --workspace web
 
-setup-build:
-	@tools/setup.sh build
-
-setup-test:
-	@tools/setup.sh test
-
-setup-bench:
-	@tools/setup.sh bench
+setup-build setup-package setup-docs setup-test setup-bench:
+	@tools/setup.sh $(@:setup-%=%)
 
 help:
 	@echo "Syncline: live data objects, identical in every program that shares them"
 	@sed -n 's/^## /  make /p' $(MAKEFILE_LIST)
 
-.PHONY: demo build test check format bench instructions soak clean release dev setup-build setup-test setup-bench help
+# The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
+.NOTPARALLEL:
+.PHONY: demo build install package examples docs test check format bench instructions soak build-time clean \
+        release dev help setup-build setup-package setup-docs setup-test setup-bench

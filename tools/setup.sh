@@ -2,23 +2,29 @@
 # Installs what Syncline is built and tested with, on Debian 12. Does nothing, and needs no network, where all is there.
 #
 #   tools/setup.sh build   what `make build` and `make demo` need
-#   tools/setup.sh test    that, and what `make test`, `make check` and `make soak` need
+#   tools/setup.sh package that, and what `make package` needs
+#   tools/setup.sh docs    what `make build` and `make docs` need
+#   tools/setup.sh test    all of those, and what `make test`, `make check` and `make soak` need
 #   tools/setup.sh bench   what `make build` needs, and all npm packages, the rivals of `make bench` among them
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev libcli11-dev zlib1g-dev
                 liblz4-dev libzstd-dev)
+package_packages=(dpkg-dev)
+docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
-               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq)
+               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
 case "${1:-}" in
   build) packages=("${build_packages[@]}") ;;
-  test) packages=("${build_packages[@]}" "${test_packages[@]}") ;;
+  package) packages=("${build_packages[@]}" "${package_packages[@]}") ;;
+  docs) packages=("${build_packages[@]}" "${docs_packages[@]}") ;;
+  test) packages=("${build_packages[@]}" "${package_packages[@]}" "${docs_packages[@]}" "${test_packages[@]}") ;;
   bench) packages=("${build_packages[@]}") ;;
-  *) printf 'usage: %s build|test|bench\n' "$0" >&2; exit 2 ;;
+  *) printf 'usage: %s build|package|docs|test|bench\n' "$0" >&2; exit 2 ;;
 esac
 # Node may come from elsewhere, and Debian's npm cannot be installed beside it: ask the path, not dpkg.
 command -v node >/dev/null || packages+=(nodejs)
@@ -54,10 +60,10 @@ node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"
 
 # npm packages, by the lock file; again only when it changed. The demo needs no test tools.
-workspaces=(--workspace clients/js --workspace web)
+workspaces=(--workspace clients/js --workspace web --workspace examples/browser_editor)
 stamps=(node_modules/.syncline-build node_modules/.syncline-test node_modules/.syncline-bench)
-if [ "$1" != build ]; then
-  workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tools/lint)
+if [ "$1" != build ] && [ "$1" != package ]; then
+  workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tools/lint --workspace docs/api)
   stamps=("${stamps[@]:1}")
 fi
 if [ "$1" = bench ]; then
@@ -71,4 +77,4 @@ printf 'setup: installing npm packages\n'
 npm ci --ignore-scripts --no-audit --no-fund --loglevel=error "${workspaces[@]}" --include-workspace-root >&2 ||
   fail "npm ci failed (is the npm registry reachable?)"
 rm -f node_modules/.syncline-*
-cp package-lock.json "node_modules/.syncline-$1"
+cp package-lock.json "${stamps[0]}"
