@@ -1,0 +1,14 @@
+# The manual: its links lead somewhere, and its code runs (README.md).
+function(syncline_docs_test name script)
+  add_test(NAME docs.${name} COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${script}.test.mjs ${ARGN}
+           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(docs.${name} PROPERTIES LABELS docs TIMEOUT 600)
+endfunction()
+
+syncline_docs_test(links links)
+syncline_docs_test(steps steps)
+syncline_docs_test(readme page ${SYNCLINE_RELEASE_TREE}/syncline README.md)
+syncline_docs_test(tutorial page ${SYNCLINE_RELEASE_TREE}/syncline docs/tutorial.md)
+set_tests_properties(docs.readme docs.tutorial PROPERTIES FIXTURES_REQUIRED client_js)
+# The tutorial starts a browser.
+set_tests_properties(docs.tutorial PROPERTIES PROCESSORS 2)
