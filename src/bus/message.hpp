@@ -343,6 +343,7 @@ struct Asked {
 struct ValueReply {
   RequestId request = 0;
   Value value;
+  std::string version = {};  ///< bus only: the version of the object that was read
 };
 struct Entry {
   std::string url;
@@ -355,6 +356,7 @@ struct Entries {
 /// Done, nothing to say.
 struct Done {
   RequestId request = 0;
+  std::string version = {};  ///< bus only: the object's version after an edit by a reader
 };
 /// Bus only, to plain Yjs sessions: the room lacks what an update of theirs depends on; they send
 /// sync step 1 with this state vector.
@@ -406,6 +408,8 @@ concept ObjectRequest = requires(M message) {
 /// Where messages go: an object's URL, or "session:N" for one connection.
 using Address = std::string;
 
+struct Precondition;
+
 /// One message on the bus. `from`, `identity` and `token` are set by the session that brought it
 /// in, after it checked whose they are, and never taken from the wire.
 struct Message {
@@ -417,6 +421,8 @@ struct Message {
   /// A plain Yjs client: no channel, no corrections; refused writes close it.
   bool plain = false;
   Body body;
+  /// The room rejects the request unless this holds (precondition.hpp); null: unconditional.
+  std::shared_ptr<const Precondition> precondition = {};
 };
 
 /// The request id of a body, 0 where it has none.

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/edits.hpp"
+#include "room/precondition.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 
@@ -46,6 +47,11 @@ void Room::receive(bus::Message message) {
 }
 
 void Room::dispatch(const bus::Message& message) {
+  if (message.precondition) {
+    const bool reads = may(access::Action::kRead, message.identity, message.token.get());
+    if (const Result<void> held = check_precondition(message, state_, reads); !held.ok())
+      return refuse(message, held.error());
+  }
   std::visit(
       [&](const auto& body) {
         using M = std::decay_t<decltype(body)>;
@@ -279,12 +285,15 @@ void Room::event(const bus::Message& message, const bus::Event& event) {
 void Room::read(const bus::Message& message, const bus::Read& request) {
   Result<Value> value = read_value(*state_.doc, request);
   if (!value.ok()) return refuse(message, value.error());
-  say(message.from, bus::ValueReply{.request = request.request, .value = std::move(*value)});
+  say(message.from,
+      bus::ValueReply{
+          .request = request.request, .value = std::move(*value), .version = version_of(state_)});
 }
 
 void Room::describe(const bus::Message& message, const bus::Describe& request) {
-  say(message.from,
-      bus::ValueReply{.request = request.request, .value = description(message.identity)});
+  say(message.from, bus::ValueReply{.request = request.request,
+                                    .value = description(message.identity),
+                                    .version = version_of(state_)});
 }
 
 Value Room::description(const std::string& identity) {

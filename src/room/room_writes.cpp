@@ -5,6 +5,7 @@
 #include "crdt/inspect.hpp"
 #include "room/deletions.hpp"
 #include "room/edits.hpp"
+#include "room/precondition.hpp"
 #include "room/room.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
@@ -71,6 +72,8 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
   if (update.relayed) member->asked = false;
   Judgement judgement = judge_from(*member, update.relayed, std::move(*decoded));
   if (judgement.outcome == Judgement::Outcome::kWaits) {
+    // Its precondition might no longer hold when the missing changes arrive.
+    if (message.precondition) return refuse(*member, update.sequence, gap());
     const bool ahead = take_ahead(*member, std::move(judgement.update));
     park(*member, {.sequence = update.sequence,
                    .relayed = update.relayed,
@@ -254,6 +257,10 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
   const auto reads = [&] {
     return may(access::Action::kRead, message.identity, message.token.get());
   };
+  const auto done = [&] {
+    say(message.from,
+        bus::Done{.request = request.request, .version = reads() ? version_of(state_) : ""});
+  };
   if (verdict.verdict == access::Verdict::kByPath) {
     // One answer for all that does not go: others would tell what is there.
     const Error unseen(Code::kDenied, "denied",
@@ -264,7 +271,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
     if ((!rehearsed.ok() || rehearsed->empty()) && !reads()) return refuse_edit(message, unseen);
     if (!rehearsed.ok()) return refuse(message, rehearsed.error());
     // To open a root decides its kind for everybody, whatever else is done.
-    if (rehearsed->empty()) return say(message.from, bus::Done{.request = request.request});
+    if (rehearsed->empty()) return done();
     Result<crdt::Update> made = crdt::decode_update_v1(*rehearsed);
     SYNCLINE_CHECK(made.ok(), "an update of our own document cannot be read");
     const auto refusal = judge_edit(
@@ -291,7 +298,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
     log_update(std::move(*update), message.identity, 0);
     outputs_.push(ChangeOutput{.seq = state_.seq});
   }
-  say(message.from, bus::Done{.request = request.request});
+  done();
   if (parked_ > 0) retry_parked();
 }
 

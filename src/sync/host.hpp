@@ -58,6 +58,8 @@ class Host {
   bool believes_everybody() const { return &ports_.verifier == &local_; }
   const room::RoomTable& rooms() const { return rooms_; }
   room::RoomTable& rooms() { return rooms_; }
+  /// For callers in this process that send requests to rooms without a session.
+  bus::Bus& bus() { return bus_; }
   const room::Counters& counters() const { return counters_; }
 
   /// The verifier knows other keys: whoever has no valid token any more is cut off, with 4401.
