@@ -21,6 +21,10 @@ class StreamEvents {
   virtual void on_bytes(ByteView bytes) = 0;
   /// Everything handed to write() has gone to the kernel.
   virtual void on_drained() = 0;
+  /// The peer has finished sending (a half-close). Return true to keep writing; on_closed then
+  /// follows only if a write fails. On false the stream closes and on_closed follows. Must not
+  /// destroy the stream.
+  virtual bool on_input_ended() { return false; }
   /// The other side ended it, or it broke. `why` is for the log.
   virtual void on_closed(const std::string& why) = 0;
 };

@@ -170,7 +170,8 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
   }
 
   void await_readable() {
-    if (!events_ || paused_ || closed_ || std::exchange(awaiting_readable_, true)) return;
+    if (!events_ || paused_ || closed_ || input_ended_) return;
+    if (std::exchange(awaiting_readable_, true)) return;
     socket_.async_wait(tcp::socket::wait_read,
                        [self = shared_from_this()](const error_code& error) {
                          const Turn turn(*self->core_);
@@ -190,6 +191,8 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
       error_code error;
       const std::size_t size = socket_.read_some(asio::buffer(core_->read_buffer), error);
       if (error == asio::error::would_block) break;
+      input_ended_ = error == asio::error::eof && events_->on_input_ended();
+      if (input_ended_) return;
       if (error) {
         fail(error);
         return;
@@ -215,6 +218,7 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
   transport::StreamEvents* events_ = nullptr;
   bool paused_ = false;
   bool closed_ = false;
+  bool input_ended_ = false;
   bool finishing_ = false;
   bool undrained_ = false;
   bool flush_scheduled_ = false;
