@@ -1,6 +1,7 @@
 #include "crdt/inspect.hpp"
 
 #include <algorithm>
+#include <string>
 
 #include "crdt/engine.hpp"
 #include "crdt/wire.hpp"
@@ -44,6 +45,22 @@ const TypeState* find_type(Engine& engine, const TypeView& type) {
   const Item& holder = engine.store[engine.store.find(owner, type.holder->clock)];
   if (holder.kind != StructKind::kType) return nullptr;
   return &engine.type(static_cast<TypeIndex>(holder.content()));
+}
+
+/// The kind that the live items of a list show, from `first` on; kUntyped if there are none.
+TypeKind kind_of_sequence(Engine& engine, Ref first) {
+  // Nested maps, arrays and texts occur in arrays and as embeds in texts, so look past a few.
+  constexpr int kNestedTypesMax = 64;
+  int nested = 0;
+  for (Ref ref = first; ref != kNone && nested < kNestedTypesMax; ref = engine.store[ref].right) {
+    if (engine.store[ref].deleted) continue;
+    const UnitView unit = view_of(engine, ref);
+    if (in_text(TypeKind::kUntyped, unit.kind)) return TypeKind::kText;
+    if (unit.kind != StructKind::kType) return TypeKind::kArray;
+    if (root_kind_name(unit.type) == "xml") return TypeKind::kXmlFragment;
+    ++nested;
+  }
+  return nested > 0 ? TypeKind::kArray : TypeKind::kUntyped;
 }
 
 }  // namespace
@@ -135,22 +152,74 @@ TypeView root_at(const Doc& doc, std::string_view name) {
 }
 
 TypeKind kind_of_root(const Doc& doc, std::string_view name) {
+  const TypeKind opened = root_at(doc, name).kind;
+  return opened != TypeKind::kUntyped ? opened : content_of_root(doc, name).kind;
+}
+
+RootContent content_of_root(const Doc& doc, std::string_view name) {
   Engine& engine = inside(doc);
   const TypeState* const root = engine.find_root(name);
-  if (root == nullptr || root->type_kind != TypeKind::kUntyped)
-    return root == nullptr ? TypeKind::kUntyped : root->type_kind;
-  // Of a list its first element tells. One without any may be a map.
-  for (Ref ref = root->first; ref != kNone; ref = engine.store[ref].right) {
-    const UnitView first = view_of(engine, ref);
-    if (first.deleted) continue;
-    if (in_text(TypeKind::kUntyped, first.kind)) return TypeKind::kText;
-    const bool xml = first.type == TypeKind::kXmlElement || first.type == TypeKind::kXmlText ||
-                     first.type == TypeKind::kXmlHook;
-    return xml ? TypeKind::kXmlFragment : TypeKind::kArray;
+  if (root == nullptr) return {};
+  RootContent content{.kind = kind_of_sequence(engine, root->first),
+                      .had_sequence = root->first != kNone};
+  for (const KeyMap::Entry& entry : root->map.entries()) {
+    content.had_keys = true;
+    content.has_keys = !engine.store[entry.item].deleted;
+    if (content.has_keys) break;
   }
-  for (const KeyMap::Entry& entry : root->map.entries())
-    if (!engine.store[entry.item].deleted) return TypeKind::kMap;
-  return TypeKind::kUntyped;
+  // Texts and XML elements have keys too: their attributes.
+  if (content.kind == TypeKind::kUntyped && content.has_keys) content.kind = TypeKind::kMap;
+  return content;
+}
+
+std::string_view root_kind_name(TypeKind kind) {
+  switch (kind) {
+    case TypeKind::kArray:
+      return "array";
+    case TypeKind::kMap:
+      return "map";
+    case TypeKind::kText:
+      return "text";
+    case TypeKind::kXmlElement:
+    case TypeKind::kXmlFragment:
+    case TypeKind::kXmlHook:
+    case TypeKind::kXmlText:
+      return "xml";
+    case TypeKind::kUntyped:
+      break;
+  }
+  return "unknown";
+}
+
+Result<void> check_root_kind(const Doc& doc, std::string_view name, TypeKind kind) {
+  const RootContent content = content_of_root(doc, name);
+  const bool as_map = kind == TypeKind::kMap;
+  std::string_view actual = root_kind_name(content.kind);
+  if (content.kind == TypeKind::kUntyped) {
+    // Deleted content shows only whether the root is a map.
+    const bool used = content.had_keys || content.had_sequence;
+    if (!used || (as_map ? content.had_keys : content.had_sequence)) return {};
+    actual = as_map ? "array, text or xml" : "map";
+  } else if (actual == root_kind_name(kind)) {
+    return {};
+  } else if (as_map && content.has_keys && content.kind != TypeKind::kXmlFragment) {
+    // A map stays writable if a faulty client has put list items or text into it.
+    return {};
+  }
+  return Error(Code::kSchema, "cannot write root \"" + std::string(name.substr(0, 80)) + "\" as " +
+                                  std::string(root_kind_name(kind)) + ": its kind is " +
+                                  std::string(actual) + "; use that kind or another root name");
+}
+
+Result<void> check_root_kinds(const Doc& doc, ByteView update) {
+  if (doc.roots().empty()) return {};
+  Doc incoming({.client = 0, .cleanup = false});
+  SYNCLINE_TRY(incoming.apply_update_v1(update));
+  for (const auto& [name, opened] : incoming.roots()) {
+    const TypeKind kind = content_of_root(incoming, name).kind;
+    if (kind != TypeKind::kUntyped) SYNCLINE_TRY(check_root_kind(doc, name, kind));
+  }
+  return {};
 }
 
 std::vector<Struct> structs_of(const Doc& doc, ID from, Clock end) {

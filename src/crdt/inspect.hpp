@@ -71,6 +71,22 @@ void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const Uni
 TypeView root_at(const Doc& doc, std::string_view name);
 /// What a root is: as somebody opened it, else what its content shows. Untyped where nothing is.
 TypeKind kind_of_root(const Doc& doc, std::string_view name);
+/// What a root's content shows, regardless of how this document opened the root.
+struct RootContent {
+  /// kUntyped if it has no live content.
+  TypeKind kind = TypeKind::kUntyped;
+  bool has_keys = false;
+  // These two count deleted content too.
+  bool had_keys = false;
+  bool had_sequence = false;
+};
+RootContent content_of_root(const Doc& doc, std::string_view name);
+/// "map", "array", "text", "xml" or "unknown".
+std::string_view root_kind_name(TypeKind kind);
+/// Fails with kSchema if the root's content shows that it is not of `kind`.
+Result<void> check_root_kind(const Doc& doc, std::string_view name, TypeKind kind);
+/// The same for each root that `update` (v1) has content for. Also kMalformed.
+Result<void> check_root_kinds(const Doc& doc, ByteView update);
 /// A client's structs from a unit on, as an update has them, up to `end`. REQUIRES: the document
 /// has them, and `from` is before `end`.
 std::vector<Struct> structs_of(const Doc& doc, ID from, Clock end);

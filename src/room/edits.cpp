@@ -4,6 +4,8 @@
 
 #include "crdt/inspect.hpp"
 #include "crdt/tree.hpp"
+#include "encoding/json.hpp"
+#include "encoding/tuning.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -28,27 +30,19 @@ Result<std::optional<TypeKind>> kind_of(const std::string& text) {
   if (text == "array") return std::optional(TypeKind::kArray);
   if (text == "text") return std::optional(TypeKind::kText);
   if (text == "xml") return std::optional(TypeKind::kXmlFragment);
-  return Error(Code::kMalformed, "\"" + text.substr(0, 40) +
-                                     "\" is no kind of root; there are map, array, text, xml");
+  return Error(Code::kMalformed, "invalid root kind \"" + text.substr(0, 40) +
+                                     "\": expected map, array, text or xml");
 }
 
-std::string name_of(TypeKind kind) {
-  switch (kind) {
-    case TypeKind::kArray:
-      return "array";
-    case TypeKind::kMap:
-      return "map";
-    case TypeKind::kText:
-      return "text";
-    case TypeKind::kXmlElement:
-    case TypeKind::kXmlFragment:
-    case TypeKind::kXmlHook:
-    case TypeKind::kXmlText:
-      return "xml";
-    case TypeKind::kUntyped:
-      break;
-  }
-  return "unknown";
+std::string root_label(const std::string& name) { return "root \"" + name.substr(0, 80) + "\""; }
+
+/// The kind that a root's content shows, else the kind it was opened as. The content comes first:
+/// Yjs clients may have filled a root as another kind since an edit opened and emptied it.
+TypeKind actual_kind(const crdt::Doc& doc, const std::string& name) {
+  const TypeKind opened = crdt::root_at(doc, name).kind;
+  const crdt::RootContent content = crdt::content_of_root(doc, name);
+  if (opened == TypeKind::kMap && content.has_keys) return opened;
+  return content.kind == TypeKind::kUntyped ? opened : content.kind;
 }
 
 /// A copy to try things on: same content, nobody listens.
@@ -83,8 +77,9 @@ Result<void> check_kind(crdt::SharedType& root, TypeKind kind, const std::string
   const bool members = crdt::Map(root).size() > 0;
   const bool sequence = crdt::Array(root).size() > 0;
   if (members == sequence || (kind == TypeKind::kMap) == members) return {};
-  return Error(Code::kSchema, "the root \"" + name.substr(0, 80) + "\" is " +
-                                  (members ? "a map" : "no map: it has elements or text"));
+  return Error(Code::kSchema, "cannot read " + root_label(name) + " as " +
+                                  std::string(crdt::root_kind_name(kind)) + ": its kind is " +
+                                  (members ? "map" : "array, text or xml"));
 }
 
 /// The edit "replace": what is there goes, even a live text, and the value comes.
@@ -103,7 +98,10 @@ Result<void> replace(crdt::SharedType& root, const Path& path, const Value& valu
 /// The edit "text": the place holds a live text with this content.
 Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& value) {
   if (!value.is_string())
-    return Error(Code::kSchema, "a live text is set from a string, not from " + value.to_json());
+    return Error(Code::kSchema, "invalid value " + encoding::write_json_short(value) + " for a live text: expected a string");
+  // The steps below must not fail once the first has changed the document.
+  if (path.size() > encoding::kMaxDepth)
+    return Error(Code::kTooLarge, "the pointer has " + std::to_string(path.size()) + " segments, but the limit is " + std::to_string(encoding::kMaxDepth));
   crdt::Tree tree(root);
   const crdt::Found found = tree.find(path);
   if (path.empty() || (found.found() && found.type(TypeKind::kText) != nullptr))
@@ -129,7 +127,7 @@ Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op) {
   if (op.op == "text") return set_text(root, path, op.value);
   if (op.op == "replace") return replace(root, path, op.value);
   return Error(Code::kMalformed, "unknown operation \"" + op.op.substr(0, 40) +
-                                     "\"; there are set delete text replace");
+                                     "\": expected set, delete, text or replace");
 }
 
 Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops) {
@@ -156,29 +154,34 @@ Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind
 
 Error unknown_kind(const std::string& root) {
   return {Code::kMalformed,
-          "say what the root \"" + root.substr(0, 80) + "\" is: map, array, text or xml"};
+          root_label(root) + " is empty, so its kind is unknown: specify map, array, text or xml, as in " + root.substr(0, 80) + ":text"};
 }
 
 /// As the edit says, else as the root is; a new one becomes a map.
 Result<TypeKind> kind_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
   SYNCLINE_TRY_ASSIGN(given, kind_of(edit.kind));
-  const TypeKind kind = given.value_or(crdt::kind_of_root(doc, edit.root));
-  if (name_of(kind) == "xml") return Error(Code::kSchema, "editing XML is not in this version");
-  if (kind != TypeKind::kUntyped) return kind;
-  const bool becomes_map = edit.root == kTreeRoot || doc.find_root(edit.root) == nullptr;
-  if (!becomes_map) return unknown_kind(edit.root);
-  return TypeKind::kMap;
+  const TypeKind actual = actual_kind(doc, edit.root);
+  TypeKind kind = given.value_or(actual);
+  if (crdt::root_kind_name(kind) == "xml" || crdt::root_kind_name(actual) == "xml")
+    return Error(Code::kSchema, "cannot write " + root_label(edit.root) +
+                                    ": its kind is xml, which JSON edits do not support; use a Yjs client or send a Yjs update");
+  if (kind == TypeKind::kUntyped) {
+    const bool becomes_map = edit.root == kTreeRoot || doc.find_root(edit.root) == nullptr;
+    if (!becomes_map) return unknown_kind(edit.root);
+    kind = TypeKind::kMap;
+  }
+  SYNCLINE_TRY(crdt::check_root_kind(doc, edit.root, kind));
+  return kind;
 }
 
 Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit) {
   if (edit.ops.size() > kEditOps)
     return Error(Code::kTooLarge,
-                 "an edit has at most " + std::to_string(kEditOps) + " operations");
+                 "the edit has " + std::to_string(edit.ops.size()) + " operations, but the limit is " + std::to_string(kEditOps) + ": split it into several edits");
   std::size_t values = 0;
   for (const bus::EditOp& op : edit.ops) values += count_values(op.value);
   if (values > kEditValues)
-    return Error(Code::kTooLarge, "an edit brings at most " + std::to_string(kEditValues) +
-                                      " values: write them in several");
+    return Error(Code::kTooLarge, "the edit has " + std::to_string(values) + " values, but the limit is " + std::to_string(kEditValues) + ": split it into several edits");
   // One simple operation changes nothing when it fails; more are tried on a copy first.
   const bool simple = edit.ops.size() == 1 && edit.ops[0].op != "replace";
   if (!simple) SYNCLINE_TRY(rehearse(doc, edit, kind));
@@ -201,16 +204,15 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
   crdt::SharedType* found = doc.find_root(read.root);
   const bool own_tree = read.root == kTreeRoot && wanted.value_or(TypeKind::kMap) == TypeKind::kMap;
   if (found == nullptr && !own_tree && !wanted)
-    return Error(Code::kNotFound, "the object has no root \"" + read.root.substr(0, 80) + "\"");
+    return Error(Code::kNotFound, "the object has no " + root_label(read.root));
   if (found == nullptr) {
     if (path.empty()) return empty_of(wanted.value_or(TypeKind::kMap));
-    return Error(Code::kNotFound, "nothing is at " + read.pointer + ": the root \"" +
-                                      read.root.substr(0, 80) + "\" is empty");
+    return Error(Code::kNotFound, "no value at " + read.pointer + ": " + root_label(read.root) + " is empty");
   }
   const TypeKind kind = found->kind();
-  if (kind != TypeKind::kUntyped && (!wanted || *wanted == kind)) return get(*found, path);
-  const TypeKind seen = crdt::kind_of_root(doc, read.root);
-  if (own_tree && (seen == TypeKind::kUntyped || seen == TypeKind::kMap)) {
+  const TypeKind seen = actual_kind(doc, read.root);
+  if (kind != TypeKind::kUntyped && wanted.value_or(seen) == kind) return get(*found, path);
+  if (own_tree && kind == TypeKind::kUntyped && (seen == TypeKind::kUntyped || seen == TypeKind::kMap)) {
     SYNCLINE_TRY_ASSIGN(root, doc.root(read.root, TypeKind::kMap));
     return get(*root, path);
   }
@@ -225,6 +227,12 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
 
 Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit) {
   SYNCLINE_TRY_ASSIGN(kind, kind_to_edit(doc, edit));
+  // Opening a root fixes its kind, so an edit that writes nothing must not create one.
+  if (doc.find_root(edit.root) == nullptr) {
+    crdt::Doc empty({.client = doc.client(), .cleanup = false});
+    Result<Bytes> tried = apply_as(kind, empty, edit);
+    if (!tried.ok() || tried->empty()) return tried;
+  }
   return apply_as(kind, doc, edit);
 }
 
@@ -237,10 +245,10 @@ Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit) {
 Value describe_roots(const crdt::Doc& doc) {
   Value::Object out;
   for (const auto& [root, opened] : doc.roots()) {
-    const TypeKind kind = crdt::kind_of_root(doc, root);
+    const TypeKind kind = actual_kind(doc, root);
     // Whoever reads the object's own tree opens it as a map, unless it holds something else.
     const bool own_tree = kind == TypeKind::kUntyped && root == kTreeRoot;
-    out.emplace_back(root, name_of(own_tree ? TypeKind::kMap : kind));
+    out.emplace_back(root, std::string(crdt::root_kind_name(own_tree ? TypeKind::kMap : kind)));
   }
   return out;
 }

@@ -212,7 +212,7 @@ test("what a root is need not be said where the object tells", async () => {
   await watch.stop();
   await ok(["set", url, "/a", "1", "--root", "new"]);
   assert.equal(await ok(["get", url, "--root", "new"]), '{"a":1}');
-  await fails(["set", url, "/0", "5", "--root", "page"], /editing XML is not supported/);
+  await fails(["set", url, "/0", "5", "--root", "page"], /its kind is xml/);
   await fails(["watch", url, "--root", "page"], /watching XML is not supported/);
 });
 

@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/inspect.hpp"
+#include "encoding/tuning.hpp"
+
 namespace syncline::room {
 namespace {
 
@@ -117,7 +120,7 @@ TEST_F(EditsTest, WhatARootHoldsTellsItsKind) {
   EXPECT_EQ(json("", "l"), R"(["a",1])");
   EXPECT_EQ(json("", "m"), R"({"a":1})");
   EXPECT_EQ(json("", "t", "array").front(), '[') << "reading decides nothing";
-  EXPECT_NE(json("", "e").find("say what the root"), std::string::npos);
+  EXPECT_NE(json("", "e").find("kind is unknown"), std::string::npos);
   EXPECT_EQ(edit({{"set", "/-", 1}}, "e", "").error().code(), Code::kMalformed);
   ASSERT_TRUE(edit({{"set", "/-", 2}}, "l", "").ok());
   EXPECT_EQ(json("", "l"), R"(["a",1,2])");
@@ -137,9 +140,9 @@ TEST_F(EditsTest, ARootIsEditedAsWhatItIs) {
 TEST_F(EditsTest, ARootIsNotReadAsWhatItCannotBe) {
   ASSERT_TRUE(edit({{"set", "/title", "Plan"}}).ok());
   ASSERT_TRUE(edit({{"set", "", "hi"}}, "t", "text").ok());
-  EXPECT_EQ(json("", "data", "text"), "error: the root \"data\" is a map");
-  EXPECT_EQ(json("", "data", "array"), "error: the root \"data\" is a map");
-  EXPECT_EQ(json("", "t", "map"), "error: the root \"t\" is no map: it has elements or text");
+  EXPECT_EQ(json("", "data", "text"), "error: cannot read root \"data\" as text: its kind is map");
+  EXPECT_EQ(json("", "data", "array"), "error: cannot read root \"data\" as array: its kind is map");
+  EXPECT_EQ(json("", "t", "map"), "error: cannot read root \"t\" as map: its kind is array, text or xml");
 }
 
 TEST_F(EditsTest, TheTreesRootMayHoldSomethingElse) {
@@ -148,7 +151,85 @@ TEST_F(EditsTest, TheTreesRootMayHoldSomethingElse) {
   ASSERT_TRUE(doc_.apply_update_v1(other.encode_state_as_update_v1()).ok());
   EXPECT_EQ(describe_roots(doc_), Value::object({{"data", "text"}}));
   EXPECT_EQ(json(), "\"hi\"");
-  EXPECT_EQ(json("", "data", "map"), "error: the root \"data\" is no map: it has elements or text");
+  EXPECT_EQ(json("", "data", "map"), "error: cannot read root \"data\" as map: its kind is array, text or xml");
+}
+
+/// An update that fills root "r" as `kind`, as a Yjs client would.
+Bytes root_filled_as(const std::string& kind) {
+  crdt::Doc doc({.client = 9});
+  if (kind == "map") {
+    crdt::Map(*doc.root("r", crdt::TypeKind::kMap).value()).set("a", Value(1));
+  } else if (kind == "text") {
+    crdt::Text(*doc.root("r", crdt::TypeKind::kText).value()).insert(0, "hi");
+  } else if (kind == "array") {
+    EXPECT_TRUE(crdt::Array(*doc.root("r", crdt::TypeKind::kArray).value()).insert(0, {Value(1)}).ok());
+  } else {
+    // From Yjs: getXmlFragment("r").insert(0, [new Y.XmlElement("p")]) with client id 9.
+    return {1, 1, 9, 0, 7, 1, 1, 'r', 3, 1, 'p', 0};
+  }
+  return doc.encode_state_as_update_v1();
+}
+
+bus::Edit root_edit_as(const std::string& kind) {
+  const Value value = kind == "map"     ? Value::object({{"b", 2}})
+                      : kind == "array" ? Value::array({2})
+                                        : Value("new");
+  return {.root = "r", .kind = kind, .ops = {{"set", "", value}}};
+}
+
+TEST(RootKinds, AWriteAsAnotherKindThanTheContentShowsIsRejected) {
+  for (const std::string actual : {"map", "array", "text", "xml"}) {
+    for (const std::string written : {"map", "array", "text"}) {
+      SCOPED_TRACE(actual + " written as " + written);
+      crdt::Doc doc({.client = 7});
+      ASSERT_TRUE(doc.apply_update_v1(root_filled_as(actual)).ok());
+      EXPECT_EQ(crdt::check_root_kinds(doc, root_filled_as(written)).ok(), actual == written);
+      EXPECT_EQ(rehearse_edit(doc, root_edit_as(written)).ok(), actual == written);
+      const Result<Bytes> update = apply_edit(doc, root_edit_as(written));
+      ASSERT_EQ(update.ok(), actual == written);
+      if (update.ok()) continue;
+      EXPECT_EQ(update.error().code(), Code::kSchema);
+      EXPECT_NE(update.error().message().find("its kind is " + actual), std::string::npos);
+      EXPECT_EQ(doc.state_vector().get(7), 0U);
+      EXPECT_EQ(describe_roots(doc), Value::object({{"r", actual}}));
+    }
+  }
+}
+
+TEST(RootKinds, AnEmptiedRootStillShowsWhetherItIsAMap) {
+  for (const std::string actual : {"map", "text"}) {
+    crdt::Doc writer({.client = 7});
+    ASSERT_TRUE(writer.apply_update_v1(root_filled_as(actual)).ok());
+    const Value empty = actual == "map" ? Value::object() : Value("");
+    ASSERT_TRUE(apply_edit(writer, {.root = "r", .kind = actual, .ops = {{"set", "", empty}}}).ok());
+    crdt::Doc loaded({.client = 8});
+    ASSERT_TRUE(loaded.apply_update_v1(writer.encode_state_as_update_v1()).ok());
+    EXPECT_FALSE(apply_edit(loaded, root_edit_as(actual == "map" ? "text" : "map")).ok()) << actual;
+    EXPECT_TRUE(apply_edit(loaded, root_edit_as(actual)).ok()) << actual;
+  }
+}
+
+TEST_F(EditsTest, AnEditThatWritesNothingDoesNotFixTheKindOfANewRoot) {
+  EXPECT_TRUE(edit({{"set", "", ""}}, "r", "text").value().empty());
+  EXPECT_FALSE(edit({{"set", "/a/b", 1}}, "r", "map").ok());
+  ASSERT_TRUE(doc_.apply_update_v1(root_filled_as("array")).ok());
+  EXPECT_TRUE(edit({{"set", "/-", 2}}, "r", "").ok());
+  EXPECT_EQ(json("", "r"), "[1,2]");
+}
+
+TEST_F(EditsTest, XmlIsProtectedInARootThatWasATextBefore) {
+  ASSERT_TRUE(edit({{"set", "", "draft"}}, "r", "text").ok());
+  ASSERT_TRUE(edit({{"set", "", ""}}, "r", "text").ok());
+  ASSERT_TRUE(doc_.apply_update_v1(root_filled_as("xml")).ok());
+  EXPECT_FALSE(edit({{"set", "", "new"}}, "r", "text").ok());
+  EXPECT_FALSE(edit({{"set", "", "new"}}, "r", "").ok());
+  EXPECT_EQ(json("", "r"), R"("<p></p>")");
+}
+
+TEST_F(EditsTest, ALiveTextBeyondTheDepthLimitIsRejected) {
+  std::string pointer;
+  for (int depth = 0; depth <= encoding::kMaxDepth; ++depth) pointer += "/a";
+  EXPECT_EQ(edit({{"text", pointer, "x"}}).error().code(), Code::kTooLarge);
 }
 
 TEST_F(EditsTest, AnUnknownRootIsEmptyOrNotThere) {

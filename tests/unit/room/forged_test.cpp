@@ -199,7 +199,8 @@ TEST_F(PartialTest, AnEditThatDoesNothingOpensNoRoot) {
   for (const char* root : {"notes", "FORGED"})
     bob_.send(kBoard, bus::Edit{.request = 800, .url = kBoard, .root = root, .kind = "array"});
   run();
-  EXPECT_EQ(bob_.take_all<bus::Done>().size(), 2U);
+  EXPECT_EQ(bob_.take_one<bus::Refused>().code, Code::kSchema) << "notes is a text";
+  EXPECT_EQ(bob_.take_all<bus::Done>().size(), 1U);
   alice_.send(kBoard, bus::Describe{.request = 801, .url = kBoard});
   run();
   EXPECT_EQ(alice_.take_one<bus::ValueReply>().value.find("roots")->to_json(),
