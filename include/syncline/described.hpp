@@ -287,7 +287,7 @@ class View {
   using Here = typename described::Present<T>::Type;
 
  public:
-  explicit View(Node place) : place_(std::move(place)) {}
+  explicit View(const Node& place) : place_(place) {}
   View(const View&) = default;
 
   /// A copy of what is here. Throws kSchema, naming the place, what was expected and what is there;

@@ -50,4 +50,5 @@ fi
 exempt_headers=$(grep '\.hpp$' tools/lint/exempt.txt | paste -sd '|')
 printf '%s\n' "${jobs[@]}" |
   xargs -P "$(nproc)" -L 1 clang-tidy-19 --quiet --warnings-as-errors='*' \
-    --header-filter='.*' --exclude-header-filter="/($exempt_headers)\$" 2> >(grep -v 'warnings\? generated' >&2 || true)
+    --header-filter='.*' --exclude-header-filter="(^|/)($exempt_headers)\$" \
+    2> >(grep -v 'warnings\? generated' >&2 || true)
