@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "encoding/lib0.hpp"
+#include "storage/contents.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -32,6 +33,11 @@ Result<std::string> decode_owner(ByteView bytes) {
   return identity;
 }
 
+/// Programs know damage in a data file by the reason "storage".
+Error load_error(const Error& error) {
+  return error.reason() == storage::kDamaged ? storage::storage_error(error.message()) : error;
+}
+
 std::size_t bytes_of(const storage::Stored& stored) {
   std::size_t bytes = stored.snapshot.size();
   for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
@@ -44,7 +50,7 @@ void read_identity(storage::Storage& storage,
                    std::function<void(Result<std::optional<std::string>>)> done) {
   storage.load(kOwnerRecord, [&storage, done = std::move(done)](
                                  Result<std::optional<storage::Stored>> stored) {
-    if (!stored.ok()) return done(stored.error());
+    if (!stored.ok()) return done(load_error(stored.error()));
     if (stored->has_value()) {
       Result<std::string> identity = decode_owner((*stored)->head);
       if (!identity.ok()) return done(identity.error());
@@ -114,7 +120,10 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
   ports_.storage.load(url, [this, weak = std::weak_ptr(alive_), opening, url,
                             urls](Result<std::optional<storage::Stored>> stored) {
     if (weak.expired()) return;
-    Result<Kept> kept = stored.ok() ? read_kept(**stored) : Result<Kept>(stored.error());
+    if (stored.ok() && !stored->has_value())
+      stored = storage::storage_error(
+          "the data file lists this object but cannot find it; run `syncline check FILE`");
+    Result<Kept> kept = stored.ok() ? read_kept(**stored) : load_error(stored.error());
     if (!kept.ok()) {
       const Error error(kept.error().code(), std::string(kept.error().reason()),
                         url + ": " + kept.error().message());

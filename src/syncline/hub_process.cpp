@@ -36,7 +36,8 @@ void HubProcess::open_data(const std::string& directory) {
   {
     Executor& executor = runtime_->executor();
     const Executor::Guard guard = executor.enter();
-    storage_ = adapters::SqliteStorage::open_directory(directory, executor, {}).take_or_throw();
+    storage_ = adapters::SqliteStorage::open_directory(directory, executor, {.repairs = true})
+                   .take_or_throw();
   }
   std::optional<std::string> owner;
   try {

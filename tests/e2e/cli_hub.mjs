@@ -169,7 +169,7 @@ test("data below a file, of a newer version, or broken", async () => {
   const broken = join(directory, "broken");
   mkdirSync(broken);
   writeFileSync(join(broken, "syncline.db"), "this is no database, but it is long enough to be looked at. ".repeat(100));
-  await refusesToStart([...free, "--data", broken], /broken\/syncline\.db is no Syncline database/);
+  await refusesToStart([...free, "--data", broken], /broken\/syncline\.db is not a Syncline database/);
 });
 
 test("it listens on loopback only", async () => {

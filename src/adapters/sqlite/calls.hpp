@@ -2,10 +2,13 @@
 // Callbacks themselves stay on the executor; threads name them by number.
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <future>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -35,6 +38,12 @@ struct FoldCall {
   Bytes snapshot;
   std::uint64_t keep_from;
   bool keep_history;
+};
+
+/// From the reader, which met a damaged page.
+struct RepairCall {
+  int repairs_seen;             ///< Fresh::repairs before the read
+  std::promise<bool> repaired;  ///< whether reading again may help
 };
 
 struct LoadCall {
@@ -72,6 +81,12 @@ class CallQueue {
     changed_.wait(lock, [this] { return stopped_ || !calls_.empty(); });
     return std::exchange(calls_, {});
   }
+  /// Like take(), but also returns none once `deadline` has passed.
+  std::deque<Call> take_until(std::chrono::steady_clock::time_point deadline) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_until(lock, deadline, [this] { return stopped_ || !calls_.empty(); });
+    return std::exchange(calls_, {});
+  }
   /// Takes what there is.
   std::deque<Call> take_now() {
     const std::lock_guard lock(mutex_);
@@ -89,8 +104,16 @@ class CallQueue {
   bool stopped_ = false;
 };
 
-using WriteCall = std::variant<AppendCall, FoldCall>;
+using WriteCall = std::variant<AppendCall, FoldCall, RepairCall>;
 using ReadCall = std::variant<LoadCall, ListCall>;
+
+enum class WriteState : std::uint8_t {
+  kWritable,
+  kFailing,  ///< a write failed, and no trial write has succeeded since
+  kStopped,  ///< every write fails until the file is reopened
+};
+/// Set by the writer, read by the executor.
+using Health = std::atomic<WriteState>;
 
 /// How many writes are carried out, whatever became of them. Thread: any.
 class Progress {

@@ -1,11 +1,10 @@
 #include "adapters/sqlite/database.hpp"
 
-#include <fcntl.h>
 #include <sqlite3.h>
-#include <unistd.h>
 
 #include <utility>
 
+#include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/tuning.hpp"
 #include "base/check.hpp"
 #include "storage/contents.hpp"
@@ -13,27 +12,30 @@
 namespace syncline::adapters {
 namespace {
 
-/// Data is for the user who runs this. SQLite gives its other files the same rights.
-void make_private(const std::string& path) {
-  const int made = ::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (made >= 0) ::close(made);
-}
+constexpr const char* kCorruptReason = "corrupt";
 
 }  // namespace
+
+bool is_corruption(const Error& error) { return error.reason() == kCorruptReason; }
+
+Error port_error(const Error& error) {
+  return is_corruption(error) ? storage::storage_error(error.message()) : error;
+}
 
 Connection::~Connection() { sqlite3_close_v2(handle); }
 
 Error Connection::error() {
   const int code = sqlite3_extended_errcode(handle);
   const int primary = code & 0xff;
-  const bool damaged = primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB;
-  if (code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC || damaged) distrusted = true;
+  if (code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC) sync_failed = true;
   std::string message = "storage: " + path + ": " + sqlite3_errmsg(handle) + " (SQLite error " +
                         std::to_string(code) + ")";
-  if (primary == SQLITE_FULL) message += "; nothing of it was stored: free space and try again";
-  if (damaged)
-    message += "; if this was a backup, put it back again, but first remove " + path + "-wal and " +
-               path + "-shm: they belong to the file before it";
+  // Our statements violate a constraint, or read an oversized value, only in a damaged file.
+  if (primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB || primary == SQLITE_CONSTRAINT ||
+      primary == SQLITE_TOOBIG)
+    return {Code::kInternal, kCorruptReason, message + "; run `syncline check " + path + "`"};
+  if (primary == SQLITE_FULL || code == SQLITE_IOERR_WRITE)
+    message += "; the write was not stored: free space on the disk and try again";
   return storage::storage_error(std::move(message));
 }
 
@@ -69,7 +71,7 @@ Statement& Statement::bind(int index, ByteView blob) {
 Result<bool> Statement::step() {
   if (std::exchange(too_big_, false))
     return storage::storage_error("storage: " + connection_->path +
-                                  ": a value is larger than SQLite stores in one (1 GB)");
+                                  ": a record exceeds SQLite's limit of 1 GB");
   const int code = sqlite3_step(statement_.get());
   if (code == SQLITE_ROW) return true;
   if (code == SQLITE_DONE) return false;
@@ -101,12 +103,14 @@ bool Statement::is_null(int column) const {
 }
 
 Result<Database> Database::open(const std::string& path, Mode mode, const std::string& vfs) {
-  const int access =
-      mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  const int access = (mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE) |
+                     (mode == Mode::kReadWriteCreate ? SQLITE_OPEN_CREATE : 0);
   if (mode == Mode::kReadWriteCreate && vfs.empty()) make_private(path);
   Database database(std::make_unique<Connection>(path));
   sqlite3*& handle = database.connection_->handle;
-  const int code = sqlite3_open_v2(path.c_str(), &handle, access | SQLITE_OPEN_NOMUTEX,
+  // SQLite would read these prefixes as a URI or an in-memory database.
+  const std::string name = path.starts_with("file:") || path.starts_with(':') ? "./" + path : path;
+  const int code = sqlite3_open_v2(name.c_str(), &handle, access | SQLITE_OPEN_NOMUTEX,
                                    vfs.empty() ? nullptr : vfs.c_str());
   SYNCLINE_CHECK(handle != nullptr, "no memory for a database connection");
   if (code != SQLITE_OK) return database.connection_->error();
@@ -136,6 +140,14 @@ Result<Statement> Database::prepare(const std::string& sql) {
   return Statement(*connection_, statement);
 }
 
+Result<void> Database::prepare(std::initializer_list<Preparation> statements) {
+  for (const Preparation& one : statements) {
+    SYNCLINE_TRY_ASSIGN(prepared, prepare(one.sql));
+    one.statement = std::move(prepared);
+  }
+  return {};
+}
+
 Result<std::int64_t> Database::query_integer(const std::string& sql) {
   SYNCLINE_TRY_ASSIGN(statement, prepare(sql));
   SYNCLINE_TRY(statement.step());
@@ -160,12 +172,50 @@ Result<void> Database::in_place() const {
   int moved = 0;
   sqlite3_file_control(connection_->handle, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
   if (moved == 0) return {};
-  return storage::storage_error("storage: " + path() +
-                                " was deleted or moved away: nothing is stored any more");
+  return storage::storage_error(
+      "storage: " + path() +
+      " was deleted or moved away, so writes fail; put it back or restore a backup, then restart");
 }
 
-void Database::keep_log_on_close() {
-  sqlite3_db_config(connection_->handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+std::size_t Database::value_bytes_max() const {
+  return static_cast<std::size_t>(sqlite3_limit(connection_->handle, SQLITE_LIMIT_LENGTH, -1));
+}
+
+void Database::set_value_bytes_max(int bytes) {
+  sqlite3_limit(connection_->handle, SQLITE_LIMIT_LENGTH, bytes);
+}
+
+Result<void> Database::tolerate_truncation(bool on) {
+  return execute(on ? "PRAGMA writable_schema=ON" : "PRAGMA writable_schema=OFF");
+}
+
+Result<void> Database::overwrite_with(Database& source) {
+  sqlite3_backup* const copy =
+      sqlite3_backup_init(connection_->handle, "main", source.connection_->handle, "main");
+  if (copy == nullptr) return connection_->error();
+  const int copied = sqlite3_backup_step(copy, -1);
+  if (sqlite3_backup_finish(copy) != SQLITE_OK) return connection_->error();
+  if (copied == SQLITE_DONE) return {};
+  return storage::storage_error("storage: cannot copy " + source.path() + " to " + path() + ": " +
+                                sqlite3_errstr(copied));
+}
+
+bool Database::flush() { return sqlite3_db_cacheflush(connection_->handle) == SQLITE_OK; }
+
+Result<bool> Database::truncate_log() {
+  // A backup may read for minutes, and writes must not wait for it.
+  sqlite3_busy_timeout(connection_->handle, 0);
+  const int code = sqlite3_wal_checkpoint_v2(connection_->handle, nullptr,
+                                             SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
+  sqlite3_busy_timeout(connection_->handle, kBusyMilliseconds);
+  if ((code & 0xff) == SQLITE_BUSY) return false;
+  if (code != SQLITE_OK) return connection_->error();
+  *wal_pages_ = 0;
+  return true;
+}
+
+void Database::keep_log_on_close(bool keep) {
+  sqlite3_db_config(connection_->handle, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, keep ? 1 : 0, nullptr);
 }
 
 Result<void> Database::checkpoint() {

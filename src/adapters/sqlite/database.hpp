@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -14,6 +15,11 @@ struct sqlite3;
 struct sqlite3_stmt;
 
 namespace syncline::adapters {
+
+/// Whether SQLite met a damaged page or an inconsistent index.
+bool is_corruption(const Error& error);
+/// `error` as the storage port reports it: corruption becomes {kInternal, "storage"}.
+Error port_error(const Error& error);
 
 /// The state of a connection that its statements share with it.
 struct Connection {
@@ -27,7 +33,7 @@ struct Connection {
 
   std::string path;
   sqlite3* handle = nullptr;
-  bool distrusted = false;
+  bool sync_failed = false;
 };
 
 /// A prepared statement. bind() before step(), which also reports what was too large to be bound;
@@ -80,17 +86,22 @@ class StatementScope {
   Statement& statement_;
 };
 
-/// A connection to one file. Errors are {kInternal, "storage"} and name the file. Thread: one at a
-/// time.
+/// A connection to one file. Errors name the file, and are corruption or {kInternal, "storage"}.
+/// Thread: one at a time.
 class Database {
  public:
-  enum class Mode { kReadWriteCreate, kReadOnly };
+  enum class Mode { kReadWriteCreate, kReadWrite, kReadOnly };
 
   /// `vfs`: the name of the SQLite VFS, empty for the system's.
   static Result<Database> open(const std::string& path, Mode mode, const std::string& vfs);
 
   Result<void> execute(const std::string& sql);
   Result<Statement> prepare(const std::string& sql);
+  struct Preparation {
+    Statement& statement;
+    const char* sql;
+  };
+  Result<void> prepare(std::initializer_list<Preparation> statements);
   /// The first column of the first row of a query.
   Result<std::int64_t> query_integer(const std::string& sql);
   Result<std::string> query_text(const std::string& sql);
@@ -101,17 +112,30 @@ class Database {
   /// An error once the file was deleted or moved: nobody finds what is written to it then.
   Result<void> in_place() const;
 
-  /// An fsync failed or the file is damaged: nothing that this connection says about it can be
-  /// relied on any more. A full disk is not such a case.
-  bool distrusted() const { return connection_->distrusted; }
+  /// An fsync failed, so the kernel may have dropped pages that it reported as written.
+  bool sync_failed() const { return connection_->sync_failed; }
+
+  /// SQLite's limit for one row. Setting it can only lower it.
+  std::size_t value_bytes_max() const;
+  void set_value_bytes_max(int bytes);
+
+  /// While on, a file that is shorter than its header says can be read up to its end.
+  Result<void> tolerate_truncation(bool on);
+  /// Replaces all pages with those of `source`, in one transaction and without interpreting them.
+  Result<void> overwrite_with(Database& source);
+  /// Writes the pages of the open transaction without committing it. False: the disk refused.
+  bool flush();
 
   /// Pages in the write-ahead log after the last commit.
   int wal_pages() const { return *wal_pages_; }
   /// Copies write-ahead log pages back into the database, as far as readers permit.
   Result<void> checkpoint();
 
-  /// Closing leaves the write-ahead log as it is, instead of copying it back.
-  void keep_log_on_close();
+  /// Copies the whole write-ahead log back and empties its file. False: a reader still needs it.
+  Result<bool> truncate_log();
+
+  /// Whether closing leaves the write-ahead log as it is, instead of copying it back.
+  void keep_log_on_close(bool keep);
 
   const std::string& path() const { return connection_->path; }
 

@@ -9,15 +9,11 @@
 #include <cerrno>
 #include <cstring>
 
+#include "adapters/sqlite/files.hpp"
+
 namespace syncline::adapters {
 
 namespace {
-
-Error not_writable(const std::string& path) {
-  return Error(Code::kInternal, "not_writable",
-               "storage: cannot write " + path + ": " + std::strerror(errno) +
-                   "; choose another place, or give this user the right to write there");
-}
 
 /// Whether the open file is still the one at that path.
 bool stands_at(int descriptor, const std::string& path) {
@@ -32,15 +28,15 @@ bool stands_at(int descriptor, const std::string& path) {
 Result<FileLock> FileLock::acquire(const std::string& path) {
   for (;;) {
     const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (descriptor < 0) return not_writable(path);
+    if (descriptor < 0) return not_writable(path, std::strerror(errno));
     if (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
       std::array<char, 32> holder{};
       if (::pread(descriptor, holder.data(), holder.size() - 1, 0) <= 0) holder[0] = '?';
       ::close(descriptor);
       const std::string pid(holder.data(), std::strcspn(holder.data(), "\n"));
       return Error(Code::kConflict, "in_use",
-                   "storage: " + path + " says that the data is in use by PID " + pid +
-                       "; stop that process, or choose another place");
+                   "storage: the data is in use by PID " + pid + " (lock file " + path +
+                       "); stop that process, or choose another path");
     }
     // Its holder may have removed it since it was opened here: then it keeps nobody else out.
     if (!stands_at(descriptor, path)) {
@@ -50,17 +46,18 @@ Result<FileLock> FileLock::acquire(const std::string& path) {
     FileLock lock(path, descriptor);
     const std::string pid = std::to_string(::getpid()) + "\n";
     if (::ftruncate(descriptor, 0) != 0 || ::pwrite(descriptor, pid.data(), pid.size(), 0) < 0)
-      return not_writable(path);
+      return not_writable(path, std::strerror(errno));
     return lock;
   }
 }
 
 Result<void> FileLock::extend_to(const std::string& database) {
   database_ = ::open(database.c_str(), O_RDONLY | O_CLOEXEC);
-  if (database_ >= 0 && ::flock(database_, LOCK_EX | LOCK_NB) == 0) return {};
+  if (database_ < 0) return not_writable(database, std::strerror(errno));
+  if (::flock(database_, LOCK_EX | LOCK_NB) == 0) return {};
   return Error(Code::kConflict, "in_use",
-               "storage: " + database + " is in use by another process, though " + path_ +
-                   " was removed; stop that process, or choose another place");
+               "storage: " + database + " is in use by another process, although the lock file " +
+                   path_ + " was removed; stop that process, or choose another path");
 }
 
 FileLock::~FileLock() {

@@ -1,6 +1,7 @@
 // The rows that the index in the file does not cover yet, held in memory by object.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -21,6 +22,7 @@ struct Fresh {
   std::mutex mutex;
   std::unordered_map<std::int64_t, Object> objects;  ///< by object id
   std::size_t rows = 0;                              ///< of both tables together
+  std::atomic<int> repairs = 0;                      ///< successful ones so far
 };
 
 }  // namespace syncline::adapters

@@ -13,6 +13,8 @@
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/database.hpp"
 #include "adapters/sqlite/fresh.hpp"
+#include "adapters/sqlite/rows.hpp"
+#include "adapters/sqlite/writer.hpp"
 
 namespace syncline::adapters {
 
@@ -21,8 +23,9 @@ namespace syncline::adapters {
 /// destructor run on the storage's executor.
 class Reader {
  public:
+  /// `writer` repairs the file when a read meets a damaged page; it must outlive the reader.
   static Result<std::unique_ptr<Reader>> start(Database database, Fresh& fresh, Progress& progress,
-                                               Reporter reporter);
+                                               Reporter reporter, Writer& writer);
   /// Ends the thread. What it has not answered stays so: the callbacks are gone.
   ~Reader();
 
@@ -30,35 +33,38 @@ class Reader {
 
  private:
   struct Statements {
-    Statement object, objects, snapshot, entries, log, fresh_head;
+    Statement object, objects;
   };
   class Transaction;
 
-  Reader(Database database, Fresh& fresh, Progress& progress, Reporter reporter)
+  Reader(Database database, Fresh& fresh, Progress& progress, Reporter reporter, Writer& writer)
       : database_(std::move(database)),
         fresh_(fresh),
         progress_(progress),
-        reporter_(std::move(reporter)) {}
+        reporter_(std::move(reporter)),
+        writer_(writer) {}
 
   Result<void> prepare();
   void run();
   void answer(const LoadCall& call);
   bool go_on(ListCall& list);
 
+  /// Calls `read`, and once more after a repair if it meets a damaged page.
+  template <typename Read>
+  auto with_repair(Read read) -> decltype(read());
   Result<std::optional<storage::Stored>> load(const std::string& object);
-  Result<storage::Stored> load_parts(const std::string& object, std::int64_t id,
-                                     const Fresh::Object& fresh, storage::Stored stored);
-  Result<std::vector<std::int64_t>> indexed_rows(std::int64_t id);
-  Result<storage::Record> load_record(const std::string& object, std::int64_t id, std::int64_t row);
+  Result<storage::Stored> load_parts(ObjectKey object, const Fresh::Object& fresh);
   Result<bool> look_on(ListCall& call);
-  Result<Bytes> fresh_head(std::string_view object, std::int64_t row);
-  Error damaged(std::string_view object, const std::string& what) const;
+  /// Adds the file, the object and the remedy to an error of Rows.
+  Error explained(std::string_view object, const Error& error) const;
 
   Database database_;
   Fresh& fresh_;
   Progress& progress_;
   Reporter reporter_;
+  Writer& writer_;
   Statements statements_;
+  Rows rows_;
   CallQueue<ReadCall> calls_;
   std::thread thread_;
 };

@@ -4,9 +4,14 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <memory>
+#include <system_error>
+#include <utility>
 
 #include "adapters/sqlite/crc32c.hpp"
+#include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/tuning.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -30,44 +35,45 @@ constexpr const char* kTables = R"sql(
   INSERT INTO state VALUES(0);
 )sql";
 
-Error not_writable(const std::string& path, const std::string& why) {
-  return Error(Code::kInternal, "not_writable",
-               "storage: cannot write " + path + ": " + why +
-                   "; choose another place, or give this user the right to write there");
+Error not_a_database(const std::string& path, const std::string& why) {
+  return {Code::kInternal, "not_a_database",
+          "storage: " + path + " is not a Syncline database: " + why +
+              ". The file was not changed; choose another path, or run `syncline restore BACKUP`"};
 }
 
-Error not_a_database(const std::string& path, const std::string& why) {
-  return Error(
-      Code::kInternal, "not_a_database",
-      "storage: " + path + " is no Syncline database: " + why +
-          ". It was left as it is: move it away, restore a backup, or choose another place");
+/// Up to the first 100 bytes of a file (https://www.sqlite.org/fileformat2.html, section 1.3).
+/// Empty if the file does not exist.
+Result<std::string> read_header(const std::string& path) {
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
+                                                             &std::fclose);
+  if (!file) {
+    if (errno == ENOENT) return std::string();
+    return not_writable(path, std::strerror(errno));
+  }
+  std::array<char, 100> header{};
+  const std::size_t size = std::fread(header.data(), 1, header.size(), file.get());
+  if (std::ferror(file.get()) != 0) return not_writable(path, std::strerror(errno));
+  return std::string(header.data(), size);
 }
 
 // SQLite takes a short garbage file for an empty database, so the first bytes are looked at here.
 Result<void> check_header(const std::string& path) {
   static constexpr std::string_view kMagic("SQLite format 3\0", 16);
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
-                                                             &std::fclose);
-  if (!file) {
-    if (errno == ENOENT) return {};
-    return not_writable(path, std::strerror(errno));
-  }
-  std::array<char, 16> header{};
-  const std::size_t size = std::fread(header.data(), 1, header.size(), file.get());
-  if (std::ferror(file.get()) != 0) return not_writable(path, std::strerror(errno));
-  if (size != 0 && std::string_view(header.data(), size) != kMagic)
-    return not_a_database(path, "its first bytes are not those of one");
+  SYNCLINE_TRY_ASSIGN(header, read_header(path));
+  if (!header.empty() && !header.starts_with(kMagic))
+    return not_a_database(path, "it has no SQLite header");
   return {};
 }
 
 Result<void> check_version(Database& database) {
   SYNCLINE_TRY_ASSIGN(id, database.query_integer("PRAGMA application_id"));
   SYNCLINE_TRY_ASSIGN(version, database.query_integer("PRAGMA user_version"));
-  if (id != kApplicationId) return not_a_database(database.path(), "another program made it");
+  if (id != kApplicationId)
+    return not_a_database(database.path(), "it is empty or belongs to another program");
   if (version > kSchemaVersion)
     return Error(Code::kInternal, "newer_version",
                  "storage: " + database.path() + " was written by a newer Syncline (format " +
-                     std::to_string(version) + ", this program knows " +
+                     std::to_string(version) + ", this version reads up to " +
                      std::to_string(kSchemaVersion) + "): run that version, or a newer one");
   return {};
 }
@@ -76,6 +82,20 @@ Result<void> create_tables(Database& database) {
   return database.execute("BEGIN IMMEDIATE;" + std::string(kTables) +
                           "PRAGMA application_id=" + std::to_string(kApplicationId) +
                           ";PRAGMA user_version=" + std::to_string(kSchemaVersion) + ";COMMIT");
+}
+
+Result<Database> open_existing(const std::string& path, Database::Mode mode,
+                               const std::string& vfs) {
+  SYNCLINE_TRY(check_header(path));
+  SYNCLINE_TRY_ASSIGN(database, Database::open(path, mode, vfs));
+  SYNCLINE_TRY(database.tolerate_truncation(true));
+  SYNCLINE_TRY(database.execute("PRAGMA cell_size_check=ON"));
+  const auto tables = database.query_integer("SELECT count(sql) FROM sqlite_master");
+  if (!tables.ok() && is_corruption(tables.error()))
+    return not_a_database(path, "its first page is damaged");
+  if (!tables.ok()) return tables.error();
+  SYNCLINE_TRY(check_version(database));
+  return std::move(database);
 }
 
 /// A checksum over fields of any length: texts are ended by a zero byte, numbers have eight bytes.
@@ -108,29 +128,74 @@ Result<Database> open_for_writing(const std::string& path, const SchemaOptions& 
   auto opened = Database::open(path, Database::Mode::kReadWriteCreate, options.vfs);
   if (!opened.ok()) return not_writable(path, opened.error().message());
   Database& database = *opened;
+  // Until the writer has started: the log may belong to another file (repair.cpp).
+  std::error_code failed;
+  database.keep_log_on_close(std::filesystem::exists(path + "-wal", failed));
 
-  const auto tables = database.query_integer("SELECT count(*) FROM sqlite_master");
-  if (!tables.ok()) {
-    if (database.distrusted()) return not_a_database(path, tables.error().message());
-    return tables.error();
-  }
+  SYNCLINE_TRY_ASSIGN(tables, database.query_integer("SELECT count(*) FROM sqlite_master"));
   if (database.read_only()) return not_writable(path, "the file is read-only");
-  if (*tables != 0) SYNCLINE_TRY(check_version(database));
+  if (tables != 0) SYNCLINE_TRY(check_version(database));
+  if (tables == 0) SYNCLINE_TRY(database.execute("PRAGMA auto_vacuum=INCREMENTAL"));
 
   // FULL: every commit is synced. Checkpoints are the writer's, between two commits: it hears of
   // the log's length by a hook, which a pragma wal_autocheckpoint would take away.
   SYNCLINE_TRY_ASSIGN(mode, database.query_text("PRAGMA journal_mode=WAL"));
   if (mode != "wal")
-    return not_writable(path, "the file system cannot share memory between connections");
-  SYNCLINE_TRY(database.execute("PRAGMA synchronous=FULL"));
+    return not_writable(path, "its file system does not support SQLite's WAL mode");
+  SYNCLINE_TRY(database.execute("PRAGMA synchronous=FULL; PRAGMA journal_size_limit=" +
+                                std::to_string(kBusyWalBytesMax)));
   if (options.pages_max != 0)
     SYNCLINE_TRY(database.execute("PRAGMA max_page_count=" + std::to_string(options.pages_max)));
-  if (*tables == 0) SYNCLINE_TRY(create_tables(database));
+  if (options.value_bytes_max != 0) database.set_value_bytes_max(options.value_bytes_max);
+  if (tables == 0) SYNCLINE_TRY(create_tables(database));
   return opened;
 }
 
 Result<Database> open_for_reading(const std::string& path, const SchemaOptions& options) {
   return Database::open(path, Database::Mode::kReadOnly, options.vfs);
+}
+
+Result<Database> open_for_repair(const std::string& path, const SchemaOptions& options) {
+  SYNCLINE_TRY_ASSIGN(database, open_existing(path, Database::Mode::kReadWrite, options.vfs));
+  database.keep_log_on_close(true);  // until the repair has succeeded
+  return std::move(database);
+}
+
+Result<Database> open_for_inspection(const std::string& path) {
+  // A read-only connection leaves an existing write-ahead log alone, but cannot remove the one
+  // that it creates otherwise.
+  std::error_code failed;
+  const bool has_log = std::filesystem::exists(path + "-wal", failed);
+  return open_existing(path, has_log ? Database::Mode::kReadOnly : Database::Mode::kReadWrite, {});
+}
+
+Result<Database> create_database(const std::string& path) {
+  SYNCLINE_TRY_ASSIGN(database, Database::open(path, Database::Mode::kReadWriteCreate, {}));
+  SYNCLINE_TRY(database.execute(
+      "PRAGMA journal_mode=OFF; PRAGMA synchronous=FULL; PRAGMA auto_vacuum=INCREMENTAL"));
+  SYNCLINE_TRY(create_tables(database));
+  return std::move(database);
+}
+
+bool is_backup(const std::string& path) {
+  constexpr std::size_t kJournalModeAt = 18;
+  constexpr std::size_t kApplicationIdAt = 68;
+  std::error_code failed;
+  if (!std::filesystem::is_regular_file(path, failed)) return false;
+  const Result<std::string> header = read_header(path);
+  return header.ok() && header->size() > kApplicationIdAt && (*header)[kJournalModeAt] == 1 &&
+         header->substr(kApplicationIdAt, 4) == "SynL";
+}
+
+Result<void> insert_update(Statement& insert, LogIds ids, const storage::Record& record) {
+  const std::int64_t checksum =
+      log_checksum(record.object, record.seq, record.author, record.time_ms, record.bytes);
+  insert.bind(1, ids.row).bind(2, ids.object).bind(3, static_cast<std::int64_t>(record.seq));
+  return insert.bind(4, ids.author)
+      .bind(5, record.time_ms)
+      .bind(6, record.bytes)
+      .bind(7, checksum)
+      .run();
 }
 
 std::uint32_t head_checksum(std::string_view object, ByteView head) {

@@ -1,17 +1,18 @@
 #include "adapters/sqlite/sqlite_storage.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/file_lock.hpp"
+#include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/reader.hpp"
+#include "adapters/sqlite/repair.hpp"
 #include "adapters/sqlite/schema.hpp"
+#include "adapters/sqlite/tuning.hpp"
 #include "adapters/sqlite/writer.hpp"
+#include "storage/contents.hpp"
 
 namespace syncline::adapters {
 
@@ -19,31 +20,6 @@ using storage::ListEntry;
 using storage::Record;
 using storage::Stored;
 using storage::Ticket;
-
-namespace {
-
-/// Makes the names in a directory survive power loss, a new database's for one.
-void sync_directory(const std::filesystem::path& directory) {
-  const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return;
-  ::fsync(descriptor);  // where a file system cannot, it needs not
-  ::close(descriptor);
-}
-
-std::filesystem::path folder_of(const std::filesystem::path& path) {
-  return path.has_parent_path() ? path.parent_path() : std::filesystem::path(".");
-}
-
-/// Where symbolic links lead, also to a file that is not there yet.
-std::filesystem::path followed(std::filesystem::path file) {
-  constexpr int kLinksMax = 40;  // as many as Linux follows
-  std::error_code failed;
-  for (int links = 0; links < kLinksMax && std::filesystem::is_symlink(file, failed); ++links)
-    file = folder_of(file) / std::filesystem::read_symlink(file, failed);
-  return file;
-}
-
-}  // namespace
 
 /// Everything behind the port. The order of the members is that of their construction: the lock is
 /// given back last, and the reader ends before the writer, whose connection then closes last and
@@ -58,6 +34,8 @@ struct SqliteStorage::Threads {
   std::uint64_t writes = 0;  ///< appends and folds called so far
   std::uint64_t calls = 0;   ///< calls so far that wait by number
 
+  std::filesystem::path folder;
+
   explicit Threads(FileLock file_lock) : lock(std::move(file_lock)) {}
 };
 
@@ -68,17 +46,32 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   const std::string file = followed(path).string();
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   auto threads = std::make_unique<Threads>(std::move(lock));
-  const SchemaOptions schema{.vfs = options.vfs, .pages_max = options.pages_max};
-  const Reporter reporter(executor, threads->callbacks);
-  SYNCLINE_TRY_ASSIGN(writing, open_for_writing(file, schema));
+  threads->folder = folder_of(file);
+  make_private(file);
   SYNCLINE_TRY(threads->lock.extend_to(file));
-  sync_directory(folder_of(file));
-  SYNCLINE_TRY_ASSIGN(
-      writer, Writer::start(std::move(writing), threads->fresh, threads->progress, reporter));
-  threads->writer = std::move(writer);
+  sync_directory(threads->folder);
+  const SchemaOptions schema{.vfs = options.vfs,
+                             .pages_max = options.pages_max,
+                             .value_bytes_max = options.value_bytes_max};
+  const Reporter reporter(executor, threads->callbacks);
+  const auto start_writer = [&]() -> Result<std::unique_ptr<Writer>> {
+    SYNCLINE_TRY_ASSIGN(database, open_for_writing(file, schema));
+    return Writer::start(std::move(database), threads->fresh, threads->progress, reporter,
+                         options.repairs);
+  };
+  Result<std::unique_ptr<Writer>> writer = start_writer();
+  if (!writer.ok() && is_corruption(writer.error())) {
+    SYNCLINE_TRY_ASSIGN(database, open_for_repair(file, schema));
+    if (!options.repairs) return port_error(writer.error());
+    SYNCLINE_TRY_ASSIGN(repaired, repair(database, RepairMode::kAutomatic));
+    log_repair(file, repaired);
+  }
+  if (!writer.ok() && is_corruption(writer.error())) writer = start_writer();
+  if (!writer.ok()) return port_error(writer.error());
+  threads->writer = *std::move(writer);
   SYNCLINE_TRY_ASSIGN(reading, open_for_reading(file, schema));
-  SYNCLINE_TRY_ASSIGN(
-      reader, Reader::start(std::move(reading), threads->fresh, threads->progress, reporter));
+  SYNCLINE_TRY_ASSIGN(reader, Reader::start(std::move(reading), threads->fresh, threads->progress,
+                                            reporter, *threads->writer));
   threads->reader = std::move(reader);
   return std::unique_ptr<SqliteStorage>(new SqliteStorage(std::move(threads)));
 }
@@ -86,16 +79,8 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
 Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_directory(const std::string& directory,
                                                                      Executor& executor,
                                                                      const Options& options) {
-  const std::filesystem::path path(directory);
-  std::error_code failed;
-  const bool made = std::filesystem::create_directories(path, failed);
-  if (made) std::filesystem::permissions(path, std::filesystem::perms::owner_all, failed);
-  if (failed)
-    return Error(Code::kInternal, "not_writable",
-                 "storage: cannot make the data directory " + directory + ": " + failed.message() +
-                     "; choose another place, or give this user the right to write there");
-  sync_directory(folder_of(path));
-  return open_file((path / "syncline.db").string(), executor, options);
+  SYNCLINE_TRY(make_data_directory(directory));
+  return open_file((std::filesystem::path(directory) / kDatabaseName).string(), executor, options);
 }
 
 SqliteStorage::SqliteStorage(std::unique_ptr<Threads> threads) : threads_(std::move(threads)) {}
@@ -142,5 +127,19 @@ void SqliteStorage::list(const std::string& glob, const std::string& after, std:
 }
 
 Ticket SqliteStorage::durable() const { return threads_->callbacks->appends.durable(); }
+
+Result<void> SqliteStorage::writable() const {
+  const WriteState state = threads_->writer->state();
+  if (state == WriteState::kStopped)
+    return storage::storage_error(
+        "the database is damaged or the disk has failed; see the hub's log, then restart the hub");
+  if (state == WriteState::kFailing)
+    return storage::storage_error("the disk is full or rejects writes; see the hub's log");
+  std::error_code failed;
+  const std::filesystem::space_info space = std::filesystem::space(threads_->folder, failed);
+  if (!failed && space.capacity > 0 && space.available < kDiskFullBytes)
+    return storage::storage_error("the disk is full; free some space");
+  return {};
+}
 
 }  // namespace syncline::adapters

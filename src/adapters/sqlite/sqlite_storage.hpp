@@ -14,14 +14,16 @@ namespace syncline::adapters {
 /// thread writes, one reads; callbacks are posted to the executor. One process at a time holds the
 /// file. Thread: the executor, which must outlive it.
 ///
-/// After a failed fsync, or when the file turns out to be damaged in its structure, every later
-/// append and fold fails until the file is opened anew; what the failed batch held may then be
-/// there or not.
+/// After a failed fsync, or a write that meets a damaged page that is not repaired, every later
+/// append and fold fails until the file is reopened. The failed batch may or may not be stored.
 class SqliteStorage : public storage::Storage {
  public:
   struct Options {
     std::int64_t pages_max = 0;  ///< of 4 KiB; past it appends fail as on a full disk; 0: no limit
-    std::string vfs;             ///< name of the SQLite VFS to use; empty: the system's
+    std::string vfs = {};        ///< name of the SQLite VFS to use; empty: the system's
+    /// Whether to rebuild the file on meeting a damaged page (repair.hpp). Only the log reports it.
+    bool repairs = false;
+    int value_bytes_max = 0;  ///< lowers SQLite's limit for one row, for tests
   };
 
   /// Opens `file`, creating it where there is none (not its folder). Blocks; errors: {kConflict,
@@ -49,6 +51,7 @@ class SqliteStorage : public storage::Storage {
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
   storage::Ticket durable() const override;
+  Result<void> writable() const override;
 
  private:
   struct Threads;

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 namespace syncline::adapters {
 
@@ -31,5 +32,43 @@ inline constexpr std::chrono::milliseconds kListTurn{5};
 /// Milliseconds that a connection waits for a lock held by a foreign process that looks into the
 /// file (sqlite3).
 inline constexpr int kBusyMilliseconds = 10'000;
+
+// ---- returning disk space
+
+/// Time without a write after which the writer counts as idle and shrinks the files.
+inline constexpr std::chrono::seconds kIdleAfter{1};
+
+/// Bytes of the write-ahead log file that a busy and an idle writer keep, because overwriting a
+/// file syncs faster than extending it. A larger file is truncated.
+inline constexpr std::uintmax_t kBusyWalBytesMax = 8U << 20;
+inline constexpr std::uintmax_t kIdleWalBytesMax = 2U << 20;
+
+/// Free pages that an idle writer leaves in the file. From this many on, it releases them.
+inline constexpr std::int64_t kFreePagesKept = 64;
+/// Pages released in one transaction. Writes wait for at most one such step.
+inline constexpr std::int64_t kReleaseStepPages = 1024;
+/// Time spent releasing pages while opening or closing. The rest is released when idle.
+inline constexpr std::chrono::seconds kReleaseTimeMax{5};
+
+/// A file without auto-vacuum must be rewritten once, which blocks writes. With up to this many
+/// bytes in use that happens when idle, once 1/kSomeFreeShare of it is free. A larger file is
+/// rewritten while opening, once 1/kMuchFreeShare is free.
+inline constexpr std::int64_t kConvertOnlineBytesMax = std::int64_t{128} << 20;
+inline constexpr std::int64_t kSomeFreeShare = 10;
+inline constexpr std::int64_t kMuchFreeShare = 4;
+
+// ---- failures
+
+/// Time between trial writes after a write has failed.
+inline constexpr std::chrono::milliseconds kProbeInterval{500};
+/// Bounds of a trial write, which is a little larger than the write that failed.
+inline constexpr std::size_t kProbeBytesMin = std::size_t{64} << 10;
+inline constexpr std::size_t kProbeBytesMax = kCommitBytesMax;
+/// With fewer bytes available the disk counts as full, even before a write fails.
+inline constexpr std::uintmax_t kDiskFullBytes = 256U << 10;
+
+/// Automatic repairs per process. Each keeps a copy of the file, and a disk that needs more is
+/// failing. Past it, the next write that meets a damaged page stops all writes.
+inline constexpr int kRepairsMax = 3;
 
 }  // namespace syncline::adapters

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "adapters/sqlite/repair.hpp"
 #include "adapters/sqlite/schema.hpp"
 #include "adapters/sqlite/tuning.hpp"
-#include "base/check.hpp"
 #include "base/log.hpp"
 #include "storage/contents.hpp"
 
@@ -13,33 +13,9 @@ namespace syncline::adapters {
 
 using storage::Record;
 using storage::RecordKind;
-using storage::Ticket;
-
-Result<Names> Names::open(Database& database, const std::string& table) {
-  SYNCLINE_TRY_ASSIGN(select, database.prepare("SELECT id FROM " + table + " WHERE url=?1"));
-  SYNCLINE_TRY_ASSIGN(insert, database.prepare("INSERT INTO " + table + "(url) VALUES(?1)"));
-  return Names(database, std::move(select), std::move(insert));
-}
-
-Result<std::optional<std::int64_t>> Names::find(std::string_view name) {
-  if (const auto known = known_.find(name); known != known_.end())
-    return std::optional(known->second);
-  const StatementScope scope(select_);
-  SYNCLINE_TRY_ASSIGN(found, select_.bind(1, name).step());
-  if (!found) return std::optional<std::int64_t>();
-  if (known_.size() >= kNamesCachedMax) known_.clear();
-  return std::optional(known_.emplace(name, select_.integer(0)).first->second);
-}
-
-Result<std::int64_t> Names::intern(std::string_view name) {
-  SYNCLINE_TRY_ASSIGN(found, find(name));
-  if (found) return *found;
-  SYNCLINE_TRY(insert_.bind(1, name).run());
-  return known_.emplace(name, database_->last_insert_rowid()).first->second;
-}
 
 Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, Progress& progress,
-                                              Reporter reporter) {
+                                              Reporter reporter, bool repairs) {
   auto owned = std::make_unique<Database>(std::move(database));
   SYNCLINE_TRY_ASSIGN(objects, Names::open(*owned, "object"));
   SYNCLINE_TRY_ASSIGN(identities, Names::open(*owned, "identity"));
@@ -47,6 +23,9 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
                                             std::move(objects), std::move(identities)));
   SYNCLINE_TRY(writer->prepare());
   SYNCLINE_TRY(writer->find_fresh_rows());
+  writer->database_->keep_log_on_close(false);
+  writer->repairs_left_ = repairs ? kRepairsMax : 0;
+  writer->handle_upkeep(writer->upkeep_.on_open());
   writer->thread_ = std::thread([self = writer.get()] { self->run(); });
   return writer;
 }
@@ -66,15 +45,12 @@ Writer::~Writer() {
   if (const Result<void> there = database_->in_place(); !there.ok())
     log::error("storage", there.error().message());
   // After a failed fsync the write-ahead log may be all that is left of what was acknowledged.
-  if (distrusted_) database_->keep_log_on_close();
+  if (distrusted_) database_->keep_log_on_close(true);
 }
 
 Result<void> Writer::prepare() {
-  struct Row {
-    Statement& statement;
-    const char* sql;
-  };
-  const Row rows[] = {
+  SYNCLINE_TRY(snapshots_.prepare(*database_));
+  return database_->prepare({
       {statements_.begin, "BEGIN IMMEDIATE"},
       {statements_.commit, "COMMIT"},
       {statements_.append_log, "INSERT INTO log VALUES(?1,?2,?3,?4,?5,?6,?7)"},
@@ -94,19 +70,16 @@ Result<void> Writer::prepare() {
       {statements_.seq_of_row, "SELECT seq FROM log WHERE id = ?1"},
       {statements_.drop_row, "DELETE FROM log WHERE id = ?1"},
       {statements_.drop_entry, "DELETE FROM entry WHERE object = ?1 AND row = ?2"},
-      {statements_.put_snapshot, "INSERT OR REPLACE INTO snapshot VALUES(?1,?2,?3,?4)"},
-  };
-  for (const Row& row : rows) {
-    SYNCLINE_TRY_ASSIGN(prepared, database_->prepare(row.sql));
-    row.statement = std::move(prepared);
-  }
-  return {};
+  });
 }
 
 Result<void> Writer::find_fresh_rows() {
+  fresh_.objects.clear();
+  fresh_.rows = 0;
+  next_head_ = 1;
   SYNCLINE_TRY_ASSIGN(indexed, database_->query_integer("SELECT indexed FROM state"));
-  next_row_ = indexed +
-              1;  // a fold may have dropped the newest rows, the index must not see their ids again
+  // A fold may have dropped the newest rows, and the index must not see their ids again.
+  next_row_ = indexed + 1;
   SYNCLINE_TRY_ASSIGN(log,
                       database_->prepare("SELECT object, id FROM log WHERE id > ?1 ORDER BY id"));
   log.bind(1, indexed);
@@ -130,84 +103,110 @@ Result<void> Writer::find_fresh_rows() {
 
 void Writer::run() {
   for (;;) {
-    std::deque<WriteCall> calls = calls_.take();
-    if (calls.empty()) return;
-    std::vector<FoldCall> folds;
-    std::size_t bytes = 0;
-    for (WriteCall& call : calls) {
-      auto* const fold = std::get_if<FoldCall>(&call);
-      if (fold == nullptr || bytes > kCommitBytesMax) {
-        carry_out(std::exchange(folds, {}));
-        bytes = 0;
-      }
-      if (fold != nullptr) {
-        bytes += fold->snapshot.size();
-        folds.push_back(std::move(*fold));
-      } else {
-        carry_out(std::get<AppendCall>(call));
-      }
-    }
-    carry_out(std::move(folds));
-    commit_appends();
-    progress_.advance(calls.size());
-    keep_log_short();
+    const bool stopping = calls_.stopped();
+    const std::optional<Upkeep::Time> due = distrusted_ ? std::nullopt : upkeep_.due();
+    std::deque<WriteCall> calls = due ? calls_.take_until(*due) : calls_.take();
+    if (calls.empty() && stopping) break;
+    carry_out(calls);
+    keep_up();
   }
+  if (!distrusted_) handle_upkeep(upkeep_.on_close());
+}
+
+void Writer::carry_out(std::deque<WriteCall>& calls) {
+  std::vector<FoldCall> folds;
+  std::size_t bytes = 0;
+  std::uint64_t writes = 0;
+  for (WriteCall& call : calls) {
+    auto* const fold = std::get_if<FoldCall>(&call);
+    if (fold == nullptr || bytes > kCommitBytesMax) {
+      carry_out(std::exchange(folds, {}));
+      bytes = 0;
+    }
+    if (auto* const asked = std::get_if<RepairCall>(&call)) {
+      commit_appends();
+      asked->repaired.set_value(fresh_.repairs != asked->repairs_seen || repair_file());
+      continue;
+    }
+    ++writes;
+    if (fold != nullptr) {
+      bytes += fold->snapshot.size();
+      folds.push_back(std::move(*fold));
+    } else {
+      carry_out(std::get<AppendCall>(call));
+    }
+  }
+  carry_out(std::move(folds));
+  commit_appends();
+  progress_.advance(writes);
 }
 
 void Writer::carry_out(AppendCall& call) {
   if (call.generation <= failed_generation_) return;
   if (distrusted_) return fail_appends(call.generation, *distrusted_);
-  open_generation_ = call.generation;
-  if (const Result<void> added = add(call); !added.ok()) {
-    open_ticket_ = 0;
-    return fail_appends(call.generation, roll_back(added.error()));
-  }
-  open_ticket_ = call.ticket;
+  if (open_.empty()) open_bytes_ = 0;
+  open_.push_back(&call);
+  for (const Record& record : call.records) open_bytes_ += record.bytes.size();
+  if (Result<void> added = add(call); !added.ok()) return finish_appends(std::move(added));
   if (open_bytes_ >= kCommitBytesMax) commit_appends();
 }
 
 Result<void> Writer::add(const AppendCall& call) {
-  if (open_ticket_ == 0) {
-    open_bytes_ = 0;
-    SYNCLINE_TRY(statements_.begin.run());
-  }
+  if (!database_->in_transaction()) SYNCLINE_TRY(statements_.begin.run());
   for (const Record& record : call.records) SYNCLINE_TRY(add(record));
   return {};
 }
 
 Result<void> Writer::add(const Record& record) {
   SYNCLINE_TRY_ASSIGN(object, objects_.intern(record.object));
-  open_bytes_ += record.bytes.size();
-  if (record.kind == RecordKind::kHead) {
+  if (record.kind == RecordKind::kReset) SYNCLINE_TRY(discard_content({object, record.object}));
+  if (record.kind != RecordKind::kUpdate) {
     const auto [head, first] = heads_.try_emplace(object, next_head_);
     statements_.append_head.bind(1, head->second)
         .bind(2, object)
         .bind(3, record.bytes)
         .bind(4, std::int64_t{head_checksum(record.object, record.bytes)});
     SYNCLINE_TRY(statements_.append_head.run());
-    if (first) added_.push_back({object, next_head_++, true});
+    if (first) added_.push_back({object, next_head_++, RecordKind::kHead});
     return {};
   }
   SYNCLINE_TRY_ASSIGN(author, identities_.intern(record.author));
-  statements_.append_log.bind(1, next_row_)
-      .bind(2, object)
-      .bind(3, static_cast<std::int64_t>(record.seq))
-      .bind(4, author)
-      .bind(5, record.time_ms)
-      .bind(6, record.bytes)
-      .bind(7, std::int64_t{log_checksum(record.object, record.seq, record.author, record.time_ms,
-                                         record.bytes)});
-  SYNCLINE_TRY(statements_.append_log.run());
-  added_.push_back({object, next_row_++, false});
+  SYNCLINE_TRY(insert_update(statements_.append_log,
+                             {.row = next_row_, .object = object, .author = author}, record));
+  added_.push_back({object, next_row_++, RecordKind::kUpdate});
   return {};
 }
 
+Result<void> Writer::discard_content(ObjectKey object) {
+  for (const char* sql :
+       {"DELETE FROM log WHERE object = ?1 AND id IN (SELECT row FROM entry WHERE object = ?1)",
+        "DELETE FROM log WHERE object = ?1 AND id > (SELECT indexed FROM state)",
+        "DELETE FROM entry WHERE object = ?1"}) {
+    SYNCLINE_TRY_ASSIGN(statement, database_->prepare(sql));
+    SYNCLINE_TRY(statement.bind(1, object.id).run());
+  }
+  added_.push_back({object.id, 0, RecordKind::kReset});
+  return snapshots_.erase(object);
+}
+
 void Writer::commit_appends() {
-  if (open_ticket_ == 0) return;
-  const Ticket ticket = std::exchange(open_ticket_, 0);
-  if (const Result<void> done = commit(); !done.ok())
-    return fail_appends(open_generation_, roll_back(done.error()));
-  reporter_.post([ticket](Callbacks& callbacks) { callbacks.appends.durable_upto(ticket); });
+  if (!open_.empty()) finish_appends(commit());
+}
+
+/// Reports the outcome of the open transaction, after one more attempt if it failed.
+void Writer::finish_appends(Result<void> outcome) {
+  if (!outcome.ok() && recover(outcome.error())) outcome = redo_appends();
+  const AppendCall& last = *open_.back();
+  open_.clear();
+  if (!outcome.ok()) return fail_appends(last.generation, give_up(outcome.error(), open_bytes_));
+  upkeep_.write_succeeded();
+  reporter_.post(
+      [ticket = last.ticket](Callbacks& callbacks) { callbacks.appends.durable_upto(ticket); });
+}
+
+Result<void> Writer::redo_appends() {
+  for (const AppendCall* call : open_) SYNCLINE_TRY(add(*call));
+  return commit();
 }
 
 Result<void> Writer::commit() {
@@ -223,12 +222,14 @@ Result<void> Writer::commit() {
   } else {
     for (const AddedRow& row : added_) {
       Fresh::Object& object = fresh_.objects[row.object];
-      if (row.head)
+      ++fresh_.rows;
+      if (row.kind == RecordKind::kHead)
         object.head = row.row;
-      else
+      else if (row.kind == RecordKind::kUpdate)
         object.rows.push_back(row.row);
+      else
+        fresh_.rows -= std::exchange(object.rows, {}).size();
     }
-    fresh_.rows += added_.size();
   }
   added_.clear();
   heads_.clear();
@@ -257,9 +258,11 @@ void Writer::carry_out(std::vector<FoldCall> folds) {
     result = Error(*distrusted_);
   else if (folds.front().generation <= failed_generation_)
     result = storage::fold_after_failure(folds.front().object);
-  else if (result = fold(folds); !result.ok())
-    result = roll_back(result.error());
+  else if (result = fold(folds); !result.ok() && recover(result.error()))
+    result = fold(folds);
+  if (result.ok()) upkeep_.write_succeeded();
   if (!result.ok() && folds.size() > 1) {
+    roll_back(result.error());
     for (FoldCall& fold : folds) {
       std::vector<FoldCall> alone;
       alone.push_back(std::move(fold));
@@ -267,6 +270,7 @@ void Writer::carry_out(std::vector<FoldCall> folds) {
     }
     return;
   }
+  if (!result.ok()) result = give_up(result.error(), folds.front().snapshot.size());
   for (const FoldCall& fold : folds) {
     reporter_.post([number = fold.call, result](Callbacks& callbacks) {
       callbacks.folds.answer(number, result);
@@ -304,11 +308,7 @@ Result<void> Writer::fold(const FoldCall& call, Dropped& fresh_dropped) {
     // An earlier fold's are counted again.
     if (dropped > 0) fresh_dropped[*object] = std::max(fresh_dropped[*object], dropped);
   }
-  return statements_.put_snapshot.bind(1, *object)
-      .bind(2, static_cast<std::int64_t>(call.upto))
-      .bind(3, call.snapshot)
-      .bind(4, std::int64_t{snapshot_checksum(call.object, call.upto, call.snapshot)})
-      .run();
+  return snapshots_.write({*object, call.object}, call.upto, call.snapshot);
 }
 
 /// Drops the object's log rows up to a seq, oldest first. Returns how many of them were fresh.
@@ -352,36 +352,95 @@ Result<bool> Writer::drop_row(std::int64_t row, std::uint64_t upto) {
   return true;
 }
 
-/// Ends the open transaction after `error`; returns the error to report.
-Error Writer::roll_back(const Error& error) {
+// ---- failures ----
+
+/// Ends the open transaction, if there is one, after `error`.
+void Writer::roll_back(const Error& error) {
   added_.clear();
   heads_.clear();
   objects_.forget();
   identities_.forget();
-  if (database_->in_transaction() && !database_->execute("ROLLBACK").ok() &&
-      database_->in_transaction())
-    distrust(error);
-  if (database_->distrusted()) distrust(error);
-  return distrusted_ ? *distrusted_ : error;
+  if (database_->in_transaction()) static_cast<void>(database_->execute("ROLLBACK"));
+  if (database_->in_transaction() || database_->sync_failed()) distrust(error);
+}
+
+/// Rolls back and tries to remove the cause of `error`. True: another attempt may succeed.
+bool Writer::recover(const Error& error) {
+  roll_back(error);
+  if (distrusted_ || error.code() != Code::kInternal) return false;
+  if (is_corruption(error)) return repair_file();
+  // The write-ahead log may hold the last free space. Once failing, Upkeep tries this regularly.
+  if (health_ != WriteState::kWritable) return false;
+  const Result<bool> truncated = database_->truncate_log();
+  return truncated.ok() && *truncated;
+}
+
+/// Rolls back a write of `bytes` for good. Returns the error to report.
+Error Writer::give_up(const Error& error, std::size_t bytes) {
+  roll_back(error);
+  if (is_corruption(error)) distrust(error);
+  if (distrusted_) return *distrusted_;
+  if (error.code() == Code::kInternal) upkeep_.write_failed(bytes);
+  return error;
+}
+
+bool Writer::repair_for_reader(int repairs_seen) {
+  RepairCall call{.repairs_seen = repairs_seen, .repaired = {}};
+  std::future<bool> repaired = call.repaired.get_future();
+  push(std::move(call));
+  return repaired.get();
+}
+
+bool Writer::repair_file() {
+  if (distrusted_ || repairs_left_ == 0) return false;
+  --repairs_left_;
+  // Row ids change, so the reader must not start a transaction before `fresh_` is rebuilt.
+  const std::lock_guard lock(fresh_.mutex);
+  const Result<Repaired> repaired = repair(*database_, RepairMode::kAutomatic);
+  if (!repaired.ok()) {
+    log::error("storage", "automatic repair failed: " + repaired.error().message());
+    if (database_->sync_failed()) distrust(repaired.error());
+    return false;
+  }
+  log_repair(database_->path(), *repaired);
+  objects_.forget();
+  identities_.forget();
+  if (const Result<void> found = find_fresh_rows(); !found.ok()) distrust(found.error());
+  ++fresh_.repairs;
+  upkeep_.write_succeeded();
+  return !distrusted_;
 }
 
 /// Stores nothing any more: after a failed fsync the kernel may have dropped the pages and say the
 /// next time that all is well.
 void Writer::distrust(const Error& error) {
   if (distrusted_) return;
+  health_ = WriteState::kStopped;
   distrusted_ = storage::storage_error(
-      error.message() + "; nothing more is stored until the data is opened again: check the disk");
+      error.message() +
+      "; all writes fail until the database is reopened: check the disk, then restart");
   log::error("storage", distrusted_->message());
 }
 
-void Writer::keep_log_short() {
-  if (distrusted_ || database_->wal_pages() < kWalPagesMax) return;
-  const Result<void> done = database_->checkpoint();
-  // Nothing is lost: it is all in the write-ahead log, which only grows meanwhile. Told once, since
-  // it is tried after every commit.
-  if (!std::exchange(log_stays_long_, !done.ok()) && !done.ok())
-    log::warning("storage", done.error().message());
-  if (!done.ok() && database_->distrusted()) distrust(done.error());
+// ---- between commits ----
+
+void Writer::keep_up() {
+  if (!distrusted_ && database_->wal_pages() >= kWalPagesMax) {
+    const Result<void> done = database_->checkpoint();
+    if (done.ok()) upkeep_warned_ = false;
+    handle_upkeep(done);
+  }
+  if (!distrusted_) handle_upkeep(upkeep_.run());
+}
+
+void Writer::handle_upkeep(const Result<void>& outcome) {
+  if (database_->sync_failed())
+    return distrust(outcome.ok()
+                        ? storage::storage_error("storage: " + database_->path() + ": fsync failed")
+                        : outcome.error());
+  if (outcome.ok() || (is_corruption(outcome.error()) && repair_file())) return;
+  // Nothing is lost, the files only stay large. Logged once, because it is retried often.
+  if (!std::exchange(upkeep_warned_, true)) log::warning("storage", outcome.error().message());
 }
 
 }  // namespace syncline::adapters

@@ -6,12 +6,9 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
-#include <string>
-#include <string_view>
 #include <thread>
 #include <unordered_map>
 #include <vector>
@@ -19,60 +16,40 @@
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/database.hpp"
 #include "adapters/sqlite/fresh.hpp"
+#include "adapters/sqlite/names.hpp"
+#include "adapters/sqlite/rows.hpp"
+#include "adapters/sqlite/upkeep.hpp"
 
 namespace syncline::adapters {
-
-/// The row ids of the names in one table (object or identity). Thread: the writer.
-class Names {
- public:
-  static Result<Names> open(Database& database, const std::string& table);
-
-  /// The id of a name that is stored already.
-  Result<std::optional<std::int64_t>> find(std::string_view name);
-  /// The id of a name, which is stored if it was not.
-  Result<std::int64_t> intern(std::string_view name);
-  /// Forgets what it remembers: after a rollback ids may name nothing.
-  void forget() { known_.clear(); }
-
- private:
-  struct Hash {
-    using is_transparent = void;
-    std::size_t operator()(std::string_view name) const {
-      return std::hash<std::string_view>()(name);
-    }
-  };
-
-  Names(Database& database, Statement select, Statement insert)
-      : database_(&database), select_(std::move(select)), insert_(std::move(insert)) {}
-
-  Database* database_;
-  Statement select_;
-  Statement insert_;
-  std::unordered_map<std::string, std::int64_t, Hash, std::equal_to<>> known_;
-};
 
 /// Carries out appends and folds in order. Thread: its own; the constructor and destructor run on
 /// the storage's executor.
 class Writer {
  public:
+  /// `repairs`: whether to rebuild the file on meeting a damaged page, instead of stopping.
   static Result<std::unique_ptr<Writer>> start(Database database, Fresh& fresh, Progress& progress,
-                                               Reporter reporter);
+                                               Reporter reporter, bool repairs);
   /// Carries out what was called, copies the write-ahead log back and ends the thread.
   ~Writer();
 
   void push(WriteCall call) { calls_.push(std::move(call)); }
 
+  /// Blocks until the file is repaired; false if it cannot be. Thread: the reader.
+  bool repair_for_reader(int repairs_seen);
+  /// Thread: any.
+  WriteState state() const { return health_; }
+
  private:
   struct Statements {
     Statement begin, commit, append_log, append_head;
     Statement index_log, index_heads, empty_heads, set_indexed;
-    Statement snapshot_upto, entries, seq_of_row, drop_row, drop_entry, put_snapshot;
+    Statement snapshot_upto, entries, seq_of_row, drop_row, drop_entry;
   };
   /// Rows added by the open transaction, for Fresh once it is committed.
   struct AddedRow {
     std::int64_t object;
     std::int64_t row;
-    bool head;
+    storage::RecordKind kind;
   };
 
   Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Reporter reporter,
@@ -81,13 +58,17 @@ class Writer {
   Result<void> prepare();
   Result<void> find_fresh_rows();
   void run();
+  void carry_out(std::deque<WriteCall>& calls);
 
   void carry_out(AppendCall& call);
   void carry_out(std::vector<FoldCall> folds);
 
   Result<void> add(const AppendCall& call);
   Result<void> add(const storage::Record& record);
+  Result<void> discard_content(ObjectKey object);
   void commit_appends();
+  void finish_appends(Result<void> outcome);
+  Result<void> redo_appends();
   Result<void> commit();
   Result<void> move_index();
   void fail_appends(std::uint64_t generation, const Error& error);
@@ -99,9 +80,13 @@ class Writer {
   Result<std::size_t> drop_rows(std::int64_t object, std::uint64_t upto);
   Result<bool> drop_row(std::int64_t row, std::uint64_t upto);
 
-  Error roll_back(const Error& error);
+  void roll_back(const Error& error);
+  bool recover(const Error& error);
+  Error give_up(const Error& error, std::size_t bytes);
+  bool repair_file();
   void distrust(const Error& error);
-  void keep_log_short();
+  void keep_up();
+  void handle_upkeep(const Result<void>& outcome);
 
   std::unique_ptr<Database> database_;
   Fresh& fresh_;
@@ -110,6 +95,10 @@ class Writer {
   Names objects_;
   Names identities_;
   Statements statements_;
+  Snapshots snapshots_;
+  Health health_ = WriteState::kWritable;
+  Upkeep upkeep_{*database_, health_};
+  int repairs_left_ = 0;
 
   std::int64_t next_row_ = 1;
   std::int64_t next_head_ = 1;
@@ -117,12 +106,11 @@ class Writer {
   /// Rows of the heads that the open transaction adds, by object: a later one takes its place.
   std::unordered_map<std::int64_t, std::int64_t> heads_;
 
-  storage::Ticket open_ticket_ = 0;  ///< newest append of the open transaction; 0: none is open
-  std::uint64_t open_generation_ = 0;
+  std::vector<const AppendCall*> open_;  ///< the appends of the open transaction
   std::size_t open_bytes_ = 0;
   std::uint64_t failed_generation_ = 0;  ///< appends of it and before are skipped
   std::optional<Error> distrusted_;      ///< why nothing is stored any more until reopened
-  bool log_stays_long_ = false;          ///< the last checkpoint failed
+  bool upkeep_warned_ = false;           ///< since the last successful checkpoint
 
   CallQueue<WriteCall> calls_;
   std::thread thread_;

@@ -27,6 +27,7 @@
 #include "support/temporary_directory.hpp"
 #include "support/test_executor.hpp"
 #include "unit/adapters/faulty_vfs.hpp"
+#include "unit/adapters/sqlite_fixture.hpp"
 #include "unit/storage/storage_suite.hpp"
 
 namespace syncline::adapters {
@@ -66,53 +67,6 @@ class SqliteBackend : public storage::Backend {
 INSTANTIATE_TEST_SUITE_P(Sqlite, StorageSuite,
                          ::testing::Values(storage::BackendCase{
                              "SqliteStorage", [] { return std::make_unique<SqliteBackend>(); }}));
-
-/// Calls that wait for their answer, on files of a directory of their own.
-class SqliteStorageTest : public ::testing::Test {
- protected:
-  using Opened = Result<std::unique_ptr<SqliteStorage>>;
-
-  Opened open(const SqliteStorage::Options& options = {}) {
-    return SqliteStorage::open_directory(directory_.path(), executor_, options);
-  }
-  std::unique_ptr<SqliteStorage> must_open(const SqliteStorage::Options& options = {}) {
-    Opened opened = open(options);
-    if (!opened.ok()) ADD_FAILURE() << opened.error().message();
-    return opened.ok() ? *std::move(opened) : nullptr;
-  }
-  Result<Ticket> append(Storage& storage, const std::vector<Record>& records) {
-    std::optional<Result<Ticket>> outcome;
-    storage.append(records, [&](Result<Ticket> result) { outcome.emplace(std::move(result)); });
-    EXPECT_TRUE(executor_.run_until([&] { return outcome.has_value(); }));
-    return *outcome;
-  }
-  Result<std::optional<Stored>> load(Storage& storage, const std::string& object) {
-    std::optional<Result<std::optional<Stored>>> answer;
-    storage.load(object, [&](Result<std::optional<Stored>> result) { answer.emplace(result); });
-    EXPECT_TRUE(executor_.run_until([&] { return answer.has_value(); }));
-    return *answer;
-  }
-  Result<void> fold(Storage& storage, const std::string& object, std::uint64_t upto) {
-    std::optional<Result<void>> answer;
-    storage.fold(object, upto, bytes_of("state"), upto, false,
-                 [&](Result<void> result) { answer.emplace(result); });
-    EXPECT_TRUE(executor_.run_until([&] { return answer.has_value(); }));
-    return *answer;
-  }
-  std::string database() const { return directory_.file("syncline.db"); }
-
-  /// Changes a closed database behind the storage's back.
-  void tamper(const std::string& sql) {
-    sqlite3* connection = nullptr;
-    ASSERT_EQ(sqlite3_open(database().c_str(), &connection), SQLITE_OK);
-    EXPECT_EQ(sqlite3_exec(connection, sql.c_str(), nullptr, nullptr, nullptr), SQLITE_OK)
-        << sqlite3_errmsg(connection);
-    sqlite3_close(connection);
-  }
-
-  TemporaryDirectory directory_;
-  test::TestExecutor executor_;
-};
 
 TEST_F(SqliteStorageTest, WhatWasStoredIsThereAfterReopening) {
   {
@@ -332,12 +286,11 @@ TEST_F(SqliteStorageTest, ABackupBesideTheLogOfTheFileBeforeItSaysWhatToRemove) 
   }
   copy_file(directory_.file("backup"), database(), kOver);
   copy_file(directory_.file("log"), log, kOver);
-  const Opened opened = open();
+  const Opened opened = open({.repairs = true});
   ASSERT_FALSE(opened.ok());
   EXPECT_NE(opened.error().message().find("remove " + log), std::string::npos)
       << opened.error().message();
   for (const std::string& old : {log, database() + "-shm"}) std::filesystem::remove(old);
-  copy_file(directory_.file("backup"), database(), kOver);
   EXPECT_TRUE(open().ok());
 }
 
@@ -380,7 +333,7 @@ TEST_F(SqliteStorageTest, ADamagedRecordConcernsItsObjectOnly) {
        {"comm://a/log", "comm://a/author", "comm://a/head", "comm://a/snapshot"}) {
     const auto found = load(*storage, object);
     ASSERT_FALSE(found.ok()) << object;
-    EXPECT_EQ(found.error().reason(), "storage");
+    EXPECT_EQ(found.error().reason(), "damaged");
     EXPECT_NE(found.error().message().find(object), std::string::npos) << found.error().message();
     EXPECT_NE(found.error().message().find("damaged"), std::string::npos)
         << found.error().message();
@@ -436,7 +389,7 @@ TEST_F(SqliteStorageTest, AfterAFailedSyncNothingIsAcknowledgedUntilReopened) {
     vfs.sync_fails = false;
     const auto later = append(*storage, {update("comm://a/x", 2)});
     ASSERT_FALSE(later.ok());
-    EXPECT_NE(later.error().message().find("until the data is opened again"), std::string::npos);
+    EXPECT_NE(later.error().message().find("until the database is reopened"), std::string::npos);
     EXPECT_FALSE(fold(*storage, "comm://a/x", 1).ok());
   }
   const auto storage = must_open({.pages_max = 0, .vfs = vfs.name()});

@@ -149,6 +149,19 @@ TEST_P(StorageSuite, WhatWasAppendedIsLoadedInOrderAndUnchanged) {
   EXPECT_TRUE(found.snapshot.empty());
 }
 
+TEST_P(StorageSuite, AResetLeavesOnlyItsHeadAndLaterUpdates) {
+  ASSERT_TRUE(
+      append({update("comm://a/x", 7), update("comm://a/x", 8), update("comm://a/y", 1)}).ok());
+  ASSERT_TRUE(fold("comm://a/x", 7, "state", 7).ok());
+  Record reset = head("comm://a/x", 0, "new head");
+  reset.kind = RecordKind::kReset;
+  ASSERT_TRUE(append({update("comm://a/x", 9), reset, update("comm://a/x", 1)}).ok());
+  EXPECT_EQ(
+      stored("comm://a/x"),
+      (Stored{.head = reset.bytes, .snapshot = {}, .upto = 0, .tail = {update("comm://a/x", 1)}}));
+  EXPECT_EQ(stored("comm://a/y").tail.size(), 1U);
+}
+
 TEST_P(StorageSuite, AnObjectThatWasNeverAppendedIsNothing) {
   const auto result = load("comm://a/none");
   ASSERT_TRUE(result.ok());

@@ -1,0 +1,165 @@
+#include "adapters/sqlite/maintenance.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "adapters/sqlite/file_lock.hpp"
+#include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/repair.hpp"
+#include "adapters/sqlite/salvage.hpp"
+#include "adapters/sqlite/schema.hpp"
+#include "storage/contents.hpp"
+
+namespace syncline::adapters {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool file_exists(const std::string& path) {
+  std::error_code failed;
+  return fs::exists(path, failed);
+}
+
+bool same_file(const std::string& one, const std::string& other) {
+  std::error_code failed;
+  return fs::equivalent(one, other, failed);
+}
+
+SalvageVisitor verifying(const VerifyObject& verify) {
+  return [&verify](Salvaged& object) -> Result<void> {
+    if (!object.damage.problem.empty()) return {};
+    Result<void> valid = verify(object.damage.url, object.stored);
+    if (valid.ok() || valid.error().code() != Code::kMalformed) return valid;
+    object.damage.problem = valid.error().message();
+    object.damage.as_written = true;
+    return {};
+  };
+}
+
+/// The first few complaints of SQLite's own check of pages and indexes.
+Result<std::vector<std::string>> check_structure(Database& database) {
+  std::vector<std::string> problems;
+  SYNCLINE_TRY_ASSIGN(check, database.prepare("PRAGMA integrity_check(10)"));
+  Result<bool> row = check.step();
+  for (; row.ok() && *row; row = check.step()) {
+    std::istringstream lines{std::string(check.text(0))};
+    for (std::string line; std::getline(lines, line);)
+      if (line != "ok" && !line.starts_with("***")) problems.push_back("SQLite reports: " + line);
+  }
+  if (!row.ok() && !is_corruption(row.error())) return row.error();
+  if (!row.ok() && problems.empty()) problems.emplace_back("SQLite reports a damaged page");
+  return problems;
+}
+
+/// A restore run by root must not lock the hub's own user out.
+void inherit_owner(const std::string& path, const std::string& model) {
+  struct stat found{};
+  if (::geteuid() != 0 || ::stat(model.c_str(), &found) != 0) return;
+  [[maybe_unused]] const int status = ::chown(path.c_str(), found.st_uid, found.st_gid);
+}
+
+/// Puts `replacement` at `file`, and the old database with its write-ahead log at `previous`. Some
+/// database has the name `file` at every moment.
+Result<void> swap_in(ScratchFile& replacement, const std::string& file,
+                     const std::string& previous) {
+  std::error_code failed;
+  std::error_code ignored;
+  if (file_exists(file)) {
+    fs::create_hard_link(file, previous, failed);
+    if (failed) fs::copy_file(file, previous, failed);
+  }
+  const bool has_log = file_exists(file + "-wal");
+  if (!failed && has_log) fs::rename(file + "-wal", previous + "-wal", failed);
+  if (failed) {
+    fs::remove(previous, ignored);
+    return not_writable(previous, failed.message());
+  }
+  fs::remove(file + "-shm", ignored);
+  sync_directory(folder_of(file));
+  Result<void> moved = replacement.move_to(file);
+  if (moved.ok()) return moved;
+  if (has_log) fs::rename(previous + "-wal", file + "-wal", failed);
+  if (!failed) fs::remove(previous, ignored);
+  return moved;
+}
+
+}  // namespace
+
+Result<std::string> find_database(const std::string& path) {
+  std::error_code failed;
+  const fs::path file =
+      fs::is_directory(path, failed) ? fs::path(path) / kDatabaseName : fs::path(path);
+  if (fs::is_regular_file(file, failed)) return followed(file).string();
+  return Error(Code::kNotFound, "cannot read " + file.string() + ": " +
+                                    (failed ? failed.message() : "not a regular file"));
+}
+
+Result<Findings> check_database(const std::string& file, const VerifyObject& verify) {
+  SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
+  SYNCLINE_TRY_ASSIGN(structure, check_structure(database));
+  SYNCLINE_TRY_ASSIGN(findings, salvage(database, verifying(verify)));
+  findings.problems.insert(findings.problems.begin(), structure.begin(), structure.end());
+  return std::move(findings);
+}
+
+Result<Replacement> repair_database(const std::string& file) {
+  SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
+  SYNCLINE_TRY(lock.extend_to(file));
+  SYNCLINE_TRY_ASSIGN(database, open_for_repair(file, {}));
+  SYNCLINE_TRY_ASSIGN(repaired, repair(database, RepairMode::kForced));
+  return Replacement{std::move(repaired.findings), std::move(repaired.original)};
+}
+
+Result<Findings> back_up_database(const std::string& file, const std::string& backup) {
+  const std::string target = followed(backup).string();
+  const bool replaces = file_exists(target);
+  if (replaces && (same_file(file, target) || !is_backup(target)))
+    return Error(Code::kConflict, "exists",
+                 backup + " exists and is not an earlier backup; choose another file name");
+  SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
+  ScratchFile copy(target + ".tmp-" + std::to_string(::getpid()));
+  make_private(copy.path());
+  if (!file_exists(copy.path()))
+    return not_writable(backup, "its directory is missing or read-only");
+  SYNCLINE_TRY_ASSIGN(findings, salvage_into(database, copy.path()));
+  if (replaces && !findings.clean())
+    return Error(Code::kConflict, "exists",
+                 file + " is damaged, so the earlier backup " + backup +
+                     " was not replaced; choose another file name, and run `syncline check`");
+  SYNCLINE_TRY(copy.move_to(target));
+  return std::move(findings);
+}
+
+Result<Replacement> restore_database(const std::string& backup, const std::string& directory,
+                                     const VerifyObject& verify) {
+  const std::string file = followed(fs::path(directory) / kDatabaseName).string();
+  if (same_file(backup, file))
+    return Error(Code::kConflict, backup + " is the database of " + directory + ", not a backup");
+  SYNCLINE_TRY_ASSIGN(source, open_for_inspection(backup));
+  SYNCLINE_TRY(make_data_directory(directory));
+  SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
+  const bool replaces = file_exists(file);
+  if (replaces) SYNCLINE_TRY(lock.extend_to(file));
+
+  SYNCLINE_TRY_ASSIGN(structure, check_structure(source));
+  ScratchFile restored(file + ".tmp");
+  SYNCLINE_TRY_ASSIGN(findings, salvage_into(source, restored.path(), verifying(verify)));
+  if (!structure.empty() || !findings.problems.empty() ||
+      !std::ranges::all_of(findings.damaged, &DamagedObject::as_written))
+    return storage::damage_error("the backup " + backup +
+                                 " is damaged, so nothing was restored. Use another backup, or "
+                                 "keep what is readable with `syncline check --repair " +
+                                 backup + "` and try again");
+  inherit_owner(restored.path(), replaces ? file : directory);
+  const std::string previous = unused_name(file + ".replaced");
+  SYNCLINE_TRY(swap_in(restored, file, previous));
+  return Replacement{std::move(findings), replaces ? previous : std::string()};
+}
+
+}  // namespace syncline::adapters

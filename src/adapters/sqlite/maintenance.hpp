@@ -1,0 +1,43 @@
+// Checks, repairs, backs up and restores a database from outside the process that uses it.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "adapters/sqlite/findings.hpp"
+#include "base/result.hpp"
+#include "storage/storage.hpp"
+
+namespace syncline::adapters {
+
+/// Decodes an object whose checksums are right. Objects come in order of creation. kMalformed
+/// reports the object as damaged; any other error ends the operation.
+using VerifyObject = std::function<Result<void>(const std::string& url, const storage::Stored&)>;
+
+/// `syncline.db` in `path` if that is a directory, otherwise `path`. Error: kNotFound.
+Result<std::string> find_database(const std::string& path);
+
+/// Reads all of `file` and changes nothing. A hub may be using it.
+Result<Findings> check_database(const std::string& file, const VerifyObject& verify);
+
+struct Replacement {
+  Findings findings;
+  /// The new name of the previous database; empty if there was none.
+  std::string previous;
+};
+
+/// Rebuilds `file` from its readable objects. Error: {kConflict, "in_use"}.
+Result<Replacement> repair_database(const std::string& file);
+
+/// Writes one consistent state of `file`, which a hub may be using, to `backup`. Damaged objects
+/// are marked as such in the backup. An existing file is replaced only if it is an earlier backup
+/// and no damage was found; otherwise the error is {kConflict, "exists"}.
+Result<Findings> back_up_database(const std::string& file, const std::string& backup);
+
+/// Makes `backup` the database of the data directory, which is created if necessary, and keeps the
+/// previous one under another name. On error the directory's data is unchanged. Errors:
+/// {kConflict, "in_use"}; {kInternal, "damaged"} if the backup changed after it was written.
+Result<Replacement> restore_database(const std::string& backup, const std::string& directory,
+                                     const VerifyObject& verify);
+
+}  // namespace syncline::adapters
