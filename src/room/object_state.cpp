@@ -52,11 +52,24 @@ Result<void> read_record(const storage::Record& record, ObjectState& state) {
   };
   Result<crdt::Update> update = crdt::decode_update_v1(record.bytes);
   if (!update.ok()) return wrong(update.error().message());
-  if (!state.doc->unmet(*update).empty()) return wrong("what it depends on is not there");
+  if (!state.doc->unmet(*update).empty()) return wrong("it depends on an update that is missing");
   state.authorship.record(*update, crdt::clocks_of(*state.doc, *update), record.author);
   state.doc->apply(*update);
   state.unfolded_bytes += record.bytes.size();
   ++state.unfolded_updates;
+  return {};
+}
+
+/// The tail and the wire format rely on ascending sequence numbers below 2^53.
+Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
+  std::uint64_t previous = head.base_seq;
+  for (const storage::Record& record : stored.tail) {
+    if (record.kind != storage::RecordKind::kUpdate || record.seq <= head.base_seq) continue;
+    if (record.seq <= std::exchange(previous, record.seq))
+      return damaged(head, "update " + std::to_string(record.seq), "it is out of order");
+  }
+  if (std::max(previous, stored.upto) > encoding::kMaxSafeInteger - kSeqLeap)
+    return damaged(head, "log", "a sequence number is out of range");
   return {};
 }
 
@@ -118,6 +131,7 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
   state.stored = true;
   // What an earlier incarnation left is never merged into this one.
   const std::uint64_t base = state.head.base_seq;
+  SYNCLINE_TRY(check_sequence(stored, state.head));
   if (stored.upto > base && !stored.snapshot.empty()) {
     SYNCLINE_TRY(read_snapshot(stored.snapshot, state));
     state.snapshot_bytes = stored.snapshot.size();

@@ -8,6 +8,7 @@
 #include "room/creation.hpp"
 #include "room/gate.hpp"
 #include "room/tuning.hpp"
+#include "storage/contents.hpp"
 
 namespace syncline::room {
 
@@ -48,13 +49,16 @@ void RoomTable::resolve(bus::Message message) {
   if (const Result<std::string> canonical = bus::object_url(url); !canonical.ok())
     return refuse(message, canonical.error());
   else if (*canonical != url)
-    return refuse(message, Error(Code::kMalformed, url + " is written " + *canonical));
+    return refuse(
+        message,
+        Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
   if (const Result<void> sees = seen(message); !sees.ok()) return refuse(message, sees.error());
   const bool first = !loading_.contains(url);
   Waiting& waiting = loading_[url].waiting;
   if (waiting.size() >= kWaitingMessages)
     return refuse(message, Error(Code::kUnavailable, "busy",
-                                 "too many requests wait for " + url + " to be loaded"));
+                                 "more than " + std::to_string(kWaitingMessages) +
+                                     " requests are waiting for " + url + " to load; try again"));
   const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
   if (subscribe != nullptr && subscribe->request != 0 && !message.plain)
     ports_.bus.send(
@@ -73,6 +77,8 @@ void RoomTable::start_load(const std::string& url) {
 void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
   const Error shutdown(Code::kUnavailable, "shutdown", "the hub is shutting down");
   if (closing_) refuse_waiting(url, shutdown);
+  if (!stored.ok() && stored.error().reason() == storage::kDamaged)
+    return load_damaged(url, stored.error());
   if (!stored.ok()) return fail_load(url, stored.error());
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
@@ -83,11 +89,16 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   // It was only named, and is somebody's already.
   if (loading.waiting.empty() && !(head.ok() && head->is_public()))
     return void(loading_.erase(url));
+  if (head.ok() && head->url != url)
+    return load_damaged(url,
+                        Error(Code::kMalformed, "the stored metadata is that of " + head->url));
   if (head.ok() && head->deleted_ms)
     return answer_missing(url, std::move(loading_.extract(url).mapped().waiting),
                           last_seq(**stored), &*head);
   Result<ObjectState> state = load_state(**stored, ports_.random);
-  if (!state.ok()) return fail_load(url, state.error());
+  if (!state.ok() && state.error().code() == Code::kUnavailable)
+    return fail_load(url, state.error());
+  if (!state.ok()) return load_damaged(url, state.error());
   if (!state->head.parent) return finish_load(url, *std::move(state));
   const auto subdocument = std::make_shared<ObjectState>(*std::move(state));
   look_up_rights(subdocument, [this, url, subdocument, shutdown](const Result<void>& done) {
@@ -104,7 +115,7 @@ void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
 void RoomTable::fail_load(const std::string& url, const Error& error) {
   const std::string words = url + " cannot be loaded: ";
   log::error("room", words + error.message());
-  give_up_load(url, Error(Code::kInternal, "storage", words + "the hub's log says why"));
+  give_up_load(url, Error(Code::kInternal, "storage", words + "see the hub's log"));
 }
 
 void RoomTable::give_up_load(const std::string& url, const Error& error) {
@@ -223,7 +234,8 @@ void RoomTable::forget_if_idle(const std::string& url) {
 void RoomTable::on_failed(Room& room, const Error& error) {
   if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
     tell_failure_at_ = now + kFailureTold;
-    log::error("room", room.url() + ": the log failed, so what was not stored is taken back: " +
+    log::error("room", room.url() +
+                           ": a write failed, so its unacknowledged changes were rejected: " +
                            error.message());
   }
   detach(room.url());

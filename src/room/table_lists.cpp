@@ -28,7 +28,7 @@ Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
     return {};
   return Error(
       Code::kMalformed, "unknown_message",
-      "the room table takes no message \"" + std::string(bus::name_of(message.body)) + "\"");
+      "the message \"" + std::string(bus::name_of(message.body)) + "\" needs the URL of an object");
 }
 
 void RoomTable::receive(const bus::Message& message) {
@@ -49,8 +49,9 @@ void RoomTable::list(const bus::Message& message, const bus::List& request) {
   const Result<std::string> glob = bus::url_glob(request.glob);
   if (!glob.ok()) return refuse(message, glob.error());
   if (glob->size() > kGlobBytes)
-    return refuse(message, Error(Code::kTooLarge,
-                                 "a glob of more than " + std::to_string(kGlobBytes) + " bytes"));
+    return refuse(message,
+                  Error(Code::kTooLarge, "the glob has " + std::to_string(glob->size()) +
+                                             " bytes; the limit is " + std::to_string(kGlobBytes)));
   const std::uint64_t limit =
       std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
   list_next(std::make_shared<Listing>(

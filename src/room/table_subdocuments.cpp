@@ -119,20 +119,24 @@ void RoomTable::look_up_rights(std::shared_ptr<ObjectState> state,
     return done({});
   }
   // A list reads heads alone, and a URL is a glob that matches itself.
-  ports_.storage.list(parent.url, {}, 1,
-                      [this, weak = std::weak_ptr(alive_), parent, take, done = std::move(done)](
-                          const Result<std::vector<storage::ListEntry>>& entries) {
-                        if (weak.expired()) return;
-                        if (!entries.ok()) return done(entries.error());
-                        auto rights = known_rights(parent);
-                        if (!rights && !entries->empty()) {
-                          const Result<Head> head = Head::decode(entries->front().head);
-                          if (!head.ok()) return done(head.error());
-                          if (head->origin() == parent) rights = head->for_subdocuments();
-                        }
-                        if (rights) take(std::move(rights));
-                        done({});
-                      });
+  ports_.storage.list(
+      parent.url, {}, 1,
+      [this, weak = std::weak_ptr(alive_), parent, take,
+       done = std::move(done)](const Result<std::vector<storage::ListEntry>>& entries) {
+        if (weak.expired()) return;
+        if (!entries.ok()) return done(entries.error());
+        auto rights = known_rights(parent);
+        if (!rights && !entries->empty()) {
+          const Result<Head> head = Head::decode(entries->front().head);
+          if (!head.ok())
+            return done(Error(Code::kInternal, "storage",
+                              "the access rules of the parent object " + parent.url +
+                                  " cannot be read: " + head.error().message()));
+          if (head->origin() == parent) rights = head->for_subdocuments();
+        }
+        if (rights) take(std::move(rights));
+        done({});
+      });
 }
 
 }  // namespace syncline::room

@@ -9,11 +9,12 @@
 namespace syncline::room {
 namespace {
 
+/// False also if the document lacks a part of the range, which only a damaged log causes.
 bool any_deleted(const crdt::Doc& doc, crdt::ID from, crdt::Clock end) {
-  return !crdt::all_parts(doc, crdt::IdRange{from.client, from.clock, end - from.clock},
+  return end <= crdt::clock_of(doc, from.client) &&
+         !crdt::all_parts(doc, crdt::IdRange{from.client, from.clock, end - from.clock},
                           [](const crdt::UnitView* unit, const crdt::IdRange&) {
-                            SYNCLINE_CHECK(unit != nullptr, "a room has all that its log has");
-                            return !unit->deleted;
+                            return unit == nullptr || !unit->deleted;
                           });
 }
 
@@ -45,7 +46,8 @@ std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, Memb
 
 SharedBytes without_deleted(SharedBytes bytes, const crdt::Doc& doc) {
   Result<crdt::Update> update = crdt::decode_update_v1(*bytes);
-  SYNCLINE_CHECK(update.ok(), "an update of our own cannot be read");
+  // Entries that a snapshot covers were loaded from the disk without being decoded.
+  if (!update.ok()) return bytes;
   bool changed = false;
   for (auto& [client, structs] : update->structs) {
     const crdt::ID from = structs.front().id;

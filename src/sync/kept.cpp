@@ -8,6 +8,7 @@
 #include "base/check.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/stored_state.hpp"
+#include "crdt/wire.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::sync {
@@ -210,11 +211,31 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
   return entry;
 }
 
-/// What is stored was decoded when it came, or made here: it can be applied, or is damaged beyond
-/// what checksums find.
+/// Decodes without the limits for the network, which a whole stored document may exceed.
+/// REQUIRES: `bytes` passed read_kept(), or was encoded by this process.
+crdt::Update decode_stored(ByteView bytes, crdt::UpdateFormat format = crdt::UpdateFormat::kV1) {
+  return crdt::wire::by_client(
+      crdt::wire::read_update(bytes, format, crdt::wire::Bounds::kOwn).value());
+}
+
 void apply(crdt::Doc& doc, const SharedBytes& update) {
-  const Result<crdt::Applied> applied = doc.apply_update_v1(*update);
-  SYNCLINE_CHECK(applied.ok(), "a stored update cannot be read");
+  if (!doc.apply_update_v1(*update).ok()) doc.apply(decode_stored(*update));
+}
+
+/// Rejects stored updates that cannot be decoded, so that later uses cannot fail.
+Result<void> check_updates(const Kept& kept) {
+  std::vector<SharedBytes> updates = kept.base;
+  updates.push_back(kept.first);
+  for (const Made& made : kept.queue) updates.push_back(made.update);
+  for (const auto& [id, edit] : kept.parked) updates.push_back(edit.lost);
+  for (const SharedBytes& update : updates) {
+    if (!update) continue;
+    const auto read =
+        crdt::wire::read_update(*update, crdt::UpdateFormat::kV1, crdt::wire::Bounds::kOwn);
+    if (!read.ok())
+      return Error(Code::kMalformed, "a stored update is damaged: " + read.error().message());
+  }
+  return {};
 }
 
 }  // namespace
@@ -374,11 +395,9 @@ bool has_lost_its_place(const Made& made, const crdt::Doc& doc) {
     const auto holder = id != nullptr ? crdt::unit_at(doc, *id) : std::nullopt;
     return is_gc(one.origin) || is_gc(one.right_origin) || (holder && holder->deleted);
   };
-  const Result<crdt::Update> update = crdt::decode_update_v1(*made.update);
-  SYNCLINE_CHECK(update.ok(), "an update that was kept cannot be read");
-  return std::ranges::any_of(update->structs, [&](const auto& of) {
-    return std::ranges::any_of(of.second, is_placeless);
-  });
+  const crdt::Update update = decode_stored(*made.update);
+  return std::ranges::any_of(
+      update.structs, [&](const auto& of) { return std::ranges::any_of(of.second, is_placeless); });
 }
 
 /// What the room has, as one stored document. What is deleted is forgotten, but not while something
@@ -453,19 +472,17 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   for (const storage::Record& record : stored.tail) SYNCLINE_TRY(kept.replay(record));
   if ((kept.seq == 0 && stored.snapshot.empty()) || (kept.facts.creation && !kept.first))
     return Error(Code::kMalformed, "what is kept lacks the object itself");
+  SYNCLINE_TRY(check_updates(kept));
   return kept;
 }
 
 std::vector<crdt::Update> base_updates(const Kept& kept) {
   std::vector<crdt::Update> updates;
-  const auto add = [&](Result<crdt::Update> update) {
-    SYNCLINE_CHECK(update.ok(), "an update that was kept cannot be read");
-    updates.push_back(*std::move(update));
-  };
   if (kept.folded) {
-    add(crdt::decode_update_v2(crdt::StoredState::read(*kept.folded).value().update().value()));
+    updates.push_back(decode_stored(crdt::StoredState::read(*kept.folded).value().update().value(),
+                                    crdt::UpdateFormat::kV2));
   }
-  for (const SharedBytes& update : kept.base) add(crdt::decode_update_v1(*update));
+  for (const SharedBytes& update : kept.base) updates.push_back(decode_stored(*update));
   return updates;
 }
 
