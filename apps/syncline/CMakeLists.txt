@@ -19,7 +19,7 @@ target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC sy
 add_executable(syncline_command
   main.cpp arguments.cpp arguments_objects.cpp arguments_people.cpp arguments_programs.cpp bench.cpp bench_hub.cpp
   command_line.cpp connection.cpp demo.cpp demo_headless.cpp demo_parts.cpp engine.cpp forms.cpp hub.cpp
-  kept.cpp machine.cpp objects.cpp page_table.cpp pages.cpp people.cpp policy.cpp story.cpp temporary_directory.cpp
+  kept.cpp machine.cpp maintenance.cpp objects.cpp page_table.cpp pages.cpp people.cpp policy.cpp story.cpp temporary_directory.cpp
   terminal.cpp token.cpp transfer.cpp watch.cpp)
 syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
 set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -12,7 +12,7 @@ namespace syncline::command {
 namespace {
 
 /// Commands of the contract that are still to come.
-constexpr const char* kLaterCommands[] = {"log", "backup", "check", "patch", "soak"};
+constexpr const char* kLaterCommands[] = {"log", "patch", "soak"};
 
 /// What people try because other programs call it so.
 constexpr std::pair<std::string_view, const char*> kOtherNames[] = {

@@ -6,24 +6,55 @@ namespace {
 
 constexpr const char* kDefaultListen = "127.0.0.1:4455";
 
+CLI::Option* add_hub_data(CLI::App& sub, std::string& data) {
+  data = environment("SYNCLINE_HUB_DATA", "./syncline-data");
+  return sub
+      .add_option("--data", data, "Data directory [$SYNCLINE_HUB_DATA, else ./syncline-data]")
+      ->type_name("DIR");
+}
+
 void add_hub(CommandLine& line) {
   auto [sub, to] =
       line.add<Hub>("hub", "Run a hub: the server that stores objects and relays changes",
                     "  syncline hub\n"
                     "  syncline hub --listen 127.0.0.1:0 --data /var/lib/syncline");
   to.listen = kDefaultListen;
-  to.data = environment("SYNCLINE_HUB_DATA", "./syncline-data");
   sub.add_option("--listen", to.listen,
                  "Address to listen on; port 0 picks a free port [" + to.listen + "]")
       ->type_name("ADDRESS:PORT");
-  sub.add_option("--data", to.data, "Data directory [$SYNCLINE_HUB_DATA, else ./syncline-data]")
-      ->type_name("DIR");
+  add_hub_data(sub, to.data);
   sub.add_option("--origin", to.origins,
                  "Web origin that may connect, in addition to loopback; repeatable")
       ->type_name("ORIGIN")
       ->allow_extra_args(false);
   add_config(sub, to.config);
   add_auth(sub, to.auth);
+}
+
+void add_check(CommandLine& line) {
+  auto [sub, to] = line.add<Check>("check", "Find damage in a hub's data, also while it runs",
+                                   "  syncline check --data /var/lib/syncline\n"
+                                   "  syncline check backup.db");
+  CLI::Option* const data = add_hub_data(sub, to.data);
+  sub.add_option("PATH", to.data, "A data directory, a backup or a client's data file")
+      ->excludes(data);
+  sub.add_flag("--repair", to.repair,
+               "Rebuild a damaged file from its readable objects; stop the hub first");
+  add_json(sub, to.json);
+}
+
+void add_backup(CommandLine& line) {
+  auto [sub, to] = line.add<Backup>("backup", "Copy a hub's data to a file, also while it runs",
+                                    "  syncline backup backup.db --data /var/lib/syncline");
+  sub.add_option("FILE", to.file, "The file to write; an earlier backup is replaced")->required();
+  add_hub_data(sub, to.data);
+}
+
+void add_restore(CommandLine& line) {
+  auto [sub, to] = line.add<Restore>("restore", "Replace a stopped hub's data with a backup",
+                                     "  syncline restore backup.db --data /var/lib/syncline");
+  sub.add_option("FILE", to.file, "The backup")->required();
+  add_hub_data(sub, to.data);
 }
 
 void add_token(CommandLine& line) {
@@ -124,6 +155,9 @@ void add_bench(CommandLine& line) {
 
 void add_hub_commands(CommandLine& line) {
   add_hub(line);
+  add_check(line);
+  add_backup(line);
+  add_restore(line);
   add_token(line);
   add_demo(line);
 }

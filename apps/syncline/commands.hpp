@@ -47,6 +47,20 @@ struct Hub {
   std::string config;
   std::string auth;
 };
+/// `data`: a hub's data directory, or a database file.
+struct Check {
+  std::string data;
+  bool repair = false;
+  bool json = false;
+};
+struct Backup {
+  std::string file;
+  std::string data;
+};
+struct Restore {
+  std::string file;
+  std::string data;
+};
 /// Mints a token for hubs that have the key in `auth`.
 struct Token {
   std::string identity;
@@ -213,6 +227,9 @@ struct BenchHub {
 };
 
 int run(const Hub& arguments);
+int run(const Check& arguments);
+int run(const Backup& arguments);
+int run(const Restore& arguments);
 int run(const Token& arguments);
 int run(const Demo& arguments);
 int run(const DemoPartner& arguments);
@@ -245,9 +262,9 @@ struct Finished {
 };
 
 using Command =
-    std::variant<Finished, Hub, Token, Demo, DemoPartner, Create, Get, Set, Delete, Watch, List,
-                 Info, Export, Import, Invite, Kick, Transfer, Accept, Decline, Access, Execute,
-                 Event, PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
+    std::variant<Finished, Hub, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
+                 Delete, Watch, List, Info, Export, Import, Invite, Kick, Transfer, Accept, Decline,
+                 Access, Execute, Event, PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

@@ -1,0 +1,162 @@
+// `syncline check`, `backup` and `restore`: commands that work on a hub's files, not through its
+// port.
+#include "adapters/sqlite/maintenance.hpp"
+
+#include <filesystem>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include "commands.hpp"
+#include "room/object_state.hpp"
+#include "sync/kept.hpp"
+#include "terminal.hpp"
+
+namespace syncline::command {
+namespace {
+
+/// Decodes objects as a hub, or the client that owns the file, would load them.
+class ObjectDecoder final : private Random {
+ public:
+  Result<void> decode(const std::string& url, const storage::Stored& stored) {
+    // A client's data file begins with a record that names its owner and is not an object.
+    if (url.find("://") == std::string::npos) {
+      client_file_ = true;
+      return {};
+    }
+    const Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(stored);
+    if (decoded.ok() || decoded.error().code() == Code::kUnavailable) return decoded;
+    return Error(Code::kMalformed, decoded.error().message());
+  }
+  bool client_file() const { return client_file_; }
+
+ private:
+  template <typename T>
+  static Result<void> outcome(const Result<T>& result) {
+    return result.ok() ? Result<void>() : result.error();
+  }
+  Result<void> load(const storage::Stored& stored) {
+    SYNCLINE_TRY_ASSIGN(head, room::Head::decode(stored.head));
+    return head.deleted_ms ? Result<void>() : outcome(room::load_state(stored, *this));
+  }
+  /// Only client ids are drawn, and nothing is written under them.
+  std::uint64_t next() override { return 0x5ca1ab1e; }
+
+  bool client_file_ = false;
+};
+
+/// `text` without control characters, because a damaged file may hold any bytes.
+std::string printable(std::string text) {
+  for (char& one : text)
+    if (static_cast<unsigned char>(one) < 0x20 || one == 0x7f) one = '?';
+  return text;
+}
+
+std::string count_of_objects(std::size_t count) {
+  return std::to_string(count) + (count == 1 ? " object" : " objects");
+}
+
+void print_findings(const adapters::Findings& findings) {
+  for (const std::string& problem : findings.problems) print("file: " + printable(problem) + "\n");
+  for (const adapters::DamagedObject& object : findings.damaged)
+    print(printable("damaged: " + object.url + ": " + object.problem) + "\n");
+}
+
+Value findings_as_json(const std::string& file, const adapters::Findings& findings) {
+  Value::Array damaged;
+  for (const adapters::DamagedObject& object : findings.damaged)
+    damaged.push_back(Value::object({{"url", object.url}, {"problem", object.problem}}));
+  Value::Array problems(findings.problems.begin(), findings.problems.end());
+  return Value::object({{"file", file},
+                        {"ok", findings.clean()},
+                        {"objects", findings.objects},
+                        {"damaged", std::move(damaged)},
+                        {"problems", std::move(problems)}});
+}
+
+/// The database that `--data` or an argument names.
+std::string database_at(const std::string& path) {
+  Result<std::string> file = adapters::find_database(path);
+  if (file.ok()) return *std::move(file);
+  throw Error(Code::kNotFound,
+              file.error().message() + "; name the hub's data directory with --data DIR");
+}
+
+adapters::Findings check_file(const std::string& file) {
+  ObjectDecoder decoder;
+  return adapters::check_database(file,
+                                  [&](const std::string& url, const storage::Stored& stored) {
+                                    return decoder.decode(url, stored);
+                                  })
+      .take_or_throw();
+}
+
+}  // namespace
+
+int run(const Check& arguments) {
+  const std::string file = database_at(arguments.data);
+  adapters::Findings findings = check_file(file);
+  if (arguments.repair && !findings.clean()) {
+    const adapters::Replacement repaired = adapters::repair_database(file).take_or_throw();
+    note("rebuilt " + file + "; the previous file is kept as " + repaired.previous);
+    for (const std::string& loss : repaired.findings.problems) note(loss);
+    findings = check_file(file);
+  } else if (std::error_code failed; std::filesystem::exists(file + ".damaged", failed)) {
+    note("this database was repaired earlier; `syncline check " + file +
+         ".damaged` shows the damage at that time");
+  }
+
+  if (arguments.json) {
+    print(json_text(findings_as_json(file, findings)));
+  } else {
+    print_findings(findings);
+    if (findings.clean()) print("ok: " + count_of_objects(findings.objects) + " in " + file + "\n");
+  }
+  if (findings.clean()) return kDone;
+  std::string summary = file + ": " + std::to_string(findings.damaged.size()) + " of " +
+                        count_of_objects(findings.objects) + " damaged";
+  if (!findings.problems.empty())
+    summary +=
+        ", and the file has damaged pages; restore a backup, or stop the hub and run "
+        "`syncline check --repair`";
+  else
+    summary += "; delete or replace them, or restore a backup";
+  complain(summary);
+  return kFailed;
+}
+
+int run(const Backup& arguments) {
+  const std::string file = database_at(arguments.data);
+  const auto findings = adapters::back_up_database(file, arguments.file).take_or_throw();
+  print_findings(findings);
+  print("backed up " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
+        arguments.file + "\n");
+  if (findings.clean()) return kDone;
+  complain(file +
+           " is damaged, so the backup is incomplete; keep your earlier backups, and run "
+           "`syncline check`");
+  return kFailed;
+}
+
+int run(const Restore& arguments) {
+  const std::string backup = adapters::find_database(arguments.file).take_or_throw();
+  ObjectDecoder decoder;
+  const auto decode = [&](const std::string& url, const storage::Stored& stored) -> Result<void> {
+    SYNCLINE_TRY(decoder.decode(url, stored));
+    if (!decoder.client_file()) return {};
+    return Error(Code::kConflict, "other_use",
+                 backup + " is a client's data file, not a backup of a hub");
+  };
+  const adapters::Replacement restored =
+      adapters::restore_database(backup, arguments.data, decode).take_or_throw();
+  const adapters::Findings& findings = restored.findings;
+  print_findings(findings);
+  print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
+        arguments.data + "\n");
+  if (restored.previous.empty()) return kDone;
+  note("the previous database is kept as " + restored.previous +
+       "; owners and access rules are now those of the backup, so review them");
+  return kDone;
+}
+
+}  // namespace syncline::command
