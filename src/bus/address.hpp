@@ -29,8 +29,8 @@ Result<std::string> object_url(std::string_view text);
 /// longer than 1024 bytes, not UTF-8.
 Result<std::string> room_url(std::string_view name);
 
-/// The object that people mean: by its URL, or by the name of a plain Yjs room. What begins like a
-/// URL is taken for a mistyped one, though a room may have such a name. kMalformed.
+/// The object with this URL or Yjs room name. kMalformed; also for "comm:/", "hyperty:/" or "yjs:/"
+/// with one slash, which is probably a typo. That message gives the room's URL.
 Result<std::string> named_object(std::string_view text);
 
 /// The canonical form of an identity, `hyperty://DOMAIN/NAME`. Also kMalformed: an empty step, "."

@@ -66,6 +66,19 @@ TEST(RoomUrl, RefusesWhatIsNoName) {
   EXPECT_FALSE(room_url("comm://x/y?z").ok());
 }
 
+TEST(Address, EveryRoomIsReachableByItsName) {
+  for (const char* name : {"notebook:/dir/a.ipynb", "C:/Users/a.txt", "json:notebook:1", ":/", "://x",
+                           "a b://c", "/leading", "50%", "comm://example.org/board"})
+    EXPECT_EQ(named_object(name).value(), room_url(name).value()) << name;
+}
+
+TEST(Address, AMistypedUrlIsRejectedWithTheUrlOfTheRoom) {
+  const Result<std::string> typo = named_object("comm:/x");
+  ASSERT_FALSE(typo.ok());
+  EXPECT_NE(typo.error().message().find("yjs://local/comm%3A/x"), std::string::npos);
+  EXPECT_EQ(named_object("yjs://local/comm%3A/x").value(), room_url("comm:/x").value());
+}
+
 TEST(IdentityUrl, IsAHypertyUrl) {
   EXPECT_EQ(*identity_url("Hyperty://Example.org/alice b"), "hyperty://example.org/alice%20b");
   EXPECT_EQ(*identity_url(kAnonymous), kAnonymous);
