@@ -7,3 +7,8 @@ syncline_layer(transport SOURCES
   server.cpp
   websocket.cpp
   websocket_connection.cpp)
+
+# Boost.Beast is header-only and slow to compile, so it stays in a unit of its own.
+find_package(Boost 1.81 REQUIRED)
+target_include_directories(syncline_transport SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
+set_source_files_properties(http_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

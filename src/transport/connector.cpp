@@ -3,6 +3,7 @@
 #include "transport/connector.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "transport/handshake.hpp"
 #include "transport/http_parser.hpp"
@@ -12,7 +13,7 @@ namespace syncline::transport {
 namespace {
 
 constexpr std::string_view kExample =
-    "a hub's URL looks like ws://127.0.0.1:4455 or wss://hub.example.org";
+    "expected a URL such as ws://127.0.0.1:4455 or wss://hub.example.org";
 
 /// The longest name that DNS has.
 constexpr std::size_t kHostBytesMax = 253;
@@ -62,7 +63,8 @@ Result<WebSocketUrl> parse_websocket_url(const std::string& url) {
   const std::string port = has_port ? authority.substr(colon + 1) : secure ? "443" : "80";
   if (!is_host(host) || !is_port(port) ||
       !std::ranges::all_of(target, [](char c) { return c > 0x20 && c < 0x7F; })) {
-    return Error(Code::kMalformed, shown + " is not a proper URL: " + std::string(kExample));
+    return Error(Code::kMalformed,
+                 shown + " has an invalid host, port or path: " + std::string(kExample));
   }
   const bool bracketed = host.starts_with('[');
   return WebSocketUrl{.secure = secure,
@@ -87,8 +89,8 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   void start(const std::string& url) {
     auto parsed = parse_websocket_url(url);
     if (parsed.ok() && parsed->secure && !connector_.options_.tls)
-      parsed =
-          Error(Code::kMalformed, "'" + shown_url_ + "': this program speaks no TLS: use ws://");
+      parsed = Error(Code::kMalformed,
+                     "'" + shown_url_ + "': this program has no TLS support: use ws://");
     if (!parsed.ok()) {
       connector_.executor_.post([weak = weak_from_this(), error = parsed.error()] {
         if (const auto self = weak.lock()) self->finish(error);
@@ -97,12 +99,9 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     }
     url_ = *std::move(parsed);
     timer_ = connector_.executor_.after(connector_.options_.connect_timeout, [this] {
-      finish(Error(Code::kTimeout, "the hub at " + shown_url_ + " did not answer in time"));
+      finish(Error(Code::kTimeout, "the hub at " + shown_url_ + " timed out during the handshake"));
     });
-    connecting_ = connector_.network_.connect(url_.address, [this](auto stream) {
-      const auto self = shared_from_this();
-      on_connected(std::move(stream));
-    });
+    dial();
   }
 
   /// Whether `done` is still to be called.
@@ -110,16 +109,37 @@ class WebSocketConnector::Attempt final : public StreamEvents,
 
   void on_bytes(ByteView bytes) override {
     const auto self = shared_from_this();
-    const auto state = parser_.feed(bytes);
+    const auto state = parser_->feed(bytes);
     judge(state, bytes);
   }
   void on_drained() override {}
   void on_closed(const std::string&) override {
     const auto self = shared_from_this();
-    judge(parser_.feed_end(), {});
+    judge(parser_->feed_end(), {});
   }
 
  private:
+  void dial() {
+    parser_.emplace();
+    connecting_ = connector_.network_.connect(url_.address, [this](auto stream) {
+      const auto self = shared_from_this();
+      on_connected(std::move(stream));
+    });
+  }
+
+  /// A proxy that serves the hub below "/prefix/" answers "/prefix" with a redirect or a 404.
+  /// Returns true if the attempt starts again with the slash.
+  bool retry_with_slash() {
+    const int status = parser_->status();
+    const std::string path = without_query(url_.target);
+    if (status / 100 != 3 && status != 404) return false;
+    if (path.ends_with('/') || path.ends_with("/sync")) return false;
+    url_.target.insert(path.size(), "/");
+    stream_.reset();
+    dial();
+    return true;
+  }
+
   void on_connected(Result<std::unique_ptr<Stream>> stream) {
     if (!stream.ok()) {
       const Error& error = stream.error();
@@ -134,8 +154,8 @@ class WebSocketConnector::Attempt final : public StreamEvents,
         *std::move(stream), url_.host, [this](Result<std::unique_ptr<Stream>> secured) {
           const auto self = shared_from_this();
           if (secured.ok()) return ask(*std::move(secured));
-          finish(Error(secured.error().code(), "no safe connection to the hub at " + shown_url_ +
-                                                   ": " + secured.error().message()));
+          finish(Error(secured.error().code(), "cannot establish TLS with the hub at " +
+                                                   shown_url_ + ": " + secured.error().message()));
         });
   }
 
@@ -151,12 +171,11 @@ class WebSocketConnector::Attempt final : public StreamEvents,
     if (state == ResponseParser::State::kMore) return;
     if (state == ResponseParser::State::kFailed) {
       finish(Error(Code::kUnavailable,
-                   "what listens at " + shown_url_ + " is not a hub: " + parser_.failure()));
-    } else if (parser_.status() != 101) {
-      finish(refusal());
-    } else if (const auto fault = check_accepted(parser_.headers(), key_, subprotocol_)) {
-      finish(
-          Error(Code::kUnavailable, "what listens at " + shown_url_ + " is not a hub: " + *fault));
+                   "the server at " + shown_url_ + " is not a hub: " + parser_->failure()));
+    } else if (parser_->status() != 101) {
+      if (!retry_with_slash()) finish(refusal());
+    } else if (const auto fault = check_accepted(parser_->headers(), key_, subprotocol_)) {
+      finish(Error(Code::kUnavailable, "the server at " + shown_url_ + " is not a hub: " + *fault));
     } else {
       const ConnectorOptions& options = connector_.options_;
       finish(make_websocket(connector_.executor_, connector_.websockets_, std::move(stream_),
@@ -170,11 +189,12 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   /// Whatever the status: what answers may be a proxy or a captive portal in the hub's place.
   Error refusal() const {
     std::string message = "the hub at " + shown_url_ + " answered " +
-                          std::to_string(parser_.status()) + ' ' +
-                          std::string(status_phrase(parser_.status()));
-    const std::string& body = parser_.body();
+                          std::to_string(parser_->status()) + ' ' +
+                          std::string(status_phrase(parser_->status()));
+    const std::string body = parser_->body();
     const std::string line = body.substr(0, body.find_first_of("\r\n"));
-    if (!line.empty()) message += ": " + line;
+    // A proxy's error page adds nothing to the status.
+    if (!line.empty() && !line.starts_with('<')) message += ": " + line;
     return {Code::kUnavailable, std::move(message)};
   }
 
@@ -196,7 +216,7 @@ class WebSocketConnector::Attempt final : public StreamEvents,
   Handle connecting_;
   std::unique_ptr<Stream> stream_;
   std::string key_;
-  ResponseParser parser_;
+  std::optional<ResponseParser> parser_;
 };
 
 WebSocketConnector::WebSocketConnector(Executor& executor, Network& network, Random& random,

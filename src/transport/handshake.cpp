@@ -99,15 +99,17 @@ std::optional<Response> check_upgrade(const Request& request) {
   const Headers& headers = request.headers;
   if (request.method != "GET" || request.minor_version == 0 ||
       !headers.has_token("Connection", "upgrade")) {
-    return Response::text(400, "a WebSocket begins with GET, HTTP/1.1 and Connection: Upgrade");
+    return Response::text(400,
+                          "invalid WebSocket request: expected GET, HTTP/1.1 and Connection: "
+                          "Upgrade; a proxy must forward them");
   }
   if (headers.find("Sec-WebSocket-Version") != "13") {
-    Response response = Response::text(426, "only version 13 of WebSocket is spoken here");
+    Response response = Response::text(426, "unsupported Sec-WebSocket-Version: expected 13");
     response.headers.add("Sec-WebSocket-Version", "13");
     return response;
   }
   if (headers.count("Sec-WebSocket-Key") != 1 || !is_key(*headers.find("Sec-WebSocket-Key")))
-    return Response::text(400, "a WebSocket needs a Sec-WebSocket-Key of 16 bytes in base64");
+    return Response::text(400, "invalid Sec-WebSocket-Key: expected 16 bytes in base64");
   return std::nullopt;
 }
 
@@ -159,14 +161,14 @@ std::string upgrade_request(std::string_view host, std::string_view target, std:
 std::optional<std::string> check_accepted(const Headers& headers, std::string_view key,
                                           std::string_view subprotocol) {
   if (!headers.has_token("Upgrade", "websocket") || !headers.has_token("Connection", "upgrade"))
-    return "it switched to something that is not a WebSocket";
+    return "it upgraded to a protocol other than WebSocket";
   if (headers.find("Sec-WebSocket-Accept") != accept_key(key))
-    return "its Sec-WebSocket-Accept does not fit the key that was sent";
+    return "its Sec-WebSocket-Accept does not match the key that was sent";
   if (headers.count("Sec-WebSocket-Extensions") > 0)
     return "it uses an extension that was not offered";
   const auto chosen = headers.find("Sec-WebSocket-Protocol").value_or("");
   if (chosen != subprotocol) {
-    return "it speaks the subprotocol '" + std::string(chosen) + "' instead of '" +
+    return "it selected the subprotocol '" + std::string(chosen) + "' instead of '" +
            std::string(subprotocol) + "'";
   }
   return std::nullopt;

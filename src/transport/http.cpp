@@ -32,7 +32,7 @@ struct Phrase {
   std::string_view phrase;
 };
 
-constexpr std::array<Phrase, 31> kPhrases{{
+constexpr std::array<Phrase, 32> kPhrases{{
     {101, "Switching Protocols"},
     {200, "OK"},
     {201, "Created"},
@@ -52,6 +52,7 @@ constexpr std::array<Phrase, 31> kPhrases{{
     {409, "Conflict"},
     {410, "Gone"},
     {411, "Length Required"},
+    {412, "Precondition Failed"},
     {413, "Content Too Large"},
     {415, "Unsupported Media Type"},
     {422, "Unprocessable Content"},
@@ -198,7 +199,7 @@ Result<std::string> percent_decode(std::string_view text) {
     const int high = at + 2 < text.size() ? hex_digit(text[at + 1]) : -1;
     const int low = at + 2 < text.size() ? hex_digit(text[at + 2]) : -1;
     if (high < 0 || low < 0) {
-      return Error(Code::kMalformed, "bad percent-encoding at byte " + std::to_string(at) +
+      return Error(Code::kMalformed, "invalid percent-encoding at byte " + std::to_string(at) +
                                          ": a % must be followed by two hexadecimal digits");
     }
     decoded += static_cast<char>(high * 16 + low);

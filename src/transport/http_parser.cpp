@@ -1,238 +1,315 @@
-// The state machines that read HTTP/1.1. See http_parser.hpp for what they refuse and why.
 #include "transport/http_parser.hpp"
 
 #include <algorithm>
+#include <boost/beast/http/basic_parser.hpp>
+#include <limits>
 
 namespace syncline::transport {
 namespace {
 
-bool is_token_char(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
-}
+namespace beast = boost::beast;
+using BeastError = beast::http::error;
 
-bool is_token(std::string_view text) {
-  return !text.empty() && std::ranges::all_of(text, is_token_char);
-}
+Response bad_request(std::string_view why) { return Response::text(400, why); }
 
-bool is_control(char c) {
-  const auto byte = static_cast<unsigned char>(c);
-  return (byte < 0x20 && c != '\t') || byte == 0x7F;
-}
-
-bool is_visible(char c) { return c > 0x20 && c < 0x7F; }
-
-std::optional<std::size_t> parse_length(std::string_view digits) {
-  // 18 digits never overflow, and no limit of ours is near them.
-  if (digits.empty() || digits.size() > 18) return std::nullopt;
-  std::size_t value = 0;
-  for (const char c : digits) {
-    if (c < '0' || c > '9') return std::nullopt;
-    value = value * 10 + static_cast<std::size_t>(c - '0');
-  }
-  return value;
+Response rejection_for(const beast::error_code& error) {
+  if (error == BeastError::bad_method || error == BeastError::bad_target ||
+      error == BeastError::bad_version)
+    return bad_request("invalid request line: expected METHOD /PATH HTTP/1.1");
+  if (error == BeastError::bad_chunk || error == BeastError::bad_chunk_extension)
+    return bad_request("invalid chunked body: expected a hexadecimal size, CRLF, the data, CRLF");
+  return bad_request("invalid HTTP request: " + error.message());
 }
 
 }  // namespace
 
-// The head.
+/// Hands Beast whole heads and whole lines only. Beast does not buffer input, and version 1.81
+/// fails an assertion if the last chunk arrives byte by byte.
+template <bool kIsRequest>
+class MessageReader final : public beast::http::basic_parser<kIsRequest> {
+ public:
+  /// What has been parsed.
+  struct Message {
+    std::string method;
+    std::string target;
+    int status = 0;
+    int minor_version = 1;
+    Headers headers;
+    Bytes body;
+    std::uint64_t announced_body_bytes = 0;
+  };
 
-HeadReader::State HeadReader::feed(ByteView& input) {
-  if (failure_) return State::kFailed;
-  while (!input.empty()) {
-    const char c = static_cast<char>(input.front());
-    input = input.subspan(1);
-    if (++bytes_ > tuning::kHeadBytesMax) {
-      return fail(431, "the request head is larger than " + std::to_string(tuning::kHeadBytesMax) +
-                           " bytes");
+  MessageReader() {
+    this->header_limit(tuning::kHeadBytesMax);
+    this->body_limit(boost::none);
+  }
+
+  /// Consumes at most the head, one line of chunk framing, or one run of body bytes. Returns the
+  /// response for invalid input. REQUIRES: `input` is not empty, and the message is not done.
+  std::optional<Response> step(ByteView& input) {
+    if (data_left_ > 0) {
+      beast::error_code error;
+      input =
+          input.subspan(this->put(boost::asio::const_buffer(input.data(), input.size()), error));
+      return error ? std::optional(rejection_for(error)) : std::nullopt;
     }
-    if (carriage_return_) {
-      if (c != '\n') return fail(400, "a carriage return without a line feed");
-      carriage_return_ = false;
-      if (const State state = end_of_line(); state != State::kMore) return state;
-    } else if (c == '\r') {
-      carriage_return_ = true;
-    } else if (is_control(c) || (start_line_.empty() && static_cast<unsigned char>(c) >= 0x80)) {
-      return fail(400, "this is not HTTP: byte " + std::to_string(bytes_ - 1) +
-                           " is not allowed in a request");
-    } else {
-      line_ += c;
+    while (!input.empty()) {
+      const char c = static_cast<char>(input.front());
+      input = input.subspan(1);
+      if (auto rejection = append(c)) return rejection;
+      if (c == '\n') return end_line();
     }
+    return std::nullopt;
   }
-  return State::kMore;
-}
 
-HeadReader::State HeadReader::end_of_line() {
-  const std::string line = std::exchange(line_, {});
-  if (start_line_.empty()) {
-    // RFC 9112 2.2 asks to ignore an empty line before a request: old clients end bodies with one.
-    if (line.empty()) return State::kMore;
-    start_line_ = line;
-    return State::kMore;
+  /// Parses the complete lines of an unfinished head, ignoring errors.
+  void salvage_head() {
+    if (this->got_some() || line_start_ == 0) return;
+    lines_.resize(line_start_);
+    lines_ += "\r\n";
+    (void)parse_lines();
   }
-  if (line.empty()) return State::kDone;
-  if (line.front() == ' ' || line.front() == '\t') return fail(400, "folded headers are refused");
-  if (headers_.size() == tuning::kHeadersMax) {
-    return fail(431, "more than " + std::to_string(tuning::kHeadersMax) + " headers");
-  }
-  const auto colon = line.find(':');
-  if (colon == std::string::npos || !is_token(std::string_view(line).substr(0, colon))) {
-    return fail(400, "a header without a proper name");
-  }
-  const auto first = line.find_first_not_of(" \t", colon + 1);
-  const auto last = line.find_last_not_of(" \t");
-  headers_.add(line.substr(0, colon),
-               first == std::string::npos ? std::string() : line.substr(first, last - first + 1));
-  return State::kMore;
-}
 
-HeadReader::State HeadReader::fail(int status, std::string_view why) {
-  failure_ = Response::text(status, why);
-  return State::kFailed;
-}
+  bool started() const { return this->got_some() || !lines_.empty(); }
+  Message& message() { return message_; }
 
-// Requests.
+ private:
+  std::optional<Response> append(char c) {
+    if (++line_bytes_ > tuning::kHeadBytesMax)
+      return Response::text(
+          431,
+          std::string(this->is_header_done() ? "a chunk header or trailer" : "the request head") +
+              " exceeds " + std::to_string(tuning::kHeadBytesMax) + " bytes: send shorter headers");
+    // Checked byte by byte, so that a TLS handshake fails at once instead of timing out.
+    const auto byte = static_cast<unsigned char>(c);
+    const bool control = (byte < 0x20 && c != '\t' && c != '\r' && c != '\n') || byte == 0x7F;
+    const bool in_request_line = kIsRequest && line_start_ == 0 && !this->is_header_done();
+    if (control || (byte >= 0x80 && in_request_line))
+      return bad_request("invalid byte " + percent_encode({&c, 1}) +
+                         " in the request: expected plain HTTP with a percent-encoded path");
+    if (lines_.ends_with('\r') != (c == '\n'))
+      return bad_request("invalid line ending: expected CRLF");
+    if ((c == ' ' || c == '\t') && line_start_ > 0 && lines_.size() == line_start_)
+      return bad_request("folded header: send each header on one line");
+    lines_ += c;
+    return std::nullopt;
+  }
+
+  std::optional<Response> end_line() {
+    const bool empty = lines_.size() - line_start_ == 2;
+    if (this->is_header_done() || (empty && line_start_ > 0)) return parse_lines();
+    // RFC 9112 2.2: ignore empty lines before a message.
+    if (empty) lines_.clear();
+    line_start_ = lines_.size();
+    return std::nullopt;
+  }
+
+  std::optional<Response> parse_lines() {
+    beast::error_code error;
+    this->put(boost::asio::const_buffer(lines_.data(), lines_.size()), error);
+    if (error == BeastError::need_more && this->is_header_done()) {
+      line_start_ = lines_.size();
+      return std::nullopt;
+    }
+    if (error == BeastError::bad_version && has_other_version())
+      return Response::text(505, "unsupported HTTP version: use HTTP/1.1");
+    if (error) return rejection_for(error);
+    lines_.clear();
+    line_start_ = line_bytes_ = 0;
+    return std::nullopt;
+  }
+
+  bool has_other_version() const {
+    const std::string_view line = std::string_view(lines_).substr(0, lines_.find('\r'));
+    return line.substr(line.rfind(' ') + 1).starts_with("HTTP/");
+  }
+
+  std::size_t take_data(beast::string_view data) {
+    message_.body.insert(message_.body.end(), data.begin(), data.end());
+    data_left_ -= data.size();
+    return data.size();
+  }
+
+  void announce(std::uint64_t bytes) {
+    data_left_ = bytes;
+    std::uint64_t& total = message_.announced_body_bytes;
+    total += std::min(bytes, std::numeric_limits<std::uint64_t>::max() - total);
+  }
+
+  void on_request_impl(beast::http::verb, beast::string_view method, beast::string_view target,
+                       int version, beast::error_code&) override {
+    message_.method.assign(method.data(), method.size());
+    message_.target.assign(target.data(), target.size());
+    message_.minor_version = version % 10;
+  }
+  void on_response_impl(int status, beast::string_view, int, beast::error_code&) override {
+    message_.status = status;
+  }
+  void on_field_impl(beast::http::field, beast::string_view name, beast::string_view value,
+                     beast::error_code&) override {
+    // Trailers are dropped: the request was admitted by its head.
+    if (this->is_header_done()) return;
+    message_.headers.add({name.data(), name.size()}, {value.data(), value.size()});
+  }
+  void on_header_impl(beast::error_code&) override {
+    if (this->is_done() || this->chunked()) return;
+    announce(this->content_length().value_or(std::numeric_limits<std::uint64_t>::max()));
+  }
+  void on_body_init_impl(const boost::optional<std::uint64_t>&, beast::error_code&) override {}
+  std::size_t on_body_impl(beast::string_view data, beast::error_code&) override {
+    return take_data(data);
+  }
+  void on_chunk_header_impl(std::uint64_t size, beast::string_view, beast::error_code&) override {
+    announce(size);
+  }
+  std::size_t on_chunk_body_impl(std::uint64_t, beast::string_view data,
+                                 beast::error_code&) override {
+    return take_data(data);
+  }
+  void on_finish_impl(beast::error_code&) override {}
+
+  Message message_;
+  /// Input that Beast has not consumed yet, and where its last line starts.
+  std::string lines_;
+  std::size_t line_start_ = 0;
+  /// As lines_.size(), but including skipped empty lines.
+  std::size_t line_bytes_ = 0;
+  /// Of the body, or of the current chunk.
+  std::uint64_t data_left_ = 0;
+};
+
+// ---- requests -----------------------------------------------------------------------------------
+
+RequestParser::RequestParser(std::size_t body_bytes_max) : body_bytes_max_(body_bytes_max) {}
+RequestParser::~RequestParser() = default;
 
 RequestParser::State RequestParser::feed(ByteView& input) {
   if (failure_) return State::kFailed;
-  if (!in_body_) {
-    switch (head_.feed(input)) {
-      case HeadReader::State::kMore:
-        return State::kMore;
-      case HeadReader::State::kFailed:
-        failure_ = head_.failure();
-        return State::kFailed;
-      case HeadReader::State::kDone:
-        if (const State state = begin(); state != State::kMore) return state;
-    }
+  while (!input.empty()) {
+    if (!reader_) reader_ = std::make_unique<MessageReader<true>>();
+    if (auto rejection = reader_->step(input)) return fail(std::move(*rejection));
+    if (!reader_->is_header_done()) continue;
+    if (!has_head_ && begin_body() == State::kFailed) return State::kFailed;
+    if (reader_->message().announced_body_bytes > body_bytes_max_)
+      return fail(Response::text(413, "the request body exceeds " +
+                                          std::to_string(body_bytes_max_) +
+                                          " bytes: send the content in several requests"));
+    if (reader_->is_done()) return State::kRequest;
   }
-  const auto taken = input.first(std::min(input.size(), body_left_));
-  request_.body.insert(request_.body.end(), taken.begin(), taken.end());
-  body_left_ -= taken.size();
-  input = input.subspan(taken.size());
-  return body_left_ == 0 ? State::kRequest : State::kMore;
-}
-
-Request RequestParser::take() {
-  SYNCLINE_CHECK(in_body_ && body_left_ == 0, "take() of an unfinished request");
-  in_body_ = false;
-  expects_continue_ = false;
-  head_.reset();
-  return std::exchange(request_, {});
-}
-
-/// The head is complete: judges it. kMore: the body follows.
-RequestParser::State RequestParser::begin() {
-  if (const State state = parse_start_line(); state != State::kMore) return state;
-  request_.headers = std::move(head_.headers());
-  if (const State state = parse_framing(); state != State::kMore) return state;
-  in_body_ = true;
-  expects_continue_ = body_left_ > 0 && request_.minor_version > 0 &&
-                      request_.headers.has_token("Expect", "100-continue");
   return State::kMore;
 }
 
-RequestParser::State RequestParser::parse_start_line() {
-  const std::string_view line = head_.start_line();
-  const auto first = line.find(' ');
-  const auto last = line.rfind(' ');
-  if (first == std::string_view::npos || first == last || !is_token(line.substr(0, first))) {
-    return fail(400, "this is not an HTTP request");
-  }
-  const std::string_view version = line.substr(last + 1);
-  if (version != "HTTP/1.1" && version != "HTTP/1.0") {
-    return version.starts_with("HTTP/") ? fail(505, "only HTTP/1.1 is spoken here")
-                                        : fail(400, "this is not an HTTP request");
-  }
-  request_.method = line.substr(0, first);
-  request_.minor_version = version.back() - '0';
+Request RequestParser::take() {
+  SYNCLINE_CHECK(reader_ && reader_->is_done(), "take() of an unfinished request");
+  request_.body = std::move(reader_->message().body);
+  reader_.reset();
+  has_head_ = expects_continue_ = false;
+  return std::exchange(request_, {});
+}
 
-  std::string_view target = line.substr(first + 1, last - first - 1);
-  // The absolute form, which proxies send: its authority repeats the Host header.
+bool RequestParser::started() const { return reader_ && reader_->started(); }
+
+std::size_t RequestParser::announced_body_bytes() const {
+  return reader_ ? reader_->message().announced_body_bytes : 0;
+}
+
+void RequestParser::abandon() {
+  if (has_head_ || !reader_) return;
+  reader_->salvage_head();
+  request_.method = reader_->message().method;
+  request_.headers = reader_->message().headers;
+}
+
+RequestParser::State RequestParser::begin_body() {
+  auto& message = reader_->message();
+  has_head_ = true;
+  request_.method = std::move(message.method);
+  request_.minor_version = message.minor_version;
+  request_.headers = std::move(message.headers);
+  if (auto rejection = read_target(message.target)) return fail(std::move(*rejection));
+  if (auto rejection = check_framing()) return fail(std::move(*rejection));
+  expects_continue_ =
+      request_.minor_version > 0 && request_.headers.has_token("Expect", "100-continue");
+  return State::kMore;
+}
+
+std::optional<Response> RequestParser::read_target(std::string_view target) {
+  // Proxies send the absolute form, whose authority repeats the Host header.
   for (const std::string_view scheme : {"http://", "ws://"}) {
     if (!target.starts_with(scheme)) continue;
     const auto slash = target.find('/', scheme.size());
     target = slash == std::string_view::npos ? "/" : target.substr(slash);
   }
-  if (!target.starts_with('/') || !std::ranges::all_of(target, is_visible)) {
-    return fail(400, "the request target must be a path");
-  }
+  if (!target.starts_with('/'))
+    return bad_request("invalid request target: expected a path that starts with /");
   const auto question = target.find('?');
   request_.path = target.substr(0, question);
   if (question != std::string_view::npos) request_.query = target.substr(question + 1);
-  return State::kMore;
+  return std::nullopt;
 }
 
-RequestParser::State RequestParser::parse_framing() {
+/// Rejects what Beast accepts but a proxy might read differently.
+std::optional<Response> RequestParser::check_framing() const {
   const Headers& headers = request_.headers;
+  if (headers.size() > tuning::kHeadersMax)
+    return Response::text(431, "the request has " + std::to_string(headers.size()) +
+                                   " headers, but the limit is " +
+                                   std::to_string(tuning::kHeadersMax));
   const std::size_t hosts = headers.count("Host");
-  if (hosts > 1 || (hosts == 0 && request_.minor_version > 0)) {
-    return fail(400, "a request needs exactly one Host header");
-  }
-  const std::size_t lengths = headers.count("Content-Length");
-  if (headers.count("Transfer-Encoding") > 0) {
-    return lengths > 0 ? fail(400, "both Content-Length and Transfer-Encoding")
-                       : fail(411, "chunked bodies are not taken: send a Content-Length");
-  }
-  body_left_ = 0;
-  if (lengths == 0) return State::kMore;
-  const auto length = parse_length(*headers.find("Content-Length"));
-  if (lengths > 1 || !length) return fail(400, "a bad Content-Length");
-  if (*length > body_bytes_max_) {
-    return fail(413, "the body is larger than " + std::to_string(body_bytes_max_) + " bytes");
-  }
-  body_left_ = *length;
-  return State::kMore;
+  if (hosts > 1 || (hosts == 0 && request_.minor_version > 0))
+    return bad_request("the request has " + std::to_string(hosts) +
+                       " Host headers: send exactly one");
+  const std::size_t lengths = headers.tokens("Content-Length").size();
+  if (lengths > 1) return bad_request("repeated Content-Length: send one value");
+  if (headers.count("Transfer-Encoding") == 0) return std::nullopt;
+  if (lengths > 0 || request_.minor_version == 0)
+    return bad_request("Transfer-Encoding requires HTTP/1.1 and no Content-Length");
+  if (headers.count("Transfer-Encoding") > 1 ||
+      !equal_nocase(headers.find("Transfer-Encoding").value_or(""), "chunked"))
+    return Response::text(501,
+                          "unsupported Transfer-Encoding: use chunked alone, or Content-Length");
+  return std::nullopt;
 }
 
-RequestParser::State RequestParser::fail(int status, std::string_view why) {
-  failure_ = Response::text(status, why);
+RequestParser::State RequestParser::fail(Response response) {
+  abandon();
+  failure_ = std::move(response);
   return State::kFailed;
 }
 
-// Responses.
+// ---- responses ----------------------------------------------------------------------------------
+
+ResponseParser::ResponseParser() : reader_(std::make_unique<MessageReader<false>>()) {}
+ResponseParser::~ResponseParser() = default;
 
 ResponseParser::State ResponseParser::feed(ByteView& input) {
   if (!failure_.empty()) return State::kFailed;
-  while (!in_body_) {
-    switch (head_.feed(input)) {
-      case HeadReader::State::kMore:
-        return State::kMore;
-      case HeadReader::State::kFailed:
-        return fail("it did not answer with HTTP");
-      case HeadReader::State::kDone:
-        if (const State state = begin(); state != State::kMore) return state;
-    }
+  while (!reader_->is_done() && reader_->message().body.size() < tuning::kRefusalBytesMax) {
+    if (input.empty()) return State::kMore;
+    const bool invalid = reader_->step(input).has_value();
+    // The body only explains a rejection, so a damaged one is used as far as it goes.
+    if (invalid && reader_->is_header_done()) break;
+    if (invalid || (reader_->is_header_done() && status() < 100))
+      return fail("the response is not HTTP");
+    // Interim responses (100, 103) precede the final one.
+    if (reader_->is_done() && status() < 200 && status() != 101)
+      reader_ = std::make_unique<MessageReader<false>>();
   }
-  const auto taken = input.first(std::min(input.size(), body_left_));
-  body_ += text_of(taken);
-  body_left_ -= taken.size();
-  input = input.subspan(taken.size());
-  return body_left_ == 0 ? State::kDone : State::kMore;
+  return State::kDone;
 }
 
 ResponseParser::State ResponseParser::feed_end() {
   if (!failure_.empty()) return State::kFailed;
-  return in_body_ ? State::kDone : fail("it ended the connection without an answer");
+  return reader_->is_header_done() ? State::kDone
+                                   : fail("the connection was closed without a response");
 }
 
-ResponseParser::State ResponseParser::begin() {
-  const std::string& line = head_.start_line();
-  const bool is_http = line.starts_with("HTTP/1.") && line.size() >= 12 && line[8] == ' ';
-  const auto status = is_http ? parse_length(std::string_view(line).substr(9, 3)) : std::nullopt;
-  if (!status || *status < 100) return fail("it did not answer with HTTP");
-  status_ = static_cast<int>(*status);
-  headers_ = std::move(head_.headers());
-  if (status_ == 101) return State::kDone;
-  head_.reset();
-  // Interim responses (100, 103) precede the one that counts.
-  if (status_ < 200) return State::kMore;
+int ResponseParser::status() const { return reader_->message().status; }
 
-  const auto header = headers_.find("Content-Length");
-  const auto length = header ? parse_length(*header) : std::nullopt;
-  body_left_ = std::min(length.value_or(tuning::kRefusalBytesMax), tuning::kRefusalBytesMax);
-  in_body_ = true;
-  return State::kMore;
+const Headers& ResponseParser::headers() const { return reader_->message().headers; }
+
+std::string ResponseParser::body() const {
+  return std::string(text_of(reader_->message().body).substr(0, tuning::kRefusalBytesMax));
 }
 
 ResponseParser::State ResponseParser::fail(std::string why) {

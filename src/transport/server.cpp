@@ -24,9 +24,9 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     wait_for(Wait::kHead);
   }
 
-  void refuse(const Response& response) {
+  void refuse(Response response) {
     stream_->set_events(this);
-    reply(response, false);
+    reject(std::move(response));
   }
 
   void on_bytes(ByteView bytes) override {
@@ -42,9 +42,17 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
 
   void on_drained() override {
     moved_ = true;
-    if (state_ == State::kLingering) return wait_for(Wait::kEnd);
+    if (state_ == State::kLingering)
+      return input_ended_ ? server_.drop(this) : wait_for(Wait::kEnd);
     if (std::exchange(unread_, false)) next_request();
   }
+
+  bool on_input_ended() override {
+    input_ended_ = true;
+    if (state_ == State::kReading) finish_input();
+    return state_ == State::kAnswering || stream_->queued_bytes() > 0;
+  }
+
   void on_closed(const std::string&) override { server_.drop(this); }
 
   /// The server stops: a request under way is still answered, everything else ends now.
@@ -63,20 +71,25 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     while (state_ == State::kReading && stream_) {
       const auto state = parser_.feed(input);
       if (state == RequestParser::State::kMore) {
-        if (const auto refusal = refuse_body()) {
-          reply(*refusal, false);
+        if (input_ended_) {
+          finish_input();
+          if (stream_->queued_bytes() == 0) server_.drop(this);
+          break;
+        }
+        if (auto refusal = refuse_body()) {
+          reject(std::move(*refusal));
           break;
         }
         if (parser_.take_expects_continue())
           stream_->write(view_of("HTTP/1.1 100 Continue\r\n\r\n"));
-        wait_for(parser_.in_body()   ? Wait::kBody
+        wait_for(parser_.has_head()  ? Wait::kBody
                  : parser_.started() ? Wait::kHead
                  : answered_         ? Wait::kNextRequest
                                      : Wait::kHead);
         break;
       }
       if (state == RequestParser::State::kFailed) {
-        reply(parser_.failure(), false);
+        reject(parser_.failure());
       } else {
         answer(parser_.take(), input);
       }
@@ -85,18 +98,30 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     if (state_ == State::kAnswering) ahead_.assign(input.begin(), input.end());
   }
 
-  /// Strangers fill no memory.
+  /// Ends the connection after a half-close, once every complete request has been answered.
+  void finish_input() {
+    if (!parser_.started()) return linger();
+    reject(Response::text(400, "incomplete request: the connection was closed before its end"));
+  }
+
+  /// Asks the handler before a large body is buffered.
   std::optional<Response> refuse_body() {
-    if (!parser_.in_body()) body_allowed_ = false;
-    if (body_allowed_ || !parser_.in_body() || parser_.body_left() <= tuning::kStrangerBytesMax)
-      return std::nullopt;
-    body_allowed_ = true;
-    return server_.handler_.refuse_body(parser_.head(), parser_.body_left(), body_coming_);
+    const std::size_t announced = parser_.announced_body_bytes();
+    if (announced <= body_bytes_allowed_) return std::nullopt;
+    // The size of a chunked body is unknown, so its allowance doubles.
+    const bool chunked = parser_.head().headers.count("Transfer-Encoding") > 0;
+    body_bytes_allowed_ =
+        chunked ? std::min(2 * announced, server_.options_.body_bytes_max) : announced;
+    body_coming_.reset();
+    Request head = parser_.head();
+    head.peer = stream_->peer();
+    return server_.handler_.refuse_body(head, body_bytes_allowed_, body_coming_);
   }
 
   void answer(Request request, ByteView& input) {
-    body_allowed_ = false;
+    body_bytes_allowed_ = tuning::kStrangerBytesMax;
     body_coming_.reset();
+    request_headers_ = request.headers;
     request.peer = stream_->peer();
     request.peer_is_loopback = stream_->peer_is_loopback();
     if (wants_websocket(request)) {
@@ -112,15 +137,15 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     server_.handler_.handle(std::move(request),
                             [weak = weak_from_this(), turn = ++turn_](Response response) {
                               const auto self = weak.lock();
-                              if (self) self->answered(turn, response);
+                              if (self) self->answered(turn, std::move(response));
                             });
   }
 
-  void answered(std::uint64_t turn, const Response& response) {
+  void answered(std::uint64_t turn, Response response) {
     if (turn != turn_ || state_ != State::kAnswering) return;
     ++turn_;
     answered_ = true;
-    reply(response, keep_alive_ && !server_.shutting_down_);
+    reply(std::move(response), keep_alive_ && !server_.shutting_down_);
     if (state_ != State::kAnswering) return;
     // Whoever asks on and on has to read what comes.
     unread_ = stream_->queued_bytes() > tuning::kUnreadBytesMax;
@@ -136,13 +161,31 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     read(ahead);
   }
 
-  void reply(const Response& response, bool keep_alive) {
+  /// Answers a request that was not read completely, and ends the connection.
+  void reject(Response response) {
+    parser_.abandon();
+    without_body_ = parser_.head().method == "HEAD";
+    server_.handler_.add_headers(parser_.head().headers, parser_.has_head(), response);
+    send(response, false);
+  }
+
+  /// Answers the request that answer() took.
+  void reply(Response response, bool keep_alive) {
+    server_.handler_.add_headers(std::exchange(request_headers_, {}), true, response);
+    send(response, keep_alive);
+  }
+
+  void send(const Response& response, bool keep_alive) {
     const std::size_t length = response.body ? response.body->size() : 0;
     stream_->write(view_of(response_head(response, length, keep_alive)));
     if (length > 0 && !without_body_) stream_->write(response.body);
     without_body_ = false;
-    if (keep_alive) return;
+    if (!keep_alive) linger();
+  }
+
+  void linger() {
     state_ = State::kLingering;
+    body_coming_.reset();
     ahead_ = {};
     stream_->pause(false);
     stream_->finish();
@@ -152,6 +195,10 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
   void upgrade(const Request& request, ByteView& input) {
     if (const auto fault = check_upgrade(request)) {
       reply(*fault, false);
+      return;
+    }
+    if (input_ended_) {
+      reply(Response::text(400, "cannot open a WebSocket on a half-closed connection"), false);
       return;
     }
     if (server_.shutting_down_) {
@@ -206,7 +253,7 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     if (queued < queued_ || (moved_ && wait == Wait::kBody)) {
       wait_for(wait);
     } else if (parser_.started() && state_ != State::kLingering) {
-      reply(Response::text(408, "the request did not arrive in time"), false);
+      reject(Response::text(408, "timed out waiting for the rest of the request"));
     } else {
       server_.drop(this);
     }
@@ -218,7 +265,12 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
   State state_ = State::kReading;
   bool reading_ = false;
   bool answered_ = false;
-  bool body_allowed_ = false;  ///< of the request that is coming
+  /// The client has half-closed the connection.
+  bool input_ended_ = false;
+  /// Of the request that is being answered.
+  Headers request_headers_;
+  /// How large the current body may grow before the handler is asked.
+  std::size_t body_bytes_allowed_ = tuning::kStrangerBytesMax;
   Handle body_coming_;
   bool keep_alive_ = false;
   bool without_body_ = false;
@@ -276,7 +328,8 @@ void Server::serve(std::unique_ptr<Stream> stream) {
   if (shutting_down_) {
     exchange->refuse(Response::text(503, "the hub is shutting down: try again later"));
   } else if (stream_count() > options_.streams_max) {
-    exchange->refuse(Response::text(503, "the hub has as many connections as it takes"));
+    exchange->refuse(Response::text(503, "the limit of " + std::to_string(options_.streams_max) +
+                                             " connections is reached: try again later"));
   } else {
     exchange->start();
   }

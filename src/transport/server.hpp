@@ -48,13 +48,16 @@ class RequestHandler {
 
   virtual ~RequestHandler() = default;
   virtual void handle(Request request, Respond respond) = 0;
-  /// Asked once about a request whose body is larger than tuning::kStrangerBytesMax, before so many
-  /// bytes of it come. An answer ends the connection; nothing: it may come, and `coming` is ended
-  /// once it has, or the connection is gone.
+  /// Called before a body of more than tuning::kStrangerBytesMax is read, and again when a chunked
+  /// body outgrows `bytes`. A response rejects the request and closes the connection. Otherwise
+  /// `coming` is reset when the body has arrived, before the next call, or on disconnection.
   virtual std::optional<Response> refuse_body(const Request& /*head*/, std::size_t /*bytes*/,
                                               Handle& /*coming*/) {
     return std::nullopt;
   }
+  /// Called for every final response but a 101, including the server's own errors. `complete` is
+  /// false if `request` may lack headers because the head could not be parsed.
+  virtual void add_headers(const Headers& /*request*/, bool /*complete*/, Response& /*response*/) {}
   /// A well-formed WebSocket request.
   virtual Upgrade upgrade(const Request& request) = 0;
 };

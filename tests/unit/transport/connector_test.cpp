@@ -217,6 +217,18 @@ TEST_F(ConnectorTest, ARefusalIsAHubOutOfReachWithTheStatusInItsWordsAndNoToken)
   }
 }
 
+TEST_F(ConnectorTest, APathPrefixIsTriedOnceMoreWithASlash) {
+  handler_.status = 301;
+  listen();
+  const Handle attempt = connect("ws://127.0.0.1:4455/collab?token=secret");
+  executor_.run();
+  ASSERT_EQ(handler_.requests.size(), 2u);
+  EXPECT_EQ(handler_.requests[0].path, "/collab");
+  EXPECT_EQ(handler_.requests[1].path, "/collab/");
+  EXPECT_EQ(handler_.requests[1].query, "token=secret");
+  EXPECT_EQ(answers_, 1);
+}
+
 TEST_F(ConnectorTest, AnotherSubprotocolIsNotAccepted) {
   handler_.subprotocol = "other";
   listen();
@@ -236,8 +248,7 @@ TEST_F(ConnectorTest, SomethingElseThatListensIsNamed) {
   const Handle attempt = connect();
   executor_.run();
   EXPECT_EQ(code_, Code::kUnavailable);
-  EXPECT_NE(message_.find("is not a hub: it did not answer with HTTP"), std::string::npos)
-      << message_;
+  EXPECT_NE(message_.find("is not a hub: the response is not HTTP"), std::string::npos) << message_;
 }
 
 TEST_F(ConnectorTest, AStreamThatEndsWithoutAnAnswerFails) {
@@ -275,7 +286,7 @@ TEST_F(ConnectorTest, WhoeverIsNotTrustedHearsNothing) {
   executor_.run();
   EXPECT_EQ(code_, Code::kUnavailable);
   EXPECT_EQ(message_,
-            "no safe connection to the hub at wss://127.0.0.1:4455/sync: its certificate has "
+            "cannot establish TLS with the hub at wss://127.0.0.1:4455/sync: its certificate has "
             "expired");
   EXPECT_TRUE(handler_.requests.empty());
   EXPECT_EQ(server_.stream_count(), 0u);

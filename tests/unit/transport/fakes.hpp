@@ -124,6 +124,7 @@ struct Pipe {
       if (pipe->bytes.empty() && pipe->writer) pipe->writer->on_drained();
       schedule(pipe);
     } else if (pipe->finished && !std::exchange(pipe->ended, true)) {
+      if (pipe->writer && pipe->reader->on_input_ended()) return;
       std::exchange(pipe->reader, nullptr)->on_closed("the other side ended the stream");
     }
   }

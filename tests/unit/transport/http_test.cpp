@@ -118,11 +118,48 @@ TEST(HttpRequest, AmbiguousBodiesAreRefused) {
     for (const std::string& line : framing) text += line + "\r\n";
     return parse_every_way(text + "\r\n").at(0);
   };
-  EXPECT_EQ(status({"Transfer-Encoding: chunked"}), "411");
+  for (const char* coding : {"gzip", "gzip, chunked", "chunked, gzip", "identity", ""})
+    EXPECT_EQ(status({"Transfer-Encoding: " + std::string(coding)}), "501") << coding;
+  EXPECT_EQ(status({"Content-Length: 3", "Transfer-Encoding: chunked"}), "400");
+  EXPECT_EQ(status({"Transfer-Encoding: chunked", "Transfer-Encoding: chunked"}), "400");
+  EXPECT_EQ(parse_lines({"POST / HTTP/1.0", "Transfer-Encoding: chunked"}), Results{"400"});
   EXPECT_EQ(status({"Transfer-Encoding: chunked", "Content-Length: 3"}), "400");
   EXPECT_EQ(status({"Content-Length: 3", "Content-Length: 3"}), "400");
   for (const char* length : {"", "-1", "+1", "1a", "0x1", "1,1", "99999999999999999999"})
     EXPECT_EQ(status({"Content-Length: " + std::string(length)}), "400") << length;
+}
+
+Results parse_chunked(const std::string& body) {
+  return parse_lines({"PUT /a HTTP/1.1", "Host: h", "Transfer-Encoding: Chunked"}, body);
+}
+
+TEST(HttpRequest, ChunksAreJoinedAndTheNextRequestFollows) {
+  EXPECT_EQ(
+      parse_chunked(
+          "1\r\n4\r\nA\r\n\r\n0\r\n\r\n\x01xy\r\n0\r\n\r\nGET /b HTTP/1.1\r\nHost: h\r\n\r\n"),
+      (Results{"PUT /a||2|4\r\n0\r\n\r\n\x01xy", "GET /b||1|"}));
+  EXPECT_EQ(parse_chunked("0\r\n\r\n"), Results{"PUT /a||2|"});
+  EXPECT_EQ(parse_chunked("2\r\nhi\r\n"), Results{"more"});
+}
+
+TEST(HttpRequest, ChunkExtensionsAndTrailersAreIgnored) {
+  EXPECT_EQ(parse_chunked("02;a=\"b\";c\r\nhi\r\n000;d\r\nAuthorization: x\r\nDigest: y\r\n\r\n"),
+            Results{"PUT /a||2|hi"});
+}
+
+TEST(HttpRequest, InvalidChunksAreRejected) {
+  for (const char* body : {"x\r\n", "-1\r\n", "\r\n", "1\nx\n0\n\n", "1\r\ntoo long\r\n", "1 2\r\n",
+                           "10000000000000000\r\n", "0\r\nno colon\r\n\r\n", "0\r\n\n"})
+    EXPECT_EQ(parse_chunked(body), Results{"400"}) << body;
+}
+
+TEST(HttpRequest, ChunksCountTowardsTheBodyLimitBeforeTheyArrive) {
+  const std::string half = "32\r\n" + std::string(50, 'x') + "\r\n";
+  EXPECT_EQ(parse_chunked(half + half + "0\r\n\r\n"),
+            Results{"PUT /a||2|" + std::string(100, 'x')});
+  EXPECT_EQ(parse_chunked(half + half + "1\r\n"), Results{"413"});
+  EXPECT_EQ(parse_chunked(half + "ffffffffffffffff\r\n"), Results{"413"});
+  EXPECT_EQ(parse_chunked("1;" + std::string(tuning::kHeadBytesMax, 'x')), Results{"431"});
 }
 
 TEST(HttpRequest, LimitsHold) {
@@ -233,6 +270,11 @@ TEST(HttpClient, ARefusalIsReadWithItsBody) {
     EXPECT_EQ(answer.status, 403);
     EXPECT_EQ(answer.body, "no\n");
   }
+  EXPECT_EQ(
+      read_response("HTTP/1.1 403 X\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nno\r\n0\r\n\r\n",
+                    false, 48)
+          .body,
+      "no");
   EXPECT_EQ(read_response("HTTP/1.1 500 X\r\n\r\noops", true, 3).body, "oops");
   EXPECT_EQ(
       read_response("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 404 X\r\nContent-Length: 0\r\n\r\n",

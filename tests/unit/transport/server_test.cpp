@@ -115,6 +115,44 @@ TEST_F(ServerTest, AnAnswerToAClientThatLeftIsLost) {
   handler_.later.at(0)(Response::text(200, "done"));
 }
 
+TEST_F(ServerTest, RequestsBeforeAHalfCloseAreAnswered) {
+  RawPeer& peer = connect();
+  peer.send("GET /later HTTP/1.1\r\nHost: h\r\n\r\nGET /b HTTP/1.1\r\nHost: h\r\n\r\n");
+  peer.stream->finish();
+  executor_.run();
+  EXPECT_FALSE(peer.closed);
+  handler_.later.at(0)(Response::text(200, "done"));
+  executor_.run();
+  EXPECT_EQ(peer.text(), ok("done") + ok("/b"));
+  EXPECT_TRUE(peer.closed);
+  EXPECT_EQ(server_->stream_count(), 0u);
+}
+
+TEST_F(ServerTest, AHalfCloseDoesNotCutOffAQueuedResponse) {
+  handler_.large = 100'000;
+  for (const std::string connection : {"close", "keep-alive"}) {
+    RawPeer& peer = connect();
+    peer.stream->in().chunk = 1000;
+    peer.send("GET /large HTTP/1.1\r\nHost: h\r\nConnection: " + connection + "\r\n\r\n");
+    peer.stream->finish();
+    while (peer.received.size() < 50'000) ASSERT_TRUE(executor_.run_one());
+    EXPECT_EQ(server_->stream_count(), 1u);
+    executor_.run();
+    EXPECT_GT(peer.received.size(), 100'000u);
+    EXPECT_EQ(server_->stream_count(), 0u);
+  }
+}
+
+TEST_F(ServerTest, ARequestCutOffByAHalfCloseGets400) {
+  RawPeer& peer = connect();
+  peer.send("PUT /a HTTP/1.1\r\nHost: h\r\nContent-Length: 5\r\n\r\n12");
+  peer.stream->finish();
+  executor_.run();
+  EXPECT_TRUE(peer.text().starts_with("HTTP/1.1 400")) << peer.text();
+  EXPECT_TRUE(handler_.requests.empty());
+  EXPECT_EQ(server_->stream_count(), 0u);
+}
+
 TEST_F(ServerTest, AFloodBehindAPendingAnswerIsPaused) {
   RawPeer& peer = connect();
   peer.stream->out().chunk = 10'000;
