@@ -46,9 +46,9 @@ Result<HostPort> parse_address(const std::string& address) {
     fine = fine && parsed.host.find(':') == std::string::npos;
   }
   if (fine) return parsed;
-  return Error(Code::kMalformed, "'" + address +
-                                     "' is not an address: write HOST:PORT, such as "
-                                     "127.0.0.1:4455 or [::1]:4455");
+  return Error(Code::kMalformed,
+               "invalid address \"" + address +
+                   "\": expected HOST:PORT, such as 127.0.0.1:4455 or [::1]:4455");
 }
 
 /// The endpoints of a host that needs no resolver.
@@ -83,6 +83,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
       : core_(std::move(core)),
         on_accept_(std::move(on_accept)),
         acceptor_(core_->context),
+        spare_(core_->context),
         rest_(core_->context) {}
 
   error_code open(const tcp::endpoint& endpoint) {
@@ -93,7 +94,9 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
     if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
     if (!error) acceptor_.bind(endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
+    if (!error) acceptor_.non_blocking(true, error);
     if (!error) endpoint_ = acceptor_.local_endpoint(error);
+    if (!error) spare_.open(endpoint.protocol(), error);
     return error;
   }
 
@@ -120,16 +123,32 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
     closed_ = true;
     error_code ignored;
     acceptor_.close(ignored);
+    spare_.close(ignored);
     rest_.cancel();
   }
 
  private:
+  /// Closes the connections in the backlog, which would otherwise wait for a descriptor forever.
+  void refuse_backlog() {
+    error_code ignored;
+    spare_.close(ignored);
+    error_code error;
+    for (int count = 0; count < tuning::kRefusalsPerTurn && !error; ++count) {
+      tcp::socket socket(core_->context);
+      acceptor_.accept(socket, error);
+      // Sends a reset.
+      if (!error) socket.set_option(asio::socket_base::linger(true, 0), ignored);
+      socket.close(ignored);
+    }
+    spare_.open(endpoint_.protocol(), ignored);
+  }
+
   void rest(const error_code& why) {
+    refuse_backlog();
     if (const auto now = std::chrono::steady_clock::now(); now >= warn_again_) {
       warn_again_ = now + tuning::kAcceptWarningRest;
-      log::warning("network", "nobody can connect to " + text_of(endpoint_) +
-                                  " now: " + why.message() +
-                                  "; let this process have more file descriptors (ulimit -n)");
+      log::warning("network", "refusing new connections to " + text_of(endpoint_) + ": " +
+                                  why.message() + "; raise the file descriptor limit (ulimit -n)");
     }
     rest_.expires_after(tuning::kAcceptRest);
     rest_.async_wait([self = shared_from_this()](const error_code&) {
@@ -141,6 +160,8 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
   const std::shared_ptr<ExecutorCore> core_;
   const OnStream on_accept_;
   tcp::acceptor acceptor_;
+  /// Reserves a descriptor for refuse_backlog().
+  tcp::socket spare_;
   asio::steady_timer rest_;
   tcp::endpoint endpoint_;
   std::chrono::steady_clock::time_point warn_again_;
@@ -182,8 +203,8 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
           const Turn turn(*self->core_);
           if (!self->done_ || self->core_->closed) return;
           if (found.empty()) {
-            self->finish(Error(Code::kUnavailable, "no address is known for '" + self->host_ +
-                                                       "': " + error.message()));
+            self->finish(Error(Code::kUnavailable,
+                               "cannot resolve host \"" + self->host_ + "\": " + error.message()));
             return;
           }
           self->endpoints_.assign(found.begin(), found.end());
@@ -253,7 +274,7 @@ Result<std::unique_ptr<transport::Listener>> AsioNetwork::listen(const std::stri
         tcp::resolver(core_->context)
             .resolve(parsed.host, std::to_string(parsed.port), tcp::resolver::passive, error);
     if (error || found.empty())
-      return Error(Code::kMalformed, "no address is known for '" + parsed.host + "'");
+      return Error(Code::kMalformed, "cannot resolve host \"" + parsed.host + "\"");
     endpoints.assign(found.begin(), found.end());
   }
   const Turn turn(*core_);

@@ -18,9 +18,11 @@ inline constexpr int kReadsPerTurn = 4;
 /// What one address of a host has to answer before the next is tried beside it: RFC 8305's. Past
 /// it: both go on.
 inline constexpr std::chrono::milliseconds kHeadStart{250};
-/// How long a listener rests when the process has no descriptors left. The kernel keeps who
-/// connects meanwhile.
+/// How long a listener pauses when the process has no descriptors left. Connections that arrive
+/// meanwhile are accepted or refused after it.
 inline constexpr std::chrono::milliseconds kAcceptRest{100};
+/// Connections refused at once, so that existing ones are still served. Past it: after the pause.
+inline constexpr int kRefusalsPerTurn = 1024;
 /// Between two warnings in the log that it rests.
 inline constexpr std::chrono::minutes kAcceptWarningRest{1};
 

@@ -288,7 +288,7 @@ TEST_F(AsioNetworkTest, APortInUseIsAConflictThatSaysWhich) {
       << again.error().message();
 }
 
-TEST_F(AsioNetworkTest, WithoutDescriptorsItSaysSoOnceAndGoesOn) {
+TEST_F(AsioNetworkTest, WithoutDescriptorsConnectionsAreRefusedAndLoggedOnce) {
   std::vector<std::string> warnings;
   log::install(
       [&](log::Level, std::string_view, std::string_view line) { warnings.emplace_back(line); });
@@ -301,8 +301,11 @@ TEST_F(AsioNetworkTest, WithoutDescriptorsItSaysSoOnceAndGoesOn) {
   const rlimit low{.rlim_cur = static_cast<rlim_t>(next) + 1, .rlim_max = usual.rlim_max};
   setrlimit(RLIMIT_NOFILE, &low);
   connect(listener_->address());
-  EXPECT_TRUE(wait([&] { return !warnings.empty(); }));
+  // The reset may arrive before the client has seen its connection open.
+  EXPECT_TRUE(wait([&] { return !warnings.empty() && (client_.closed || error_); }));
   setrlimit(RLIMIT_NOFILE, &usual);
+  EXPECT_TRUE(accepted_.empty());
+  connect(listener_->address());
   EXPECT_TRUE(wait([&] { return accepted_.size() == 1; }));
   log::install({});
   ASSERT_EQ(warnings.size(), 1u);
