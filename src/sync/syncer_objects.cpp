@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
+#include "crdt/inspect.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/utf16.hpp"
 #include "sync/syncer.hpp"
@@ -354,6 +355,7 @@ Result<void> Syncer::import(const std::string& url, Bytes update) {
   SYNCLINE_TRY_ASSIGN(canonical, bus::object_url(url));
   const auto known = replica(canonical);
   if (!known) return Error(Code::kNotFound, url + " is not subscribed here");
+  SYNCLINE_TRY(crdt::check_root_kinds(known->live()->doc(), update));
   return known->import(std::move(update));
 }
 
