@@ -71,6 +71,15 @@ function joined(parts: Uint8Array[]): Uint8Array {
   return whole;
 }
 
+/**
+ * `url` with a slash after its path, if the path may be a proxy's prefix: a proxy that serves the hub
+ * below `/prefix/` redirects `/prefix`, and WebSockets follow no redirects.
+ */
+function withSlash(url: string): string | null {
+  const [, base, rest] = /^(wss?:\/\/[^/?#]+\/[^?#]*[^/?#])([?#].*)?$/.exec(url) ?? [];
+  return base && !base.endsWith("/sync") ? `${base}/${rest ?? ""}` : null;
+}
+
 /** Who hears what happens on a connection. */
 export interface ConnectionHandlers {
   /** The state changed; `error` says why, where something went wrong. */
@@ -182,9 +191,13 @@ export class Connection {
     this.plan(HELLO_TIMEOUT, () => this.lost("the hub did not answer in time"));
     this.enter("connecting", null);
     if (this.current !== "connecting") return; // whoever heard it closed the connection
+    this.dial(this.options.url);
+  }
+
+  private dial(url: string): void {
     let socket: WebSocketLike;
     try {
-      socket = new this.options.WebSocket(this.options.url, SUBPROTOCOL);
+      socket = new this.options.WebSocket(url, SUBPROTOCOL);
     } catch (error) {
       this.refuse(new SynclineError(400, "malformed", String(error)));
       return;
@@ -194,10 +207,15 @@ export class Connection {
     const mine = (handler: (event: any) => void) => (event: any) => {
       if (this.socket === socket) handler(event);
     };
-    socket.onopen = mine(() => void this.greet(socket));
+    let fallback = withSlash(url);
+    socket.onopen = mine(() => {
+      fallback = null;
+      void this.greet(socket);
+    });
     socket.onmessage = mine((event) => this.frame(event.data));
     socket.onerror = () => {}; // a close event follows
     socket.onclose = mine((event) => {
+      if (fallback) return this.dial(fallback);
       const said = `${event.code}${event.reason ? ` ${event.reason}` : ""}`;
       // A token that let this client in has ended: whoever fetches tokens comes back with the next.
       const renewed = this.current === "connected" && typeof this.options.token === "function";
