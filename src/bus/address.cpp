@@ -130,7 +130,8 @@ Result<std::string> url_glob(std::string_view glob) {
                                : std::min(glob.find('/', scheme + 3), glob.size());
   if (glob.find_first_of("?#", path) != std::string_view::npos)
     return Error(Code::kMalformed, quoted(glob) +
-                                       " can match no URL: the wildcards are * and **; write \"?\" and \"#\" in a path as %3F and %23");
+                                       " can match no URL: the wildcards are * and **; write \"?\" "
+                                       "and \"#\" in a path as %3F and %23");
   std::string out = to_lower(glob.substr(0, path));
   for (const std::string_view part : parts_of(glob.substr(path))) {
     const Result<std::string> plain = percent_decode(part);
@@ -155,8 +156,9 @@ Result<std::string> named_glob(std::string_view text) {
 Result<std::string> room_url(std::string_view name) {
   if (name.empty()) return Error(Code::kMalformed, "the room name is empty");
   if (name.size() > kRoomNameBytesMax)
-    return Error(Code::kMalformed,
-                 "room name " + quoted(name) + " has " + std::to_string(name.size()) + " bytes, but the limit is " + std::to_string(kRoomNameBytesMax));
+    return Error(Code::kMalformed, "room name " + quoted(name) + " has " +
+                                       std::to_string(name.size()) + " bytes, but the limit is " +
+                                       std::to_string(kRoomNameBytesMax));
   if (!encoding::is_utf8(name)) return Error(Code::kMalformed, "the room name is not valid UTF-8");
   if (scheme_of(name)) return object_url(name);
   return "yjs://local/" + percent_encode(name);
@@ -165,7 +167,8 @@ Result<std::string> room_url(std::string_view name) {
 Result<std::string> named_object(std::string_view text) {
   SYNCLINE_TRY_ASSIGN(url, scheme_of(text) ? object_url(text) : room_url(text));
   const std::string start = to_lower(text.substr(0, text.find('/') + 1));
-  const bool mistyped = !scheme_of(text) && (start == "comm:/" || start == "hyperty:/" || start == "yjs:/");
+  const bool mistyped =
+      !scheme_of(text) && (start == "comm:/" || start == "hyperty:/" || start == "yjs:/");
   if (!mistyped) return std::move(url);
   return Error(Code::kMalformed, object_url(text).error().message() + ", or " + url +
                                      " for the Yjs room of that name");
@@ -182,11 +185,15 @@ Result<std::string> percent_decode(std::string_view text) {
     const int high = i + 1 < text.size() ? hex_digit(text[i + 1]) : -1;
     const int low = i + 2 < text.size() ? hex_digit(text[i + 2]) : -1;
     if (high < 0 || low < 0)
-      return Error(Code::kMalformed, "invalid percent-encoding in " + quoted(text) + ": expected two hexadecimal digits after \"%\"; write a literal \"%\" as %25");
+      return Error(
+          Code::kMalformed,
+          "invalid percent-encoding in " + quoted(text) +
+              ": expected two hexadecimal digits after \"%\"; write a literal \"%\" as %25");
     out += static_cast<char>(high * 16 + low);
     i += 2;
   }
-  if (!encoding::is_utf8(out)) return Error(Code::kMalformed, quoted(text) + " does not decode to valid UTF-8");
+  if (!encoding::is_utf8(out))
+    return Error(Code::kMalformed, quoted(text) + " does not decode to valid UTF-8");
   return out;
 }
 

@@ -1,8 +1,15 @@
 syncline_layer(hub SOURCES
+  cors.cpp
+  etag.cpp
   front_door.cpp
   hub.cpp
   limits.cpp
   metrics.cpp
+  rejection_log.cpp
   responses.cpp
   rest.cpp
+  rest_call.cpp
+  rest_request.cpp
+  rest_routes.cpp
+  room_client.cpp
   turns.cpp)

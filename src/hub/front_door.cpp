@@ -5,6 +5,7 @@
 
 #include "base/ascii.hpp"
 #include "bus/address.hpp"
+#include "hub/responses.hpp"
 
 namespace syncline::hub {
 namespace {
@@ -37,10 +38,46 @@ std::string_view authority_of(std::string_view origin) {
   return scheme == std::string_view::npos ? std::string_view() : origin.substr(scheme + 3);
 }
 
+struct OriginParts {
+  std::string_view scheme;
+  std::string_view host;
+  std::string_view port;  ///< empty for the default
+};
+
+OriginParts split_origin(std::string_view origin) {
+  const std::string_view authority = authority_of(origin);
+  const std::size_t colon = authority.ends_with(']') ? authority.npos : authority.rfind(':');
+  return {.scheme = origin.substr(0, origin.find("://")),
+          .host = authority.substr(0, colon),
+          .port = colon == authority.npos ? std::string_view() : authority.substr(colon + 1)};
+}
+
+/// Extensions and web views get a random host for each installation.
+bool is_any_app_host(const OriginParts& pattern) {
+  return pattern.host == "*" && pattern.scheme != "http" && pattern.scheme != "https";
+}
+
+/// Both are in lower case.
+bool origin_matches(std::string_view pattern, std::string_view origin) {
+  if (origin.find("://") == origin.npos) return pattern == origin;
+  const OriginParts allowed = split_origin(pattern);
+  const OriginParts sent = split_origin(origin);
+  if (allowed.scheme != sent.scheme || (allowed.port != "*" && allowed.port != sent.port))
+    return false;
+  if (!allowed.host.starts_with("*.")) return is_any_app_host(allowed) || allowed.host == sent.host;
+  return sent.host.size() >= allowed.host.size() && sent.host.ends_with(allowed.host.substr(1));
+}
+
 std::optional<std::string> unless_listed(std::string_view origin,
                                          std::span<const std::string> origins) {
-  if (std::ranges::find(origins, origin) != origins.end()) return std::nullopt;
-  return "pages of " + std::string(origin) + " may not use this hub; --origin allows them";
+  const std::string lower = to_lower(origin);
+  for (const std::string& pattern : origins)
+    if (origin_matches(pattern, lower)) return std::nullopt;
+  const std::string rejected = "origin " + quote(origin) + " is not allowed: ";
+  if (origin == "null")
+    return rejected +
+           "browsers send it for local files and sandboxed frames; serve the page over HTTP";
+  return rejected + "start the hub with --origin " + printable(origin, 100);
 }
 
 }  // namespace
@@ -52,24 +89,36 @@ bool is_loopback_host(std::string_view host) {
 
 Result<std::string> read_origin(std::string_view text) {
   std::string origin = to_lower(text);
-  if (origin.ends_with('/')) origin.pop_back();
-  const std::string_view host = authority_of(origin);
-  if (host.empty() || origin.starts_with("://") || host.find_first_of("/?#@ ") != host.npos)
-    return Error(Code::kMalformed, std::string(text) +
-                                       " is no page's origin: write SCHEME://HOST[:PORT], "
-                                       "https://example.org");
+  if (origin.ends_with('/') && !origin.ends_with("://")) origin.pop_back();
+  const OriginParts parts = split_origin(origin);
+  // Pages that an application loads from disk have no host: "file://".
+  const bool needs_host = parts.scheme == "http" || parts.scheme == "https";
+  if (parts.scheme.empty() || parts.scheme == origin || (needs_host && parts.host.empty()) ||
+      authority_of(origin).find_first_of("/?#@ ") != std::string_view::npos)
+    return Error(Code::kMalformed, "invalid origin " + quote(text) +
+                                       ": expected SCHEME://HOST[:PORT] without a path, such as "
+                                       "https://example.org, https://*.example.org or file://");
   for (const std::string_view port : {":80", ":443"})
     if (origin.ends_with(port) && origin.starts_with(port == ":80" ? "http://" : "https://"))
       origin.resize(origin.size() - port.size());
   return origin;
 }
 
+bool has_misplaced_wildcard(std::string_view pattern) {
+  const OriginParts parts = split_origin(pattern);
+  const std::string_view host = parts.host.substr(parts.host.starts_with("*.") ? 2 : 0);
+  const auto has_star = [](std::string_view part) { return part.find('*') != part.npos; };
+  return has_star(parts.scheme) || (has_star(host) && !is_any_app_host(parts)) ||
+         (has_star(parts.port) && parts.port != "*");
+}
+
 std::optional<std::string> turned_away(const transport::Headers& headers,
                                        std::span<const std::string> origins) {
   const auto host = headers.find("Host");
   if (!host || !is_loopback_host(*host)) {
-    return "this hub has no authentication and answers to loopback names only (127.0.0.1, "
-           "localhost, [::1])";
+    return "host " + quote(host.value_or("")) +
+           " is not allowed: a hub without authentication accepts only 127.0.0.1, localhost and "
+           "[::1]; start it with --auth";
   }
   const auto origin = headers.find("Origin");
   if (!origin || is_loopback_host(authority_of(*origin))) return std::nullopt;

@@ -18,8 +18,12 @@ namespace syncline::hub {
 bool is_loopback_host(std::string_view host);
 
 /// A page's origin as browsers send it: `https://example.org:8443`, in lower case, without the port
-/// that its scheme has anyway. kMalformed where no page can have it.
+/// that its scheme has anyway. kMalformed where no page can have it. Wildcards: subdomains
+/// (`https://*.example.org`), ports (`http://localhost:*`), and the hosts of a scheme other than
+/// http and https (`moz-extension://*`).
 Result<std::string> read_origin(std::string_view text);
+/// Whether a result of read_origin has any other "*", and so matches nothing.
+bool has_misplaced_wildcard(std::string_view pattern);
 
 /// Why a hub without authentication turns a request away; nullopt where it may come in. `origins`:
 /// further pages that may, `https://example.org`.

@@ -5,9 +5,11 @@
 
 #include "base/log.hpp"
 #include "bus/codec.hpp"
+#include "hub/cors.hpp"
 #include "hub/front_door.hpp"
 #include "hub/metrics.hpp"
 #include "hub/responses.hpp"
+#include "hub/rest_request.hpp"
 #include "hub/tuning.hpp"
 
 namespace syncline::hub {
@@ -66,30 +68,39 @@ Hub::Hub(Executor& executor, Clock& clock, Random& random, transport::Network& n
       network_(network),
       options_(std::move(options)),
       server_(executor, *this, {.handshake_timeout = options_.limits.handshake, .clock = &clock}),
-      rest_(executor, clock, random, host) {}
+      rejections_(executor),
+      rest_(executor, clock, random, host, rejections_) {}
 
 Hub::~Hub() = default;
 
 Result<void> Hub::start() {
   if (options_.listen.find(':') == std::string::npos)
-    return Error(Code::kMalformed, options_.listen + " is no address to listen on: HOST:PORT is");
+    return Error(Code::kMalformed,
+                 "invalid listen address " + quote(options_.listen) + ": expected HOST:PORT");
   const bool open = host_.believes_everybody();
-  if (open && !is_loopback_host(options_.listen)) {
-    return Error(Code::kDenied,
-                 "without tokens (--auth) every identity is taken at its word, so this listens on "
-                 "loopback only: use 127.0.0.1:PORT instead of " +
-                     options_.listen);
-  }
+  const Error exposed(Code::kDenied, "cannot listen on " + options_.listen +
+                                         ": a hub without authentication listens on loopback "
+                                         "only; use 127.0.0.1:PORT, or add --auth");
+  if (open && !is_loopback_host(options_.listen)) return exposed;
   SYNCLINE_TRY(server_.listen(network_, options_.listen));
-  SYNCLINE_CHECK(!open || server_.loopback_only(), "a loopback address that others can reach");
+  // The resolver may map a loopback name to another address.
+  if (open && !server_.loopback_only()) {
+    server_.shutdown([] {});
+    return exposed;
+  }
   ready_ = true;
+  for (const std::string& origin : options_.origins)
+    if (has_misplaced_wildcard(origin))
+      log::warning("hub", "--origin " + origin +
+                              " matches no page: a wildcard must have the form "
+                              "https://*.example.org, http://localhost:* or app://*");
   if (open) {
     log::warning("hub",
-                 "no authentication: whoever can reach this port is whoever they say they are");
+                 "no authentication: clients can claim any identity; use --auth to require tokens");
   } else if (!server_.loopback_only()) {
     log::warning("hub",
-                 "nothing is encrypted on this port, tokens neither: others should reach it "
-                 "through a proxy that speaks TLS");
+                 "nothing is encrypted on this port, including tokens: put a TLS proxy in front "
+                 "of it");
   }
   log::info("hub", "listening on " + address());
   return {};
@@ -107,39 +118,55 @@ std::optional<std::string> Hub::turned_away(const transport::Headers& headers) c
                                     : foreign_page(headers, options_.origins);
 }
 
+std::optional<Response> Hub::reject_origin(const Request& request) {
+  const std::optional<std::string> why = turned_away(request.headers);
+  if (!why) return std::nullopt;
+  const Error error(Code::kDenied, *why);
+  rejections_.add(request, error);
+  return error_response(error);
+}
+
 // ---- plain requests ----
 
 void Hub::handle(Request request, Respond respond) {
-  const bool rest = request.path.starts_with(Rest::kPath) && !turned_away(request.headers);
-  if (!rest) return respond(answer(request));
+  if (auto rejection = reject_origin(request)) return respond(std::move(*rejection));
+  if (!request.path.starts_with(kRestPath)) return respond(answer(request));
   sync::Claim claim = claim_of(request);
   rest_.handle(std::move(request), std::move(claim), std::move(respond));
 }
 
 std::optional<Response> Hub::refuse_body(const Request& head, std::size_t bytes, Handle& coming) {
-  if (!head.path.starts_with(Rest::kPath) || turned_away(head.headers)) return answer(head);
-  const Result<sync::Verified> who = host_.verify(claim_of(head));
-  if (who.ok()) return rest_.refuse_body(who->identity, bytes, coming);
-  return error_response(who.error().code() == Code::kMalformed ? 400 : 401, who.error());
+  if (auto rejection = reject_origin(head)) return rejection;
+  if (!head.path.starts_with(kRestPath)) return answer(head);
+  return rest_.refuse_body(head, claim_of(head), bytes, coming);
+}
+
+void Hub::add_headers(const transport::Headers& request, bool complete, Response& response) {
+  response.headers.add("Vary", "Origin");
+  const auto origin = request.find("Origin");
+  // Without the complete head the origin may be unknown. Such a response has no private content.
+  if (!origin && !complete) allow_origin("*", response);
+  if (origin && !turned_away(request)) allow_origin(*origin, response);
 }
 
 Response Hub::answer(const Request& request) const {
-  if (const auto why = turned_away(request.headers))
-    return error_response(403, {Code::kDenied, *why});
+  if (request.method == "OPTIONS") return preflight_response(request.headers);
   const bool known = request.path == "/healthz" || request.path == "/readyz" ||
                      request.path == "/metrics" || is_websocket_path(request.path) ||
                      options_.pages.contains(request.path);
   if (!known) {
     return error_response(
-        404, {Code::kNotFound, "nothing is at " + request.path +
-                                   "; this hub has /sync, /y/ROOM, /hocuspocus, /api/v1/objects, "
-                                   "/metrics, /healthz, /readyz and /"});
+        404, {Code::kNotFound, "no route for " + request.path +
+                                   ": expected /sync, /y/ROOM, /hocuspocus, /api/v1/objects, "
+                                   "/metrics, /healthz, /readyz or /"});
   }
   if (request.method != "GET" && request.method != "HEAD")
-    return wrong_method(request.path, "GET, HEAD");
+    return wrong_method(request, "GET, HEAD");
   if (is_websocket_path(request.path)) {
     Response response = error_response(
-        426, {Code::kMalformed, request.path + " is a WebSocket: ask for an upgrade"});
+        426, {Code::kMalformed,
+              request.path + " is a WebSocket endpoint, but the request has no Upgrade header: a "
+                             "proxy must forward Upgrade and Connection"});
     response.headers.add("Upgrade", "websocket");
     return response;
   }
@@ -158,23 +185,25 @@ Response Hub::answer(const Request& request) const {
 // ---- WebSockets ----
 
 Upgrade Hub::upgrade(const Request& request) {
-  if (const auto why = turned_away(request.headers))
-    return Upgrade::refuse(error_response(403, {Code::kDenied, *why}));
+  if (auto rejection = reject_origin(request)) return Upgrade::refuse(std::move(*rejection));
   if (!ready_) return Upgrade::refuse(error_response(503, {Code::kUnavailable, "shutting down"}));
   if (server_.websocket_count() >= options_.limits.connections) {
     return Upgrade::refuse(error_response(
-        503, {Code::kUnavailable, "this hub has as many connections as it may have"}));
+        503, {Code::kUnavailable,
+              "the limit of " + std::to_string(options_.limits.connections) +
+                  " connections is reached: retry later, or raise limits.connections"}));
   }
-  if (request.path == "/sync") return open_sync(request);
+  // Clients use a URL that has a path as it is, so behind a path prefix they arrive at "/".
+  if (request.path == "/sync" || request.path == "/") return open_sync(request);
   if (request.path == kHocuspocus)
     return accept_yjs(request, [this, claim = claim_of(request)](auto connection) {
       host_.accept_hocuspocus(std::move(connection), claim);
     });
   if (request.path.starts_with(kRooms))
     return open_room(request, std::string_view(request.path).substr(kRooms.size()));
-  return Upgrade::refuse(error_response(
-      404, {Code::kNotFound,
-            "no WebSocket is at " + request.path + "; /sync, /y/ROOM and /hocuspocus are"}));
+  return Upgrade::refuse(
+      error_response(404, {Code::kNotFound, "no WebSocket endpoint at " + request.path +
+                                                ": expected /sync, /y/ROOM or /hocuspocus"}));
 }
 
 Upgrade Hub::accept_yjs(const Request& request,
@@ -191,8 +220,9 @@ Upgrade Hub::accept_yjs(const Request& request,
 Upgrade Hub::open_sync(const Request& request) {
   if (!request.headers.has_token("Sec-WebSocket-Protocol", bus::kSubprotocol)) {
     return Upgrade::refuse(error_response(
-        400, {Code::kMalformed, "/sync speaks the subprotocol \"" + std::string(bus::kSubprotocol) +
-                                    "\": offer it"}));
+        400,
+        {Code::kMalformed, request.path + " requires the subprotocol " + quote(bus::kSubprotocol) +
+                               "; Yjs providers connect to /y/ROOM or /hocuspocus"}));
   }
   return Upgrade::accept(bus::kSubprotocol, [this, claim = claim_of(request)](auto connection) {
     host_.accept(std::move(connection), claim);

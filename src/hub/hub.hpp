@@ -56,8 +56,12 @@ class Hub final : private transport::RequestHandler {
   void handle(transport::Request request, Respond respond) override;
   std::optional<transport::Response> refuse_body(const transport::Request& head, std::size_t bytes,
                                                  Handle& coming) override;
+  void add_headers(const transport::Headers& request, bool complete,
+                   transport::Response& response) override;
   transport::Upgrade upgrade(const transport::Request& request) override;
   std::optional<std::string> turned_away(const transport::Headers& headers) const;
+  /// The 403 for a request whose Origin or Host is not allowed, which is also logged.
+  std::optional<transport::Response> reject_origin(const transport::Request& request);
   transport::Response answer(const transport::Request& request) const;
   /// Accepts a connection of Yjs clients.
   transport::Upgrade accept_yjs(
@@ -71,6 +75,7 @@ class Hub final : private transport::RequestHandler {
   const HubOptions options_;
   bool ready_ = false;
   transport::Server server_;
+  RejectionLog rejections_;
   Rest rest_;
 };
 

@@ -4,6 +4,8 @@
 #include <array>
 #include <cmath>
 
+#include "encoding/json.hpp"
+
 namespace syncline::hub {
 namespace {
 
@@ -29,17 +31,19 @@ constexpr std::array<Field, 5> kFields{{
 }  // namespace
 
 Result<Limits> Limits::parse(const Value& value) {
-  if (!value.is_object()) return Error(Code::kMalformed, "limits: must be an object");
+  if (!value.is_object()) return Error(Code::kMalformed, "limits: expected a JSON object");
   Limits limits;
   for (const auto& [name, member] : value.members()) {
     const auto field = std::ranges::find(kFields, name, &Field::name);
     if (field == kFields.end())
       return Error(Code::kMalformed, "limits: unknown field \"" + name.substr(0, 40) +
-                                         "\"; there are connections, yjs_message_bytes, "
-                                         "handshake_seconds, stalled_seconds and object_bytes");
+                                         "\": expected connections, yjs_message_bytes, "
+                                         "handshake_seconds, stalled_seconds or object_bytes");
     const double number = member.is_number() ? member.number() : 0;
     if (number < 1 || number > field->max || number != std::floor(number))
-      return Error(Code::kMalformed, "limits." + name + ": must be a whole number from 1 to " +
+      return Error(Code::kMalformed, "limits." + name + ": invalid value " +
+                                         encoding::write_json_short(member) +
+                                         ": expected a whole number from 1 to " +
                                          std::to_string(static_cast<std::size_t>(field->max)));
     field->set(limits, static_cast<std::size_t>(number));
   }

@@ -1,5 +1,6 @@
 #include "hub/responses.hpp"
 
+#include "bus/precondition.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::hub {
@@ -12,15 +13,37 @@ Response error_response(int status, const Error& error) {
                   Value::object({{"error", Value::object({{"code", name(error.code())},
                                                           {"reason", error.reason()},
                                                           {"message", error.message()}})}})));
+  if (status == 401) response.headers.add("WWW-Authenticate", "Bearer");
   if (status == 503) response.headers.add("Retry-After", "1");
   return response;
 }
 
-Response wrong_method(const std::string& path, const std::string& methods) {
+Response error_response(const Error& error) {
+  // 408 would mean that the request was slow to arrive, and browsers would resend it.
+  if (error.code() == Code::kTimeout) return error_response(504, error);
+  if (error.reason() == bus::kPreconditionFailed) return error_response(412, error);
+  return error_response(static_cast<int>(error.code()), error);
+}
+
+Response wrong_method(const transport::Request& request, const std::string& methods) {
   Response response =
-      error_response(405, {Code::kMalformed, path + " answers " + methods + ", not this method"});
+      error_response(405, {Code::kMalformed, "method " + request.method + " is not allowed for " +
+                                                 request.path + ": use " + methods});
   response.headers.add("Allow", methods);
   return response;
 }
+
+Response no_content(int status) { return {.status = status, .headers = {}, .body = {}}; }
+
+std::string printable(std::string_view text, std::size_t bytes_max) {
+  std::string out;
+  for (const char c : text.substr(0, bytes_max)) {
+    const bool plain = c >= ' ' && c <= '~';
+    out += plain ? std::string(1, c) : transport::percent_encode({&c, 1});
+  }
+  return text.size() > bytes_max ? out + "..." : out;
+}
+
+std::string quote(std::string_view text) { return "\"" + printable(text, 100) + "\""; }
 
 }  // namespace syncline::hub

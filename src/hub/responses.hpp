@@ -1,4 +1,4 @@
-// What every part of the hub answers where it cannot do what is asked.
+// Responses that all parts of the hub share.
 #pragma once
 
 #include "syncline/error.hpp"
@@ -9,8 +9,17 @@ namespace syncline::hub {
 /// `{"error":{"code":"denied","reason":"denied","message":"…"}}`: `code` is from the one table of
 /// errors, `reason` a stable word that may say more.
 transport::Response error_response(int status, const Error& error);
+/// The same, with the status that the error's code and reason call for.
+transport::Response error_response(const Error& error);
 
-/// Tells which methods a path answers.
-transport::Response wrong_method(const std::string& path, const std::string& methods);
+/// 405, with the `methods` that the request's path allows.
+transport::Response wrong_method(const transport::Request& request, const std::string& methods);
+
+transport::Response no_content(int status = 204);
+
+/// A client's text as printable ASCII, for messages and the log; cut after `bytes_max`.
+std::string printable(std::string_view text, std::size_t bytes_max);
+/// The start of a client's text, printable and in double quotes.
+std::string quote(std::string_view text);
 
 }  // namespace syncline::hub

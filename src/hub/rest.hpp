@@ -1,8 +1,8 @@
 // Rest: objects over plain HTTP, below /api/v1: the verbs of the command, a request each
 // (docs/REST.md).
 //
-// Each is carried out by a syncer that lives as long as it takes, over a loopback. So it passes the
-// same sessions, gates and rooms as everybody's, and means the same.
+// Each request reaches the room directly or through a short-lived syncer, so it passes the same
+// gate as any other client's.
 #pragma once
 
 #include <memory>
@@ -10,6 +10,7 @@
 #include <unordered_map>
 
 #include "base/executor.hpp"
+#include "hub/rejection_log.hpp"
 #include "hub/turns.hpp"
 #include "sync/loopback_connector.hpp"
 #include "transport/server.hpp"
@@ -19,21 +20,23 @@ namespace syncline::hub {
 /// Identity. Thread: its executor.
 class Rest {
  public:
-  static constexpr std::string_view kPath = "/api/v1/";
-
   /// All must outlive it.
-  Rest(Executor& executor, Clock& clock, Random& random, sync::Host& host);
+  Rest(Executor& executor, Clock& clock, Random& random, sync::Host& host,
+       RejectionLog& rejections);
   /// Whoever still waits is answered 503.
   ~Rest();
 
   /// See transport::RequestHandler::refuse_body.
-  std::optional<transport::Response> refuse_body(const std::string& identity, std::size_t bytes,
+  std::optional<transport::Response> refuse_body(const transport::Request& head,
+                                                 const sync::Claim& claim, std::size_t bytes,
                                                  Handle& coming);
-  /// Answers a request below kPath. `claim`: what it says of who sends it.
+  /// Answers a request below kRestPath. `claim`: what it says of who sends it.
   void handle(transport::Request request, sync::Claim claim,
               transport::RequestHandler::Respond respond);
 
  private:
+  /// Verifies `claim`, and logs a failure.
+  Result<sync::Verified> authenticate(const transport::Request& request, sync::Claim claim);
   /// Counts an answer until its last byte has gone.
   void count_unread(const std::string& identity, SharedBytes& body);
   void start_next();
@@ -43,11 +46,12 @@ class Rest {
   Clock& clock_;
   Random& random_;
   sync::Host& host_;
+  RejectionLog& rejections_;
   sync::LoopbackConnector connector_;
   Turns turns_;
   /// Requests on their way, those that wait among them.
-  std::unordered_map<std::uint64_t, std::unique_ptr<class Errand>> errands_;
-  std::uint64_t last_errand_ = 0;
+  std::unordered_map<std::uint64_t, std::unique_ptr<class RestCall>> calls_;
+  std::uint64_t last_call_ = 0;
   /// Null once this ends, so that posted tasks and late requests know.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

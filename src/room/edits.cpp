@@ -98,10 +98,13 @@ Result<void> replace(crdt::SharedType& root, const Path& path, const Value& valu
 /// The edit "text": the place holds a live text with this content.
 Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& value) {
   if (!value.is_string())
-    return Error(Code::kSchema, "invalid value " + encoding::write_json_short(value) + " for a live text: expected a string");
+    return Error(Code::kSchema, "invalid value " + encoding::write_json_short(value) +
+                                    " for a live text: expected a string");
   // The steps below must not fail once the first has changed the document.
   if (path.size() > encoding::kMaxDepth)
-    return Error(Code::kTooLarge, "the pointer has " + std::to_string(path.size()) + " segments, but the limit is " + std::to_string(encoding::kMaxDepth));
+    return Error(Code::kTooLarge, "the pointer has " + std::to_string(path.size()) +
+                                      " segments, but the limit is " +
+                                      std::to_string(encoding::kMaxDepth));
   crdt::Tree tree(root);
   const crdt::Found found = tree.find(path);
   if (path.empty() || (found.found() && found.type(TypeKind::kText) != nullptr))
@@ -154,7 +157,9 @@ Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind
 
 Error unknown_kind(const std::string& root) {
   return {Code::kMalformed,
-          root_label(root) + " is empty, so its kind is unknown: specify map, array, text or xml, as in " + root.substr(0, 80) + ":text"};
+          root_label(root) +
+              " is empty, so its kind is unknown: specify map, array, text or xml, as in " +
+              root.substr(0, 80) + ":text"};
 }
 
 /// As the edit says, else as the root is; a new one becomes a map.
@@ -164,7 +169,8 @@ Result<TypeKind> kind_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
   TypeKind kind = given.value_or(actual);
   if (crdt::root_kind_name(kind) == "xml" || crdt::root_kind_name(actual) == "xml")
     return Error(Code::kSchema, "cannot write " + root_label(edit.root) +
-                                    ": its kind is xml, which JSON edits do not support; use a Yjs client or send a Yjs update");
+                                    ": its kind is xml, which JSON edits do not support; use a Yjs "
+                                    "client or send a Yjs update");
   if (kind == TypeKind::kUntyped) {
     const bool becomes_map = edit.root == kTreeRoot || doc.find_root(edit.root) == nullptr;
     if (!becomes_map) return unknown_kind(edit.root);
@@ -176,12 +182,15 @@ Result<TypeKind> kind_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
 
 Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit) {
   if (edit.ops.size() > kEditOps)
-    return Error(Code::kTooLarge,
-                 "the edit has " + std::to_string(edit.ops.size()) + " operations, but the limit is " + std::to_string(kEditOps) + ": split it into several edits");
+    return Error(Code::kTooLarge, "the edit has " + std::to_string(edit.ops.size()) +
+                                      " operations, but the limit is " + std::to_string(kEditOps) +
+                                      ": split it into several edits");
   std::size_t values = 0;
   for (const bus::EditOp& op : edit.ops) values += count_values(op.value);
   if (values > kEditValues)
-    return Error(Code::kTooLarge, "the edit has " + std::to_string(values) + " values, but the limit is " + std::to_string(kEditValues) + ": split it into several edits");
+    return Error(Code::kTooLarge, "the edit has " + std::to_string(values) +
+                                      " values, but the limit is " + std::to_string(kEditValues) +
+                                      ": split it into several edits");
   // One simple operation changes nothing when it fails; more are tried on a copy first.
   const bool simple = edit.ops.size() == 1 && edit.ops[0].op != "replace";
   if (!simple) SYNCLINE_TRY(rehearse(doc, edit, kind));
@@ -207,12 +216,14 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
     return Error(Code::kNotFound, "the object has no " + root_label(read.root));
   if (found == nullptr) {
     if (path.empty()) return empty_of(wanted.value_or(TypeKind::kMap));
-    return Error(Code::kNotFound, "no value at " + read.pointer + ": " + root_label(read.root) + " is empty");
+    return Error(Code::kNotFound,
+                 "no value at " + read.pointer + ": " + root_label(read.root) + " is empty");
   }
   const TypeKind kind = found->kind();
   const TypeKind seen = actual_kind(doc, read.root);
   if (kind != TypeKind::kUntyped && wanted.value_or(seen) == kind) return get(*found, path);
-  if (own_tree && kind == TypeKind::kUntyped && (seen == TypeKind::kUntyped || seen == TypeKind::kMap)) {
+  if (own_tree && kind == TypeKind::kUntyped &&
+      (seen == TypeKind::kUntyped || seen == TypeKind::kMap)) {
     SYNCLINE_TRY_ASSIGN(root, doc.root(read.root, TypeKind::kMap));
     return get(*root, path);
   }

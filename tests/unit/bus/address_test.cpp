@@ -66,13 +66,13 @@ TEST(RoomUrl, RefusesWhatIsNoName) {
   EXPECT_FALSE(room_url("comm://x/y?z").ok());
 }
 
-TEST(Address, EveryRoomIsReachableByItsName) {
-  for (const char* name : {"notebook:/dir/a.ipynb", "C:/Users/a.txt", "json:notebook:1", ":/", "://x",
-                           "a b://c", "/leading", "50%", "comm://example.org/board"})
+TEST(NamedObject, EveryRoomIsReachableByItsName) {
+  for (const char* name : {"notebook:/dir/a.ipynb", "C:/Users/a.txt", "json:notebook:1", ":/",
+                           "://x", "a b://c", "/leading", "50%", "comm://example.org/board"})
     EXPECT_EQ(named_object(name).value(), room_url(name).value()) << name;
 }
 
-TEST(Address, AMistypedUrlIsRejectedWithTheUrlOfTheRoom) {
+TEST(NamedObject, AMistypedUrlIsRejectedWithTheUrlOfTheRoom) {
   const Result<std::string> typo = named_object("comm:/x");
   ASSERT_FALSE(typo.ok());
   EXPECT_NE(typo.error().message().find("yjs://local/comm%3A/x"), std::string::npos);

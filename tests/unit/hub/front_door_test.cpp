@@ -64,6 +64,42 @@ TEST(FrontDoor, ReadsOriginsAsBrowsersSendThem) {
     EXPECT_EQ(read_origin(wrong).error().code(), Code::kMalformed) << wrong;
 }
 
+bool allows(const char* option, const std::string& origin) {
+  return let_in("localhost", origin, {read_origin(option).value()});
+}
+
+TEST(FrontDoor, AllowsFileAndAppOrigins) {
+  EXPECT_TRUE(allows("file://", "file://"));
+  EXPECT_TRUE(allows("file:///", "file://"));
+  EXPECT_FALSE(allows("file://", "null")) << "any site can send it from a sandboxed frame";
+  EXPECT_FALSE(allows("file://", "app://"));
+  for (const char* origin : {"app://.", "app://-", "app://", "MyApp://Bundle", "tauri://app"})
+    EXPECT_TRUE(allows(origin, origin)) << origin;
+  EXPECT_TRUE(allows("moz-extension://*", "moz-extension://0b1c-44"));
+  EXPECT_FALSE(allows("moz-extension://*", "https://example.org"));
+}
+
+TEST(FrontDoor, AWildcardAllowsSubdomainsOfTheSameSchemeAndPort) {
+  for (const char* origin : {"https://app.example.org", "https://pr-1.preview.example.org"})
+    EXPECT_TRUE(allows("https://*.example.org", origin)) << origin;
+  for (const char* origin :
+       {"https://example.org", "https://.example.org", "https://badexample.org",
+        "http://app.example.org", "https://app.example.org:8443", "https://app.example.org.test",
+        "null", "https"})
+    EXPECT_FALSE(allows("https://*.example.org", origin)) << origin;
+  EXPECT_TRUE(allows("https://*.example.org:8443", "https://app.example.org:8443"));
+  EXPECT_TRUE(allows("http://dev.test:*", "http://dev.test:5173"));
+}
+
+TEST(FrontDoor, OtherWildcardsMatchNothingAndAreReported) {
+  for (const char* option : {"https://*", "https://app-*.example.org", "*://app-1.example.org"}) {
+    EXPECT_TRUE(has_misplaced_wildcard(option)) << option;
+    EXPECT_FALSE(allows(option, "https://app-1.example.org")) << option;
+  }
+  for (const char* option : {"https://*.example.org:*", "app://*", "file://", "http://[::1]"})
+    EXPECT_FALSE(has_misplaced_wildcard(option)) << option;
+}
+
 TEST(FrontDoor, ReadsRoomNamesAsTheContractSays) {
   EXPECT_EQ(parse_room("my%20room/%C3%A4")->url, "yjs://local/my%20room/%C3%A4");
   EXPECT_TRUE(parse_room("plain")->plain);

@@ -141,8 +141,10 @@ TEST_F(EditsTest, ARootIsNotReadAsWhatItCannotBe) {
   ASSERT_TRUE(edit({{"set", "/title", "Plan"}}).ok());
   ASSERT_TRUE(edit({{"set", "", "hi"}}, "t", "text").ok());
   EXPECT_EQ(json("", "data", "text"), "error: cannot read root \"data\" as text: its kind is map");
-  EXPECT_EQ(json("", "data", "array"), "error: cannot read root \"data\" as array: its kind is map");
-  EXPECT_EQ(json("", "t", "map"), "error: cannot read root \"t\" as map: its kind is array, text or xml");
+  EXPECT_EQ(json("", "data", "array"),
+            "error: cannot read root \"data\" as array: its kind is map");
+  EXPECT_EQ(json("", "t", "map"),
+            "error: cannot read root \"t\" as map: its kind is array, text or xml");
 }
 
 TEST_F(EditsTest, TheTreesRootMayHoldSomethingElse) {
@@ -151,7 +153,8 @@ TEST_F(EditsTest, TheTreesRootMayHoldSomethingElse) {
   ASSERT_TRUE(doc_.apply_update_v1(other.encode_state_as_update_v1()).ok());
   EXPECT_EQ(describe_roots(doc_), Value::object({{"data", "text"}}));
   EXPECT_EQ(json(), "\"hi\"");
-  EXPECT_EQ(json("", "data", "map"), "error: cannot read root \"data\" as map: its kind is array, text or xml");
+  EXPECT_EQ(json("", "data", "map"),
+            "error: cannot read root \"data\" as map: its kind is array, text or xml");
 }
 
 /// An update that fills root "r" as `kind`, as a Yjs client would.
@@ -162,7 +165,8 @@ Bytes root_filled_as(const std::string& kind) {
   } else if (kind == "text") {
     crdt::Text(*doc.root("r", crdt::TypeKind::kText).value()).insert(0, "hi");
   } else if (kind == "array") {
-    EXPECT_TRUE(crdt::Array(*doc.root("r", crdt::TypeKind::kArray).value()).insert(0, {Value(1)}).ok());
+    EXPECT_TRUE(
+        crdt::Array(*doc.root("r", crdt::TypeKind::kArray).value()).insert(0, {Value(1)}).ok());
   } else {
     // From Yjs: getXmlFragment("r").insert(0, [new Y.XmlElement("p")]) with client id 9.
     return {1, 1, 9, 0, 7, 1, 1, 'r', 3, 1, 'p', 0};
@@ -201,7 +205,8 @@ TEST(RootKinds, AnEmptiedRootStillShowsWhetherItIsAMap) {
     crdt::Doc writer({.client = 7});
     ASSERT_TRUE(writer.apply_update_v1(root_filled_as(actual)).ok());
     const Value empty = actual == "map" ? Value::object() : Value("");
-    ASSERT_TRUE(apply_edit(writer, {.root = "r", .kind = actual, .ops = {{"set", "", empty}}}).ok());
+    ASSERT_TRUE(
+        apply_edit(writer, {.root = "r", .kind = actual, .ops = {{"set", "", empty}}}).ok());
     crdt::Doc loaded({.client = 8});
     ASSERT_TRUE(loaded.apply_update_v1(writer.encode_state_as_update_v1()).ok());
     EXPECT_FALSE(apply_edit(loaded, root_edit_as(actual == "map" ? "text" : "map")).ok()) << actual;

@@ -1,0 +1,128 @@
+#include "hub/rest_request.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "bus/address.hpp"
+#include "encoding/json.hpp"
+#include "hub/etag.hpp"
+#include "hub/responses.hpp"
+#include "hub/tuning.hpp"
+
+namespace syncline::hub {
+namespace {
+
+constexpr std::string_view kObjectsSegment = "objects";
+constexpr std::array<std::string_view, 8> kQueryParameters = {
+    "identity", "token", "glob", "after", "root", "as", "access", "format"};
+
+template <typename Names>
+std::string comma_separated(const Names& names) {
+  std::string out;
+  for (const std::string_view name : names) out.append(out.empty() ? "" : ", ").append(name);
+  return out;
+}
+
+/// An upper bound on the number of values in a JSON text.
+std::size_t count_json_values(std::string_view json) {
+  std::size_t values = 1;
+  for (std::size_t at = 0; at < json.size(); ++at) {
+    if (json[at] == ',' || json[at] == '[' || json[at] == '{') ++values;
+    if (json[at] != '"') continue;
+    for (++at; at < json.size() && json[at] != '"'; ++at)
+      if (json[at] == '\\') ++at;
+  }
+  return values;
+}
+
+/// Removes the first segment from `path` and returns it decoded.
+Result<std::string> take_segment(std::string_view& path) {
+  const std::string_view segment = path.substr(0, path.find('/'));
+  path.remove_prefix(segment.size());
+  return bus::percent_decode(segment);
+}
+
+/// Rejects what query_value() would skip: a misspelt `identity` must not mean anonymous.
+Result<void> check_query(const transport::Request& request) {
+  SYNCLINE_TRY_ASSIGN(parameters, transport::parse_query(request.query));
+  for (const auto& [name, value] : parameters)
+    if (std::ranges::find(kQueryParameters, name) == kQueryParameters.end())
+      return Error(Code::kMalformed, "unknown query parameter " + quote(name) +
+                                         ": expected one of " + comma_separated(kQueryParameters));
+  return {};
+}
+
+Error no_such_route(const transport::Request& request) {
+  return {Code::kNotFound, "no route for " + request.path + ": expected " + std::string(kRestPath) +
+                               "objects[/OBJECT[/ACTION]]"};
+}
+
+}  // namespace
+
+Result<RestRequest> RestRequest::parse(transport::Request http) {
+  SYNCLINE_TRY(check_query(http));
+  SYNCLINE_TRY_ASSIGN(condition, parse_precondition(http.headers));
+  RestRequest request{.http = std::move(http), .precondition = std::move(condition)};
+  std::string_view path = std::string_view(request.http.path).substr(kRestPath.size());
+  SYNCLINE_TRY_ASSIGN(collection, take_segment(path));
+  if (collection != kObjectsSegment) return no_such_route(request.http);
+  if (path.empty()) {
+    request.action = kCollection;
+    return request;
+  }
+  path.remove_prefix(1);
+  SYNCLINE_TRY_ASSIGN(object, take_segment(path));
+  if (object.ends_with(':') && path.starts_with("//"))
+    return Error(Code::kMalformed,
+                 "unencoded object URL in " + request.http.path + ": write its slashes as %2F");
+  SYNCLINE_TRY_ASSIGN(object_url, bus::named_object(object));
+  request.url = std::move(object_url);
+  if (path.empty()) return request;
+  path.remove_prefix(1);
+  SYNCLINE_TRY_ASSIGN(segment, take_segment(path));
+  SYNCLINE_TRY_ASSIGN(rest, bus::percent_decode(path));
+  if (segment == kObject || segment == kCollection) return no_such_route(request.http);
+  request.action = std::move(segment);
+  request.suffix = std::move(rest);
+  return request;
+}
+
+std::string RestRequest::query(std::string_view name, std::string otherwise) const {
+  return http.query_value(name).value_or(std::move(otherwise));
+}
+
+Result<Value> RestRequest::json() const {
+  const std::string_view text = text_of(http.body);
+  if (count_json_values(text) > tuning::kJsonValuesMax)
+    return Error(Code::kTooLarge,
+                 "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
+                     " values: send it in parts, or as an update (POST OBJECT/update)");
+  Result<Value> value = encoding::parse_json(text, encoding::LargeNumbers::kExact);
+  if (value.ok()) return value;
+  return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
+}
+
+Result<Value> RestRequest::fields(std::initializer_list<std::string_view> known) const {
+  if (http.body.empty()) return Value::object();
+  SYNCLINE_TRY_ASSIGN(body, json());
+  if (!body.is_object())
+    return Error(Code::kMalformed, "invalid request body: expected a JSON object with the fields " +
+                                       comma_separated(known));
+  for (const auto& [name, value] : body.members())
+    if (std::find(known.begin(), known.end(), name) == known.end())
+      return Error(Code::kMalformed,
+                   "unknown field " + quote(name) + ": expected one of " + comma_separated(known));
+  return std::move(body);
+}
+
+std::string RestRequest::location_of(const std::string& object_url) const {
+  std::string_view prefix = http.headers.find("X-Forwarded-Prefix").value_or("");
+  while (prefix.ends_with('/')) prefix.remove_suffix(1);
+  // Anything but a path would send the client to another host.
+  if (!prefix.starts_with('/') || prefix.starts_with("//")) prefix = {};
+  return transport::percent_encode(prefix, "/%:@") + std::string(kRestPath) +
+         std::string(kObjectsSegment) + "/" + transport::percent_encode(object_url, "");
+}
+
+}  // namespace syncline::hub

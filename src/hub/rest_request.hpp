@@ -1,0 +1,44 @@
+// A request below /api/v1, parsed: its path, query, preconditions and JSON body.
+#pragma once
+
+#include <initializer_list>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "bus/precondition.hpp"
+#include "syncline/value.hpp"
+#include "transport/http.hpp"
+
+namespace syncline::hub {
+
+inline constexpr std::string_view kRestPath = "/api/v1/";
+
+/// `/api/v1/objects[/OBJECT[/ACTION[/SUFFIX]]]`
+struct RestRequest {
+  /// The actions of paths that name none: the list of objects, and one object.
+  static constexpr std::string_view kCollection = "/";
+  static constexpr std::string_view kObject = "";
+
+  /// Errors: kMalformed, kNotFound. REQUIRES: the path starts with kRestPath.
+  static Result<RestRequest> parse(transport::Request http);
+
+  std::string query(std::string_view name, std::string otherwise = {}) const;
+  /// The body. Errors: kMalformed, kTooLarge.
+  Result<Value> json() const;
+  /// The body as a JSON object that has only `known` members. No body counts as `{}`.
+  Result<Value> fields(std::initializer_list<std::string_view> known) const;
+  /// The path of an object as this client addresses it, including a proxy's X-Forwarded-Prefix.
+  std::string location_of(const std::string& object_url) const;
+
+  transport::Request http;
+  /// Canonical; empty for the collection.
+  std::string url = {};
+  std::string action = {};
+  /// Decoded, with its leading slash.
+  std::string suffix = {};
+  /// Null for an unconditional request.
+  std::shared_ptr<const bus::Precondition> precondition = {};
+};
+
+}  // namespace syncline::hub

@@ -1,0 +1,66 @@
+#include "hub/room_client.hpp"
+
+#include <utility>
+
+namespace syncline::hub {
+
+RoomClient::RoomClient(Executor& executor, bus::Bus& bus, bus::Address address,
+                       sync::Verified caller, std::string url)
+    : executor_(executor),
+      bus_(bus),
+      address_(std::move(address)),
+      caller_(std::move(caller)),
+      url_(std::move(url)),
+      attached_(bus.attach(address_, gate_,
+                           [this](bus::Message message) { receive(std::move(message.body)); })) {}
+
+RoomClient::~RoomClient() {
+  attached_.reset();
+  // The request id makes it queue behind a subscription that still waits for the room to load.
+  if (subscribed_) post(bus::Unsubscribe{.request = kRequest}, nullptr);
+}
+
+void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
+                      OnReply on_reply) {
+  const auto* const subscribe = std::get_if<bus::Subscribe>(&request);
+  if ((subscribe != nullptr && subscribe->live) || std::holds_alternative<bus::Create>(request))
+    subscribed_ = true;
+  on_reply_ = std::move(on_reply);
+  post(std::move(request), std::move(precondition));
+}
+
+void RoomClient::post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition) {
+  bus_.send({.from = address_,
+             .to = url_,
+             .identity = caller_.identity,
+             .token = caller_.token,
+             .body = std::move(body),
+             .precondition = std::move(precondition)});
+}
+
+void RoomClient::receive(bus::Body body) {
+  if (const auto* refused = std::get_if<bus::Refused>(&body)) {
+    subscribed_ = false;
+    return finish(Error(refused->code, refused->reason, refused->message));
+  }
+  if (const auto* refused = std::get_if<bus::UpdateRefused>(&body))
+    return finish(Error(refused->code, refused->reason, refused->message));
+  if (const auto* ended = std::get_if<bus::Unsubscribed>(&body))
+    return finish(Error(ended->code, ended->reason,
+                        "the request to " + url_ + " was interrupted: " + ended->reason));
+  if (std::holds_alternative<bus::Deleted>(body))
+    return finish(Error(Code::kGone, url_ + " was deleted"));
+  const bool reply = bus::request_of(body) != 0 && !std::holds_alternative<bus::Provisional>(body);
+  if (reply || std::holds_alternative<bus::Ack>(body)) finish(std::move(body));
+}
+
+void RoomClient::finish(Result<bus::Body> reply) {
+  if (!on_reply_) return;
+  // The room is still in its turn.
+  executor_.post([alive = std::weak_ptr(alive_), on_reply = std::exchange(on_reply_, nullptr),
+                  reply = std::move(reply)]() mutable {
+    if (!alive.expired()) on_reply(std::move(reply));
+  });
+}
+
+}  // namespace syncline::hub

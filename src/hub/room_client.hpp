@@ -1,0 +1,56 @@
+// Sends requests to one room directly over the bus, without a session or a replica.
+//
+// Preconditions and object versions exist only on the bus, so the REST routes that support ETags
+// use this instead of a syncer. Messages pass the room's gate as a session's do.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "base/executor.hpp"
+#include "bus/bus.hpp"
+#include "sync/session.hpp"
+#include "sync/verifier.hpp"
+
+namespace syncline::hub {
+
+/// Thread: its executor.
+class RoomClient {
+ public:
+  using OnReply = std::function<void(Result<bus::Body>)>;
+
+  /// The request id that callers put into their messages.
+  static constexpr bus::RequestId kRequest = 1;
+
+  /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical.
+  RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, sync::Verified caller,
+             std::string url);
+  /// Ends any subscription. A pending reply is dropped.
+  ~RoomClient();
+  RoomClient(const RoomClient&) = delete;
+  RoomClient& operator=(const RoomClient&) = delete;
+
+  /// Calls `on_reply` in a later turn with the final reply, or with the error if the room rejects
+  /// the request. `precondition` may be null. REQUIRES: the previous request has its reply.
+  void send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
+            OnReply on_reply);
+
+ private:
+  void post(bus::Body body, std::shared_ptr<const bus::Precondition> precondition);
+  void receive(bus::Body body);
+  void finish(Result<bus::Body> reply);
+
+  Executor& executor_;
+  bus::Bus& bus_;
+  const bus::Address address_;
+  const sync::Verified caller_;
+  const std::string url_;
+  sync::SessionGate gate_;
+  Handle attached_;
+  OnReply on_reply_;
+  bool subscribed_ = false;  ///< or about to be
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace syncline::hub
