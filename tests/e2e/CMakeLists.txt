@@ -31,6 +31,8 @@ include(cli.cmake)
 
 syncline_e2e(hocuspocus)
 syncline_e2e(hostile)
+syncline_e2e(http)
+syncline_e2e(nginx)
 syncline_e2e(js_client)
 syncline_e2e(js_foresight)
 syncline_e2e(y_sweet)

@@ -30,6 +30,12 @@ const textUpdate = (root, content) => updateOf((doc) => doc.getText(root).insert
 const post = (name, body, { headers, to } = {}) =>
   fetch(objectUrl(name, "/update?access=open", to), { method: "POST", body, headers });
 
+async function ownHub(t, options) {
+  const started = await startHub(options);
+  t.after(() => started.stop());
+  return started;
+}
+
 async function openRoom(t, name) {
   const options = { WebSocketPolyfill: WebSocket, disableBc: true };
   const provider = new WebsocketProvider(`${hub.url}/y`, name, new Y.Doc(), options);
@@ -92,7 +98,7 @@ test("concurrent increments with If-Match lose no update", async () => {
   assert.equal(await (await fetch(url)).json(), 8);
 });
 
-test("no route writes text into an editor's XML root, before or after a restart", async () => {
+test("no route writes text into an editor's XML root, before or after a restart", async (t) => {
   const file = join(temporaryDirectory(), "text.yjs");
   writeFileSync(file, textUpdate("default", "bare"));
   async function assertRejected(to) {
@@ -112,14 +118,13 @@ test("no route writes text into an editor's XML root, before or after a restart"
     assert.equal(await read.json(), "<paragraph></paragraph>");
     return read.headers.get("ETag");
   }
-  const first = await startHub();
+  const first = await ownHub(t);
   const page = updateOf((doc) => doc.getXmlFragment("default").insert(0, [new Y.XmlElement("paragraph")]));
   await post("report", page, { to: first });
   const etag = await assertRejected(first);
   await first.stop();
-  const second = await startHub({ data: first.data });
+  const second = await ownHub(t, { data: first.data });
   assert.equal(await assertRejected(second), etag);
-  await second.stop();
 });
 
 test("the command and REST reach a provider's room by its name", async (t) => {
@@ -130,21 +135,20 @@ test("the command and REST reach a provider's room by its name", async (t) => {
   assert.equal(await (await fetch(objectUrl(name, "/data?root=t"))).json(), "cell");
 });
 
-test("a rejected token is reported to the client and logged without the token", async () => {
+test("a rejected token is reported to the client and logged without the token", async (t) => {
   const key = join(temporaryDirectory(), "key.json");
   writeFileSync(key, JSON.stringify({ kty: "oct", k: Buffer.alloc(32, 1).toString("base64url") }));
-  const guarded = await startHub({ more: ["--auth", key] });
+  const guarded = await ownHub(t, { more: ["--auth", key] });
   const response = await fetch(objectUrl("o", "/data?token=not-a-jwt", guarded));
   assert.equal(response.status, 401);
   const { message } = (await response.json()).error;
   await guarded.until(({ stderr }) => /rejected GET \S+ from 127\.0\.0\.1:\d+: .*\n/.test(stderr), "log line");
   assert.ok(guarded.stderr.includes(message), guarded.stderr);
   assert.doesNotMatch(guarded.stderr, /not-a-jwt/);
-  await guarded.stop();
 });
 
-test("without file descriptors, new connections are refused until some are free", async () => {
-  const full = await startHub();
+test("without file descriptors, new connections are refused until some are free", async (t) => {
+  const full = await ownHub(t);
   const { pid } = full.child;
   const limit = (count) => execFileSync("prlimit", ["--pid", pid, `--nofile=${count}:`]);
   const health = () => fetch(`http://127.0.0.1:${full.port}/healthz`);
