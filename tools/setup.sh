@@ -14,7 +14,8 @@ build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev
 package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
-               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config)
+               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
+               nginx)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
