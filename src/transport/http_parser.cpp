@@ -121,7 +121,7 @@ class MessageReader final : public beast::http::basic_parser<kIsRequest> {
 
   bool has_other_version() const {
     const std::string_view line = std::string_view(lines_).substr(0, lines_.find('\r'));
-    return line.substr(line.rfind(' ') + 1).starts_with("HTTP/");
+    return std::ranges::count(line, ' ') == 2 && line.substr(line.rfind(' ')).starts_with(" HTTP/");
   }
 
   std::size_t take_data(beast::string_view data) {
