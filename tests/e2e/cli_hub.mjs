@@ -86,7 +86,7 @@ test("whoever reads its log may stand still: lines are lost, and counted", async
     assert.equal((await get(hub, "/healthz")).status, 200);
   }
   hub.child.stderr.resume();
-  const lost = ({ stderr }) => /warning log: \d+ lines of the log were lost: its reader stood still\n/.test(stderr);
+  const lost = ({ stderr }) => /warning log: \d+ log lines were dropped: standard error was blocked\n/.test(stderr);
   await hub.until((now) => lost(now) || !hub.child.kill("SIGHUP"), "what was lost");
   assert.equal((await hub.stop()).status, 0);
 });
