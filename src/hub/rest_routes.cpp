@@ -113,15 +113,24 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(url, bus::named_object(name));
   SYNCLINE_TRY_ASSIGN(options, creation_options(fields));
   SYNCLINE_TRY_ASSIGN(data, field<Value>(fields, "data", Value::object()));
-  call.syncer().create(url, data, std::move(options),
-                       [&call, &request, url](const Result<Object>& object) {
-                         if (object.ok()) return finish_creation(call, request, url);
-                         const Error& error = object.error();
-                         if (!request.precondition || error.reason() != "exists")
-                           return call.fail(error);
-                         call.fail({Code::kConflict, bus::kPreconditionFailed,
-                                    "If-None-Match: * failed: " + url + " already exists"});
-                       });
+  const auto on_created = [&call, &request, url](const Result<Object>& object) {
+    if (object.ok()) return finish_creation(call, request, url);
+    const Error& error = object.error();
+    if (!request.precondition || error.reason() != "exists") return call.fail(error);
+    call.fail({Code::kConflict, bus::kPreconditionFailed,
+               "If-None-Match: * failed: " + url + " already exists"});
+  };
+  if (!request.precondition) {
+    call.syncer().create(url, data, std::move(options), on_created);
+    return {};
+  }
+  // Creating replaces a damaged object, which the condition forbids.
+  call.syncer().describe(url, [&call, url, data = std::move(data), options = std::move(options),
+                               on_created](const Result<Value>& about) {
+    if (call.answered()) return;
+    if (!about.ok() && about.error().reason() == "storage") return call.fail(about.error());
+    call.syncer().create(url, data, options, on_created);
+  });
   return {};
 }
 
@@ -250,7 +259,7 @@ void import_if(RestCall& call, const RestRequest& request, const SharedBytes& up
                         .url = request.url,
                         .access = request.query("access", "owner"),
                         .state = *update},
-            nullptr, [&call, &request, update](const Result<bus::Body>& reply) {
+            request.precondition, [&call, &request, update](const Result<bus::Body>& reply) {
               if (reply.ok()) return call.answer(created(request, request.url));
               if (reply.error().reason() != "exists") return call.fail(reply.error());
               merge_if(call, request, update);

@@ -19,6 +19,7 @@ Result<ConditionTarget> condition_target(const bus::Message& message, const Obje
   const std::string& url = state.head.url;
   // A Yjs provider creates an empty room by connecting, usually before the application seeds it.
   if (std::holds_alternative<bus::Update>(message.body) ||
+      std::holds_alternative<bus::Create>(message.body) ||
       std::holds_alternative<bus::Subscribe>(message.body))
     return ConditionTarget{.name = url, .written = !state.doc->state_vector().clocks().empty()};
   const auto* const edit = std::get_if<bus::Edit>(&message.body);

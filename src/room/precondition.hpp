@@ -10,7 +10,7 @@ namespace syncline::room {
 std::string version_of(const ObjectState& state);
 
 /// Checks `message.precondition`. Versions are those of the whole object. "*" refers to the
-/// request's target: the value that an edit addresses, the content for an update, otherwise the
+/// request's target: the value that an edit addresses, the content for an import, otherwise the
 /// object. `may_read`: whether the sender may read the object. Errors: kConflict with
 /// bus::kPreconditionFailed; kDenied without `may_read`, since the outcome would reveal content.
 /// REQUIRES: the message has a precondition.

@@ -11,6 +11,8 @@ namespace syncline::room {
 namespace {
 
 bool deletes_or_creates(const bus::Message& message) {
+  // A precondition cannot be evaluated, so a conditional request must leave the object alone.
+  if (message.precondition) return false;
   return std::holds_alternative<bus::Delete>(message.body) ||
          std::holds_alternative<bus::Create>(message.body);
 }

@@ -111,6 +111,30 @@ TEST_F(ConditionalTest, AnUpdateSeedsAMissingObjectOnce) {
       412);
 }
 
+TEST_F(ConditionalTest, AnEmptyObjectCanBeSeeded) {
+  const std::string body = R"({"url":"comm://example.org/board"})";
+  ASSERT_EQ(ask_if(kOnlyIfNew, "POST", "/api/v1/objects", body).status, 201);
+  EXPECT_EQ(ask_if(kOnlyIfNew, "POST", update_, seed(2, "first")).status, 204);
+  EXPECT_EQ(ask_if(kOnlyIfNew, "POST", update_, seed(3, "second")).status, 412);
+}
+
+TEST_F(ConditionalTest, AConditionalRequestDoesNotDiscardADamagedObject) {
+  create();
+  executor_.advance(2 * room::kIdleBeforeUnload);
+  storage_.append({{.object = "comm://example.org/board",
+                    .seq = 1000,
+                    .kind = storage::RecordKind::kUpdate,
+                    .bytes = {0xff}}},
+                  [](const Result<storage::Ticket>& stored) { EXPECT_TRUE(stored.ok()); });
+  executor_.run();
+  for (const Answer& answer :
+       {ask_if(kOnlyIfNew, "POST", update_, seed(2, "x")),
+        ask_if("If-Match: \"old\"", "DELETE", kBoard),
+        ask_if(kOnlyIfNew, "POST", "/api/v1/objects", R"({"url":"comm://example.org/board"})")})
+    EXPECT_EQ(refusal(500, answer), "storage");
+  EXPECT_EQ(ask("DELETE", kBoard).status, 204);
+}
+
 TEST_F(ConditionalTest, ACallerWhoMayNotReadLearnsNothingFromConditionsOrEtags) {
   create(R"(,"access":{"rules":[{"effect":"allow","actions":["write"],"who":"*"}]})");
   for (const char* key : {"/title", "/missing"})
