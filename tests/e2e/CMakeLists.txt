@@ -10,7 +10,9 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 
 # Its own tests need no hub.
 add_test(NAME client_js.unit
-         COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/codec.test.mjs test/connection.test.mjs test/foresight.test.mjs test/presence.test.mjs test/refusals.test.mjs test/syncer.test.mjs
+         COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/codec.test.mjs test/connection.test.mjs
+                 test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/presence.test.mjs
+                 test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
 set_tests_properties(client_js.unit PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
 
@@ -35,6 +37,8 @@ syncline_e2e(http)
 syncline_e2e(nginx)
 syncline_e2e(js_client)
 syncline_e2e(js_foresight)
+syncline_e2e(js_offline)
+syncline_e2e(js_views)
 syncline_e2e(y_sweet)
 syncline_e2e(y_websocket)
 syncline_e2e(editors)

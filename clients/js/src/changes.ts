@@ -1,5 +1,6 @@
 // Change records: what happened to an object, in the words of the C++ API.
 import * as Y from "yjs";
+import { plain } from "./json.js";
 
 export type Path = (string | number)[];
 
@@ -16,11 +17,6 @@ export type Change = { path: Path; by: string | null; local: boolean; cause?: Ca
   | { type: "delete"; old: unknown }
   | { type: "splice"; index: number; removed: number; inserted: unknown[] | string }
 );
-
-/** A value as JSON; shared types in their JSON form. */
-export function plain(value: unknown): unknown {
-  return value instanceof Y.AbstractType ? value.toJSON() : value;
-}
 
 /**
  * What a transaction took away, as JSON of what it was before: a deleted type says that it is empty.

@@ -2,9 +2,9 @@
 // text from what it should read.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { plain } from "./changes.js";
 import type { Cause, Change, Path } from "./changes.js";
 import { SynclineError } from "./error.js";
+import { plain } from "./json.js";
 
 /**
  * What leads from one tree to the other, parents first: members one by one, a list or text by one
@@ -47,7 +47,7 @@ export function difference(from: Y.Map<unknown>, to: Y.Map<unknown>, cause: Caus
  */
 export function rewrite(text: Y.Text, value: string, cursor = value.length): void {
   // Until then Yjs reads it as empty.
-  if (!text.doc) throw new SynclineError(400, "malformed", "a text can be rewritten once it is in a document");
+  if (!text.doc) throw new SynclineError(400, "malformed", "cannot rewrite a Y.Text that is not in a document yet");
   const before = units(text);
   const longer = Math.max(0, value.length - before.length);
   const { index, removed, inserted } = spliceOf(before, value, cursor - longer);
@@ -74,7 +74,7 @@ function spliceOf<T extends unknown[] | string>(
 }
 
 /** A text as its splices count it: an embed is one unit, U+FFFC. */
-function units(text: Y.Text): string {
+export function units(text: Y.Text): string {
   return text.toDelta().map(({ insert }: { insert: unknown }) => (typeof insert === "string" ? insert : "\ufffc")).join("");
 }
 

@@ -38,3 +38,8 @@ export function undisturbed(body: () => void): void {
     reportUncaught(error);
   }
 }
+
+/** Logs an error that has no caller to receive it and must not end the process. */
+export function logError(error: unknown): void {
+  console.error(error);
+}

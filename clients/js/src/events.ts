@@ -3,12 +3,15 @@ import type * as Y from "yjs";
 import type { Change } from "./changes.js";
 import type { Json } from "./codec.js";
 import type { SynclineError } from "./error.js";
+import type { RejectedEdit } from "./recovery/rejected.js";
 
 /** A local write that the room refused. The object no longer has it. */
 export interface Refusal {
   error: SynclineError;
   /** JSON pointers to what was refused, where the room names them. */
   paths: string[];
+  /** What was undone, as it is kept in `object.rejected`. Null if the client cannot tell. */
+  edit: RejectedEdit | null;
   /** The document from now on. */
   doc: Y.Doc;
 }

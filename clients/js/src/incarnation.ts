@@ -17,7 +17,7 @@ function markOf(url: string, incarnation: string): number {
 }
 
 /** FNV-1a, 32 bits. */
-function hash(text: string): number {
+export function hash(text: string): number {
   let all = 0x811c9dc5;
   for (let at = 0; at < text.length; ++at) all = Math.imul(all ^ text.charCodeAt(at), 0x01000193) >>> 0;
   return all;

@@ -1,9 +1,16 @@
 // @syncline/client: live data objects in browsers and Node.
 export { Syncer } from "./syncer.js";
-export type { Asked, CreateOptions, ReadOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
-export { DataObject, Remote } from "./data_object.js";
-export type { MayWrite } from "./data_object.js";
+export type { Asked, OpenOptions, ReadOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { CreateOptions, Initial } from "./creation.js";
+export { DataObject } from "./data_object.js";
+export type { Content } from "./data_object.js";
+export { Remote } from "./wire.js";
+export type { MayWrite } from "./rights.js";
 export type { DataObjectEvents, Refusal } from "./events.js";
+export type { RejectedEdit } from "./recovery/rejected.js";
+export type { Write } from "./recovery/writes.js";
+export { indexedDbStorage } from "./storage/indexeddb.js";
+export type { RecordChange, Storage } from "./storage/storage.js";
 export type { Answerer, Question } from "./questions.js";
 export type { Cause, Change, Path } from "./changes.js";
 export { rewrite } from "./difference.js";

@@ -92,7 +92,7 @@ export class Presence extends Awareness {
     const awareness = encodeAwarenessUpdate(this, [this.clientID]);
     if (awareness.length > PRESENCE_BYTES) {
       this.setLocalState(this.shown);
-      throw new SynclineError(413, "too_large", "a presence has at most 64 KiB; put what is large into the object");
+      throw new SynclineError(413, "too_large", "presence state exceeds 64 KiB: store large values in the object");
     }
     this.shown = this.getLocalState();
     this.send(awareness);

@@ -39,7 +39,7 @@ export class Questions {
     const nothing = { value: null, code: 403, reason: "", message: "" };
     try {
       const answerer = this.answerers.get(action);
-      if (!answerer) throw new SynclineError(503, "no_handler", "nobody handles this any more");
+      if (!answerer) throw new SynclineError(503, "no_handler", `no handler is registered for "${action}"`);
       const result = (await answerer({ by, value })) ?? null;
       this.reply({ ...answer, ...nothing, ok: true, value: result });
     } catch (error) {

@@ -16,6 +16,8 @@ export interface Queued {
   /** It went out once, perhaps on an earlier channel: the room may know it, so it stays as it is. */
   sent: boolean;
   relayed: boolean;
+  /** It holds the writes that views made in one turn. Each of them is an edit of its own. */
+  viaView: boolean;
   /** Whose ids are used up where the content is refused. */
   own: ReadonlySet<number>;
   /** Its content was refused; the ids are left, because later ones count on. */
@@ -126,9 +128,9 @@ function clocksAfter(queue: Pick<Queued, "update">[], roomStateVector: Uint8Arra
 }
 
 /**
- * Makes `doc` of the room's state, `base`, and of what can be replayed on it, which is `kept`. What
- * builds on what is not there, or on what is `gone`, is left out, and that alone; then something is
- * `lost`. `before`: the document that has all of the queue.
+ * Makes `doc` of the room's state, `base`, and of what can be replayed on it, which is returned. What
+ * builds on what is not there, or on what is `gone`, is left out, and that alone. `before`: the
+ * document that has all of the queue.
  */
 export function replay(
   queue: Queued[],
@@ -136,12 +138,11 @@ export function replay(
   gone: Ids[],
   before: Y.Doc,
   doc: Y.Doc,
-): { kept: Queued[]; lost: boolean } {
+): Queued[] {
   for (const update of base) Y.applyUpdate(doc, update);
   const known = clocksOf(doc);
   const has = (client: number, clock: number): boolean => clock <= (known.get(client) ?? 0);
   const kept: Queued[] = [];
-  let lost = false;
   const left = [...queue];
   while (left.at(-1)?.refused) left.pop(); // nothing counts on these ids
   left.reverse();
@@ -159,7 +160,6 @@ export function replay(
     const parts = follows ? finerHalves(update, before) : null;
     if (parts) left.push(...parts.reverse().map((part) => ({ ...item, update: part })));
     else if (follows) left.push(...withoutContent(item));
-    lost ||= !parts;
   }
-  return { kept, lost };
+  return kept;
 }

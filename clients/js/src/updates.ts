@@ -16,6 +16,24 @@ export function idsOf(update: Uint8Array): Ids[] {
   return [...from].map(([client, clock]) => ({ client, from: clock, to: to.get(client)! }));
 }
 
+/** The item that holds `id`, or null if the document lacks the ID or has no item under it. */
+export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
+  const struct: unknown = id.clock < Y.getState(doc.store, id.client) && Y.getItem(doc.store, id);
+  return struct instanceof Y.Item ? struct : null;
+}
+
+/** Encodes the structs that `doc` has beyond `clocks`, with `deletions`. Returns null if both are empty. */
+export function updateSince(doc: Y.Doc, clocks: Map<number, number>, deletions: Deletions): Uint8Array | null {
+  const runs = new Map<number, Run>();
+  for (const [client, structs] of doc.store.clients) {
+    const clock = clocks.get(client) ?? 0;
+    if (Y.getState(doc.store, client) === clock) continue;
+    const added = structs.slice(Y.findIndexSS(structs, clock));
+    runs.set(client, { clock, structs: added, offset: clock - added[0]!.id.clock });
+  }
+  return runs.size > 0 || deletions.clients.size > 0 ? write(runs, deletions) : null;
+}
+
 /** Uses ids up, with nothing under them, so that what was made later needs nothing that is not there. */
 export function emptied(ids: Ids[]): Uint8Array {
   const encoder = encoding.createEncoder();
@@ -33,29 +51,26 @@ export function emptied(ids: Ids[]): Uint8Array {
  */
 export function addWhatBuildsOn(gone: Ids[], update: Uint8Array): boolean {
   if (gone.length === 0) return false;
-  const isGone = (id: Y.ID | null): boolean =>
-    id !== null && gone.some(({ client, from, to }) => id.client === client && from <= id.clock && id.clock < to);
+  const isGone = (id: Y.ID | null): boolean => id !== null && contains(gone, id);
   let any = false;
   for (const struct of Y.decodeUpdate(update).structs) {
     if (!needs(struct).some(isGone)) continue;
     any = true;
-    const { client, clock } = struct.id;
-    const last = gone.at(-1);
-    // Whoever types goes on where they were: one range.
-    if (last?.client === client && last.to === clock) last.to += struct.length;
-    else gone.push({ client, from: clock, to: clock + struct.length });
+    addIds(gone, struct);
   }
   return any;
 }
 
 export type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
 /** By client. */
-type Deletions = { clients: Map<number, { clock: number; len: number }[]> };
+export type Deletions = { clients: Map<number, { clock: number; len: number }[]> };
 
-/** What one update has of one client: neighbours, as bytes. */
+/** The consecutive structs of one client in an update. */
 interface Run {
   clock: number;
-  structs: Uint8Array[];
+  structs: Struct[];
+  /** The units of the first struct that lie before `clock`. */
+  offset: number;
 }
 
 /**
@@ -95,7 +110,7 @@ export function pieces(update: Uint8Array, bytesMax: number): Uint8Array[] {
       return;
     }
     if (bytes > 0 && bytes + encoded.length + RUN_BYTES > bytesMax) finish();
-    bytes += encoded.length + (add(runs, struct, encoded) ? RUN_BYTES : 0);
+    bytes += encoded.length + (add(runs, struct) ? RUN_BYTES : 0);
   };
   for (const struct of inOrder(structs)) take(struct);
   if (runs.size > 0) finish();
@@ -132,7 +147,7 @@ export function* inOrder(structs: Struct[]): Generator<Struct> {
 /** An update of these; each client's structs follow one another. */
 export function updateOf(structs: Struct[], deletions: Deletions): Uint8Array {
   const runs = new Map<number, Run>();
-  for (const struct of structs) add(runs, struct, encodeStruct(struct));
+  for (const struct of structs) add(runs, struct);
   return write(runs, deletions);
 }
 
@@ -148,7 +163,7 @@ export function without(update: Uint8Array, ends: Map<number, number>, others: U
       if (struct instanceof Y.Item) struct.content.splice(length); // returns the rest
       struct.length = length;
     }
-    add(runs, struct, encodeStruct(struct));
+    add(runs, struct);
   }
   const deleted = Y.mergeDeleteSets(others.map((other) => Y.decodeUpdate(other).ds)).clients;
   for (const [client, ranges] of ds.clients) {
@@ -156,8 +171,8 @@ export function without(update: Uint8Array, ends: Map<number, number>, others: U
       const parts: typeof ranges = [];
       let { clock } = range;
       const end = clock + range.len;
-      for (const hole of deleted.get(client) ?? []) {
-        if (hole.clock >= end || hole.clock + hole.len <= clock) continue;
+      const holes = deleted.get(client) ?? [];
+      for (let at = firstEndingAfter(holes, clock), hole = holes[at]; hole && hole.clock < end; hole = holes[++at]) {
         if (hole.clock > clock) parts.push({ clock, len: hole.clock - clock });
         clock = hole.clock + hole.len;
       }
@@ -168,6 +183,29 @@ export function without(update: Uint8Array, ends: Map<number, number>, others: U
     else ds.clients.delete(client);
   }
   return write(runs, ds);
+}
+
+/** Binary search in sorted, disjoint ranges. */
+function firstEndingAfter(ranges: { clock: number; len: number }[], clock: number): number {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (ranges[middle]!.clock + ranges[middle]!.len <= clock) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Whether one of the ranges contains `id`. */
+export function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
+  return ranges.some((range) => range.client === client && range.from <= clock && clock < range.to);
+}
+
+/** Adds the IDs of `struct` to the ranges. */
+export function addIds(ranges: Ids[], { id: { client, clock }, length }: Struct): void {
+  const last = ranges.at(-1);
+  if (last?.client === client && last.to === clock) last.to += length;
+  else ranges.push({ client, from: clock, to: clock + length });
 }
 
 /** Whether an update needs nothing but itself and what a document with these clocks has. */
@@ -202,10 +240,11 @@ function encodeStruct(struct: Struct): Uint8Array {
 }
 
 /** Whether it begins a run. */
-function add(runs: Map<number, Run>, { id: { client, clock } }: Struct, encoded: Uint8Array): boolean {
+function add(runs: Map<number, Run>, struct: Struct): boolean {
+  const { client, clock } = struct.id;
   const run = runs.get(client);
-  if (run) run.structs.push(encoded);
-  else runs.set(client, { clock, structs: [encoded] });
+  if (run) run.structs.push(struct);
+  else runs.set(client, { clock, structs: [struct], offset: 0 });
   return !run;
 }
 
@@ -220,12 +259,13 @@ function needs(struct: Struct): (Y.ID | null)[] {
 }
 
 function write(runs: Map<number, Run>, deletions?: Deletions): Uint8Array {
-  const encoder = encoding.createEncoder();
+  const structEncoder = new Y.UpdateEncoderV1();
+  const encoder = structEncoder.restEncoder;
   const numbers = (...all: number[]): void => all.forEach((each) => encoding.writeVarUint(encoder, each));
   numbers(runs.size);
-  for (const [client, { clock, structs }] of runs) {
+  for (const [client, { clock, structs, offset }] of runs) {
     numbers(structs.length, client, clock);
-    for (const struct of structs) encoding.writeUint8Array(encoder, struct);
+    structs.forEach((struct, at) => struct.write(structEncoder, at === 0 ? offset : 0));
   }
   numbers(deletions?.clients.size ?? 0);
   for (const [client, ranges] of deletions?.clients ?? []) {

@@ -26,11 +26,16 @@ test("the canonical form of a canonical form is the same", () => {
   }
 });
 
+test("a room name stands for its yjs://local/ URL", () => {
+  assert.equal(objectUrl("c:/notes"), "yjs://local/c%3A/notes");
+  assert.equal(objectUrl("my room"), "yjs://local/my%20room");
+  assert.equal(objectUrl("team/100%?(a):/b"), "yjs://local/team/100%25%3F%28a%29%3A/b");
+});
+
 test("an error says what is wrong with a URL", () => {
   for (const [url, why] of [
-    ["board", "no scheme"],
-    ["://x/y", "no scheme"],
-    ["1a://x/y", "no scheme"],
+    ["", "empty"],
+    ["é".repeat(513), "too long"],
     [undefined, "no scheme"],
     ["comm:/board", 'no "://"'],
     ["a:///y", "no domain"],
@@ -51,7 +56,7 @@ test("an error says what is wrong with a URL", () => {
     );
   }
   assert.throws(() => objectUrl("a://x"), {
-    message: '"a://x" is not an object\'s URL: it has no path after the domain; write SCHEME://DOMAIN/PATH',
+    message: 'invalid object URL "a://x": it has no path after the domain; expected SCHEME://DOMAIN/PATH',
   });
 });
 
@@ -62,6 +67,6 @@ test("an identity is a hyperty URL that looks like nobody else's", () => {
     "comm://example.org/alice", "alice", "hyperty://x/./alice", "hyperty://x/alice/", "hyperty://x//alice",
     "hyperty://x/b/../alice", "hyperty://x/%2E/alice", "hyperty://x/alice%2F", "hyperty://x/.", "hyperty://x/..",
   ]) {
-    assert.throws(() => identityUrl(odd), { code: 400, message: /is not an identity/ }, odd);
+    assert.throws(() => identityUrl(odd), { code: 400, message: /invalid identity/ }, odd);
   }
 });

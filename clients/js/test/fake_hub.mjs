@@ -218,7 +218,7 @@ export class FakeHub {
   }
   unsubscribe(session, { request, channel }) {
     const room = session.channels.get(channel);
-    if (room) this.leave(session, room);
+    if (room?.members.get(session) === channel) this.leave(session, room);
     session.channels.delete(channel);
     if (request) session.send({ type: "done", request });
   }

@@ -281,7 +281,7 @@ scenario("a document that comes with changes nobody may make here is as the room
   await bob.flush();
   const { error } = await refused;
   assert.equal(error.code, 403);
-  assert.match(error.message, /bob may not write .*board, which .*alice owns/);
+  assert.match(error.message, /bob may not write .*board: its owner is .*alice/);
   assert.deepEqual(bob.toJSON(), { title: "Plan" });
   assert.equal(hub.count("update"), 0);
 });
@@ -443,7 +443,7 @@ scenario("what was sent between refused changes goes again where only the refusa
   assert.deepEqual(refused, ["schema", "schema", "schema", "schema"]);
 });
 
-scenario("what builds on a refused value of a kept document deletes nothing", async (hub, syncer) => {
+scenario("the edits after a rejected list item of a kept document stay", async (hub, syncer) => {
   const alice = await syncer(ALICE).create(BOARD, { list: [1, 2] }, { access: "open" });
   const room = hub.rooms.get(BOARD);
   room.breaks = (update) => {
@@ -459,7 +459,7 @@ scenario("what builds on a refused value of a kept document deletes nothing", as
   list.push([3]);
   const bob = await syncer(BOB).subscribe(BOARD, { doc });
   await bob.flush();
-  assert.deepEqual(bob.toJSON(), { list: [1, 2] });
+  assert.deepEqual(bob.toJSON(), { list: [1, 3] });
   assert.deepEqual(room.doc.getMap("data").toJSON(), bob.toJSON());
 });
 
@@ -500,13 +500,14 @@ scenario("what only somebody else can bring back is waited for, a while", async 
         if (returns === "late") bob.flush().then(resolve);
       });
       await back;
-      assert.deepEqual(bob.toJSON().list, returns === "soon" ? ["before", "first", "alice", "after"] : ["before", "first"]);
+      assert.deepEqual(bob.toJSON().list, returns === "soon" ? ["before", "first", "alice", "after"] : ["before", "first", "after"]);
       const again = await syncer(ALICE).subscribe(url, { doc: alice.doc });
       await Promise.all([again.flush(), bob.flush()]);
-      const all = returns === "soon" ? ["before", "first", "alice", "after"] : ["before", "first", "alice"];
-      assert.deepEqual(room.doc.getMap("data").toJSON(), { list: all });
+      // A reapplied item is concurrent with the one that comes back late, so their order is open.
+      const all = ["after", "alice", "before", "first"];
+      assert.deepEqual(room.doc.getMap("data").toJSON().list.sort(), all);
       await until(bob, () => bob.data.get("list").length === all.length);
-      assert.deepEqual(refused, returns === "soon" ? [] : ["client_id_taken", "depends_on_refused"]);
+      assert.deepEqual(refused, returns === "soon" ? [] : ["client_id_taken"]);
     }
   } finally {
     globalThis.setTimeout = setTimeout;

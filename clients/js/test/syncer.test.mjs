@@ -483,11 +483,11 @@ scenario("an object begins with what it was given: bytes stay bytes, what would 
     [new Date(0), "Date"], [new Map(), "Map"], [new Place(), "Place"], [() => 1, "function"], [Symbol("x"), "symbol"],
     [2n ** 64n, "bigint"], [new Y.Doc(), "Doc"],
   ]) {
-    const message = `a ${what} at /steps/0/when cannot be kept: write it as JSON, bytes (Uint8Array) or a shared type`;
+    const message = `cannot share a ${what} at /steps/0/when: use JSON, a Uint8Array or a Yjs type`;
     await assert.rejects(alices.create(`${BOARD}/2`, { steps: [{ when: value }] }), { code: 400, message });
   }
   for (const whole of [[1], "text", 5, null, new Y.Map()]) {
-    await assert.rejects(alices.create(`${BOARD}/2`, whole), { code: 400, message: /an object begins as/ });
+    await assert.rejects(alices.create(`${BOARD}/2`, whole), { code: 400, message: /invalid initial content/ });
   }
 });
 
@@ -495,17 +495,17 @@ scenario("wrong arguments are named", async (hub, syncer) => {
   const alices = syncer(ALICE);
   const alice = await alices.create(BOARD, {});
   const says = (message) => ({ name: "SynclineError", code: 400, message });
-  assert.throws(() => new Syncer(), says(/no URL of a hub/));
+  assert.throws(() => new Syncer(), says(/invalid hub URL/));
   assert.throws(() => new Syncer({ url: hub.url, WebSocket, identiy: ALICE }), says('unknown option "identiy"'));
-  assert.throws(() => new Syncer({ url: hub.url, WebSocket, identity: "alice" }), says(/"alice" is not an identity/));
+  assert.throws(() => new Syncer({ url: hub.url, WebSocket, identity: "alice" }), says(/invalid identity "alice"/));
   for (const asked of ["create", "subscribe", "unsubscribe", "delete", "read", "describe", "sendEvent", "takeOver"]) {
-    await assert.rejects(alices[asked](), says(/"undefined" is not an object's URL/), asked);
+    await assert.rejects(alices[asked](), says(/invalid object URL "undefined"/), asked);
   }
   await assert.rejects(alices.create(`${BOARD}/2`, {}, { acces: "open" }), says('unknown option "acces"'));
-  await assert.rejects(alices.create(`${BOARD}/2`, {}, { invite: BOB }), says("invite is a list of identities"));
+  await assert.rejects(alices.create(`${BOARD}/2`, {}, { invite: BOB }), says(/invalid option "invite"/));
   await assert.rejects(alices.subscribe(BOARD, { dok: new Y.Doc() }), says('unknown option "dok"'));
   await assert.rejects(alices.transfer(BOARD, BOB, { atonce: true }), says('unknown option "atonce"'));
-  await assert.rejects(alices.invite(BOARD), says("invite needs identity"));
+  await assert.rejects(alices.invite(BOARD), says('missing argument "identity" for invite'));
   assert.deepEqual([alice.ended, hub.count("create")], [null, 1]);
 });
 
@@ -514,7 +514,7 @@ scenario("a write to what nobody owns is refused in whole words", async (hub, sy
   const [[url, room]] = hub.rooms;
   room.access = "owner";
   const bob = await syncer(BOB).subscribe(url);
-  assert.throws(() => bob.transact(() => {}), { message: `${BOB} may not write ${url}, which nobody owns` });
+  assert.throws(() => bob.transact(() => {}), { message: `${BOB} may not write ${url}: it has no owner` });
 });
 
 scenario("a list is whole, however many objects there are", async (hub, syncer) => {
@@ -661,5 +661,5 @@ test("a text is rewritten where it differs, next to the cursor, in whole charact
     assert.equal(text.toString(), after);
     assert.deepEqual(seen, delta, `${before} -> ${after}`);
   }
-  assert.throws(() => rewrite(new Y.Text("abc"), "abd"), { code: 400, message: /once it is in a document/ });
+  assert.throws(() => rewrite(new Y.Text("abc"), "abd"), { code: 400, message: /not in a document yet/ });
 });

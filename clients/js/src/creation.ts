@@ -1,0 +1,55 @@
+// An object that this client is creating, or will create when it reaches the hub.
+import * as Y from "yjs";
+import type { Json } from "./codec.js";
+import { refuseUnknown, SynclineError } from "./error.js";
+import { hash } from "./incarnation.js";
+import { fill } from "./json.js";
+import { randomId } from "./random.js";
+
+type WithTexts<T> = T extends string ? T | Y.Text : T extends Uint8Array ? T : { [K in keyof T]: WithTexts<T[K]> };
+
+/** The initial content for type `T`: any string may be a Y.Text. `T` is not inferred from it, since `[]` says too little. */
+export type Initial<T> = [T] extends [infer Given] ? (string extends keyof Given ? Given : WithTexts<Given>) : never;
+
+/** The settings of a new object. */
+export interface CreateOptions {
+  /** "owner" (the default), "open", "private", or a rule set. */
+  access?: Json;
+  /** A JSON Schema that the object must always satisfy. The hub rejects other writes with 422. */
+  schema?: Json;
+  /** The identities that may read a private object. Each receives an invitation. */
+  invite?: string[];
+  /** If false, the hub keeps the object in memory only. */
+  durable?: boolean;
+}
+
+export interface Creation extends Required<CreateOptions> {
+  /** Makes the request repeatable: the hub recognises its own object by it. */
+  nonce: string;
+  /** The initial content, as an update. */
+  state: Uint8Array;
+  /** An object that already exists is opened instead. */
+  orOpen: boolean;
+}
+
+/** Throws 400 for an invalid option. */
+export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: boolean): Creation {
+  const { access = "owner", schema = null, invite = [], durable = true, ...rest } = options;
+  refuseUnknown(rest);
+  if (!Array.isArray(invite)) throw new SynclineError(400, "malformed", 'invalid option "invite": expected an array of identities');
+  return { access, schema, invite, durable, nonce: randomId(), state, orOpen };
+}
+
+/**
+ * Encodes `initial` under a client ID that follows from the content. Clients that open an object
+ * offline with the same initial content therefore edit the same Yjs items, and their edits merge.
+ */
+export function initialState(url: string, initial: object): Uint8Array {
+  const draft = new Y.Doc();
+  draft.clientID = 0;
+  draft.transact(() => fill(draft.getMap("data"), initial));
+  const doc = new Y.Doc();
+  doc.clientID = hash(`${url} ${Y.encodeStateAsUpdate(draft).join()}`);
+  doc.transact(() => fill(doc.getMap("data"), Object.fromEntries([...draft.getMap("data")])));
+  return Y.encodeStateAsUpdate(doc);
+}

@@ -1,0 +1,78 @@
+// @syncline/client/file-storage: the Storage for Node.
+import { mkdirSync, realpathSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { SynclineError } from "./error.js";
+import { Locks } from "./storage/locks.js";
+import { LogFile } from "./storage/log_file.js";
+import { lockProcess } from "./storage/process_lock.js";
+import type { RecordChange, Storage } from "./storage/storage.js";
+
+/** One instance per file, so that the syncers of a process may share it. */
+const storages = new Map<string, Storage>();
+
+/**
+ * Returns a storage in the file at `path`, which is created if necessary. Use one file per identity
+ * and hub. Only one process can use it at a time; in a second one, opening an object fails with 409.
+ */
+export function fileStorage(path: string): Storage {
+  if (typeof path !== "string" || path === "") {
+    throw new SynclineError(400, "malformed", `invalid storage path "${String(path)}": expected a file name`);
+  }
+  mkdirSync(dirname(path), { recursive: true });
+  const canonical = join(realpathSync(dirname(path)), basename(path));
+  const storage = storages.get(canonical) ?? new FileStorage(canonical);
+  storages.set(canonical, storage);
+  return storage;
+}
+
+class FileStorage implements Storage {
+  private opened: { file: LogFile; unlock(): void } | null = null;
+  private last: Promise<unknown> = Promise.resolve();
+  private readonly locks = new Locks();
+
+  constructor(private readonly path: string) {}
+
+  keys(): Promise<[string, string][]> {
+    return this.withFile(({ records }) => [...records].flatMap(([url, all]) => [...all.keys()].map((key): [string, string] => [url, key])));
+  }
+
+  read(url: string): Promise<Map<string, Uint8Array>> {
+    return this.withFile(({ records }) => new Map(records.get(url)));
+  }
+
+  write(changes: RecordChange[]): Promise<void> {
+    return this.withFile((file) => file.write(changes));
+  }
+
+  lock(url: string): Promise<() => void> {
+    return this.locks.acquire(url);
+  }
+
+  close(): Promise<void> {
+    return this.inTurn(async () => {
+      const { opened } = this;
+      this.opened = null;
+      await opened?.file.close().finally(opened.unlock);
+    });
+  }
+
+  private withFile<T>(work: (file: LogFile) => T | Promise<T>): Promise<T> {
+    return this.inTurn(async () => work((this.opened ??= await this.open()).file));
+  }
+
+  private inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.last.then(work, work);
+    this.last = result;
+    return result;
+  }
+
+  private async open(): Promise<{ file: LogFile; unlock(): void }> {
+    const unlock = lockProcess(this.path);
+    try {
+      return { file: await LogFile.open(this.path), unlock };
+    } catch (error) {
+      unlock();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,176 @@
+// Turns the local transactions of a document into updates for the hub.
+//
+// It encodes them itself instead of listening to "update", because Yjs would then encode every write
+// of a view, although all writes of a turn leave as one update.
+import * as Y from "yjs";
+import { logError } from "./error.js";
+import { updateSince } from "./updates.js";
+import type { Deletions } from "./updates.js";
+
+/** The events that Yjs emits for a transaction. */
+const EVENTS = [
+  "beforeAllTransactions",
+  "beforeTransaction",
+  "beforeObserverCalls",
+  "afterTransaction",
+  "afterTransactionCleanup",
+  "update",
+  "updateV2",
+  "afterAllTransactions",
+] as const;
+/** How many listeners of those events LocalUpdates adds. */
+const OWN_LISTENERS = 3;
+
+export interface UpdateSink {
+  /** Called at the end of each transaction, before its observers run. */
+  transacted(transaction: Y.Transaction): void;
+  /** Whether a transaction stays local. Asked before its observers run. */
+  ignores(transaction: Y.Transaction): boolean;
+  captured(update: Uint8Array, viaView: boolean): void;
+}
+
+/** The view writes of one turn: the clocks before them, and their deletions. */
+interface Batch {
+  clocks: Map<number, number>;
+  deletions: Deletions;
+}
+
+export class LocalUpdates {
+  private batch: Batch | null = null;
+  /** The transaction that this turn's unobserved writes share. Yjs never opens or finishes it. */
+  private quiet: Y.Transaction | null = null;
+  /** Transactions that yield no update of their own. */
+  private readonly skipped = new Set<Y.Transaction>();
+  private writing = false;
+  private stopped = false;
+
+  constructor(
+    private readonly doc: Y.Doc,
+    private readonly sink: UpdateSink,
+  ) {
+    isolateListeners(doc);
+    doc.on("beforeAllTransactions", this.onFirstTransaction);
+    doc.on("beforeObserverCalls", this.onTransaction);
+    doc.on("afterTransactionCleanup", this.onCleanup);
+  }
+
+  /** Whether view writes are waiting for the end of the turn. */
+  get batching(): boolean {
+    return this.batch !== null;
+  }
+
+  /** Runs a write of a view. If `body` returns, the write joins this turn's update. */
+  write(body: (transaction: Y.Transaction) => void): void {
+    // Inside another transaction, the write is part of that one.
+    if (this.doc._transaction) return body(this.doc._transaction);
+    this.writing = true;
+    this.doc.transact((transaction) => {
+      this.writing = false;
+      body(transaction);
+      this.join(transaction);
+    });
+  }
+
+  /**
+   * Sets a member without a transaction of its own, which would cost most of the time. That is
+   * possible while nothing observes the map or the document. Returns false otherwise.
+   */
+  setQuietly(map: Y.Map<unknown>, key: string, value: string | number | boolean): boolean {
+    const { doc } = this;
+    if (!doc.gc || doc._transactionCleanups.length > 0 || this.isObserved(map)) return false;
+    this.quiet ??= new Y.Transaction(doc, null, true);
+    this.open(this.quiet);
+    doc._transaction = this.quiet;
+    map.set(key, value);
+    doc._transaction = null;
+    return true;
+  }
+
+  /** Hands over the view writes of this turn now. */
+  readonly seal = (): void => {
+    const { batch, doc, quiet } = this;
+    if (!batch) return;
+    this.batch = this.quiet = null;
+    const overwritten = Y.mergeDeleteSets(quiet ? [quiet.deleteSet] : []);
+    Y.tryGc(overwritten, doc.store, doc.gcFilter);
+    const update = updateSince(doc, batch.clocks, Y.mergeDeleteSets([batch.deletions, overwritten]));
+    if (update) this.sink.captured(update, true);
+  };
+
+  stop(): void {
+    if (this.stopped) return;
+    this.stopped = true;
+    this.seal();
+    this.doc.off("beforeAllTransactions", this.onFirstTransaction);
+    this.doc.off("beforeObserverCalls", this.onTransaction);
+    this.doc.off("afterTransactionCleanup", this.onCleanup);
+  }
+
+  private isObserved(map: Y.Map<unknown>): boolean {
+    let listeners = map._eH.l.length;
+    for (let type: Y.Map<unknown>["parent"] = map; type; type = type.parent) listeners += type._dEH.l.length;
+    for (const event of EVENTS) listeners += this.doc._observers.get(event)?.size ?? 0;
+    return listeners > OWN_LISTENERS;
+  }
+
+  /** Returns this turn's batch, which begins with `transaction` if there is none yet. */
+  private open(transaction: Y.Transaction): Batch {
+    if (!this.batch) queueMicrotask(this.seal);
+    return (this.batch ??= { clocks: transaction.beforeState, deletions: { clients: new Map() } });
+  }
+
+  private join(transaction: Y.Transaction): void {
+    this.skipped.add(transaction);
+    const { clients } = this.open(transaction).deletions;
+    for (const [client, ranges] of transaction.deleteSet.clients) {
+      const all = clients.get(client) ?? clients.set(client, []).get(client)!;
+      for (const { clock, len } of ranges) {
+        const last = all.at(-1);
+        if (last && last.clock + last.len === clock) last.len += len;
+        else all.push({ clock, len });
+      }
+    }
+  }
+
+  private readonly onFirstTransaction = (): void => {
+    if (!this.writing) this.seal();
+  };
+
+  private readonly onTransaction = (transaction: Y.Transaction): void => {
+    if (this.sink.ignores(transaction)) this.skipped.add(transaction);
+    this.sink.transacted(transaction);
+  };
+
+  private readonly onCleanup = (transaction: Y.Transaction): void => {
+    if (this.skipped.delete(transaction)) return;
+    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
+    if (!update) return;
+    // An observer started this transaction, possibly after a view write, which must leave first.
+    if (transaction !== this.doc._transactionCleanups[0]) this.seal();
+    this.sink.captured(update, false);
+  };
+}
+
+/**
+ * Makes the document call all listeners of an event, and throw the first error only when its
+ * transactions are finished. Yjs would skip the other listeners and never finish a transaction again.
+ */
+function isolateListeners(doc: Y.Doc): void {
+  const errors: unknown[] = [];
+  doc.emit = (name, args) => {
+    const listeners = doc._observers.get(name);
+    if (listeners) {
+      for (const listener of [...listeners]) {
+        try {
+          listener(...args);
+        } catch (error) {
+          errors.push(error);
+        }
+      }
+    }
+    if (errors.length === 0 || doc._transactionCleanups.length > 0) return;
+    const [first, ...others] = errors.splice(0);
+    others.forEach(logError);
+    throw first;
+  };
+}

@@ -1,0 +1,79 @@
+// Reads an update as insertions and deletions, each with the place that it affects.
+import * as Y from "yjs";
+import { inOrder, itemAt } from "../updates.js";
+
+export interface Place {
+  /** The ID of the parent type's item, the name of a root type, or null if it cannot be found. */
+  parent: Y.ID | string | null;
+  /** The key in a map; null in a list or text. */
+  key: string | null;
+}
+
+export interface Insertion extends Place {
+  /** As decoded from the update: not part of any document. */
+  struct: Y.Item;
+}
+
+export interface Deletion extends Place {
+  id: Y.ID;
+}
+
+/** The insertions of `update`, each after those that it depends on. `doc` has applied the update. */
+export function insertionsOf(update: Uint8Array, doc: Y.Doc): Insertion[] {
+  const insertions: Insertion[] = [];
+  // Yjs forgets the place of everything inside a deleted type, but the update still names a neighbour.
+  const placeAt = (id: Y.ID): Place => {
+    const item = itemAt(doc, id);
+    for (let at = insertions.length - 1; !item && at >= 0; --at) if (holds(insertions[at]!.struct, id)) return insertions[at]!;
+    return placeOf(item);
+  };
+  for (const struct of inOrder(Y.decodeUpdate(update).structs)) {
+    if (!(struct instanceof Y.Item)) continue;
+    const neighbour = struct.origin ?? struct.rightOrigin;
+    const { parent, key } = neighbour ? placeAt(neighbour) : { parent: struct.parent as Y.ID | string, key: struct.parentSub };
+    insertions.push({ struct, parent, key });
+  }
+  return insertions;
+}
+
+/** The deletions of `update`, one per ID, without those inside a type that is deleted in `doc`. */
+export function deletionsOf(update: Uint8Array, doc: Y.Doc): Deletion[] {
+  const deletions: Deletion[] = [];
+  for (const [client, ranges] of Y.decodeUpdate(update).ds.clients) {
+    for (const { clock, len } of ranges) {
+      for (let at = clock; at < clock + len; ++at) {
+        const id = Y.createID(client, at);
+        const item = itemAt(doc, id);
+        if (item && !(item.parent as Y.AbstractType<unknown>)._item?.deleted) deletions.push({ id, ...placeOf(item) });
+      }
+    }
+  }
+  return deletions;
+}
+
+export const idKey = ({ client, clock }: Y.ID): string => `${client}:${clock}`;
+
+/** Equal for equal places. */
+export function placeKey({ parent, key }: Place): string {
+  return JSON.stringify([parent instanceof Y.ID ? [idKey(parent)] : parent, key]);
+}
+
+/** The ID of each unit of a struct. */
+export function unitsOf({ id, length }: Y.Item): Y.ID[] {
+  return Array.from({ length }, (_, at) => Y.createID(id.client, id.clock + at));
+}
+
+/** Whether the update carries the insertion's content. It does not if its own transaction deleted it. */
+export const hasContent = ({ struct }: Insertion): boolean => !(struct.content instanceof Y.ContentDeleted);
+
+export const isLive = (doc: Y.Doc, id: Y.ID): boolean => itemAt(doc, id)?.deleted === false;
+
+function holds({ id, length }: Y.Item, { client, clock }: Y.ID): boolean {
+  return id.client === client && id.clock <= clock && clock < id.clock + length;
+}
+
+function placeOf(item: Y.Item | null): Place {
+  if (!item) return { parent: null, key: null };
+  const type = item.parent as Y.AbstractType<unknown>;
+  return { parent: type._item?.id ?? Y.findRootTypeKey(type), key: item.parentSub };
+}

@@ -1,0 +1,62 @@
+// The edits that were undone, kept until the program discards them.
+import { SynclineError } from "../error.js";
+import { randomId } from "../random.js";
+import { decodeRecord, encodeRecord } from "../storage/records.js";
+import type { Store } from "../storage/store.js";
+import type { Write } from "./writes.js";
+
+/** A local edit that is no longer in its object. */
+export interface RejectedEdit {
+  /** Unique among the rejected edits. */
+  readonly id: string;
+  readonly url: string;
+  /** Why the edit was undone. */
+  readonly error: SynclineError;
+  /** When it was undone, in milliseconds since 1970. */
+  readonly time: number;
+  /** What it wrote. */
+  readonly writes: readonly Write[];
+}
+
+type Stored = Pick<RejectedEdit, "time" | "writes"> & Pick<SynclineError, "code" | "reason" | "message" | "rule">;
+
+export const REJECTED = "rejected/";
+
+export class RejectedEdits {
+  private readonly edits = new Map<string, RejectedEdit>();
+
+  constructor(private readonly store: Store | null) {}
+
+  /** The edits of one object, or of all, oldest first. */
+  list(url?: string): RejectedEdit[] {
+    return [...this.edits.values()].filter((edit) => url === undefined || edit.url === url).sort((a, b) => a.time - b.time);
+  }
+
+  /** Keeps a new edit, unless it wrote nothing. */
+  add(url: string, error: SynclineError, writes: Write[]): RejectedEdit | null {
+    return writes.length === 0 ? null : this.put({ id: randomId(), url, error, time: Date.now(), writes });
+  }
+
+  put(edit: RejectedEdit): RejectedEdit {
+    const { id, url, time, writes } = edit;
+    const { code, reason, message, rule } = edit.error;
+    this.edits.set(id, edit);
+    this.store?.put(url, REJECTED + id, encodeRecord<Stored>({ time, writes, code, reason, message, rule }));
+    return edit;
+  }
+
+  discard({ id, url }: RejectedEdit): void {
+    this.edits.delete(id);
+    this.store?.put(url, REJECTED + id, null);
+  }
+
+  /** Takes in the edits among an object's stored records. */
+  restore(url: string, records: Map<string, Uint8Array>): void {
+    for (const [key, bytes] of records) {
+      const id = key.slice(REJECTED.length);
+      if (!key.startsWith(REJECTED) || this.edits.has(id)) continue;
+      const { time, writes, code, reason, message, rule } = decodeRecord<Stored>(bytes);
+      this.edits.set(id, { id, url, error: new SynclineError(code, reason, message, rule), time, writes });
+    }
+  }
+}

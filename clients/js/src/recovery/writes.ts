@@ -1,0 +1,102 @@
+// Describes an update by paths and values, so that a program can inspect an edit that was undone.
+import * as Y from "yjs";
+import type { Path } from "../changes.js";
+import { contains, idsOf, itemAt } from "../updates.js";
+import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "./insertions.js";
+import type { Insertion, Place } from "./insertions.js";
+
+/**
+ * One write of an edit. `root` is "data" unless the write went to another root type. `path` leads to
+ * the member, or for a splice to the list or text. Both are empty if the place no longer exists.
+ */
+export type Write = { root: string; path: Path } & (
+  | { type: "set"; value: unknown }
+  | { type: "delete" }
+  | { type: "splice"; index: number; removed: number; inserted: unknown[] | string }
+);
+
+/** Selects writes by the ID of what they insert or delete. */
+export interface WriteFilter {
+  inserted(id: Y.ID): boolean;
+  deleted(id: Y.ID): boolean;
+}
+
+const ALL: WriteFilter = { inserted: () => true, deleted: () => true };
+
+/** The writes of `update`, which `doc` has applied. */
+export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL): Write[] {
+  const insertions = insertionsOf(update, doc).filter(hasContent);
+  const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id)).map(({ struct }) => idKey(struct.id)));
+  const children = new Map<string, Insertion[]>();
+  const outermost: Insertion[] = [];
+  for (const insertion of insertions) {
+    const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
+    if (selected.has(parent)) (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
+    else if (selected.has(idKey(insertion.struct.id)) && insertion.struct.countable) outermost.push(insertion);
+  }
+
+  const writes = outermost.map((insertion): Write => {
+    const values = valuesOf(insertion, children);
+    const { struct, key } = insertion;
+    if (key !== null) return { type: "set", ...locate(insertion, doc), value: values.at(-1) };
+    const inserted = struct.content instanceof Y.ContentString ? struct.content.str : values;
+    return { type: "splice", ...locate(insertion, doc), index: indexOf(struct.id, doc), removed: 0, inserted };
+  });
+  const ids = idsOf(update);
+  const overwritten = new Set(insertions.map(placeKey));
+  let previous: Y.Item | null = null;
+  for (const deletion of deletionsOf(update, doc)) {
+    if (contains(ids, deletion.id) || !filter.deleted(deletion.id)) continue;
+    const item = itemAt(doc, deletion.id);
+    const last = writes.at(-1);
+    if (deletion.key !== null) {
+      if (!overwritten.has(placeKey(deletion))) writes.push({ type: "delete", ...locate(deletion, doc) });
+    } else if (item === previous && last?.type === "splice") {
+      ++last.removed;
+    } else {
+      writes.push({ type: "splice", ...locate(deletion, doc), index: indexOf(deletion.id, doc), removed: 1, inserted: [] });
+    }
+    previous = item;
+  }
+  return writes;
+}
+
+/** The values of an insertion as its update wrote them. */
+function valuesOf({ struct }: Insertion, children: Map<string, Insertion[]>): unknown[] {
+  if (struct.content instanceof Y.ContentDoc) return [{ guid: struct.content.doc.guid }];
+  if (!(struct.content instanceof Y.ContentType)) return struct.content.getContent();
+  const members = new Map<string, unknown>();
+  const [ids, elements]: [string[], unknown[]] = [[], []];
+  for (const child of children.get(idKey(struct.id)) ?? []) {
+    const values = valuesOf(child, children);
+    if (child.key !== null) members.set(child.key, values.at(-1));
+    if (child.key !== null || !child.struct.countable) continue;
+    const { origin, rightOrigin } = child.struct;
+    const left = origin ? ids.lastIndexOf(idKey(origin)) : -1;
+    let at = left >= 0 || (rightOrigin && !origin) ? left + 1 : ids.length;
+    unitsOf(child.struct).forEach((id, unit) => {
+      ids.splice(at, 0, idKey(id));
+      elements.splice(at++, 0, values[unit]);
+    });
+  }
+  const { type } = struct.content;
+  if (type instanceof Y.Map) return [Object.fromEntries(members)];
+  return [type instanceof Y.Text ? elements.join("") : elements];
+}
+
+function locate({ parent, key }: Place, doc: Y.Doc): { root: string; path: Path } {
+  const last = key === null ? [] : [key];
+  if (typeof parent === "string") return { root: parent, path: last };
+  const item = parent && itemAt(doc, parent);
+  if (!item) return { root: "", path: [] };
+  const holder = item.parent as Y.AbstractType<unknown>;
+  const above = locate({ parent: holder._item?.id ?? Y.findRootTypeKey(holder), key: item.parentSub }, doc);
+  return { root: above.root, path: [...above.path, ...(item.parentSub === null ? [indexOf(item.id, doc)] : []), ...last] };
+}
+
+function indexOf(id: Y.ID, doc: Y.Doc): number {
+  const item = itemAt(doc, id);
+  let index = item && !item.deleted ? id.clock - item.id.clock : 0;
+  for (let left = item?.left; left; left = left.left) if (!left.deleted && left.countable) index += left.length;
+  return index;
+}

@@ -1,0 +1,93 @@
+// The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
+import { SynclineError } from "../error.js";
+import { Locks } from "./locks.js";
+import type { RecordChange, Storage } from "./storage.js";
+
+const RECORDS = "records";
+
+/** Milliseconds that a tab waits for a lock. Its holder may be frozen in the background. */
+const LOCK_WAIT_MAX = 15_000;
+
+/**
+ * Returns a storage in the IndexedDB database `name`. Use one name per identity and hub.
+ * Throws 400 where there is no IndexedDB.
+ */
+export function indexedDbStorage(name = "syncline"): Storage {
+  if (!globalThis.indexedDB) {
+    throw new SynclineError(400, "malformed", 'IndexedDB is not available: in Node, use fileStorage() from "@syncline/client/file-storage"');
+  }
+  return new IndexedDbStorage(name);
+}
+
+class IndexedDbStorage implements Storage {
+  private database: Promise<IDBDatabase> | null = null;
+  /** For pages without the Web Locks API, which needs a secure context. */
+  private readonly locks = new Locks();
+
+  constructor(private readonly name: string) {}
+
+  async keys(): Promise<[string, string][]> {
+    return (await result((await this.records("readonly")).getAllKeys())) as [string, string][];
+  }
+
+  async read(url: string): Promise<Map<string, Uint8Array>> {
+    const records = await this.records("readonly");
+    const range = IDBKeyRange.bound([url], [url, []]); // arrays sort after all strings
+    const [keys, values] = await Promise.all([result(records.getAllKeys(range)), result(records.getAll(range))]);
+    return new Map(keys.map((key, at) => [(key as [string, string])[1], values[at]]));
+  }
+
+  async write(changes: RecordChange[]): Promise<void> {
+    const records = await this.records("readwrite");
+    const { transaction } = records;
+    for (const { url, key, value } of changes) {
+      if (value) records.put(value, [url, key]);
+      else records.delete([url, key]);
+    }
+    transaction.commit(); // at once, since the page may be closing
+    await new Promise((resolve, reject) => {
+      transaction.oncomplete = resolve;
+      transaction.onabort = () => reject(transaction.error ?? new Error("the transaction was aborted"));
+    });
+  }
+
+  lock(url: string): Promise<() => void> {
+    const locks = globalThis.navigator?.locks;
+    if (!locks) return this.locks.acquire(url);
+    return new Promise((resolve) => {
+      const hold = (): Promise<void> => new Promise((release) => resolve(release));
+      locks.request(`syncline ${this.name} ${url}`, { signal: AbortSignal.timeout(LOCK_WAIT_MAX) }, hold).catch(() => resolve(() => {}));
+    });
+  }
+
+  async close(): Promise<void> {
+    const { database } = this;
+    this.database = null;
+    (await database?.catch(() => null))?.close();
+  }
+
+  private async records(mode: IDBTransactionMode): Promise<IDBObjectStore> {
+    const database = await (this.database ??= this.open());
+    return database.transaction(RECORDS, mode, { durability: "strict" }).objectStore(RECORDS);
+  }
+
+  private async open(): Promise<IDBDatabase> {
+    const request = indexedDB.open(this.name, 1);
+    request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
+    try {
+      const database = await result(request);
+      database.onclose = database.onversionchange = () => void this.close();
+      return database;
+    } catch (error) {
+      this.database = null;
+      throw error;
+    }
+  }
+}
+
+function result<T>(request: IDBRequest<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}

@@ -1,0 +1,24 @@
+// What a syncer needs in order to work offline: a transactional key-value store.
+
+/** One change of a stored record. */
+export interface RecordChange {
+  /** The object that the record belongs to. */
+  url: string;
+  key: string;
+  /** Null deletes the record. */
+  value: Uint8Array | null;
+}
+
+/** The `storage` option of a Syncer. `indexedDbStorage()` and `fileStorage()` implement it. */
+export interface Storage {
+  /** Lists the URL and key of every record. */
+  keys(): Promise<[url: string, key: string][]>;
+  /** Reads the records of one object, by key. */
+  read(url: string): Promise<Map<string, Uint8Array>>;
+  /** Makes all of the changes or none, and resolves when they are durable. */
+  write(changes: RecordChange[]): Promise<void>;
+  /** Waits until no other user of the storage holds the lock for `url`. Resolves to its release. */
+  lock(url: string): Promise<() => void>;
+  /** Releases the storage's resources. A later call opens it again. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,201 @@
+// The life of one local copy: opening it, from the hub or the storage, attaching it to the hub on
+// each connection, and closing it.
+import type { Message } from "./codec.js";
+import type { ConnectionState } from "./connection.js";
+import type { Creation } from "./creation.js";
+import type { DataObject } from "./data_object.js";
+import { SynclineError } from "./error.js";
+import { clocksOf, stateOf } from "./incarnation.js";
+import { atMost, isTransient, RETRY_PAUSE } from "./requests.js";
+import type { Request, RequestOptions, Requests } from "./requests.js";
+
+/** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
+const UPLOAD_MAX = 10_000;
+
+/** What a subscription needs from its syncer. */
+export interface Session {
+  readonly requests: Requests;
+  state(): ConnectionState;
+  /** Resolves when the hub cannot be reached, or when `until` settles. */
+  offline(until: Promise<unknown>): Promise<void>;
+}
+
+export interface Intent {
+  /** Creates the object: at once, or with `orOpen` if the hub does not have it. */
+  creation: Creation | null;
+  /** Waits for the hub without a timeout. */
+  patient: boolean;
+}
+
+export class Subscription {
+  /** Resolves when the program may use the object. */
+  readonly opened: Promise<DataObject>;
+  /** Set while an `unsubscribe` waits for the hub to acknowledge the last edits. */
+  closing: Promise<void> | null = null;
+  /** Creates the object if the hub does not have it. */
+  fallback: Creation | null;
+
+  private handedOut = false;
+  /** Whether a request for a channel is under way, or will be made when the storage is read. */
+  private attaching = true;
+  /** Whether a `create` may already have reached the hub. */
+  private createSent = false;
+  private attached: () => void = () => {};
+
+  constructor(
+    private readonly session: Session,
+    readonly object: DataObject,
+    intent: Intent,
+  ) {
+    this.fallback = intent.creation?.orOpen ? intent.creation : null;
+    this.opened = this.open(intent).then(
+      () => (object.ended ? Promise.reject(object.ended) : object),
+      (error: SynclineError) => {
+        this.fail(error);
+        throw object.ended;
+      },
+    );
+  }
+
+  /** Attaches the object on a new channel. `reconnected`: this is the first attempt on a connection. */
+  async attach(reconnected = false): Promise<void> {
+    const { object, session } = this;
+    if (object.ended || this.attaching || session.state() !== "connected") return;
+    this.attaching = true;
+    try {
+      if (reconnected && object.replica.journal) await this.takeTurn();
+      await this.negotiate({});
+    } catch (error) {
+      this.attaching = false;
+      // A stored copy outlives a rejected token.
+      const passing = isTransient(error as SynclineError) || (object.replica.journal && this.handedOut && session.state() === "refused");
+      if (!passing) this.fail(error as SynclineError);
+      else if (session.state() === "connected") setTimeout(() => object.channel === 0 && void this.attach(reconnected), RETRY_PAUSE);
+    }
+  }
+
+  /** Ends the copy once the hub has its edits, unless `keepOpen` is called first. */
+  close(): Promise<void> {
+    if (this.closing) return this.closing;
+    const closing: Promise<void> = this.drain().then(() => (this.closing === closing ? this.end() : undefined));
+    return (this.closing = closing);
+  }
+
+  keepOpen(): void {
+    this.closing = null;
+  }
+
+  private async open({ creation, patient }: Intent): Promise<void> {
+    const { replica } = this.object;
+    const stored = replica.journal && (await replica.journal.load());
+    if (this.object.ended) return;
+    if (stored && creation && !creation.orOpen) {
+      throw new SynclineError(409, "exists", `${this.object.url} already exists in the storage: use open() or subscribe()`);
+    }
+    if (creation && !creation.orOpen) replica.propose(creation);
+    if (stored) {
+      replica.restore(stored);
+      this.createSent = true;
+    }
+    if (stored || (replica.journal && creation)) await this.openLocally(stored !== null);
+    else await Promise.race([this.negotiate({ repeatable: true, patient }), this.object.once("ended")]);
+    this.handedOut = true;
+  }
+
+  /** Attaches in the background. A new object waits for the hub's answer only while there is a connection. */
+  private async openLocally(stored: boolean): Promise<void> {
+    const { object, session } = this;
+    const answered = Promise.race([new Promise<void>((resolve) => (this.attached = resolve)), object.once("ended")]);
+    this.attaching = false;
+    void this.attach(stored);
+    if (stored) return;
+    await session.offline(answered);
+    if (!object.ended && !object.replica.confirmed && !object.replica.creation) object.replica.propose(this.fallback!);
+  }
+
+  /** Creates or subscribes, whichever the object needs. The hub decides races. */
+  private async negotiate(options: RequestOptions): Promise<void> {
+    const { replica } = this.object;
+    const subscribe = (): Promise<void> => this.ask({ type: "subscribe", ...replica.request() }, options);
+    if (replica.creation?.orOpen === false) {
+      // If the program already uses the object, it continues with the one that exists.
+      return this.create(options).catch((error: SynclineError) => (error.code === 409 && this.handedOut ? subscribe() : Promise.reject(error)));
+    }
+    try {
+      await subscribe();
+    } catch (error) {
+      if (!this.proposeAfter(error as SynclineError)) throw error;
+      await this.create(options).catch((error: SynclineError) => (error.code === 409 ? subscribe() : Promise.reject(error)));
+    }
+  }
+
+  /** Returns whether the object is to be created, after the hub has answered a subscription with `error`. */
+  private proposeAfter({ code }: SynclineError): boolean {
+    const { object, fallback } = this;
+    const { replica } = object;
+    if (object.ended || (code !== 404 && code !== 410)) return false;
+    if (replica.creation) return true;
+    // A deleted object is not revived from a copy, but one that the hub has lost is.
+    if (!fallback || (replica.confirmed && code === 410)) return false;
+    replica.propose(replica.confirmed ? { ...fallback, state: stateOf(object.doc) } : fallback);
+    return true;
+  }
+
+  private create(options: RequestOptions): Promise<void> {
+    const { nonce, schema, access, state, invite, durable } = this.object.replica.creation!;
+    return this.ask({ type: "create", url: this.object.url, nonce, schema, access, state, invite, durable }, options);
+  }
+
+  private async ask(request: Request, options: RequestOptions): Promise<void> {
+    const { object, session, createSent } = this;
+    if (object.ended) return;
+    this.createSent ||= request.type === "create";
+    const answered = (answer: Message, repeated: boolean): void => {
+      this.attaching = false;
+      if (object.ended) session.requests.closeChannelOf(answer);
+      else if (answer.type === "created") object.replica.created(answer, repeated || createSent);
+      else if (answer.type === "subscribed") object.replica.subscribed(answer);
+      this.attached();
+    };
+    await session.requests.send(request, { ...options, answered });
+  }
+
+  /** Picks up the edits that other tabs left in the storage, and waits until no other tab is sending them. */
+  private async takeTurn(): Promise<void> {
+    const { object } = this;
+    const journal = object.replica.journal!;
+    const release = await journal.lock();
+    const more = await journal.loadMore(() => clocksOf(object.doc)).catch(() => null);
+    if (more && !object.ended) object.replica.restore(more);
+    if (object.pending === 0) return release();
+    void atMost(UPLOAD_MAX, object.flush()).then(() => journal.save()).catch(() => {}).finally(release);
+  }
+
+  private fail(error: SynclineError): void {
+    const { object } = this;
+    if (object.ended) return;
+    if (object.replica.creation && !object.replica.confirmed) object.replica.abandon(error, this.handedOut);
+    object.end(error);
+  }
+
+  /** Waits for the hub to acknowledge every edit, including those made meanwhile. */
+  private async drain(): Promise<void> {
+    const { object, session } = this;
+    const flushed = (async () => {
+      do await object.flush();
+      while (object.pending > 0);
+    })();
+    await atMost(session.requests.timeout, object.replica.journal ? session.offline(flushed) : flushed);
+  }
+
+  private async end(): Promise<void> {
+    const { object, session } = this;
+    if (object.ended) return;
+    const { url, pending } = object;
+    const { channel, journal } = object.replica;
+    object.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
+    if (channel !== 0 && session.state() === "connected") await session.requests.send({ type: "unsubscribe", channel });
+    if (journal) await journal.save();
+    else if (pending > 0) throw new SynclineError(408, "timeout", `${url} was unsubscribed with ${pending} unacknowledged changes`);
+  }
+}

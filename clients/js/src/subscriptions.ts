@@ -1,0 +1,81 @@
+// The objects that a syncer has open: one copy per URL.
+import * as Y from "yjs";
+import { DataObject } from "./data_object.js";
+import { SynclineError } from "./error.js";
+import { REJECTED } from "./recovery/rejected.js";
+import { CREATION, EDIT, Journal } from "./storage/journal.js";
+import type { Store } from "./storage/store.js";
+import { Subscription } from "./subscription.js";
+import type { Intent, Session } from "./subscription.js";
+import type { Wire } from "./wire.js";
+
+export class Subscriptions {
+  private readonly all = new Map<string, Subscription>();
+
+  constructor(
+    private readonly session: Session,
+    private readonly wire: Wire,
+    private readonly store: Store | null,
+  ) {}
+
+  get objects(): DataObject[] {
+    return [...this.all.values()].map(({ object }) => object);
+  }
+
+  get(url: string): Subscription | undefined {
+    return this.all.get(url);
+  }
+
+  /**
+   * Returns the copy of `url`, and opens it if necessary. `doc` is the document to use. With
+   * `intent.patient` the program persists that document itself, so the storage leaves it alone.
+   */
+  async open(url: string, intent: Intent, doc?: Y.Doc): Promise<DataObject> {
+    const known = this.all.get(url);
+    if (!known) return this.add(url, intent, doc).opened;
+    const creates = intent.creation?.orOpen === false;
+    if (!creates && (!doc || doc === known.object.doc)) {
+      known.keepOpen();
+      known.fallback ??= intent.creation;
+      return known.opened;
+    }
+    if (!known.closing) throw new SynclineError(409, "exists", `${url} is already open in this syncer${creates ? "" : ", with another Y.Doc"}`);
+    await known.closing.catch(() => {});
+    return this.open(url, intent, doc);
+  }
+
+  /** Reads the rejected edits from the storage, and opens the objects that have edits to send. */
+  async resume(): Promise<void> {
+    const keys = (await this.store?.keys()) ?? [];
+    const urlsWith = (...prefixes: string[]): Set<string> =>
+      new Set(keys.filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix))).map(([url]) => url));
+    for (const url of urlsWith(REJECTED)) this.wire.rejected.restore(url, await this.store!.read(url));
+    if (this.session.state() === "closed") return;
+    const unsent = [...urlsWith(EDIT, CREATION)];
+    await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false })).opened));
+  }
+
+  /** Ends the copy of `url` at once, and deletes everything that is stored for it. */
+  async forget(url: string): Promise<void> {
+    const object = this.all.get(url)?.object;
+    const channel = object?.channel;
+    object?.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
+    if (channel) this.wire.send({ type: "unsubscribe", request: 0, channel });
+    for (const edit of this.wire.rejected.list(url)) this.wire.rejected.discard(edit);
+    for (const key of (await this.store?.read(url))?.keys() ?? []) this.store!.put(url, key, null);
+    await this.store?.save();
+  }
+
+  connected(): void {
+    for (const subscription of this.all.values()) void subscription.attach(true);
+  }
+
+  private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {
+    const { store, wire } = this;
+    const object = new DataObject(wire, url, doc, store && !intent.patient ? new Journal(store, url, wire.rejected) : null);
+    object.on("ended", () => this.all.get(url)?.object === object && this.all.delete(url));
+    const subscription = new Subscription(this.session, object, intent);
+    this.all.set(url, subscription);
+    return subscription;
+  }
+}

@@ -1,0 +1,30 @@
+// What a data object needs from its syncer.
+import type { Message } from "./codec.js";
+import type { RejectedEdits } from "./recovery/rejected.js";
+import type { Trace } from "./trace.js";
+
+export interface Wire {
+  readonly identity: string;
+  /** The size of the largest message that the hub accepts. */
+  readonly messageBytesMax: number;
+  /** Whether the session's token may let it act as the owner, or override the rules. */
+  readonly privileged: boolean;
+  /** The receiver of each channel's messages. Replicas add and remove themselves. */
+  readonly channels: Map<number, { received(message: Message): void }>;
+  readonly rejected: RejectedEdits;
+  /** Null unless the program passed the `trace` option. */
+  readonly trace: ((step: Omit<Trace, "at">) => void) | null;
+  /** Whether a request to change the object's rules or owner is waiting for its answer. */
+  changesRights(url: string): boolean;
+  send(message: Message): boolean;
+  /** Subscribes on a new channel. The answer arrives at the replica's `subscribed`. */
+  resubscribe(url: string): void;
+}
+
+/** The origin of transactions that apply other clients' changes. */
+export class Remote {
+  constructor(
+    /** The author's identity, or null if it is unknown. */
+    readonly by: string | null,
+  ) {}
+}

@@ -1,0 +1,102 @@
+// The file behind fileStorage(), and what a syncer does when its storage fails.
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import test from "node:test";
+import { fileStorage } from "../dist/file-storage.js";
+import { ALICE, BOARD, scenario } from "./scenario.mjs";
+
+const directory = mkdtempSync(join(tmpdir(), "syncline-storage-"));
+process.on("exit", () => rmSync(directory, { recursive: true }));
+let files = 0;
+const newPath = () => join(directory, `${++files}.db`);
+const put = (key, size = 3) => ({ url: BOARD, key, value: new Uint8Array(size).fill(7) });
+const keysOf = async (storage) => [...(await storage.read(BOARD)).keys()];
+
+test("a file that is cut at any byte of its last write has all of that write or none", async () => {
+  const path = newPath();
+  const storage = fileStorage(path);
+  await storage.write([put("a")]);
+  const { size } = statSync(path);
+  await storage.write([put("b"), { url: BOARD, key: "a", value: null }]);
+  await storage.close();
+  const whole = readFileSync(path);
+  for (let length = size; length < whole.length; ++length) {
+    writeFileSync(path, whole.subarray(0, length));
+    assert.deepEqual(await keysOf(storage), ["a"]);
+    await storage.close();
+  }
+  await storage.write([put("c", 1)]);
+  await storage.close();
+  assert.deepEqual(await keysOf(storage), ["a", "c"]);
+  await storage.close();
+});
+
+test("a damaged or foreign file is reported and left as it is", async () => {
+  const path = newPath();
+  const storage = fileStorage(path);
+  await storage.write([put("a")]);
+  await storage.write([put("b")]);
+  await storage.close();
+  const whole = readFileSync(path);
+  for (const [at, message] of [[0, /not a storage file/], [15, /damaged at byte 14/], [30, /damaged at byte 14/]]) {
+    const damaged = whole.map((byte, index) => (index === at ? byte ^ 1 : byte));
+    writeFileSync(path, damaged);
+    await assert.rejects(storage.write([put("c")]), { code: 500, message });
+    assert.deepEqual(readFileSync(path), damaged);
+  }
+});
+
+test("overwritten records do not make the file grow for ever", async () => {
+  const path = newPath();
+  const storage = fileStorage(path);
+  await storage.write([put("kept")]);
+  for (let i = 0; i < 20; ++i) await storage.write([put("large", 100_000)]);
+  await storage.close();
+  assert.ok(statSync(path).size < 700_000);
+  assert.deepEqual(await keysOf(storage), ["kept", "large"]);
+  await storage.close();
+});
+
+test("a file is locked while the process that opened it runs", async () => {
+  const path = newPath();
+  writeFileSync(`${path}.lock`, String(process.ppid));
+  await assert.rejects(fileStorage(path).keys(), { code: 409, message: new RegExp(`in use by PID ${process.ppid}`) });
+  writeFileSync(`${path}.lock`, String(2 ** 31 - 1));
+  assert.deepEqual(await fileStorage(path).keys(), []);
+  await fileStorage(path).close();
+});
+
+scenario("a failed write is reported, and written with the next one", async (_, syncer) => {
+  const storage = fileStorage(newPath());
+  const alices = syncer(ALICE, { storage });
+  const { value } = await alices.create(BOARD, {});
+  await alices.save();
+  storage.write = () => Promise.reject(new Error("disk full"));
+  const reported = alices.once("storageError");
+  value.kept = true;
+  await assert.rejects(alices.save(), { code: 500, reason: "storage", message: /disk full/ });
+  assert.equal((await reported).code, 500);
+  delete storage.write;
+  await alices.close();
+  const next = syncer(ALICE, { storage });
+  assert.deepEqual((await next.subscribe(BOARD)).value, { kept: true });
+  await next.close();
+});
+
+scenario("acknowledged edits are compacted, and forget() removes the rest", async (_, syncer) => {
+  const storage = fileStorage(newPath());
+  const alices = syncer(ALICE, { storage });
+  const alice = await alices.create(BOARD, {});
+  for (let n = 0; n <= 500; ++n) alice.data.set("n", n);
+  await alice.flush();
+  while ((await keysOf(storage)).length > 200) await alices.save();
+  await alices.close();
+  const next = syncer(ALICE, { storage });
+  assert.deepEqual((await next.subscribe(BOARD)).value, { n: 500 });
+  await next.forget(BOARD);
+  assert.deepEqual(await storage.keys(), []);
+  await next.close();
+});
