@@ -195,6 +195,21 @@ TEST_F(KeptTest, ADamagedSnapshotIsAnError) {
   EXPECT_EQ(read_kept(stored_).error().code(), Code::kMalformed);
 }
 
+TEST_F(KeptTest, AnUpdateThatCannotBeDecodedIsAnError) {
+  const SharedBytes invalid = share(Bytes{9, 9, 9});
+  const std::vector<JournalEntry> entries{
+      Began{invalid}, Made{.number = 1, .update = invalid}, Came{.position = 1, .update = invalid},
+      Reset{.position = 1, .state = invalid}, ParkedEdit{.id = 1, .lost = invalid}};
+  for (const JournalEntry& entry : entries) {
+    stored_ = {.head = facts_.encode()};
+    seq_ = 0;
+    write(entry);
+    const Result<Kept> kept = read_kept(stored_);
+    ASSERT_FALSE(kept.ok()) << entry.index();
+    EXPECT_EQ(kept.error().code(), Code::kMalformed);
+  }
+}
+
 TEST_F(KeptTest, DamagedBytesAreAnErrorAndNewerOnesSaySo) {
   EXPECT_EQ(Facts::decode(Bytes{}).error().code(), Code::kMalformed);
   EXPECT_EQ(Facts::decode(Bytes{9}).error().code(), Code::kUnavailable);
