@@ -172,6 +172,8 @@ Response Hub::answer(const Request& request) const {
   }
   if (request.path == "/healthz") return Response::json(200, R"({"status":"ok"})");
   if (request.path == "/readyz") {
+    if (const Result<void> writable = host_.rooms().writable(); !writable.ok())
+      return error_response(503, {Code::kUnavailable, "storage", writable.error().message()});
     return ready_ ? Response::json(200, R"({"status":"ready"})")
                   : error_response(503, {Code::kUnavailable, "shutting down"});
   }
