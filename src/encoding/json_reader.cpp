@@ -1,12 +1,15 @@
 // JSON text as JSON.parse reads it (ECMA-404), with the place of the first mistake.
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <limits>
 #include <optional>
+#include <set>
 
 #include "encoding/json.hpp"
 #include "encoding/lib0.hpp"
 #include "encoding/members.hpp"
+#include "encoding/text_input.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -14,6 +17,16 @@ namespace syncline::encoding {
 namespace {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
+bool is_word_character(char c) {
+  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '-';
+}
+
+std::string hexadecimal_text(char32_t number, std::size_t digits_min) {
+  std::string out;
+  for (; number != 0 || out.size() < digits_min; number /= 16)
+    out.insert(out.begin(), "0123456789ABCDEF"[number % 16]);
+  return out;
+}
 
 /// Whether a JSON number that no double is near is too large, rather than too small, for one: where
 /// its first digit stands, times ten to its exponent.
@@ -50,12 +63,24 @@ class JsonReader {
       : text_(text), large_(large), depth_max_(depth_max) {}
 
   Result<Value> read() {
-    if (!is_utf8(text_)) return Error(Code::kMalformed, "the JSON text is not valid UTF-8");
+    if (!is_utf8(text_)) return encoding_error();
     Value result = value(0);
     skip_space();
-    if (!failed() && at_ < text_.size()) fail("text after the value");
+    if (!failed() && at_ < text_.size()) unexpected("expected the end of the input");
     if (failed()) return error();
     return result;
+  }
+
+  Result<Value> read_rounding(std::string_view member) {
+    rounded_member_ = member;
+    return read();
+  }
+
+  /// Parses the text and returns the warnings of repeated_key_warnings.
+  std::vector<std::string> repeated_keys(std::string_view member, std::size_t count_max) {
+    watched_member_ = member;
+    warnings_max_ = count_max;
+    return read().ok() ? std::move(warnings_) : std::vector<std::string>();
   }
 
  private:
@@ -80,7 +105,7 @@ class JsonReader {
   }
 
   Value array(int depth) {
-    if (depth > depth_max_) return fail("the value nests too deeply");
+    if (depth > depth_max_) return fail_too_deep();
     ++at_;
     Value::Array items;
     skip_space();
@@ -88,34 +113,68 @@ class JsonReader {
     while (!failed()) {
       items.push_back(value(depth));
       skip_space();
-      if (take(',')) continue;
-      if (!failed() && !take(']')) fail("expected ',' or ']'");
+      if (take_comma(']')) continue;
+      if (!failed() && !take(']')) unexpected("expected ',' or ']'");
       break;
     }
     return items;
   }
 
   Value object(int depth) {
-    if (depth > depth_max_) return fail("the value nests too deeply");
+    if (depth > depth_max_) return fail_too_deep();
     ++at_;
     Value::Object members;
     skip_space();
     if (take('}')) return members;
+    const std::size_t first_key = keys_.size();
     while (!failed()) {
       skip_space();
-      if (peek() != '"') return fail("expected a member name in double quotes");
+      if (peek() != '"') return unexpected("expected a key in double quotes");
+      const std::size_t key_at = at_;
       std::string name = string();
+      if (warnings_max_ > 0) note_key(name, key_at, depth);
+      if (depth == 1 && !rounded_member_.empty())
+        large_ = name == rounded_member_ ? LargeNumbers::kMalformed : LargeNumbers::kExact;
       skip_space();
-      if (!failed() && !take(':')) return fail("expected ':'");
+      if (!failed() && !take(':')) return unexpected("expected ':'");
       if (failed()) return nullptr;
       members.emplace_back(std::move(name), value(depth));
       skip_space();
-      if (take(',')) continue;
-      if (!failed() && !take('}')) fail("expected ',' or '}'");
+      if (take_comma('}')) continue;
+      if (!failed() && !take('}')) unexpected("expected ',' or '}'");
       break;
     }
+    if (keys_.size() > first_key) warn_of_repeated_keys(first_key);
     unite_members(members);
     return members;
+  }
+
+  /// Takes the comma after an element or member, unless `close` follows it.
+  bool take_comma(char close) {
+    const std::size_t comma = at_;
+    if (!take(',')) return false;
+    skip_space();
+    if (peek() != close) return true;
+    at_ = comma;
+    fail(close == ']' ? "trailing comma before ']' is not allowed in JSON; remove it"
+                      : "trailing comma before '}' is not allowed in JSON; remove it");
+    return false;
+  }
+
+  void note_key(const std::string& name, std::size_t at, int depth) {
+    if (depth == 1) watching_ = name == watched_member_;
+    if (watching_ || watched_member_.empty()) keys_.emplace_back(name, at);
+  }
+
+  /// Checks the keys of the object that just ended, which start at `first`, and removes them.
+  void warn_of_repeated_keys(std::size_t first) {
+    std::set<std::string_view> seen;
+    for (std::size_t i = first; i < keys_.size() && warnings_.size() < warnings_max_; ++i)
+      if (!seen.insert(keys_[i].first).second)
+        warnings_.push_back("repeated key " + write_json_short(keys_[i].first) +
+                            ": only its last value is used; merge or remove the others" +
+                            position(keys_[i].second));
+    keys_.resize(first);
   }
 
   /// REQUIRES: at a double quote.
@@ -131,7 +190,9 @@ class JsonReader {
         return out;
       }
       if (static_cast<unsigned char>(c) < 0x20) {
-        fail("a control character in a string must be escaped");
+        fail(c == '\n' || c == '\r'
+                 ? "line break in a string; add the closing quote, or write \\n"
+                 : "control character in a string; escape it, for example a tab as \\t");
         return {};
       }
       if (c != '\\') {
@@ -143,7 +204,7 @@ class JsonReader {
       if (failed()) return {};
       copied = at_;
     }
-    fail("a string has no end");
+    fail("unterminated string; add the closing quote");
     return {};
   }
 
@@ -161,7 +222,7 @@ class JsonReader {
     }
     const std::optional<char32_t> unit = unicode_escape();
     if (!unit) {
-      fail("a bad escape in a string");
+      fail(R"(invalid escape sequence in a string; write a backslash as \\)");
       return;
     }
     // Two escaped halves are one character; anything else leaves the half alone (WTF-8).
@@ -192,15 +253,14 @@ class JsonReader {
     if (peek() == '-') ++at_;
     if (!is_digit(peek())) {
       at_ = start;
-      return fail(at_ == text_.size() ? "the text ends where a value should be"
-                                      : "expected a value");
+      return unexpected("expected a value");
     }
     if (!take('0')) skip_digits();
-    if (take('.') && !skip_digits()) return fail("expected a digit after '.'");
+    if (take('.') && !skip_digits()) return unexpected("expected a digit after '.'");
     if (peek() == 'e' || peek() == 'E') {
       ++at_;
       if (peek() == '+' || peek() == '-') ++at_;
-      if (!skip_digits()) return fail("expected a digit in the exponent");
+      if (!skip_digits()) return unexpected("expected a digit in the exponent");
     }
     const std::string_view digits = text_.substr(start, at_ - start);
     double number = 0;
@@ -211,7 +271,7 @@ class JsonReader {
         if (large_ == LargeNumbers::kInfinite)
           return digits.starts_with('-') ? -kInfinity : kInfinity;
         at_ = start;
-        return fail("the number is too large for a double");
+        return fail("the number is too large for a double; write it as a string");
       }
       number = digits.starts_with('-') ? -0.0 : 0.0;
     }
@@ -223,13 +283,13 @@ class JsonReader {
       const bool fits = std::from_chars(digits.data(), end, big.value).ec == std::errc{};
       if (fits && large_ == LargeNumbers::kBigInt) return big;
       at_ = start;
-      return fail("the integer is too large to be kept exactly: write it as a string");
+      return fail("the integer is too large to be kept exactly; write it as a string");
     }
     return number;
   }
 
   Value word(std::string_view word, Value meaning) {
-    if (text_.substr(at_, word.size()) != word) return fail("expected a value");
+    if (text_.substr(at_, word.size()) != word) return unexpected("expected a value");
     at_ += word.size();
     return meaning;
   }
@@ -253,10 +313,10 @@ class JsonReader {
     while (peek() == ' ' || peek() == '\n' || peek() == '\r' || peek() == '\t') ++at_;
   }
 
-  bool failed() const { return why_ != nullptr; }
+  bool failed() const { return !why_.empty(); }
 
   /// Remembers the first mistake and where it is. Returns a null to leave with.
-  std::nullptr_t fail(const char* why) {
+  std::nullptr_t fail(std::string_view why) {
     if (!failed()) {
       why_ = why;
       failed_at_ = at_;
@@ -264,10 +324,51 @@ class JsonReader {
     return nullptr;
   }
 
-  Error error() const {
+  std::nullptr_t fail_too_deep() {
+    return fail("the value nests too deeply; the limit is " + std::to_string(depth_max_) +
+                " levels");
+  }
+
+  /// Fails at a token that does not belong here, and names the cause where it is a common one.
+  std::nullptr_t unexpected(std::string_view expected) {
+    if (failed()) return nullptr;
+    const std::string_view rest = text_.substr(at_);
+    const std::string start(expected);
+    if (rest.empty()) return fail(start + ", found the end of the input");
+    if (rest.starts_with("//") || rest.starts_with("/*") || rest.starts_with('#'))
+      return fail("comments are not allowed in JSON; remove the comment");
+    const CodePoint found = decode_at(text_, at_);
+    if (found.value == '\'' || (found.value >= 0x2018 && found.value <= 0x201e))
+      return fail(start + ", found " + std::string(rest.substr(0, found.bytes)) +
+                  "; JSON strings use straight double quotes");
+    if (found.value < ' ' || found.value > '~')
+      return fail(start + ", found the character U+" + hexadecimal_text(found.value, 4));
+    constexpr std::size_t kShown = 20;
+    std::size_t size = 0;
+    while (size < std::min(rest.size(), kShown) && is_word_character(rest[size])) ++size;
+    return fail(start + ", found '" + std::string(rest.substr(0, std::max<std::size_t>(size, 1))) +
+                "'");
+  }
+
+  Error encoding_error() const {
+    std::size_t at = 0;
+    while (at < text_.size()) {
+      const std::size_t bytes = decode_at(text_, at).bytes;
+      if (!is_utf8(text_.substr(at, bytes))) break;
+      at += bytes;
+    }
+    const auto byte = static_cast<unsigned char>(at < text_.size() ? text_[at] : '\0');
+    return Error(Code::kMalformed, "byte 0x" + hexadecimal_text(byte, 2) +
+                                       " is not valid UTF-8; save the text as UTF-8" +
+                                       position(at));
+  }
+
+  Error error() const { return Error(Code::kMalformed, why_ + position(failed_at_)); }
+
+  std::string position(std::size_t offset) const {
     std::size_t line = 1;
     std::size_t column = 1;
-    for (const char c : text_.substr(0, failed_at_)) {
+    for (const char c : text_.substr(0, offset)) {
       if (c == '\n') {
         ++line;
         column = 1;
@@ -275,22 +376,41 @@ class JsonReader {
         ++column;
       }
     }
-    return Error(Code::kMalformed, std::string(why_) + " (JSON line " + std::to_string(line) +
-                                       ", column " + std::to_string(column) + ")");
+    return " (JSON line " + std::to_string(line) + ", column " + std::to_string(column) + ")";
   }
 
   std::string_view text_;
   LargeNumbers large_;
+  std::string_view rounded_member_;
   int depth_max_;
   std::size_t at_ = 0;
-  const char* why_ = nullptr;
+  std::string why_;
   std::size_t failed_at_ = 0;
+
+  // Used by repeated_keys only.
+  std::string_view watched_member_;
+  bool watching_ = false;
+  /// The keys of all open objects, with their offsets.
+  std::vector<std::pair<std::string, std::size_t>> keys_;
+  std::vector<std::string> warnings_;
+  std::size_t warnings_max_ = 0;
 };
 
 }  // namespace
 
 Result<Value> parse_json(std::string_view text, LargeNumbers large, int depth_max) {
   return JsonReader(text, large, depth_max).read();
+}
+
+Result<Value> parse_json_exact_except(std::string_view text, std::string_view member) {
+  return JsonReader(text, LargeNumbers::kExact, kMaxDepth).read_rounding(member);
+}
+
+std::vector<std::string> repeated_key_warnings(std::string_view bytes, std::string_view member,
+                                               std::size_t count_max) {
+  const Result<std::string> text = decode_text(bytes);
+  if (!text.ok()) return {};
+  return JsonReader(*text, LargeNumbers::kInfinite, kMaxDepth).repeated_keys(member, count_max);
 }
 
 }  // namespace syncline::encoding

@@ -158,10 +158,11 @@ TEST(Json, NestsAThousandDeepAndNoDeeper) {
 }
 
 TEST(Json, AMistakeIsNamedWithLineAndColumn) {
-  EXPECT_EQ(mistake("{\n  \"ü\": tru\n}"), "expected a value (JSON line 2, column 8)");
-  EXPECT_EQ(mistake("[1,\n2"), "expected ',' or ']' (JSON line 2, column 2)");
-  EXPECT_EQ(mistake(""), "the text ends where a value should be (JSON line 1, column 1)");
-  EXPECT_EQ(mistake("{} x"), "text after the value (JSON line 1, column 4)");
+  EXPECT_EQ(mistake("{\n  \"ü\": tru\n}"), "expected a value, found 'tru' (JSON line 2, column 8)");
+  EXPECT_EQ(mistake("[1,\n2"),
+            "expected ',' or ']', found the end of the input (JSON line 2, column 2)");
+  EXPECT_EQ(mistake(""), "expected a value, found the end of the input (JSON line 1, column 1)");
+  EXPECT_EQ(mistake("{} x"), "expected the end of the input, found 'x' (JSON line 1, column 4)");
 }
 
 }  // namespace
