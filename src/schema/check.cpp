@@ -4,7 +4,6 @@
 // that was valid before, only what changed is walked, but for subschemas whose answer depends on
 // more than that (Node::needs_all): those meet their whole value again.
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <utility>
 
@@ -13,73 +12,13 @@
 #include "schema/node.hpp"
 #include "schema/schema.hpp"
 #include "schema/tuning.hpp"
+#include "schema/values.hpp"
 #include "schema/work.hpp"
 
 namespace syncline::schema {
 namespace {
 
 using encoding::write_json_short;
-
-// ---- values as JSON Schema sees them -----------------------------------------------------------
-
-std::uint8_t type_of(const Value& value) {
-  switch (value.kind()) {
-    case Value::Kind::kNull:
-      return kNullType;
-    case Value::Kind::kBool:
-      return kBooleanType;
-    case Value::Kind::kNumber:
-      if (!std::isfinite(value.number())) return 0;
-      return value.number() == std::trunc(value.number()) ? kIntegerType : kNumberType;
-    case Value::Kind::kBigInt:
-      return kIntegerType;
-    case Value::Kind::kString:
-      return kStringType;
-    case Value::Kind::kArray:
-      return kArrayType;
-    case Value::Kind::kObject:
-      return kObjectType;
-    case Value::Kind::kUndefined:
-    case Value::Kind::kBinary:
-      break;
-  }
-  return 0;  // Nothing that JSON could say.
-}
-
-double number_of(const Value& value) {
-  return value.is_number() ? value.number() : static_cast<double>(value.bigint().value);
-}
-
-std::string types_text(std::uint8_t bits) {
-  if ((bits & kNumberType) != 0) bits &= static_cast<std::uint8_t>(~kIntegerType);
-  std::string out;
-  for (const auto& [bit, name] :
-       {std::pair{kNullType, "null"}, std::pair{kBooleanType, "a boolean"},
-        std::pair{kIntegerType, "an integer"}, std::pair{kNumberType, "a number"},
-        std::pair{kStringType, "a string"}, std::pair{kArrayType, "an array"},
-        std::pair{kObjectType, "an object"}})
-    if ((bits & bit) != 0) out += (out.empty() ? "" : " or ") + std::string(name);
-  return out.empty() ? "not JSON" : out;
-}
-
-/// Exactly, or as exactly as binary fractions allow: 0.3 is a multiple of 0.1.
-bool is_multiple(const Value& value, double divisor) {
-  const bool whole = divisor == std::trunc(divisor);
-  if (value.kind() == Value::Kind::kBigInt && whole && divisor < 0x1p63)
-    return value.bigint().value % static_cast<std::int64_t>(divisor) == 0;
-  const double number = number_of(value);
-  if (std::fmod(number, divisor) == 0) return true;
-  const double quotient = number / divisor;
-  if ((whole && number == std::trunc(number)) || !std::isfinite(quotient)) return false;
-  constexpr double kUlps = 4 * std::numeric_limits<double>::epsilon();
-  return std::abs(quotient - std::round(quotient)) <= kUlps * std::abs(quotient) &&
-         std::round(quotient) != 0;
-}
-
-std::size_t code_points(const std::string& text) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
-}
 
 std::string number_text(double number) { return Value(number).to_json(); }
 std::string count_text(std::size_t count, const char* one, const char* many) {
@@ -111,6 +50,10 @@ struct Place {
   }
 };
 
+/// Marks, by index, the members or items of one value that some keyword has evaluated. The walk
+/// passes nullptr unless unevaluatedProperties or unevaluatedItems will read it.
+using Evaluated = std::vector<bool>;
+
 // ---- the walk ----------------------------------------------------------------------------------
 
 class Walk {
@@ -134,57 +77,101 @@ class Walk {
   };
 
   /// False, too, once it was too much work.
-  bool keeps(NodeIndex index, const Value& value, const Place& place) {
+  bool keeps(NodeIndex index, const Value& value, const Place& place, Evaluated* seen = nullptr) {
     const Level level(*this);
     if (!work_.step()) return false;
     if (index == kNoNode) return true;
     const Node& node = nodes_[index];
-    if (node.never) return wrong(node, place, "", [] { return "must not be there"; });
-    return keeps_type(node, type_of(value), place) && keeps_choices(node, value, place) &&
-           keeps_number(node, value, place) && keeps_string(node, value, place) &&
-           keeps_array(node, value, place) && keeps_object(node, value, place) &&
-           keeps_composed(node, value, place);
+    if (node.never) return wrong(node, place, "", [] { return "is not allowed"; });
+    if ((value.is_object() && node.unevaluated_properties != kNoNode) ||
+        (value.is_array() && node.unevaluated_items != kNoNode))
+      return keeps_unevaluated(node, value, place, seen);
+    return keeps_keywords(node, value, place, seen);
   }
 
   bool keeps_type(const Node& node, std::uint8_t type, const Place& place) {
     if ((node.types & type) != 0 || (node.types == kAnyType && type == 0)) return true;
-    return wrong(node, place, "type", [&] {
-      return "must be " + types_text(node.types) + ", and is " + types_text(type);
-    });
+    return wrong(node, place, "type",
+                 [&] { return "must be " + types_text(node.types) + ", got " + types_text(type); });
   }
 
   bool keeps_size(const Node& node, bool object, std::size_t size, const Place& place) {
     const auto& least = object ? node.min_properties : node.min_items;
     const auto& most = object ? node.max_properties : node.max_items;
-    const char* const one = object ? "member" : "element";
-    const char* const many = object ? "members" : "elements";
+    const char* const one = object ? "property" : "item";
+    const char* const many = object ? "properties" : "items";
     if (least && size < *least)
       return wrong(node, place, object ? "minProperties" : "minItems", [&] {
-        return "must have at least " + count_text(*least, one, many) + ", and has " +
+        return "must have at least " + count_text(*least, one, many) + ", got " +
                std::to_string(size);
       });
     if (most && size > *most)
       return wrong(node, place, object ? "maxProperties" : "maxItems", [&] {
-        return "must have at most " + count_text(*most, one, many) + ", and has " +
+        return "must have at most " + count_text(*most, one, many) + ", got " +
                std::to_string(size);
       });
     return true;
   }
 
   bool lacks(const Node& node, const std::string& name, const Place& place) {
-    return wrong(node, place, "required", [&] { return "must have a member \"" + name + "\""; });
+    return wrong(node, place, "required",
+                 [&] { return "is missing the required property " + write_json_short(name); });
+  }
+
+  bool lacks(const Node& node, const DependentRequired& rule, const std::string& name,
+             const Place& place) {
+    return wrong(node, place, rule.keyword, [&] {
+      return "is missing the property " + write_json_short(name) + ", which " +
+             write_json_short(rule.trigger) + " requires";
+    });
+  }
+
+  /// Validates the name of a member of the object at `place`.
+  bool keeps_name(const Node& node, const std::string& name, const Place& place) {
+    if (node.property_names == kNoNode) return true;
+    const Value text = name;
+    if (work_.read(name.size()) && quietly(node.property_names, text, place)) return true;
+    return wrong(node, place, "propertyNames", [&] {
+      const std::optional<Violation> why = explain(node.property_names, text, place);
+      return "has an invalid property name: " + write_json_short(text) +
+             (why ? " " + why->message : std::string());
+    });
   }
 
  private:
+  bool keeps_keywords(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
+    return keeps_type(node, type_of(value), place) && keeps_choices(node, value, place) &&
+           keeps_number(node, value, place) && keeps_string(node, value, place) &&
+           keeps_array(node, value, place, seen) && keeps_object(node, value, place, seen) &&
+           keeps_composed(node, value, place, seen);
+  }
+
+  /// Starts with no marks: a subschema does not see what the schemas around it evaluated.
+  bool keeps_unevaluated(const Node& node, const Value& value, const Place& place,
+                         Evaluated* seen) {
+    Evaluated own(value.is_object() ? value.members().size() : value.items().size());
+    if (!work_.step(own.size()) || !keeps_keywords(node, value, place, &own)) return false;
+    for (std::size_t i = 0; i < own.size(); ++i) {
+      if (own[i]) continue;
+      const bool valid = value.is_object()
+                             ? keeps(node.unevaluated_properties, value.members()[i].second,
+                                     place.member(value.members()[i].first))
+                             : keeps(node.unevaluated_items, value.items()[i], place.element(i));
+      if (!valid) return false;
+    }
+    if (seen != nullptr) seen->assign(own.size(), true);
+    return true;
+  }
+
   /// Always false. `message` is called where somebody wants to know, and takes no stack elsewhere.
-  bool wrong(const Node& node, const Place& place, const char* keyword,
+  bool wrong(const Node& node, const Place& place, std::string_view keyword,
              FunctionRef<std::string()> message) {
     wrong_depth_ = place.depth;
     if (report_ == nullptr || work_.too_much()) return false;
     Violation& violation = report_->emplace();
     violation.path = place.path();
-    violation.keyword = *keyword != '\0' ? keyword : "false";
-    violation.schema_path = pointer_to(node, *keyword != '\0' ? Path{keyword} : Path());
+    violation.keyword = keyword.empty() ? "false" : keyword;
+    violation.schema_path = pointer_to(node, keyword.empty() ? Path() : Path{std::string(keyword)});
     violation.message = message();
     return false;
   }
@@ -223,14 +210,13 @@ class Walk {
   bool keeps_choices(const Node& node, const Value& value, const Place& place) {
     if (node.constant && !equal(*node.constant, value))
       return wrong(node, place, "const", [&] {
-        return "must be " + write_json_short(*node.constant) + ", and is " +
-               write_json_short(value);
+        return "must be " + write_json_short(*node.constant) + ", got " + write_json_short(value);
       });
     if (!node.choices) return true;
     if (std::ranges::any_of(*node.choices, [&](const Value& one) { return equal(one, value); }))
       return true;
     return wrong(node, place, "enum", [&] {
-      return "must be one of " + write_json_short(*node.choices) + ", and is " +
+      return "must be one of " + write_json_short(*node.choices) + ", got " +
              write_json_short(value);
     });
   }
@@ -240,14 +226,14 @@ class Walk {
     const double number = number_of(value);
     const auto bound = [&](const char* keyword, const char* wanted, double limit) {
       return wrong(node, place, keyword, [&] {
-        return "must be " + std::string(wanted) + " " + number_text(limit) + ", and is " +
+        return "must be " + std::string(wanted) + " " + number_text(limit) + ", got " +
                write_json_short(value);
       });
     };
     if (node.minimum && number < *node.minimum) return bound("minimum", "at least", *node.minimum);
     if (node.maximum && number > *node.maximum) return bound("maximum", "at most", *node.maximum);
     if (node.exclusive_minimum && number <= *node.exclusive_minimum)
-      return bound("exclusiveMinimum", "more than", *node.exclusive_minimum);
+      return bound("exclusiveMinimum", "greater than", *node.exclusive_minimum);
     if (node.exclusive_maximum && number >= *node.exclusive_maximum)
       return bound("exclusiveMaximum", "less than", *node.exclusive_maximum);
     if (node.multiple_of && !is_multiple(value, *node.multiple_of))
@@ -262,70 +248,134 @@ class Walk {
     if (node.min_length && length < *node.min_length)
       return wrong(node, place, "minLength", [&] {
         return "must have at least " + count_text(*node.min_length, "character", "characters") +
-               ", and has " + std::to_string(length);
+               ", got " + std::to_string(length);
       });
     if (node.max_length && length > *node.max_length)
       return wrong(node, place, "maxLength", [&] {
         return "must have at most " + count_text(*node.max_length, "character", "characters") +
-               ", and has " + std::to_string(length);
+               ", got " + std::to_string(length);
       });
     if (!node.pattern || node.pattern->matches(value.string(), work_)) return true;
     return wrong(node, place, "pattern", [&] {
-      return "must match " + node.pattern_text + ", and is " + write_json_short(value);
+      return "must match " + node.pattern_text + ", got " + write_json_short(value);
     });
   }
 
-  bool keeps_array(const Node& node, const Value& value, const Place& place) {
+  bool keeps_array(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
     if (!value.is_array()) return true;
     if (!keeps_size(node, false, value.items().size(), place)) return false;
-    if (node.items == kNoNode && node.prefix_items.empty()) return true;
-    for (std::size_t i = 0; i < value.items().size(); ++i)
-      if (!keeps(node.for_element(i), value.items()[i], place.element(i))) return false;
+    if (node.items != kNoNode || !node.prefix_items.empty())
+      for (std::size_t i = 0; i < value.items().size(); ++i) {
+        if (!keeps(node.for_element(i), value.items()[i], place.element(i))) return false;
+        if (seen != nullptr && node.for_element(i) != kNoNode) (*seen)[i] = true;
+      }
+    return (node.contains == kNoNode || keeps_contains(node, value, place, seen)) &&
+           (!node.unique_items || keeps_unique(node, value, place));
+  }
+
+  bool keeps_contains(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
+    const bool marks = seen != nullptr && node.contains_evaluates;
+    const std::size_t least = node.min_contains.value_or(1);
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < value.items().size() && !work_.too_much(); ++i) {
+      if (count >= least && !node.max_contains && !marks) break;
+      if (!quietly(node.contains, value.items()[i], place.element(i))) continue;
+      ++count;
+      if (marks) (*seen)[i] = true;
+    }
+    const auto bound = [&](const char* keyword, const char* wanted, std::size_t limit) {
+      return wrong(node, place, keyword, [&] {
+        return "must have " + std::string(wanted) + " " + count_text(limit, "item", "items") +
+               " matching \"contains\", got " + std::to_string(count);
+      });
+    };
+    if (count < least)
+      return bound(node.min_contains ? "minContains" : "contains", "at least", least);
+    if (node.max_contains && count > *node.max_contains)
+      return bound("maxContains", "at most", *node.max_contains);
     return true;
   }
 
-  bool keeps_object(const Node& node, const Value& value, const Place& place) {
+  bool keeps_unique(const Node& node, const Value& value, const Place& place) {
+    const auto duplicate = find_duplicate(value.items(), work_);
+    if (!duplicate) return !work_.too_much();
+    return wrong(node, place, "uniqueItems", [&] {
+      return "must have unique items, but items " + std::to_string(duplicate->first) + " and " +
+             std::to_string(duplicate->second) + " are both " +
+             write_json_short(value.items()[duplicate->first]);
+    });
+  }
+
+  bool keeps_object(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
     if (!value.is_object()) return true;
     if (!keeps_size(node, true, value.members().size(), place)) return false;
     for (const std::string& name : node.required)
       if (find(value, name) == nullptr) return lacks(node, name, place);
-    if (node.properties.empty() && node.additional_properties == kNoNode) return true;
-    return std::ranges::all_of(value.members(), [&](const Value::Member& member) {
-      const auto& [name, below] = member;
-      return work_.read(name.size()) && keeps(node.for_member(name), below, place.member(name));
-    });
+    if (!keeps_dependencies(node, value, place, seen)) return false;
+    if (node.properties.empty() && node.pattern_properties.empty() &&
+        node.additional_properties == kNoNode && node.property_names == kNoNode)
+      return true;
+    for (std::size_t i = 0; i < value.members().size(); ++i) {
+      const std::string& name = value.members()[i].first;
+      const auto keeps_member = [&](NodeIndex subschema) {
+        if (seen != nullptr && subschema != kNoNode) (*seen)[i] = true;
+        return keeps(subschema, value.members()[i].second, place.member(name));
+      };
+      if (!work_.read(name.size()) || !keeps_name(node, name, place) ||
+          !node.for_member(name, work_, keeps_member))
+        return false;
+    }
+    return true;
   }
 
-  bool keeps_composed(const Node& node, const Value& value, const Place& place) {
-    if (node.ref != kNoNode && !keeps(node.ref, value, place)) return false;
+  bool keeps_dependencies(const Node& node, const Value& value, const Place& place,
+                          Evaluated* seen) {
+    for (const DependentRequired& rule : node.dependent_required) {
+      if (find(value, rule.trigger) == nullptr) continue;
+      for (const std::string& name : rule.names)
+        if (find(value, name) == nullptr) return lacks(node, rule, name, place);
+    }
+    for (const auto& [trigger, subschema] : node.dependent_schemas)
+      if (find(value, trigger) != nullptr && !keeps(subschema, value, place, seen)) return false;
+    return !work_.too_much();
+  }
+
+  bool keeps_composed(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
+    if (node.ref != kNoNode && !keeps(node.ref, value, place, seen)) return false;
     for (const NodeIndex one : node.all_of)
-      if (!keeps(one, value, place)) return false;
-    if (!node.any_of.empty() && !keeps_any(node, value, place)) return false;
-    if (!node.one_of.empty() && !keeps_one(node, value, place)) return false;
+      if (!keeps(one, value, place, seen)) return false;
+    if (!node.any_of.empty() && !keeps_any(node, value, place, seen)) return false;
+    if (!node.one_of.empty() && !keeps_one(node, value, place, seen)) return false;
     if (node.negated != kNoNode && quietly(node.negated, value, place))
-      return wrong(node, place, "not",
-                   [&] { return "must not be as it is: " + write_json_short(value); });
+      return wrong(node, place, "not", [&] {
+        return "must not match the schema under \"not\", got " + write_json_short(value);
+      });
     if (node.condition == kNoNode) return true;
-    const bool holds = quietly(node.condition, value, place);
-    return keeps(holds ? node.consequence : node.alternative, value, place);
+    const bool holds = attempt(node.condition, value, place, seen);
+    return keeps(holds ? node.consequence : node.alternative, value, place, seen);
   }
 
-  bool keeps_any(const Node& node, const Value& value, const Place& place) {
+  bool keeps_any(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
     Nearest nearest;
-    for (const NodeIndex one : node.any_of)
-      if (keeps_alternative(one, value, place, nearest)) return true;
-    return matches_none(node, "anyOf", node.any_of.size(), nearest, value, place);
+    bool matched = false;
+    for (const NodeIndex one : node.any_of) {
+      if (keeps_alternative(one, value, place, nearest, seen)) matched = true;
+      // Every matching alternative adds its marks.
+      if (matched && seen == nullptr) break;
+    }
+    return matched || matches_none(node, "anyOf", node.any_of.size(), nearest, value, place);
   }
 
-  bool keeps_one(const Node& node, const Value& value, const Place& place) {
+  bool keeps_one(const Node& node, const Value& value, const Place& place, Evaluated* seen) {
     Nearest nearest;
     std::vector<NodeIndex> kept;
     for (const NodeIndex one : node.one_of)
-      if (kept.size() < 2 && keeps_alternative(one, value, place, nearest)) kept.push_back(one);
+      if (kept.size() < 2 && keeps_alternative(one, value, place, nearest, seen))
+        kept.push_back(one);
     if (kept.size() == 1) return true;
     if (kept.empty()) return matches_none(node, "oneOf", node.one_of.size(), nearest, value, place);
     return wrong(node, place, "oneOf", [&] {
-      return "must match one of the alternatives only, and matches " + pointer_to(nodes_[kept[0]]) +
+      return "must match exactly one alternative, but matches " + pointer_to(nodes_[kept[0]]) +
              " and " + pointer_to(nodes_[kept[1]]);
     });
   }
@@ -336,9 +386,9 @@ class Walk {
     std::size_t depth = 0;
   };
 
-  bool keeps_alternative(NodeIndex index, const Value& value, const Place& place,
-                         Nearest& nearest) {
-    if (quietly(index, value, place)) return true;
+  bool keeps_alternative(NodeIndex index, const Value& value, const Place& place, Nearest& nearest,
+                         Evaluated* seen) {
+    if (attempt(index, value, place, seen)) return true;
     if (nearest.node == kNoNode || wrong_depth_ > nearest.depth) nearest = {index, wrong_depth_};
     return false;
   }
@@ -346,25 +396,41 @@ class Walk {
   bool matches_none(const Node& node, const char* keyword, std::size_t count,
                     const Nearest& nearest, const Value& value, const Place& place) {
     return wrong(node, place, keyword, [&] {
-      std::optional<Violation> miss;
-      if (reasons_ < kReasons) {
-        std::optional<Violation>* const report = std::exchange(report_, &miss);
-        ++reasons_;
-        (void)keeps(nearest.node, value, place);
-        --reasons_;
-        report_ = report;
-      }
+      const std::optional<Violation> miss = explain(nearest.node, value, place);
       return "matches none of " + std::to_string(count) + " alternatives" +
-             (miss ? "; the nearest: " + miss->print() : std::string());
+             (miss ? "; closest match: " + miss->print() : std::string());
     });
   }
 
+  /// Returns why a value fails a subschema, for use inside another message.
+  std::optional<Violation> explain(NodeIndex index, const Value& value, const Place& place) {
+    std::optional<Violation> why;
+    if (reasons_ >= kReasons) return why;
+    std::optional<Violation>* const report = std::exchange(report_, &why);
+    ++reasons_;
+    (void)keeps(index, value, place);
+    --reasons_;
+    report_ = report;
+    return why;
+  }
+
   /// Whether, without a report.
-  bool quietly(NodeIndex index, const Value& value, const Place& place) {
+  bool quietly(NodeIndex index, const Value& value, const Place& place, Evaluated* seen = nullptr) {
     std::optional<Violation>* const report = std::exchange(report_, nullptr);
-    const bool kept = keeps(index, value, place);
+    const bool kept = keeps(index, value, place, seen);
     report_ = report;
     return kept;
+  }
+
+  /// Validates against a subschema that may fail without failing its parent. Its marks count only
+  /// if it matches.
+  bool attempt(NodeIndex index, const Value& value, const Place& place, Evaluated* seen) {
+    if (seen == nullptr) return quietly(index, value, place);
+    if (!work_.read(seen->size())) return false;
+    Evaluated marks = *seen;
+    if (!quietly(index, value, place, &marks)) return false;
+    *seen = std::move(marks);
+    return true;
   }
 
   const std::vector<Node>& nodes_;
@@ -391,8 +457,7 @@ class PartialWalk {
     if (!shape) return true;
     const Node& node = nodes_[index];
     const bool text = shape->kind == Source::Kind::kString;
-    if (touched.all || node.never || node.needs_all() || (text && node.needs_text()) ||
-        shape->kind == Source::Kind::kOther)
+    if (touched.all || node.never || node.needs_all() || needs_all_of(node, shape->kind))
       return keeps_all(index, {&touched, kItself}, place);
     if (text)
       return walk_.keeps_type(node, kStringType, place) && keeps_composed(node, touched, place);
@@ -410,6 +475,12 @@ class PartialWalk {
   using Part = std::pair<const Touched*, std::size_t>;
   static constexpr std::size_t kItself = std::numeric_limits<std::size_t>::max();
 
+  static bool needs_all_of(const Node& node, Source::Kind kind) {
+    if (kind == Source::Kind::kString) return node.needs_text();
+    if (kind == Source::Kind::kArray) return node.needs_all_items();
+    return kind == Source::Kind::kOther || node.needs_all_properties();
+  }
+
   bool keeps_composed(const Node& node, const Touched& touched, const Place& place) {
     return keeps(node.ref, touched, place) && std::ranges::all_of(node.all_of, [&](NodeIndex one) {
              return keeps(one, touched, place);
@@ -423,10 +494,55 @@ class PartialWalk {
       if (member != touched.members.end() && !shape_of(member->second, place.member(name)))
         return walk_.lacks(node, name, place);
     }
-    return std::ranges::all_of(touched.members, [&](const auto& member) {
-      const auto& [name, below] = member;
-      return work_.read(name.size()) && keeps(node.for_member(name), below, place.member(name));
-    });
+    return keeps_dependencies(node, touched, place) &&
+           std::ranges::all_of(touched.members, [&](const auto& member) {
+             return keeps_member(node, member.first, member.second, place);
+           });
+  }
+
+  /// `place` is that of the object.
+  bool keeps_member(const Node& node, const std::string& name, const Touched& touched,
+                    const Place& place) {
+    const Place inside = place.member(name);
+    if (!work_.read(name.size())) return false;
+    if (node.property_names != kNoNode && shape_of(touched, inside) &&
+        !walk_.keeps_name(node, name, place))
+      return false;
+    if (!node.for_member(name, work_, [&](NodeIndex one) { return keeps(one, touched, inside); }))
+      return false;
+    return node.unevaluated_properties == kNoNode || evaluates(node, name) ||
+           keeps(node.unevaluated_properties, touched, inside);
+  }
+
+  /// Whether a keyword of `node` other than its own unevaluatedProperties evaluates the member.
+  /// REQUIRES: !node.branches.
+  bool evaluates(const Node& node, const std::string& name) {
+    const Walk::Level level(walk_);
+    if (!work_.step(1 + name.size() / kStepBytes)) return false;
+    if (!node.for_member(name, work_, [](NodeIndex one) { return one == kNoNode; })) return true;
+    const auto in_subschema = [&](NodeIndex one) {
+      return nodes_[one].unevaluated_properties != kNoNode || evaluates(nodes_[one], name);
+    };
+    return (node.ref != kNoNode && in_subschema(node.ref)) ||
+           std::ranges::any_of(node.all_of, in_subschema);
+  }
+
+  bool keeps_dependencies(const Node& node, const Touched& touched, const Place& place) {
+    for (const DependentRequired& rule : node.dependent_required) {
+      if (!has_member(touched, rule.trigger, place)) continue;
+      for (const std::string& name : rule.names)
+        if (!has_member(touched, name, place)) return walk_.lacks(node, rule, name, place);
+    }
+    for (const auto& [trigger, subschema] : node.dependent_schemas) {
+      if (!has_member(touched, trigger, place)) continue;
+      // If the trigger is new, the unchanged members have not met this subschema yet.
+      const auto member = touched.members.find(trigger);
+      const bool is_new = member != touched.members.end() && member->second.all;
+      if (!(is_new ? keeps_all(subschema, {&touched, kItself}, place)
+                   : keeps(subschema, touched, place)))
+        return false;
+    }
+    return !work_.too_much();
   }
 
   bool keeps_elements(const Node& node, const Touched& touched, std::size_t size,
@@ -451,6 +567,12 @@ class PartialWalk {
   const std::optional<Source::Shape>& shape_of(const Touched& touched, const Place& place) {
     const auto [known, fresh] = shapes_.try_emplace(&touched);
     if (fresh) known->second = source_.shape(path_of(place));
+    return known->second;
+  }
+  bool has_member(const Touched& object, const std::string& name, const Place& place) {
+    if (!work_.step(kCopySteps + name.size() / kStepBytes)) return false;
+    const auto [known, fresh] = members_.try_emplace({&object, name});
+    if (fresh) known->second = source_.shape(path_of(place.member(name))).has_value();
     return known->second;
   }
   const Value& value_of(const Part& part, const Place& place) {
@@ -487,6 +609,8 @@ class PartialWalk {
   Work& work_;
   std::map<const Touched*, std::optional<Source::Shape>> shapes_;
   std::map<Part, Value> values_;
+  /// The names point into the compiled schema.
+  std::map<std::pair<const Touched*, std::string_view>, bool> members_;
 };
 
 /// Asks once whether, and where not, once more why.
@@ -503,7 +627,8 @@ std::optional<Violation> find_violation(const std::vector<Node>& nodes, std::uin
     (void)ask(why, thorough);
   }
   if (!violation)
-    violation = {.message = "takes too long to check against the schema", .gave_up = true};
+    violation = {.message = "takes too long to validate; simplify the schema or split the object",
+                 .gave_up = true};
   return violation;
 }
 

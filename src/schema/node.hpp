@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "schema/pattern.hpp"
@@ -29,12 +30,20 @@ enum TypeBits : std::uint8_t {
   kAnyType = 127,
 };
 
+/// If an object has the property `trigger`, it must also have `names`.
+struct DependentRequired {
+  /// "dependentRequired", or "dependencies" of older drafts.
+  std::string_view keyword;
+  std::string trigger;
+  std::vector<std::string> names;
+};
+
 struct Node {
   /// Where it stands in the schema: below a keyword of the subschema around it, and there at a name
-  /// or an index, if there are several. See pointer_to.
+  /// or an index, if there are several. Below an unknown keyword, any path. See pointer_to.
   NodeIndex above = kNoNode;
   std::string_view keyword;
-  std::optional<std::string> name;
+  Path below;
   /// The schema `false`.
   bool never = false;
 
@@ -57,12 +66,24 @@ struct Node {
   std::optional<std::size_t> max_items;
   std::vector<NodeIndex> prefix_items;
   NodeIndex items = kNoNode;
+  bool unique_items = false;
+  NodeIndex contains = kNoNode;
+  std::optional<std::size_t> min_contains;
+  std::optional<std::size_t> max_contains;
+  /// Whether items that match `contains` count as evaluated, as they do since 2020-12.
+  bool contains_evaluates = true;
+  NodeIndex unevaluated_items = kNoNode;
 
   std::optional<std::size_t> min_properties;
   std::optional<std::size_t> max_properties;
   std::vector<std::string> required;
   std::map<std::string, NodeIndex, std::less<>> properties;
+  std::vector<std::pair<Pattern, NodeIndex>> pattern_properties;
   NodeIndex additional_properties = kNoNode;
+  NodeIndex property_names = kNoNode;
+  std::vector<DependentRequired> dependent_required;
+  std::vector<std::pair<std::string, NodeIndex>> dependent_schemas;
+  NodeIndex unevaluated_properties = kNoNode;
 
   NodeIndex ref = kNoNode;
   std::vector<NodeIndex> all_of;
@@ -72,6 +93,9 @@ struct Node {
   NodeIndex condition = kNoNode;
   NodeIndex consequence = kNoNode;
   NodeIndex alternative = kNoNode;
+  /// Whether the value decides which subschemas apply to it, here or behind $ref and allOf. If not,
+  /// a property's name alone tells whether it is evaluated.
+  bool branches = false;
 
   /// Whether that a value was valid before, and what of it changed, says nothing about it now.
   bool needs_all() const {
@@ -79,11 +103,27 @@ struct Node {
            condition != kNoNode;
   }
   bool needs_text() const { return min_length || max_length || pattern; }
-  /// The subschema for a member or an element; kNoNode where anything is right.
-  NodeIndex for_member(std::string_view member) const {
-    const auto found = properties.find(member);
-    return found != properties.end() ? found->second : additional_properties;
+  /// Like needs_all, for the keywords of arrays and of objects.
+  bool needs_all_items() const {
+    return unique_items || contains != kNoNode || unevaluated_items != kNoNode;
   }
+  bool needs_all_properties() const { return unevaluated_properties != kNoNode && branches; }
+
+  /// Calls `visit` with each subschema that applies to a member, or once with kNoNode if none does.
+  /// Stops and returns false when `visit` does.
+  template <typename Visit>
+  bool for_member(std::string_view member, Work& work, const Visit& visit) const {
+    const auto found = properties.find(member);
+    bool matched = found != properties.end();
+    if (matched && !visit(found->second)) return false;
+    for (const auto& [name_pattern, subschema] : pattern_properties) {
+      if (!name_pattern.matches(member, work)) continue;
+      matched = true;
+      if (!visit(subschema)) return false;
+    }
+    return matched || visit(additional_properties);
+  }
+  /// The subschema for an element; kNoNode where anything is right.
   NodeIndex for_element(std::size_t index) const {
     return index < prefix_items.size() ? prefix_items[index] : items;
   }
@@ -97,6 +137,7 @@ struct Schema::Compiled {
   Value source;
   /// The first is the schema itself.
   std::vector<Node> nodes;
+  std::vector<std::string> warnings;
 };
 
 }  // namespace syncline::schema

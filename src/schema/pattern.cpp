@@ -83,81 +83,142 @@ bool CodePoints::contains_beyond_ascii(char32_t code_point) const {
 
 // ---- matching ----------------------------------------------------------------------------------
 
-bool Pattern::matches(std::string_view text, Work& work) const {
-  using Kind = Instruction::Kind;
-  // What is remembered of each state is cleared.
-  if (!work.read(2 * sizeof(std::size_t) * instructions_.size())) return false;
-  States here(instructions_.size());
-  States next(instructions_.size());
-  std::vector<std::uint32_t> todo;
-  bool matched = false;
-  // Follows what takes no code point, between `before` and `after`.
-  const auto reach = [&](States& states, std::uint32_t from, char32_t before, char32_t after) {
-    todo.push_back(from);
-    while (!todo.empty()) {
-      const std::uint32_t state = todo.back();
-      todo.pop_back();
+/// Runs the programs of one pattern over one text.
+class PatternMatcher {
+ public:
+  PatternMatcher(const Pattern& pattern, std::string_view text, Work& work)
+      : pattern_(pattern), text_(text), work_(work) {}
+
+  bool matches() {
+    for (const Pattern::Program& program : pattern_.lookarounds_) {
+      if (!work_.read(text_.size())) return false;
+      std::vector<bool> ends(text_.size() + 1);
+      scan(program, &ends);
+      lookarounds_.push_back(std::move(ends));
+    }
+    return scan(pattern_.main_, nullptr);
+  }
+
+ private:
+  using Kind = Pattern::Instruction::Kind;
+
+  /// A byte offset in the text, and the code points on its two sides.
+  struct Position {
+    std::size_t offset = 0;
+    char32_t before = kNone;
+    char32_t after = kNone;
+    std::size_t after_bytes = 0;
+  };
+
+  /// Without `ends`, returns whether some part of the text matches. With it, marks every offset at
+  /// which a match ends.
+  bool scan(const Pattern::Program& program, std::vector<bool>* ends) {
+    const auto& code = program.instructions;
+    // What is remembered of each state is cleared.
+    if (!work_.read(2 * sizeof(std::size_t) * code.size())) return false;
+    States here(code.size());
+    States next(code.size());
+    const bool anchored = code.front().kind == (program.backward ? Kind::kEnd : Kind::kStart);
+    Position at = program.backward ? ending_at(text_.size(), kNone) : starting_at(0, kNone);
+    matched_ = false;
+    for (bool first = true;; first = false) {
+      if (first || !anchored) reach(program, here, 0, at);
+      if (std::exchange(matched_, false)) {
+        if (ends == nullptr) return true;
+        (*ends)[at.offset] = true;
+      }
+      const char32_t current = program.backward ? at.before : at.after;
+      if (current == kNone || here.list().empty() || work_.too_much()) return false;
+      at = program.backward ? ending_at(start_before(at.offset), current)
+                            : starting_at(at.offset + at.after_bytes, current);
+      for (const std::uint32_t state : here.list()) {
+        work_.step();
+        if (code[state].kind == Kind::kSet && pattern_.sets_[code[state].a].contains(current))
+          reach(program, next, state + 1, at);
+      }
+      std::swap(here, next);
+      next.clear();
+    }
+  }
+
+  /// Adds the state `from` and all that follow it without taking a code point.
+  void reach(const Pattern::Program& program, States& states, std::uint32_t from,
+             const Position& at) {
+    todo_.push_back(from);
+    while (!todo_.empty()) {
+      const std::uint32_t state = todo_.back();
+      todo_.pop_back();
       if (!states.add(state)) continue;
-      work.step();
-      const Instruction& instruction = instructions_[state];
+      work_.step();
+      const Pattern::Instruction& instruction = program.instructions[state];
       bool holds = true;
       switch (instruction.kind) {
         case Kind::kSet:
           continue;
         case Kind::kMatch:
-          matched = true;
+          matched_ = true;
           continue;
         case Kind::kSplit:
-          todo.push_back(instruction.b);
-          todo.push_back(instruction.a);
+          todo_.push_back(instruction.b);
+          todo_.push_back(instruction.a);
           continue;
         case Kind::kJump:
-          todo.push_back(instruction.a);
+          todo_.push_back(instruction.a);
           continue;
         case Kind::kStart:
-          holds = before == kNone;
+          holds = at.before == kNone;
           break;
         case Kind::kEnd:
-          holds = after == kNone;
+          holds = at.after == kNone;
           break;
         case Kind::kBoundary:
-          holds = in_word(before) != in_word(after);
+          holds = in_word(at.before) != in_word(at.after);
           break;
         case Kind::kNotBoundary:
-          holds = in_word(before) == in_word(after);
+          holds = in_word(at.before) == in_word(at.after);
+          break;
+        case Kind::kLook:
+          holds = lookarounds_[instruction.a][at.offset] != (instruction.b == 1);
           break;
       }
-      if (holds) todo.push_back(state + 1);
+      if (holds) todo_.push_back(state + 1);
     }
-  };
-  const auto code_point_at = [&](std::size_t at, std::size_t& bytes) {
-    if (at >= text.size()) return kNone;
-    const encoding::CodePoint decoded = encoding::decode_at(text, at);
-    bytes = decoded.bytes;
-    return decoded.value;
-  };
-
-  char32_t before = kNone;
-  std::size_t bytes = 0;
-  char32_t current = code_point_at(0, bytes);
-  for (std::size_t at = 0;;) {
-    if (at == 0 || !anchored_) reach(here, 0, before, current);
-    if (matched) return true;
-    if (current == kNone || here.list().empty() || work.too_much()) return false;
-    at += bytes;
-    const char32_t after = code_point_at(at, bytes);
-    for (const std::uint32_t state : here.list()) {
-      work.step();
-      const Instruction& instruction = instructions_[state];
-      if (instruction.kind == Kind::kSet && sets_[instruction.a].contains(current))
-        reach(next, state + 1, current, after);
-    }
-    before = current;
-    current = after;
-    std::swap(here, next);
-    next.clear();
-    if (matched) return true;
   }
+
+  Position starting_at(std::size_t offset, char32_t before) const {
+    if (offset >= text_.size()) return {offset, before, kNone, 0};
+    const encoding::CodePoint decoded = encoding::decode_at(text_, offset);
+    return {offset, before, decoded.value, decoded.bytes};
+  }
+
+  Position ending_at(std::size_t offset, char32_t after) const {
+    if (offset == 0) return {offset, kNone, after, 0};
+    return {offset, encoding::decode_at(text_, start_before(offset)).value, after, 0};
+  }
+
+  /// Returns where the code point that ends at `offset` starts. REQUIRES: offset > 0.
+  std::size_t start_before(std::size_t offset) const {
+    for (std::size_t bytes = 2; bytes <= std::min<std::size_t>(4, offset); ++bytes)
+      if (encoding::decode_at(text_, offset - bytes).bytes == bytes) return offset - bytes;
+    return offset - 1;
+  }
+
+  const Pattern& pattern_;
+  std::string_view text_;
+  Work& work_;
+  /// For each lookaround scanned so far, the offsets at which it matches.
+  std::vector<std::vector<bool>> lookarounds_;
+  std::vector<std::uint32_t> todo_;
+  bool matched_ = false;
+};
+
+bool Pattern::matches(std::string_view text, Work& work) const {
+  if (!any_line_) return PatternMatcher(*this, text, work).matches();
+  constexpr std::array<std::string_view, 4> kLineEnds{"\n", "\r", "\xe2\x80\xa8", "\xe2\x80\xa9"};
+  return work.step(1 + kLineEnds.size() * text.size() / kStepBytes) &&
+         std::ranges::none_of(kLineEnds, [&](std::string_view end) {
+           return text.find(end) != std::string_view::npos;
+         });
 }
 
 }  // namespace syncline::schema

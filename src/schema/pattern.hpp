@@ -3,8 +3,9 @@
 //
 // Patterns come from whoever creates an object and meet texts from whoever writes it, so no pair of
 // them may cost a hub more than another. A pattern is compiled to the instructions of Thompson's
-// automaton, and all its states walk the text together, one code point at a time. What that cannot
-// do (backreferences, lookaround) is refused when the schema is compiled.
+// automaton, and all its states walk the text together, one code point at a time. Each lookaround
+// is an automaton of its own, which scans the text once beforehand and records where it holds.
+// Backreferences cannot be matched this way and are rejected when the schema is compiled.
 #pragma once
 
 #include <array>
@@ -27,6 +28,7 @@ class CodePoints {
   void add(const CodePoints& others);
   /// Sorted and joined; before this, contains() means nothing.
   void finish();
+  std::size_t range_count() const { return ranges_.size(); }
   /// Everything else. REQUIRES: finished.
   CodePoints complement() const;
   bool contains(char32_t code_point) const {
@@ -44,9 +46,10 @@ class CodePoints {
 /// A compiled pattern. Value type.
 class Pattern {
  public:
-  /// Reads what ECMAScript's `new RegExp(text, "u")` reads, but for lookaround, backreferences and
-  /// \p{…}; any ASCII punctuation may be escaped. kMalformed says what is wrong and where (in code
-  /// points), kTooLarge past the limits of tuning.hpp and once it was too much work.
+  /// Reads what ECMAScript's `new RegExp(text, "u")` reads, but for backreferences. Also reads the
+  /// unambiguous forms of patterns without that flag, and Python's (?P<name>…), \A and \z.
+  /// kMalformed says what is wrong and where (in code points), kTooLarge past the limits of
+  /// tuning.hpp and once it was too much work.
   static Result<Pattern> compile(std::string_view text, Work& work);
 
   /// Whether some part of the text matches; false once it was too much work.
@@ -61,6 +64,7 @@ class Pattern {
       kEnd,          ///< only at its end
       kBoundary,     ///< only between a word and something else
       kNotBoundary,  ///< only elsewhere
+      kLook,         ///< only where lookarounds_[a] matches or, if b is 1, where it does not
       kMatch,
     };
     Kind kind = Kind::kMatch;
@@ -70,10 +74,21 @@ class Pattern {
 
  private:
   friend class PatternCompiler;
-  std::vector<Instruction> instructions_;
+  friend class PatternMatcher;
+
+  struct Program {
+    std::vector<Instruction> instructions;
+    /// Scans from the end of the text, with its terms in reverse order. A lookahead holds where
+    /// such a scan reaches kMatch.
+    bool backward = false;
+  };
+
+  Program main_;
+  /// Inner ones come before the ones that contain them.
+  std::vector<Program> lookarounds_;
   std::vector<CodePoints> sets_;
-  /// Every match begins at the start of the text.
-  bool anchored_ = false;
+  /// The pattern is ^.*$, which TypeBox applies to every key of a record.
+  bool any_line_ = false;
 };
 
 }  // namespace syncline::schema

@@ -4,10 +4,13 @@
 #include <limits>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
 #include "schema/pattern.hpp"
 #include "schema/tuning.hpp"
+#include "schema/unicode.hpp"
 
 namespace syncline::schema {
 namespace {
@@ -15,6 +18,8 @@ namespace {
 using Instruction = Pattern::Instruction;
 using Kind = Instruction::Kind;
 
+constexpr const char* kInvalidRepetition =
+    "invalid repetition; write {2}, {2,} or {2,5}, or \\{ for a literal brace";
 constexpr std::uint32_t kForEver = std::numeric_limits<std::uint32_t>::max();
 
 CodePoints made_of(std::initializer_list<CodePoints::Range> ranges) {
@@ -52,9 +57,6 @@ std::optional<unsigned> hexadecimal(char32_t c) {
 
 bool is_letter(char32_t c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
 bool is_digit(char32_t c) { return c >= '0' && c <= '9'; }
-bool is_punctuation(char32_t c) {
-  return c > ' ' && c < 127 && !is_letter(c) && !is_digit(c) && c != '_';
-}
 
 }  // namespace
 
@@ -71,13 +73,14 @@ class PatternCompiler {
 
   Pattern compile() {
     if (text_.size() > kPatternCharacters)
-      throw Error(Code::kTooLarge,
-                  "it has more than " + std::to_string(kPatternCharacters) + " characters");
+      throw Error(Code::kTooLarge, "the pattern has more than " +
+                                       std::to_string(kPatternCharacters) + " characters");
     take_steps(text_.size());
     disjunction();
-    if (more()) fail("this ) closes nothing");
+    if (more()) fail("unmatched ); write \\) for a literal one");
     emit({Kind::kMatch});
-    out_.anchored_ = out_.instructions_.front().kind == Kind::kStart;
+    out_.main_ = std::move(program_);
+    out_.any_line_ = text_ == U"^.*$" || text_ == U"^(.*)$";
     return std::move(out_);
   }
 
@@ -97,8 +100,13 @@ class PatternCompiler {
     ++at_;
     return true;
   }
+  bool take(std::u32string_view word) {
+    if (!std::u32string_view(text_).substr(at_).starts_with(word)) return false;
+    at_ += word.size();
+    return true;
+  }
   char32_t take_any(const char* wanted) {
-    if (!more()) fail(std::string("it ends where ") + wanted + " should be");
+    if (!more()) fail(std::string("unexpected end of the pattern, expected ") + wanted);
     return text_[at_++];
   }
   [[noreturn]] void fail(const std::string& why) const {
@@ -107,19 +115,21 @@ class PatternCompiler {
 
   // ---- code ----
 
-  std::uint32_t here() const { return static_cast<std::uint32_t>(out_.instructions_.size()); }
+  std::uint32_t here() const { return static_cast<std::uint32_t>(program_.instructions.size()); }
   std::uint32_t emit(Instruction instruction) {
     // Those of a part that may not be there at all ({0}) count too: they take the time.
     if (++emitted_ > kPatternInstructions)
-      throw Error(Code::kTooLarge, "it takes more than " + std::to_string(kPatternInstructions) +
-                                       " instructions: repeat less");
+      throw Error(Code::kTooLarge, "the pattern compiles to more than " +
+                                       std::to_string(kPatternInstructions) +
+                                       " instructions; use maxLength instead of large counts");
     take_steps(1);
-    out_.instructions_.push_back(instruction);
+    program_.instructions.push_back(instruction);
     return here() - 1;
   }
   void take_steps(std::size_t steps) {
     if (!work_.step(steps))
-      throw Error(Code::kTooLarge, "the patterns of this schema are too much together");
+      throw Error(Code::kTooLarge,
+                  "the schema's patterns are too large in total; share them with $ref");
   }
   void emit_set(CodePoints set) {
     out_.sets_.push_back(std::move(set));
@@ -128,7 +138,7 @@ class PatternCompiler {
   /// Puts an instruction before what begins at `from`, whose targets move with it.
   void insert(std::size_t from, Instruction instruction) {
     emit(Instruction());
-    auto& code = out_.instructions_;
+    auto& code = program_.instructions;
     const auto place = code.begin() + static_cast<std::ptrdiff_t>(from);
     std::move_backward(place, code.end() - 1, code.end());
     *place = instruction;
@@ -149,7 +159,7 @@ class PatternCompiler {
   void disjunction() {
     if (++nesting_ > kPatternNesting)
       throw Error(Code::kTooLarge,
-                  "its groups nest deeper than " + std::to_string(kPatternNesting));
+                  "groups nest deeper than " + std::to_string(kPatternNesting) + " levels");
     std::uint32_t begin = here();
     std::vector<std::uint32_t> ends;
     alternative();
@@ -157,22 +167,37 @@ class PatternCompiler {
       // Both ways from where the last one starts: into it, and past it.
       insert(begin, {Kind::kSplit, begin + 1, 0});
       ends.push_back(emit({Kind::kJump}));
-      out_.instructions_[begin].b = here();
+      program_.instructions[begin].b = here();
       begin = here();
       alternative();
     }
-    for (const std::uint32_t end : ends) out_.instructions_[end].a = here();
+    for (const std::uint32_t end : ends) program_.instructions[end].a = here();
     --nesting_;
   }
 
   void alternative() {
-    while (more() && peek() != '|' && peek() != ')') term();
+    const std::uint32_t begin = here();
+    while (more() && peek() != '|' && peek() != ')') {
+      const std::uint32_t last = here();
+      term();
+      if (program_.backward) move_to_front(begin, last);
+    }
+  }
+
+  /// Moves the instructions from `last` on before those from `begin` on.
+  void move_to_front(std::uint32_t begin, std::uint32_t last) {
+    auto& code = program_.instructions;
+    // The unsigned difference wraps, which moves targets backward.
+    for (std::uint32_t i = begin; i < here(); ++i)
+      code[i] = moved(code[i], i < last ? here() - last : begin - last);
+    std::rotate(code.begin() + begin, code.begin() + last, code.end());
+    take_steps((here() - begin) * sizeof(Instruction) / kStepBytes);
   }
 
   void term() {
     const std::uint32_t begin = here();
     if (assertion()) {
-      if (more() && (peek() == '*' || peek() == '+' || peek() == '?' || peek() == '{'))
+      if (more() && (peek() == '*' || peek() == '+' || peek() == '?' || at_repetition()))
         fail("an assertion cannot be repeated");
       return;
     }
@@ -183,10 +208,12 @@ class PatternCompiler {
   }
 
   bool assertion() {
-    if (take('^')) {
+    if (take('^') || take(U"\\A")) {
       emit({Kind::kStart});
-    } else if (take('$')) {
+    } else if (take('$') || take(U"\\z") || take(U"\\Z")) {
       emit({Kind::kEnd});
+    } else if (take(U"(?=") || take(U"(?!") || take(U"(?<=") || take(U"(?<!")) {
+      lookaround();
     } else if (next_is('\\') && at_ + 1 < text_.size() &&
                (text_[at_ + 1] == 'b' || text_[at_ + 1] == 'B')) {
       emit({text_[at_ + 1] == 'b' ? Kind::kBoundary : Kind::kNotBoundary});
@@ -195,6 +222,17 @@ class PatternCompiler {
       return false;
     }
     return true;
+  }
+
+  /// After its opening, such as "(?<!".
+  void lookaround() {
+    const std::uint32_t negated = text_[at_ - 1] == '!' ? 1 : 0;
+    const bool ahead = text_[at_ - 2] != '<';
+    Pattern::Program outer = std::exchange(program_, Pattern::Program{{}, ahead});
+    group_body();
+    emit({Kind::kMatch});
+    out_.lookarounds_.push_back(std::exchange(program_, std::move(outer)));
+    emit({Kind::kLook, static_cast<std::uint32_t>(out_.lookarounds_.size() - 1), negated});
   }
 
   void atom() {
@@ -212,13 +250,16 @@ class PatternCompiler {
       case '+':
       case '?':
         --at_;
-        fail("there is nothing to repeat");
+        fail("nothing to repeat; escape a literal *, + or ? with a backslash");
       case '{':
-      case '}':
-      case ']':
         --at_;
-        fail(std::string("a ") + static_cast<char>(c) + " that is meant is written \\" +
-             static_cast<char>(c));
+        if (at_repetition()) fail(kInvalidRepetition);
+        ++at_;
+        return emit_set(made_of({{c, c}}));
+      case ']':
+        if (ambiguous_class_)
+          fail("POSIX and nested classes are not supported; write \\] for a literal bracket");
+        [[fallthrough]];
       default:
         return emit_set(made_of({{c, c}}));
     }
@@ -226,13 +267,23 @@ class PatternCompiler {
 
   void group() {
     if (take('?') && !take(':')) {
-      if (!take('<') || next_is('=') || next_is('!'))
-        fail("looking ahead or behind is not possible here");
+      if (!take('<') && !take(U"P<"))
+        fail("inline flags such as (?i) are not supported; list both cases, as in [Aa]");
       // What it is called makes no difference.
-      for (char32_t c = 0; c != '>';) c = take_any("the end of a group's name");
+      for (char32_t c = 0; c != '>';) c = take_any("the > after a group's name");
     }
+    group_body();
+  }
+
+  void group_body() {
     disjunction();
-    if (!take(')')) fail("a group is not closed");
+    if (!take(')')) fail("missing ) at the end of a group");
+  }
+
+  /// Whether a { starts a repetition here. Any other { is a literal, as without the flag u.
+  bool at_repetition() const {
+    return next_is('{') && at_ + 1 < text_.size() &&
+           (is_digit(text_[at_ + 1]) || text_[at_ + 1] == ',');
   }
 
   Bounds quantifier() {
@@ -243,11 +294,12 @@ class PatternCompiler {
       out = {1, kForEver};
     } else if (take('?')) {
       out = {0, 1};
-    } else if (take('{')) {
+    } else if (at_repetition()) {
+      ++at_;
       out.least = out.most = number();
       if (take(',')) out.most = next_is('}') ? kForEver : number();
-      if (!take('}')) fail("a { that is meant is written \\{, a repetition {2}, {2,} or {2,5}");
-      if (out.most < out.least) fail("a repetition's bounds are out of order");
+      if (!take('}')) fail(kInvalidRepetition);
+      if (out.most < out.least) fail("the minimum of a repetition exceeds its maximum");
     } else {
       return out;
     }
@@ -256,8 +308,7 @@ class PatternCompiler {
   }
 
   std::uint32_t number() {
-    if (!more() || !is_digit(peek()))
-      fail("a { that is meant is written \\{, a repetition {2}, {2,} or {2,5}");
+    if (!more() || !is_digit(peek())) fail(kInvalidRepetition);
     std::uint64_t out = 0;
     while (more() && is_digit(peek()))
       out = std::min<std::uint64_t>(out * 10 + (text_[at_++] - '0'), kForEver - 1);
@@ -267,7 +318,7 @@ class PatternCompiler {
   /// What begins at `begin` is there once already.
   void repeat(std::uint32_t begin, Bounds bounds) {
     if (bounds.most == 0) {
-      out_.instructions_.resize(begin);
+      program_.instructions.resize(begin);
       return;
     }
     const std::uint32_t size = here() - begin;
@@ -275,13 +326,13 @@ class PatternCompiler {
     if (bounds.least == 0) insert(body++, {Kind::kSplit, begin + 1, 0});
     const auto again = [&] {
       const std::uint32_t by = here() - body;
-      for (std::uint32_t i = 0; i < size; ++i) emit(moved(out_.instructions_[body + i], by));
+      for (std::uint32_t i = 0; i < size; ++i) emit(moved(program_.instructions[body + i], by));
     };
     if (bounds.most == kForEver) {
       for (std::uint32_t i = 1; i < bounds.least; ++i) again();
       if (bounds.least == 0) {
         emit({Kind::kJump, begin});
-        out_.instructions_[begin].b = here();
+        program_.instructions[begin].b = here();
       } else {
         emit({Kind::kSplit, here() - size, here() + 1});
       }
@@ -293,7 +344,7 @@ class PatternCompiler {
       if (i >= bounds.least) splits.push_back(emit({Kind::kSplit, here() + 1, 0}));
       again();
     }
-    for (const std::uint32_t split : splits) out_.instructions_[split].b = here();
+    for (const std::uint32_t split : splits) program_.instructions[split].b = here();
   }
 
   // ---- sets and escapes ----
@@ -301,6 +352,7 @@ class PatternCompiler {
   CodePoints character_class() {
     const bool negated = take('^');
     CodePoints out;
+    if (next_is(']')) ambiguous_class_ = true;
     while (!take(']')) {
       std::optional<char32_t> first;
       const CodePoints one = class_atom(first);
@@ -311,9 +363,15 @@ class PatternCompiler {
       }
       ++at_;
       std::optional<char32_t> last;
-      (void)class_atom(last);
-      if (!first || !last) fail("a range has a single character at each end");
-      if (*first > *last) fail("a range is out of order");
+      const CodePoints other = class_atom(last);
+      if (!first || !last) {
+        // As without the flag u, the - of [\w-.] is a literal.
+        out.add(one);
+        out.add('-', '-');
+        out.add(other);
+        continue;
+      }
+      if (*first > *last) fail("character range is out of order; write \\- for a literal hyphen");
       out.add(*first, *last);
     }
     out.finish();
@@ -324,6 +382,7 @@ class PatternCompiler {
   CodePoints class_atom(std::optional<char32_t>& single) {
     const char32_t c = take_any("the ] of a class");
     if (c == '\\') return escape(true, &single);
+    if (c == '[') ambiguous_class_ = true;
     single = c;
     return made_of({{c, c}});
   }
@@ -345,14 +404,28 @@ class PatternCompiler {
       case 'S':
         return space().complement();
       case 'p':
+        return property();
       case 'P':
-        fail("\\p{…} is not possible here: name the ranges");
+        return property().complement();
       default:
         break;
     }
     const char32_t one = character_escape(c, in_class);
     if (single != nullptr) *single = one;
     return made_of({{one, one}});
+  }
+
+  /// After \p or \P.
+  CodePoints property() {
+    if (!take('{')) fail("expected a Unicode property in braces, as in \\p{L}");
+    std::string name;
+    while (!take('}')) encoding::append_utf8(name, take_any("the } of a Unicode property"));
+    std::optional<CodePoints> set = unicode_property(name);
+    if (!set)
+      fail("unsupported Unicode property " + encoding::write_json_short(name) +
+           "; use a general category such as L, or list the ranges");
+    take_steps(set->range_count());
+    return *std::move(set);
   }
 
   char32_t character_escape(char32_t c, bool in_class) {
@@ -373,11 +446,11 @@ class PatternCompiler {
         return unicode_escape();
       case 'c': {
         const char32_t letter = take_any("a letter after \\c");
-        if (!is_letter(letter)) fail("after \\c comes a letter");
+        if (!is_letter(letter)) fail("expected a letter after \\c");
         return letter % 32;
       }
       case '0':
-        if (more() && is_digit(peek())) fail("octal escapes are not possible here: use \\x");
+        if (more() && is_digit(peek())) fail("octal escapes are not supported; use \\x");
         return 0;
       case 'b':
         if (in_class) return '\b';
@@ -385,16 +458,16 @@ class PatternCompiler {
       default:
         break;
     }
-    if (is_punctuation(c)) return c;
-    if (is_digit(c) || c == 'k') fail("backreferences are not possible here");
-    fail("this escape means nothing");
+    if (!is_letter(c) && !is_digit(c)) return c;
+    if (is_digit(c) || c == 'k') fail("backreferences are not supported");
+    fail(std::string("unknown escape \\") + static_cast<char>(c));
   }
 
   char32_t hex_digits(int count) {
     char32_t out = 0;
     for (int i = 0; i < count; ++i) {
       const auto digit = hexadecimal(take_any("a hexadecimal digit"));
-      if (!digit) fail("this is no hexadecimal digit");
+      if (!digit) fail("expected a hexadecimal digit");
       out = out * 16 + *digit;
     }
     return out;
@@ -418,11 +491,11 @@ class PatternCompiler {
     char32_t out = 0;
     do {
       const auto digit = hexadecimal(take_any("a hexadecimal digit"));
-      if (!digit) fail("this is no hexadecimal digit");
+      if (!digit) fail("expected a hexadecimal digit");
       out = out * 16 + *digit;
-      if (out > 0x10ffff) fail("there are no code points beyond 10FFFF");
+      if (out > 0x10ffff) fail("code point is greater than 10FFFF");
     } while (!next_is('}') && more());
-    if (!take('}')) fail("\\u{ is not closed");
+    if (!take('}')) fail("missing } after \\u{");
     return out;
   }
 
@@ -431,6 +504,11 @@ class PatternCompiler {
   std::size_t at_ = 0;
   std::size_t nesting_ = 0;
   std::size_t emitted_ = 0;
+  /// Whether a class was read that Python or Rust would end at a later ], as in [[:alpha:]] or
+  /// []a].
+  bool ambiguous_class_ = false;
+  /// The main program, or that of the innermost open lookaround.
+  Pattern::Program program_;
   Pattern out_;
 };
 

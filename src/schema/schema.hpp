@@ -1,7 +1,7 @@
 // Schema: what an object has to look like, as JSON Schema says it: compiled once, checked often.
 //
-// A documented subset of draft 2020-12 (docs/SCHEMA.md). What is not in it is refused when the
-// schema is compiled, not ignored: nobody shall believe that something is checked which is not.
+// Reads drafts 4 to 2020-12. A standard keyword is either validated as specified or rejected when
+// the schema is compiled. Unknown keywords are annotations, and Schema::warnings lists them.
 // Schemas come from whoever creates an object, so compiling and checking are bounded (tuning.hpp).
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/result.hpp"
 #include "schema/tuning.hpp"
@@ -26,12 +27,12 @@ struct Violation {
   /// The keyword that says so, and where in the schema: "/properties/title/maxLength".
   std::string keyword = {};
   std::string schema_path = {};
-  /// What would be right, and what is there: "must have at most 80 characters, and has 95".
+  /// What would be right, and what is there: "must have at most 80 characters, got 95".
   std::string message = {};
   /// The check took more than tuning allows, so nobody knows.
   bool gave_up = false;
 
-  /// "/title must have at most 80 characters, and has 95 (schema: /properties/title/maxLength)"
+  /// "/title must have at most 80 characters, got 95 (schema: /properties/title/maxLength)"
   std::string print() const;
   /// kSchema with the reason "schema"; kTooLarge for a check that gave up.
   Error error(const std::string& url) const;
@@ -89,6 +90,8 @@ class Schema {
 
   /// As it was given.
   const Value& source() const;
+  /// One line for each of the first keywords that are ignored but may have been meant as checks.
+  const std::vector<std::string>& warnings() const;
 
  private:
   struct Compiled;

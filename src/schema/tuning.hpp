@@ -13,6 +13,12 @@ inline constexpr std::size_t kNodes = 10'000;
 /// How deep subschemas stand in one another as they are written. Past it: 413.
 inline constexpr std::size_t kNesting = 100;
 
+/// Bytes of URIs and subschemas that are copied or compared to resolve all $id and $ref of a
+/// schema. Past it: 413.
+inline constexpr std::size_t kReferenceBytes = std::size_t{32} << 20;
+/// Warnings kept for one schema. Past it: the rest are dropped.
+inline constexpr std::size_t kSchemaWarnings = 10;
+
 /// Code points of one pattern. Past it: 413.
 inline constexpr std::size_t kPatternCharacters = 2'000;
 /// Instructions of one compiled pattern (a counted repetition has its body as often as it may

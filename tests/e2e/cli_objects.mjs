@@ -50,10 +50,10 @@ test("an object with a schema", async () => {
   const url = unique();
   const file = join(temporaryDirectory(), "schema.json");
   writeFileSync(file, '{"required":["title"],"properties":{"title":{"type":"string"}}}');
-  await fails(["create", url, "--schema", file], /must have a member "title"/);
+  await fails(["create", url, "--schema", file], /is missing the required property "title"/);
   await ok(["create", url, "--schema", file, "--data", '{"title":"Plan"}']);
-  await fails(["set", url, "/title", "7"], /\/title must be a string, and is an integer/);
-  await fails(["delete", url, "/title"], /must have a member "title" \(schema: \/required\)/);
+  await fails(["set", url, "/title", "7"], /\/title must be a string, got an integer/);
+  await fails(["delete", url, "/title"], /is missing the required property "title" \(schema: \/required\)/);
   await ok(["set", url, "/title", '"Plan B"']);
   assert.deepEqual(await json(["get", url]), { title: "Plan B" });
   assert.deepEqual((await json(["info", url, "--json"])).schema.required, ["title"]);

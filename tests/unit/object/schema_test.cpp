@@ -50,7 +50,7 @@ struct ObjectSchema : testing::Test {
 
 TEST_F(ObjectSchema, AWriteThatBreaksItThrowsAtItsLine) {
   EXPECT_EQ(refused([&] { alice.object["title"] = "much too long"; }),
-            "comm://example.org/board: /title must have at most 10 characters, and has 13 (schema: "
+            "comm://example.org/board: /title must have at most 10 characters, got 13 (schema: "
             "/properties/title/maxLength)");
   refused([&] { alice.object["title"] = 1; });
   refused([&] { alice.object["title"].remove(); });

@@ -59,7 +59,7 @@ TEST_F(RoomSchemaTest, AnUpdateThatBreaksItIsRefusedAsAWhole) {
   EXPECT_EQ(refused.reason, "schema");
   EXPECT_EQ(refused.paths, std::vector<std::string>{"/title"});
   EXPECT_EQ(refused.correction, bus::Correction::kRebuild);
-  EXPECT_NE(refused.message.find("/title must be a string, and is an integer"), std::string::npos);
+  EXPECT_NE(refused.message.find("/title must be a string, got an integer"), std::string::npos);
   EXPECT_FALSE(mallory.has<bus::Ack>());
   EXPECT_FALSE(alice_.has<bus::Updated>());
   EXPECT_EQ(storage_.stored(kBoard)->tail.size(), before->tail.size());

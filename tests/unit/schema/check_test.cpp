@@ -87,18 +87,19 @@ TEST(SchemaCheck, ListsAndObjects) {
   EXPECT_TRUE(keeps(list, R"(["a", 1, 2])"));
   EXPECT_TRUE(keeps(list, "[]"));
   EXPECT_EQ(said(list, R"(["a", 1, "b"])"),
-            "/2 must be a number, and is a string (schema: /items/type)");
+            "/2 must be a number, got a string (schema: /items/type)");
   EXPECT_EQ(said(R"({"minItems": 1})", "[]"),
-            "the object must have at least 1 element, and has 0 (schema: /minItems)");
+            "the object must have at least 1 item, got 0 (schema: /minItems)");
   const std::string object =
       R"({"properties": {"a/b": {"type": "string"}}, "required": ["a/b"],
           "additionalProperties": false, "maxProperties": 2})";
   EXPECT_TRUE(keeps(object, R"({"a/b": "x"})"));
-  EXPECT_EQ(said(object, "{}"), "the object must have a member \"a/b\" (schema: /required)");
+  EXPECT_EQ(said(object, "{}"),
+            "the object is missing the required property \"a/b\" (schema: /required)");
   EXPECT_EQ(said(object, R"({"a/b": 1})"),
-            "/a~1b must be a string, and is an integer (schema: /properties/a~1b/type)");
+            "/a~1b must be a string, got an integer (schema: /properties/a~1b/type)");
   EXPECT_EQ(said(object, R"({"a/b": "x", "c": 1})"),
-            "/c must not be there (schema: /additionalProperties)");
+            "/c is not allowed (schema: /additionalProperties)");
 }
 
 TEST(SchemaCheck, Composes) {
@@ -107,10 +108,10 @@ TEST(SchemaCheck, Composes) {
   EXPECT_TRUE(keeps(any, "\"x\""));
   EXPECT_TRUE(keeps(any, R"({"kind": "note", "size": 3})"));
   EXPECT_EQ(said(any, R"({"kind": "note", "size": 4})"),
-            "the object matches none of 2 alternatives; the nearest: /size must be at most 3, and "
-            "is 4 (schema: /anyOf/1/properties/size/maximum) (schema: /anyOf)");
+            "the object matches none of 2 alternatives; closest match: /size must be at most 3, "
+            "got 4 (schema: /anyOf/1/properties/size/maximum) (schema: /anyOf)");
   EXPECT_EQ(said(R"({"oneOf": [{"type": "number"}, {"minimum": 1}]})", "2"),
-            "the object must match one of the alternatives only, and matches /oneOf/0 and /oneOf/1 "
+            "the object must match exactly one alternative, but matches /oneOf/0 and /oneOf/1 "
             "(schema: /oneOf)");
   EXPECT_FALSE(keeps(R"({"not": {"type": "string"}})", "\"x\""));
   const std::string conditional =
@@ -125,8 +126,9 @@ TEST(SchemaCheck, RecursesAsFarAsTheValueGoes) {
   const std::string tree = R"({"type": "object", "properties":
       {"children": {"type": "array", "items": {"$ref": "#"}}}, "required": ["children"]})";
   EXPECT_TRUE(keeps(tree, R"({"children": [{"children": []}]})"));
-  EXPECT_EQ(said(tree, R"({"children": [{"children": [{}]}]})"),
-            "/children/0/children/0 must have a member \"children\" (schema: /required)");
+  EXPECT_EQ(
+      said(tree, R"({"children": [{"children": [{}]}]})"),
+      "/children/0/children/0 is missing the required property \"children\" (schema: /required)");
   Value deep = Value::array();
   for (int i = 0; i < 900; ++i) deep = Value::array({deep});
   EXPECT_TRUE(keeps(R"({"items": {"$ref": "#"}})", deep));
@@ -179,14 +181,14 @@ TEST(SchemaCheck, SaysWhyOfAFewAlternativesInOneAnother) {
   for (int i = 0; i < 40; ++i) schema = Value::object({{"anyOf", Value::array({schema})}});
   const std::string why = Schema::compile(schema)->check(1)->print();
   EXPECT_TRUE(
-      why.starts_with("the object matches none of 1 alternatives; the nearest: the object "
-                      "matches none of 1 alternatives; the nearest: "));
+      why.starts_with("the object matches none of 1 alternatives; closest match: the object "
+                      "matches none of 1 alternatives; closest match: "));
   EXPECT_LT(why.size(), 2000u);
 }
 
 TEST(SchemaCheck, ShowsTheStartOfWhatIsLarge) {
   EXPECT_EQ(said(R"({"const": 1})", ("\"" + std::string(1'000'000, 'x') + "\"").c_str()),
-            "the object must be 1, and is \"" + std::string(59, 'x') + "… (schema: /const)");
+            "the object must be 1, got \"" + std::string(59, 'x') + "… (schema: /const)");
 }
 
 TEST(SchemaCheck, SaysWhatAndWhere) {
@@ -200,7 +202,7 @@ TEST(SchemaCheck, SaysWhatAndWhere) {
   EXPECT_EQ(error.code(), Code::kSchema);
   EXPECT_EQ(error.reason(), "schema");
   EXPECT_EQ(error.message(),
-            "comm://a/b: /title must have at most 2 characters, and has 4 (schema: "
+            "comm://a/b: /title must have at most 2 characters, got 4 (schema: "
             "/properties/title/maxLength)");
 }
 

@@ -45,21 +45,16 @@ TEST(SchemaCompiler, KnowsTheDocumentedKeywords) {
   EXPECT_EQ(compiled->source().find("title")->string(), "Board");
 }
 
-TEST(SchemaCompiler, RefusesWhatItWouldNotCheck) {
-  const Error error = refusal(R"({"properties": {"a": {"format": "email"}}})");
+TEST(SchemaCompiler, RejectsAnUnknownDraft) {
+  const Error error = refusal(R"({"$schema": "https://example.org/mine"})");
   EXPECT_EQ(error.code(), Code::kMalformed);
-  EXPECT_EQ(error.message(),
-            "the schema's /properties/a/format is a keyword that Syncline does not check, or none "
-            "at all");
-  EXPECT_EQ(refusal(R"({"$schema": "http://json-schema.org/draft-07/schema#"})").message(),
-            "the schema's /$schema must be https://json-schema.org/draft/2020-12/schema");
-  EXPECT_EQ(refusal(R"({"items": [true]})").message(),
-            "the schema's /items must be one schema for all; a list of them is prefixItems");
+  EXPECT_TRUE(error.message().starts_with("invalid schema: /$schema must be the URI of draft 4"));
+  EXPECT_TRUE(error.message().ends_with(", got \"https://example.org/mine\""));
 }
 
 TEST(SchemaCompiler, RefusesWhatIsMalformed) {
   EXPECT_EQ(refusal(Value("comm")).message(),
-            "a schema is an object of JSON Schema, true or false");
+            "a schema must be an object, true or false, got \"comm\"");
   for (const char* bad : {R"({"type": "text"})",
                           R"({"type": []})",
                           R"({"type": 1})",
@@ -79,7 +74,15 @@ TEST(SchemaCompiler, RefusesWhatIsMalformed) {
                           R"({"not": null})",
                           R"({"$defs": []})",
                           R"({"$ref": 1})",
-                          R"({"items": {"$id": "x"}})",
+                          R"({"items": {"$id": 1}})",
+                          R"({"items": [true], "prefixItems": [true]})",
+                          R"({"uniqueItems": 1})",
+                          R"({"minContains": -1})",
+                          R"({"exclusiveMinimum": true})",
+                          R"({"patternProperties": {"(": true}})",
+                          R"({"dependentRequired": {"a": true}})",
+                          R"({"dependentSchemas": {"a": ["b"]}})",
+                          R"({"dependentSchemas": {"a": {"$ref": "#"}}})",
                           R"({"additionalProperties": "no"})"})
     EXPECT_EQ(refusal(bad).code(), Code::kMalformed) << bad;
 }
@@ -123,7 +126,7 @@ TEST(SchemaCompiler, BoundsAllPatternsTogether) {
   EXPECT_TRUE(Schema::compile(with(500)).ok());
   const Error error = refusal(with(5000));
   EXPECT_EQ(error.code(), Code::kTooLarge);
-  EXPECT_NE(error.message().find("/pattern cannot be used: "), std::string::npos);
+  EXPECT_NE(error.message().find("patterns are too large in total"), std::string::npos);
 }
 
 TEST(SchemaCompiler, KeepsALongNameOnceWhateverIsBelowIt) {
@@ -144,9 +147,9 @@ TEST(SchemaCompiler, KeepsALongNameOnceWhateverIsBelowIt) {
   EXPECT_LT(allocated(), before + (std::size_t{50} << 20));
   EXPECT_EQ(schema->check(Value(Value::Object{{name, 1}}))->schema_path,
             "/properties/" + name + "/allOf/9000");
-  EXPECT_EQ(refusal(below(1)).message(), "the schema's /properties/" + name +
-                                             "/allOf/9000 must be a schema: an object, true or "
-                                             "false");
+  EXPECT_EQ(refusal(below(1)).message(),
+            "invalid schema: /properties/" + name +
+                "/allOf/9000 must be a schema (an object, true or false), got 1");
 }
 
 TEST(SchemaCompiler, ReadsManyNames) {

@@ -101,7 +101,18 @@ Value random_schema(Dice& dice, int depth) {
   if (dice.below(6) == 0) out.set("maximum", dice.below(5));
   if (dice.below(8) == 0) out.set("const", random_value(dice, 1));
   if (dice.below(8) == 0) out.set("$ref", "#/$defs/a");
+  if (dice.below(8) == 0) out.set("uniqueItems", true);
+  if (dice.below(8) == 0) out.set("propertyNames", {{"pattern", "[^" + dice.name() + "]"}});
+  if (dice.below(5) == 0)
+    out.set("dependentRequired", Value::object({{dice.name(), Value::array({dice.name()})}}));
   if (depth == 0) return out;
+  if (dice.below(4) == 0)
+    out.set("patternProperties", Value::object({{"[a" + dice.name() + "]", sub()}}));
+  if (dice.below(5) == 0) out.set("dependentSchemas", Value::object({{dice.name(), sub()}}));
+  if (dice.below(8) == 0) out.set("contains", sub());
+  if (dice.below(8) == 0) out.set("maxContains", 1);
+  for (const char* keyword : {"unevaluatedProperties", "unevaluatedItems"})
+    if (dice.below(4) == 0) out.set(keyword, dice.often() ? Value(false) : sub());
   if (dice.often()) {
     Value properties = Value::object();
     for (std::size_t i = 1 + dice.below(3); i > 0; --i) properties.set(dice.name(), sub());
@@ -203,6 +214,45 @@ TEST(SchemaPartialCheck, LooksOnlyAtWhatChanged) {
   touched.at({"title"}).all = true;
   EXPECT_FALSE(schema->check(touched, source));
   EXPECT_LT(source.copied, 100u);
+}
+
+TEST(SchemaPartialCheck, RecordsAndIntersectionsCopyOnlyWhatChanged) {
+  const Schema schema = Schema::compile(Value::parse(R"({"unevaluatedProperties": false,
+      "allOf": [{"patternProperties": {"^k": {"type": "integer"}}}, {"properties": {"n": true}}],
+      "propertyNames": {"maxLength": 4}, "dependentRequired": {"k1": ["k2"]}})"))
+                            .value();
+  Value record = Value::object();
+  for (int i = 0; i < 1000; ++i) record.members().emplace_back("k" + std::to_string(i), i);
+  const auto write = [&](const std::string& name, const Value& value) {
+    Value after = record;
+    after.set(name, value);
+    Touched touched;
+    touched.members[name].all = true;
+    const ValueSource source(after);
+    const auto violation = schema.check(touched, source);
+    EXPECT_LT(source.copied, 100u);
+    return violation ? violation->schema_path : "valid";
+  };
+  EXPECT_EQ(write("k5", 7), "valid");
+  EXPECT_EQ(write("n", "x"), "valid");
+  EXPECT_EQ(write("k5", "x"), "/allOf/0/patternProperties/^k/type");
+  EXPECT_EQ(write("k1000", 1), "/propertyNames");
+  EXPECT_EQ(write("z", 1), "/unevaluatedProperties");
+}
+
+TEST(SchemaPartialCheck, ANewPropertyAppliesItsDependenciesToUnchangedOnes) {
+  const Value after = Value::parse(R"({"card": 1, "address": 7})");
+  Touched touched;
+  touched.members["card"].all = true;
+  for (const char* json :
+       {R"({"dependentSchemas": {"card": {"properties": {"address": {"type": "string"}}}}})",
+        R"({"dependentRequired": {"card": ["name"]}})",
+        R"({"unevaluatedProperties": false, "properties": {"card": true},
+            "if": {"required": ["card"]}, "else": {"properties": {"address": true}}})"}) {
+    const Schema schema = Schema::compile(Value::parse(json)).value();
+    EXPECT_FALSE(schema.check(Value::parse(R"({"address": 7})"))) << json;
+    EXPECT_TRUE(schema.check(touched, ValueSource(after))) << json;
+  }
 }
 
 /// An object {"a": a} under "down" under "down" …; a's "b" changed, if it has one.

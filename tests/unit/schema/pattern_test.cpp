@@ -78,14 +78,56 @@ TEST(Pattern, KnowsEcmascriptsClassesAndEscapes) {
   EXPECT_TRUE(matches(R"(\Bcat)", "concat"));
 }
 
+TEST(Pattern, LooksAheadAndBehind) {
+  const std::string password = R"(^(?=.*[a-z])(?=.*\d)(?!.*\s).{4,}$)";
+  EXPECT_TRUE(matches(password, "12é3a"));
+  EXPECT_FALSE(matches(password, "1234"));
+  EXPECT_FALSE(matches(password, "a1 23"));
+  EXPECT_TRUE(matches("a(?=(bc|d)+e$)", "abcdbce"));
+  EXPECT_FALSE(matches("a(?=(bc|d)+e$)", "acbde"));
+  EXPECT_TRUE(matches(R"((?<=^a😀)b)", "a😀b"));
+  EXPECT_FALSE(matches(R"((?<!a)b)", "ab"));
+  EXPECT_TRUE(matches(R"(^(?=😀é\b(?<=é)a(?!b)))", "😀éac"));
+  EXPECT_FALSE(matches(R"(^(?=😀é\b(?<=é)a(?!b)))", "😀éab"));
+  EXPECT_TRUE(matches("^(?:(?!ab).){3}$", "bba"));
+  EXPECT_FALSE(matches("^(?:(?!ab).){3}$", "bab"));
+  EXPECT_TRUE(matches("^(?=)", ""));
+  EXPECT_FALSE(matches("(?!)", "a"));
+}
+
+TEST(Pattern, KnowsUnicodeProperties) {
+  EXPECT_TRUE(matches(R"(^\p{Lu}\p{Letter}+$)", "Éloïse名"));
+  EXPECT_FALSE(matches(R"(^\p{L}+$)", "a1"));
+  EXPECT_TRUE(matches(R"(^[\P{L}x]+$)", "1x "));
+  EXPECT_TRUE(matches(R"(^\p{Script=Greek}\p{Han}\p{gc=Nd}$)", "λ名٣"));
+  EXPECT_FALSE(matches(R"(\p{sc=Grek})", "l"));
+  EXPECT_TRUE(matches(R"(^\p{Extended_Pictographic}\p{Any}$)", "😀\xf4\x8f\xbf\xbf"));
+}
+
+TEST(Pattern, ReadsUnambiguousFormsOfOtherDialects) {
+  EXPECT_TRUE(matches(R"(^a\ b\_\é$)", "a b_é"));
+  EXPECT_TRUE(matches(R"(^[\w-.]+$)", "a-b.c"));
+  EXPECT_FALSE(matches(R"(^[\w-.]+$)", "a,b"));
+  EXPECT_TRUE(matches(R"(^{[a-z]+}\[\d]$)", "{ab}[1]"));
+  EXPECT_TRUE(matches(R"(\A(?P<year>\d{4})\z)", "2026"));
+  EXPECT_FALSE(matches(R"(\A\d{4}\Z)", "20261"));
+}
+
+TEST(Pattern, AnyLineMatchesAsItsGeneralFormDoes) {
+  for (const char* text :
+       {"", "key é", "a\nb", "\r", "a\xe2\x80\xa8", "\xe2\x80\xa9", "\xe2\x80\xa6"})
+    EXPECT_EQ(matches("^(.*)$", text), matches("^(?:.*)$", text)) << text;
+}
+
 TEST(Pattern, RefusesWhatItCannotDo) {
-  EXPECT_NE(refused("(?=a)").find("looking ahead"), std::string::npos);
-  EXPECT_NE(refused("(?<!a)").find("looking ahead"), std::string::npos);
   EXPECT_NE(refused(R"((a)\1)").find("backreferences"), std::string::npos);
-  EXPECT_NE(refused(R"(\p{L})").find("name the ranges"), std::string::npos);
+  EXPECT_NE(refused(R"(\p{Klingon})").find("property \"Klingon\""), std::string::npos);
+  EXPECT_NE(refused("(?i)a").find("inline flags"), std::string::npos);
+  EXPECT_NE(refused("[[:alpha:]]").find("POSIX"), std::string::npos);
   for (const char* bad :
-       {"[\\d-x]", "(", ")",  "a)",    "[",           "[b-a]", "*",    "a**", "a{2,1}", "a{",
-        "}",       "]", "\\", "\\u12", "\\u{110000}", "^*",    "(?x)", "\\y", "a{2",    "\\ca{,}"})
+       {"(",           ")",     "a)",   "[",      "[b-a]", "*",         "a**", "a{2,1}",
+        "{2}",         "[^]a]", "(?=a", "(?=a)*", "\\p{L", "\\p{sc=L}", "\\",  "\\u12",
+        "\\u{110000}", "^*",    "(?x)", "\\y",    "a{2",   "\\ca{,}"})
     EXPECT_NE(refused(bad), "compiled") << bad;
 }
 
@@ -94,7 +136,8 @@ TEST(Pattern, HostileOnesAreRefusedOrTakeLinearTime) {
   EXPECT_NE(refused("(((a{1000}){0}b){1000}){0}c"), "compiled");
   EXPECT_NE(refused(std::string(100, '(') + std::string(100, ')')), "compiled");
   const std::string text(50'000, 'a');
-  for (const char* pattern : {"^(a+)+$", "^(a|aa)+$", "(a*)*b", "(.*){10}b"}) {
+  for (const char* pattern :
+       {"^(a+)+$", "^(a|aa)+$", "(a*)*b", "(.*){10}b", "(?=(a+)+b)", "(?<=(a+)+b)c"}) {
     const Result<Pattern> compiled = compile(pattern);
     ASSERT_TRUE(compiled.ok());
     Work work(kCheckSteps);
