@@ -22,6 +22,15 @@ std::string user_identity() {
   return "hyperty://local/" + bus::percent_encode(user);
 }
 
+/// `SYNCLINE_TOKEN=$(cat FILE)` keeps the file's BOM and carriage return; the shell drops the zero
+/// bytes of UTF-16. None of these bytes can start or end a token.
+std::string token_from_environment() {
+  constexpr std::string_view kPadding = " \t\r\n\xef\xbb\xbf\xfe\xff";
+  std::string token = environment("SYNCLINE_TOKEN", "");
+  token.erase(token.find_last_not_of(kPadding) + 1);
+  return token.erase(0, token.find_first_not_of(kPadding));
+}
+
 }  // namespace
 
 std::string environment(const char* name, std::string fallback) {
@@ -30,7 +39,7 @@ std::string environment(const char* name, std::string fallback) {
 }
 
 void add_caller(CLI::App& app, Caller& caller) {
-  const std::string token = environment("SYNCLINE_TOKEN", "");
+  const std::string token = token_from_environment();
   const std::string bearer = sync::bearer_of(token);
   caller = {environment("SYNCLINE_HUB", kDefaultHub), bearer.empty() ? user_identity() : bearer,
             token, environment("SYNCLINE_DATA", "")};

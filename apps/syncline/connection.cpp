@@ -1,5 +1,6 @@
 #include "connection.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "forms.hpp"
@@ -16,6 +17,27 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
                                                   .hooks = std::move(hooks)});
   });
   ask(*client);
+}
+
+void warn_of_undefined_groups(Client& hub, const std::string& url, const Value& source) {
+  const access::Rules rules = access::Rules::parse(source).take_or_throw();
+  const bool names_groups = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {
+    return rule.asks(access::Who::Kind::kGroup) || rule.asks(access::Who::Kind::kRole);
+  });
+  if (!names_groups) return;
+  Value about;
+  try {
+    about = hub.describe(url);
+  } catch (const Error&) {
+    // The rules are set, and may deny the caller read access. The hub's log has the warnings.
+    return;
+  }
+  const Value* const reported = about.find("warnings");
+  if (reported == nullptr || !reported->is_array()) return;
+  const Warnings printed = access::warnings_of(rules, nullptr);
+  for (const Value& warning : reported->items())
+    if (warning.is_string() && std::ranges::find(printed, warning.string()) == printed.end())
+      warn(url, {warning.string()});
 }
 
 void note_other_roots(Client& hub, const std::string& url) {

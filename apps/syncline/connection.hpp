@@ -17,4 +17,8 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
 /// Tells which roots an object has besides `data`, if any: an editor's document is one of its own.
 void note_other_roots(Client& hub, const std::string& url);
 
+/// Prints the warnings about the rules `source`, just given to `url`, that only the hub can find:
+/// groups and roles that its configuration does not define.
+void warn_of_undefined_groups(Client& hub, const std::string& url, const Value& source);
+
 }  // namespace syncline::command

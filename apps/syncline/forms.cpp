@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -11,8 +12,9 @@
 
 #include "access/decide.hpp"
 #include "access/rules.hpp"
+#include "access/warnings.hpp"
 #include "bus/address.hpp"
-#include "encoding/json.hpp"
+#include "encoding/text_input.hpp"
 #include "schema/schema.hpp"
 #include "terminal.hpp"
 
@@ -27,6 +29,19 @@ Error file_error(const std::string& what, const std::string& path) {
 }
 
 std::string read_all(std::istream& in) { return {std::istreambuf_iterator<char>(in), {}}; }
+
+/// Parses the JSON file at `path` and returns what `interpret` makes of its value. Stores the
+/// file's repeated keys in `warnings`. Errors become Usage and name the file.
+template <typename Interpret>
+auto read_json_file(const std::string& path, Warnings& warnings, const Interpret& interpret) {
+  const Bytes content = read_file(path);
+  warnings = encoding::repeated_key_warnings(text_of(content));
+  try {
+    return interpret(encoding::parse_json_input(text_of(content)).take_or_throw());
+  } catch (const Error& error) {
+    throw Usage{path + ": " + error.message()};
+  }
+}
 
 }  // namespace
 
@@ -44,8 +59,8 @@ sync::Place place_of(const Location& location) {
 }
 
 Value json_of(std::string_view what, const std::string& text) {
-  auto value = encoding::parse_json(text == kStandardStream ? read_all(std::cin) : text,
-                                    encoding::LargeNumbers::kExact);
+  auto value = encoding::parse_json_input(text == kStandardStream ? read_all(std::cin) : text,
+                                          encoding::LargeNumbers::kExact);
   if (value) return std::move(value).value();
   std::string hint;
   if (text != kStandardStream && !text.empty() &&
@@ -54,21 +69,24 @@ Value json_of(std::string_view what, const std::string& text) {
   throw Usage{std::string(what) + " is not valid JSON: " + value.error().message() + hint};
 }
 
-Value access_of(const std::string& text) {
+void warn(const std::string& source, const Warnings& warnings) {
+  for (const std::string& warning : warnings) note("warning: " + source + ": " + warning);
+}
+
+Value access_of(const std::string& text, const access::Policy* policy) {
   if (text == "owner" || text == "open" || text == "private") return text;
   // What can only be a file is looked for as every other.
   std::error_code unreadable;
   if (text.find_first_of("./") == std::string::npos &&
       !std::filesystem::is_regular_file(text, unreadable))
     throw Usage{"invalid access \"" + text + "\": expected owner, open, private or a rules file"};
-  const Bytes content = read_file(text);
-  try {
-    Value rules = Value::parse(text_of(content));
-    (void)access::Rules::parse(rules).take_or_throw();
-    return rules;
-  } catch (const Error& error) {
-    throw Usage{text + ": " + error.message()};
-  }
+  Warnings repeated;
+  return read_json_file(text, repeated, [&](Value source) {
+    const access::Rules rules = access::Rules::parse(source).take_or_throw();
+    warn(text, repeated);
+    warn(text, access::warnings_of(rules, policy));
+    return source;
+  });
 }
 
 Value access_to_have(const std::string& text) {
@@ -87,41 +105,37 @@ Value access_to_have(const std::string& text) {
 }
 
 Configuration configuration_of(const std::string& path) {
-  if (path.empty()) return {};
-  const Bytes content = read_file(path);
   Configuration out;
-  try {
-    Value value = Value::parse(text_of(content));
+  if (path.empty()) return out;
+  read_json_file(path, out.warnings, [&](Value value) {
     if (value.is_object()) {
       if (const Value* const limits = value.find("limits"))
         out.limits = hub::Limits::parse(*limits).take_or_throw();
       std::erase_if(value.members(), [](const auto& member) { return member.first == "limits"; });
     }
     out.policy = access::Policy::parse(value).take_or_throw();
-    return out;
-  } catch (const Error& error) {
-    throw Usage{path + ": " + error.message()};
-  }
+  });
+  std::ranges::move(access::warnings_of(out.policy), std::back_inserter(out.warnings));
+  return out;
 }
 
 adapters::KeySet keys_of(const std::string& path) {
-  const Bytes content = read_file(path);
-  try {
-    return adapters::KeySet::parse(Value::parse(text_of(content))).take_or_throw();
-  } catch (const Error& error) {
-    throw Usage{path + ": " + error.message()};
-  }
+  Warnings repeated;
+  return read_json_file(path, repeated, [&](const Value& keys) {
+    warn(path, repeated);
+    return adapters::KeySet::parse(keys).take_or_throw();
+  });
 }
 
 Value schema_of(const std::string& path) {
   if (path.empty()) return {};
-  const Bytes content = read_file(path);
-  try {
-    const Value schema = Value::parse(text_of(content));
-    return schema::Schema::compile(schema).take_or_throw().source();
-  } catch (const Error& error) {
-    throw Usage{path + ": " + error.message()};
-  }
+  Warnings repeated;
+  return read_json_file(path, repeated, [&](Value source) {
+    const schema::Schema compiled = schema::Schema::compile(source).take_or_throw();
+    warn(path, repeated);
+    warn(path, compiled.warnings());
+    return source;
+  });
 }
 
 std::vector<std::string> identities_of(const std::vector<std::string>& texts) {

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "access/policy.hpp"
+#include "access/warnings.hpp"
 #include "adapters/openssl/key_set.hpp"
 #include "base/bytes.hpp"
 #include "commands.hpp"
@@ -37,8 +38,13 @@ sync::Place place_of(const Location& location);
 /// A JSON value; "-" reads standard input.
 Value json_of(std::string_view what, const std::string& text);
 
-/// "owner", "open", "private", or the rules in a file.
-Value access_of(const std::string& text);
+using access::Warnings;
+/// Prints each warning about `source`, a file or an object, to standard error.
+void warn(const std::string& source, const Warnings& warnings);
+
+/// "owner", "open", "private", or the rules in a file. Warns of rules that cannot match; with a
+/// `policy`, also of groups and roles that it does not define.
+Value access_of(const std::string& text, const access::Policy* policy = nullptr);
 
 /// The same for an object that will have them. Says on standard error where they would let nobody
 /// change them again, not even the owner.
@@ -49,6 +55,8 @@ struct Configuration {
   /// Groups, roles and access.
   access::Policy policy;
   hub::Limits limits;
+  /// Repeated keys, and rules or members that cannot match.
+  Warnings warnings;
 };
 /// What a file says; the defaults for no file.
 Configuration configuration_of(const std::string& path);

@@ -17,10 +17,17 @@
 namespace syncline::command {
 namespace {
 
+Configuration load_configuration(const std::string& path) {
+  Configuration configuration = configuration_of(path);
+  for (const std::string& warning : configuration.warnings)
+    log::warning("hub", path + ": " + warning);
+  return configuration;
+}
+
 /// Reads the files anew. One that cannot be used leaves all as it is.
 void read_again(const Hub& arguments, HubProcess& hub) {
   try {
-    access::Policy policy = configuration_of(arguments.config).policy;
+    access::Policy policy = load_configuration(arguments.config).policy;
     if (!arguments.auth.empty()) hub.set_keys(keys_of(arguments.auth));
     hub.set_policy(std::move(policy));
     log::info("hub", "configuration reloaded");
@@ -68,7 +75,7 @@ int run(const Hub& arguments) {
   options.hub.pages = page_table();
   options.data = arguments.data;
   options.catches_signals = true;
-  Configuration configuration = configuration_of(arguments.config);
+  Configuration configuration = load_configuration(arguments.config);
   options.policy = std::move(configuration.policy);
   options.hub.limits = configuration.limits;
   raise_file_limit(configuration.limits.connections);

@@ -77,7 +77,10 @@ int run(const Create& arguments) {
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);
   } else {
-    ask_hub(arguments.caller, [&](Client& hub) { hub.create(url, data, options); });
+    ask_hub(arguments.caller, [&](Client& hub) {
+      hub.create(url, data, options);
+      warn_of_undefined_groups(hub, url, options.access);
+    });
   }
   if (::isatty(STDERR_FILENO) != 0) tell("created " + url);
   return kDone;

@@ -85,9 +85,13 @@ int run(const Decline& arguments) {
 int run(const Access& arguments) {
   const std::string url = object_url(arguments.object);
   const Value access = access_to_have(arguments.access);
-  return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
-    hub.set_access(url, access, 0, std::move(done));
+  ask_hub(arguments.caller, [&](Client& hub) {
+    hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
+      syncer.set_access(url, access, 0, std::move(done));
+    });
+    warn_of_undefined_groups(hub, url, access);
   });
+  return kDone;
 }
 
 int run(const Execute& arguments) {

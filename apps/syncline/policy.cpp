@@ -128,7 +128,10 @@ bool asks_schema(const access::Rules& rules) {
 
 int run(const PolicyCheck& arguments) {
   place_of(arguments);  // also where nothing depends on it: what cannot be meant is told
-  const Value source = access_of(arguments.rules);
+  const Configuration configuration = configuration_of(arguments.config);
+  const access::Policy& policy = configuration.policy;
+  warn(arguments.config, configuration.warnings);
+  const Value source = access_of(arguments.rules, arguments.config.empty() ? nullptr : &policy);
   const access::Rules rules =
       must_mean([&] { return access::Rules::parse(source).take_or_throw(); });
   access::Subject subject;
@@ -145,7 +148,6 @@ int run(const PolicyCheck& arguments) {
   }
   subject.groups = arguments.groups;
   subject.roles = arguments.roles;
-  const access::Policy policy = configuration_of(arguments.config).policy;
   const access::Circumstances now{
       .now_ms = moment(arguments.at), .schema = arguments.schema, .hub = &policy};
 

@@ -5,6 +5,7 @@
 #include "connection.hpp"
 #include "crdt/update.hpp"
 #include "encoding/json.hpp"
+#include "encoding/text_input.hpp"
 #include "forms.hpp"
 #include "terminal.hpp"
 
@@ -32,17 +33,18 @@ std::optional<Format> format_of_file(const std::string& path) {
 
 /// What the content can be read as up to its end. What is broken is taken for what its name says.
 Format format_of_content(const std::string& path, const Bytes& content) {
+  // JSON goes first: the zero bytes of UTF-16 can also decode as an update.
+  if (encoding::parse_json_input(text_of(content)).ok()) return Format::kJson;
   // Format 2 begins with a 0, format 1 only where it holds nothing but deletions.
   const bool may_be_yjs2 = !content.empty() && content.front() == 0;
   if (may_be_yjs2 && crdt::decode_update_v2(content).ok()) return Format::kYjs2;
   if (crdt::decode_update_v1(content).ok()) return Format::kYjs1;
-  if (encoding::parse_json(text_of(content)).ok()) return Format::kJson;
   return format_of_file(path).value_or(Format::kJson);
 }
 
 /// JSON that a new object begins with.
 Value tree_of(const std::string& path, ByteView content) {
-  auto tree = encoding::parse_json(text_of(content), encoding::LargeNumbers::kBigInt);
+  auto tree = encoding::parse_json_input(text_of(content), encoding::LargeNumbers::kBigInt);
   if (!tree) throw Error(Code::kMalformed, path + ": " + tree.error().message());
   if (!tree->is_object())
     throw Error(Code::kMalformed, path + ": expected a JSON object at the top level");
@@ -103,11 +105,17 @@ int run(const Import& arguments) {
   if (!format) format = format_of_content(arguments.file, content);
   if (*format == Format::kJson) {
     const Value tree = tree_of(arguments.file, content);
-    ask_hub(arguments.caller, [&](Client& hub) { hub.create(url, tree, options); });
+    ask_hub(arguments.caller, [&](Client& hub) {
+      hub.create(url, tree, options);
+      warn_of_undefined_groups(hub, url, options.access);
+    });
     return kDone;
   }
   const Bytes update = update_of(arguments.file, content, *format);
-  ask_hub(arguments.caller, [&](Client& hub) { hub.import(url, update, options); });
+  ask_hub(arguments.caller, [&](Client& hub) {
+    hub.import(url, update, options);
+    warn_of_undefined_groups(hub, url, options.access);
+  });
   return kDone;
 }
 

@@ -8,6 +8,7 @@
 #include "access/tuning.hpp"
 #include "base/ascii.hpp"
 #include "base/glob.hpp"
+#include "encoding/json.hpp"
 
 namespace syncline::access {
 namespace {
@@ -98,6 +99,10 @@ Error malformed(const std::string& where, const std::string& why) {
   return {Code::kMalformed, "access rules: " + where + ": " + why};
 }
 
+Error malformed(const std::string& where, const std::string& why, const Value& got) {
+  return malformed(where, why + ", got " + encoding::write_json_short(got));
+}
+
 std::int64_t next_minute(std::int64_t now_ms) {
   return (floor_div(now_ms, kMinuteMs) + 1) * kMinuteMs;
 }
@@ -111,8 +116,11 @@ struct Condition::Parser {
     if (!value.is_object() || value.members().empty())
       return malformed(where,
                        "must be an object with time, weekday, date, schema, domain, all, "
-                       "any or not");
-    if (depth > kConditionDepthMax) return malformed(where, "is nested too deep");
+                       "any or not",
+                       value);
+    if (depth > kConditionDepthMax)
+      return malformed(where, "is nested too deeply; the limit is " +
+                                  std::to_string(kConditionDepthMax) + " levels");
     Node node;
     for (const auto& [name, member] : value.members()) {
       SYNCLINE_TRY_ASSIGN(child, part(name, member, where, depth));
@@ -124,7 +132,8 @@ struct Condition::Parser {
  private:
   Result<Node> part(const std::string& name, const Value& value, const std::string& where,
                     int depth) {
-    if (++nodes > kRuleListMax) return malformed(where, "has too many parts");
+    if (++nodes > kRuleListMax)
+      return malformed(where, "has more than " + std::to_string(kRuleListMax) + " conditions");
     const std::string here = where + "." + name;
     if (name == "not") {
       Node node{.kind = Kind::kNot};
@@ -134,10 +143,11 @@ struct Condition::Parser {
     }
     if (name == "all" || name == "any") {
       if (!value.is_array() || value.items().empty())
-        return malformed(here, "must be a list of conditions");
+        return malformed(here, "must be a list of conditions", value);
       Node node{.kind = name == "all" ? Kind::kAll : Kind::kAny};
       for (const Value& item : value.items()) {
-        if (++nodes > kRuleListMax) return malformed(where, "has too many parts");
+        if (++nodes > kRuleListMax)
+          return malformed(where, "has more than " + std::to_string(kRuleListMax) + " conditions");
         SYNCLINE_TRY_ASSIGN(child, all_of(item, here, depth + 1));
         node.children.push_back(std::move(child));
       }
@@ -146,7 +156,8 @@ struct Condition::Parser {
     const auto attribute = index_in(kAttributes, name);
     if (!attribute)
       return malformed(where, "unknown condition \"" + name.substr(0, 40) +
-                                  "\"; there are time weekday date schema domain all any not");
+                                  "\"; expected one of time, weekday, date, schema, domain, "
+                                  "all, any, not");
     return tests(static_cast<Attribute>(*attribute), value, here);
   }
 
@@ -156,13 +167,15 @@ struct Condition::Parser {
     asks_schema = asks_schema || attribute == Attribute::kSchema;
     if (value.is_array()) return test(attribute, Operator::kIn, value, where);
     if (!value.is_object()) return test(attribute, Operator::kEquals, value, where);
-    if (value.members().empty()) return malformed(where, "has no operator");
+    if (value.members().empty())
+      return malformed(where, "has no operator; add one, such as equals");
     Node node;
     for (const auto& [name, operand] : value.members()) {
       const auto op = index_in(kOperators, name);
       if (!op)
         return malformed(where, "unknown operator \"" + name.substr(0, 40) +
-                                    "\"; there are equals in greater_than less_than between like");
+                                    "\"; expected one of equals, in, greater_than, less_than, "
+                                    "between, like");
       SYNCLINE_TRY_ASSIGN(child,
                           test(attribute, static_cast<Operator>(*op), operand, where + "." + name));
       node.children.push_back(std::move(child));
@@ -175,9 +188,9 @@ struct Condition::Parser {
     Node node{.kind = Kind::kTest, .attribute = attribute, .op = op};
     const bool list = op == Operator::kIn || op == Operator::kBetween;
     if (list != value.is_array())
-      return malformed(where, list ? "must be a list" : "must be one value");
+      return malformed(where, list ? "must be a list" : "must be a single value", value);
     if (op == Operator::kBetween && value.items().size() != 2)
-      return malformed(where, "must be two values, from and to");
+      return malformed(where, "must be two values, from and to", value);
     if (list) {
       if (value.items().empty() || value.items().size() > kRuleListMax)
         return malformed(where, "must have 1 to " + std::to_string(kRuleListMax) + " values");
@@ -191,7 +204,7 @@ struct Condition::Parser {
     }
     if (op == Operator::kBetween && attribute == Attribute::kTime &&
         node.operands[0] == node.operands[1])
-      return malformed(where, "begins when it ends");
+      return malformed(where, "start and end must differ", value);
     return node;
   }
 
@@ -199,18 +212,20 @@ struct Condition::Parser {
                                      const std::string& where) {
     if (attribute == Attribute::kWeekday) {
       if (auto day = weekday_digit(value); day && op != Operator::kLike) return *day;
-      return malformed(where, "must be a weekday: monday or mon, or 1 (Monday) to 7");
+      return malformed(where, "must be a weekday: monday or mon, or 1 (Monday) to 7", value);
     }
     if (!value.is_string() || value.string().size() > kRuleTextBytesMax)
-      return malformed(where, "must be a string");
+      return malformed(
+          where, "must be a string of at most " + std::to_string(kRuleTextBytesMax) + " bytes",
+          value);
     const std::string& text = value.string();
     if (attribute == Attribute::kDomain) return to_lower(text);
     if (op == Operator::kLike) return text;
     if (attribute == Attribute::kTime &&
         (!is_pattern(text, "00:00") || text > "23:59" || text.substr(3) > "59"))
-      return malformed(where, "must be a time of day, UTC: \"22:00\"");
+      return malformed(where, "must be a time of day in UTC, such as \"22:00\"", value);
     if (attribute == Attribute::kDate && !is_date(text))
-      return malformed(where, "must be a date: \"2026-12-24\"");
+      return malformed(where, "must be a date such as \"2026-12-24\"", value);
     return text;
   }
 };

@@ -28,6 +28,8 @@ struct Circumstances {
 
 /// What is wrong with a rule set, and where in it.
 Error malformed(const std::string& where, const std::string& why);
+/// The same for a value that is not what `why` asks for; the message quotes it.
+Error malformed(const std::string& where, const std::string& why, const Value& got);
 
 /// When what a condition says may next be different: the start of the next minute.
 std::int64_t next_minute(std::int64_t now_ms);

@@ -21,7 +21,8 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   try {
     keys = parse_pointer(text);
   } catch (const Error&) {
-    return wrong("is no JSON pointer (\"/messages/*\")");
+    return wrong(
+        "is not a JSON pointer; start it with a slash, as in \"/messages/*\", and write ~ as ~0");
   }
   if (keys.size() > kPatternStepsMax)
     return wrong("has more than " + std::to_string(kPatternStepsMax) + " steps");
@@ -36,7 +37,8 @@ Result<Pattern> Pattern::parse(std::string_view text) {
       out.any_ |= here;
       key.clear();
     } else if (key.find('*') != std::string::npos) {
-      return wrong("has a * within a step: * stands for a whole step, ** for any number of them");
+      return wrong(
+          "has a * within a step; use * for one whole step, or ** for any number of steps");
     }
     out.keys_.push_back(std::move(key));
   }

@@ -4,6 +4,7 @@
 
 #include "access/tuning.hpp"
 #include "base/glob.hpp"
+#include "encoding/json.hpp"
 
 namespace syncline::access {
 namespace {
@@ -21,7 +22,8 @@ Result<Policy::Members> Policy::parse_members(const Value& value, const std::str
   if (!value.is_object())
     return malformed_policy(what, R"(must be an object, {"NAME": ["hyperty://DOMAIN/NAME", ...]})");
   if (value.members().size() > kMemberListsMax)
-    return malformed_policy(what, "has more than " + std::to_string(kMemberListsMax) + " names");
+    return malformed_policy(
+        what, "has more than " + std::to_string(kMemberListsMax) + " names; merge some");
   Members out;
   for (const auto& [name, identities] : value.members()) {
     const std::string where = what + ", " + name;
@@ -32,7 +34,8 @@ Result<Policy::Members> Policy::parse_members(const Value& value, const std::str
     }
     for (const Who& member : members)
       if (member.kind != Who::Kind::kIdentity)
-        return malformed_policy(where, "has identities and globs of them, nothing else");
+        return malformed_policy(where, "members must be identities or globs of identities, got " +
+                                           encoding::write_json_short(identities));
     out.emplace(name, std::move(members));
   }
   return out;
@@ -53,7 +56,8 @@ Result<Policy> Policy::parse(const Value& value) {
       SYNCLINE_TRY_ASSIGN(rules, Rules::parse(member));
       out.rules_ = std::move(rules);
     } else {
-      return malformed_policy("unknown field \"" + field + "\"", "there are groups, roles, access");
+      return malformed_policy("unknown field \"" + field + "\"",
+                              "expected one of groups, roles, access, limits");
     }
   }
   return out;

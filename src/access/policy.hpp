@@ -14,6 +14,9 @@ namespace syncline::access {
 /// Value type. The default says nothing.
 class Policy {
  public:
+  /// Identities and globs of identities, by the name that rules use.
+  using Members = std::map<std::string, std::vector<Who>, std::less<>>;
+
   Policy();
 
   /// Reads the JSON form of docs/ACCESS.md: `groups`, `roles`, `access`, each optional. kMalformed
@@ -26,10 +29,10 @@ class Policy {
 
   /// Asked before an object's rules; what they deny stays denied.
   const Rules& rules() const { return rules_; }
+  const Members& groups() const { return groups_; }
+  const Members& roles() const { return roles_; }
 
  private:
-  /// Identities and globs of identities, by the name that rules use.
-  using Members = std::map<std::string, std::vector<Who>, std::less<>>;
   static Result<Members> parse_members(const Value& value, const std::string& what);
 
   Members groups_;

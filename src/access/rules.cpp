@@ -9,6 +9,7 @@
 
 #include "access/tuning.hpp"
 #include "bus/address.hpp"
+#include "encoding/json.hpp"
 #include "syncline/path.hpp"
 
 namespace syncline::access {
@@ -33,7 +34,7 @@ constexpr std::array<Word, 6> kWords{{{"*", Who::Kind::kAnyone},
                                       {"anonymous", Who::Kind::kUnnamed}}};
 
 Result<std::string> text_of(const Value& value, const std::string& where) {
-  if (!value.is_string()) return malformed(where, "must be a string");
+  if (!value.is_string()) return malformed(where, "must be a string", value);
   if (value.string().size() > kRuleTextBytesMax)
     return malformed(where, "is longer than " + std::to_string(kRuleTextBytesMax) + " bytes");
   return value.string();
@@ -47,7 +48,7 @@ Result<std::vector<std::string>> texts_of(const Value& value, const std::string&
     out.push_back(std::move(text));
     return out;
   }
-  if (value.items().empty()) return malformed(where, "is an empty list");
+  if (value.items().empty()) return malformed(where, "must not be an empty list");
   if (value.items().size() > kRuleListMax)
     return malformed(where, "has more than " + std::to_string(kRuleListMax) + " entries");
   for (const Value& item : value.items()) {
@@ -71,8 +72,9 @@ Result<void> read_action(const std::string& text, Rule& rule, const std::string&
   const auto found = std::find(kNames.begin(), kNames.end(), text);
   if (found == kNames.end())
     return malformed(where, "unknown action \"" + text +
-                                "\"; there are read subscribe add change remove write invite "
-                                "transfer delete execute[:METHOD] event presence administer");
+                                "\"; expected one of read, subscribe, add, change, remove, "
+                                "write, invite, transfer, delete, execute[:METHOD], event, "
+                                "presence, administer");
   rule.actions.add(static_cast<Action>(found - kNames.begin()));
   return {};
 }
@@ -88,10 +90,10 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
     if (!spelt.ok()) return malformed(where, spelt.error().message());
     return Who{Who::Kind::kIdentity, *std::move(spelt)};
   }
-  return malformed(where,
-                   "unknown subject \"" + text +
-                       "\"; there are owner creator subscriber invited anonymous * "
-                       "group:NAME role:NAME and identities (hyperty://…, may hold * and **)");
+  return malformed(where, "unknown subject \"" + text +
+                              "\"; expected owner, creator, subscriber, invited, anonymous, *, "
+                              "group:NAME, role:NAME or an identity (hyperty://DOMAIN/NAME, "
+                              "with * and ** as wildcards)");
 }
 
 std::string print_who(const Who& who) {
@@ -108,7 +110,7 @@ Result<void> read_field(const std::string& field, const Value& value, Rule& rule
   const std::string where = rule_name + ", " + field;
   if (field == "effect") {
     SYNCLINE_TRY_ASSIGN(text, text_of(value, where));
-    if (text != "allow" && text != "deny") return malformed(where, "is neither allow nor deny");
+    if (text != "allow" && text != "deny") return malformed(where, "must be allow or deny", value);
     rule.effect = text == "allow" ? Effect::kAllow : Effect::kDeny;
   } else if (field == "actions") {
     SYNCLINE_TRY_ASSIGN(texts, texts_of(value, where));
@@ -128,12 +130,12 @@ Result<void> read_field(const std::string& field, const Value& value, Rule& rule
     }
   } else if (field == "root") {
     SYNCLINE_TRY_ASSIGN(text, text_of(value, where));
-    if (text.empty()) return malformed(where, "is empty; a root's name or *");
+    if (text.empty()) return malformed(where, "must be the name of a root or *", value);
     rule.root = text;
   } else if (field == "priority") {
     if (!value.is_number() || std::trunc(value.number()) != value.number() ||
         std::abs(value.number()) > kPriorityMax)
-      return malformed(where, "must be an integer between -1000000 and 1000000");
+      return malformed(where, "must be an integer between -1000000 and 1000000", value);
     rule.priority = static_cast<std::int64_t>(value.number());
   } else if (field == "name") {
     SYNCLINE_TRY_ASSIGN(text, text_of(value, where));
@@ -142,25 +144,28 @@ Result<void> read_field(const std::string& field, const Value& value, Rule& rule
     SYNCLINE_TRY_ASSIGN(condition, Condition::parse(value, where));
     rule.when = std::move(condition);
   } else {
-    return malformed(rule_name,
-                     "unknown field \"" + field +
-                         "\"; there are name effect actions who path root when priority");
+    return malformed(rule_name, "unknown field \"" + field +
+                                    "\"; expected one of name, effect, actions, who, path, root, "
+                                    "when, priority");
   }
   return {};
 }
 
 Result<Rule> read_rule(const Value& value, std::size_t number) {
   const std::string rule_name = "rule " + std::to_string(number);
-  if (!value.is_object()) return malformed(rule_name, "must be an object");
+  if (!value.is_object()) return malformed(rule_name, "must be an object", value);
   Rule rule;
   // Before what is missing: that may only be misspelt.
   for (const auto& [field, member] : value.members())
     SYNCLINE_TRY(read_field(field, member, rule, rule_name));
   for (const char* field : {"effect", "actions", "who"})
-    if (!value.find(field)) return malformed(rule_name, std::string("has no ") + field);
+    if (!value.find(field))
+      return malformed(rule_name, std::string("missing required field \"") + field + "\"");
   const bool narrow = !rule.paths.empty() || !rule.root.empty();
   if (narrow && (rule.actions & kWrite) != rule.actions)
-    return malformed(rule_name, "path and root apply to add, change, remove and write only");
+    return malformed(rule_name,
+                     "path and root apply to add, change, remove and write only; "
+                     "move the other actions to a separate rule");
   // What names every node of every root says no more than a rule without path and root.
   if (rule.paths == std::vector<std::string>{"/**"} && rule.root == "*") {
     rule.paths.clear();
@@ -269,11 +274,12 @@ Result<Rules> Rules::parse(const Value& value) {
     if (value.string() == "open") return open();
     if (value.string() == "private") return closed();
     return Error(Code::kMalformed, "unknown access preset \"" + value.string().substr(0, 40) +
-                                       "\"; there are owner, open, private, or a rule set");
+                                       "\"; expected owner, open, private, or a rule set");
   }
   if (!value.is_object())
     return Error(Code::kMalformed,
-                 "access is neither a preset (owner, open, private) nor an object with rules");
+                 "access must be a preset (owner, open, private) or an object with rules, got " +
+                     encoding::write_json_short(value));
   Combine combine = Combine::kDenyOverrides;
   std::vector<Rule> rules;
   for (const auto& [field, member] : value.members()) {
@@ -281,10 +287,11 @@ Result<Rules> Rules::parse(const Value& value) {
       SYNCLINE_TRY_ASSIGN(text, text_of(member, "combine"));
       const auto found = std::find(kCombines.begin(), kCombines.end(), text);
       if (found == kCombines.end())
-        return malformed("combine", "is none of deny-overrides, allow-overrides, first-applicable");
+        return malformed("combine", "must be deny-overrides, allow-overrides or first-applicable",
+                         member);
       combine = static_cast<Combine>(found - kCombines.begin());
     } else if (field == "rules") {
-      if (!member.is_array()) return malformed("rules", "must be a list");
+      if (!member.is_array()) return malformed("rules", "must be a list", member);
       if (member.items().size() > kRulesMax)
         return malformed("rules", "has more than " + std::to_string(kRulesMax) + " rules");
       std::size_t patterns = 0;
@@ -293,15 +300,16 @@ Result<Rules> Rules::parse(const Value& value) {
         patterns += rule.patterns.size();
         if (patterns > kPatternsMax)
           return malformed("rules",
-                           "have more than " + std::to_string(kPatternsMax) + " paths together");
+                           "have more than " + std::to_string(kPatternsMax) + " paths in total");
         rule.number = rules.size() + 1;
         rules.push_back(std::move(rule));
       }
     } else {
-      return malformed("the rule set", "unknown field \"" + field + "\"; there are combine, rules");
+      return malformed("the rule set",
+                       "unknown field \"" + field + "\"; expected combine or rules");
     }
   }
-  if (!value.find("rules")) return malformed("the rule set", "has no rules");
+  if (!value.find("rules")) return malformed("the rule set", "missing required field \"rules\"");
   std::ranges::stable_sort(rules, {}, &Rule::priority);
   return Rules("", combine, std::move(rules));
 }
@@ -316,9 +324,9 @@ Result<void> Rules::check_subjects() const {
   }
   if (subjects <= kSubjectsMax && glob_bytes <= kSubjectGlobBytesMax) return {};
   return malformed("rules", "name more than " + std::to_string(kSubjectsMax) +
-                                " subjects together, or have more than " +
+                                " subjects in total, or have more than " +
                                 std::to_string(kSubjectGlobBytesMax) +
-                                " bytes of globs for them: name a group");
+                                " bytes of identity globs; use a group instead");
 }
 
 Value Rules::print() const {

@@ -10,6 +10,6 @@ syncline_layer(hub SOURCES
   rest.cpp
   rest_call.cpp
   rest_request.cpp
-  rest_routes.cpp
+  rest_routes.cpp rest_warnings.cpp
   room_client.cpp
   turns.cpp)

@@ -9,7 +9,7 @@ namespace syncline::hub {
 void allow_origin(std::string_view origin, transport::Response& response) {
   response.headers.add("Access-Control-Allow-Origin", std::string(origin));
   response.headers.add("Access-Control-Expose-Headers",
-                       "ETag, Location, Retry-After, WWW-Authenticate, Allow");
+                       "ETag, Location, Retry-After, WWW-Authenticate, Allow, Warning");
 }
 
 transport::Response preflight_response(const transport::Headers& request) {

@@ -52,7 +52,9 @@ void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> 
 }
 
 void RestCall::answer(transport::Response response) {
-  if (const auto respond = std::exchange(respond_, nullptr)) respond(std::move(response));
+  if (answered()) return;
+  warnings_.report(response);
+  std::exchange(respond_, nullptr)(std::move(response));
 }
 
 void RestCall::fail(const Error& error) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "hub/rest_request.hpp"
+#include "hub/rest_warnings.hpp"
 #include "hub/room_client.hpp"
 #include "sync/host.hpp"
 #include "sync/syncer.hpp"
@@ -56,6 +57,11 @@ class RestCall {
   void send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
             RoomClient::OnReply next);
 
+  /// The hub's groups and roles; may be null.
+  const access::Policy* policy() const { return ports_.host.rooms().policy(); }
+  /// Sets the warnings that a successful answer will carry.
+  void warn(RestWarnings warnings) { warnings_ = std::move(warnings); }
+
   /// Only the first answer or failure counts.
   void answer(transport::Response response);
   void fail(const Error& error);
@@ -82,6 +88,7 @@ class RestCall {
   const Handler handler_;
   transport::RequestHandler::Respond respond_;
   bool started_ = false;
+  RestWarnings warnings_;
   std::optional<Error> rejected_;
   std::optional<sync::Syncer> syncer_;
   std::optional<RoomClient> room_;

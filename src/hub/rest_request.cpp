@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
-#include "encoding/json.hpp"
+#include "encoding/text_input.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/tuning.hpp"
@@ -92,20 +92,21 @@ std::string RestRequest::query(std::string_view name, std::string otherwise) con
   return http.query_value(name).value_or(std::move(otherwise));
 }
 
-Result<Value> RestRequest::json() const {
-  const std::string_view text = text_of(http.body);
+Result<Value> RestRequest::json(std::string_view rounded) const {
+  SYNCLINE_TRY_ASSIGN(text, encoding::decode_text(text_of(http.body)));
   if (count_json_values(text) > tuning::kJsonValuesMax)
     return Error(Code::kTooLarge,
                  "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
                      " values: send it in parts, or as an update (POST OBJECT/update)");
-  Result<Value> value = encoding::parse_json(text, encoding::LargeNumbers::kExact);
+  Result<Value> value = encoding::parse_json_exact_except(text, rounded);
   if (value.ok()) return value;
   return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
 }
 
 Result<Value> RestRequest::fields(std::initializer_list<std::string_view> known) const {
   if (http.body.empty()) return Value::object();
-  SYNCLINE_TRY_ASSIGN(body, json());
+  // Generated schemas bound 64-bit integers with numbers that no double holds.
+  SYNCLINE_TRY_ASSIGN(body, json("schema"));
   if (!body.is_object())
     return Error(Code::kMalformed, "invalid request body: expected a JSON object with the fields " +
                                        comma_separated(known));

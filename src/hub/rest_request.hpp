@@ -24,8 +24,9 @@ struct RestRequest {
   static Result<RestRequest> parse(transport::Request http);
 
   std::string query(std::string_view name, std::string otherwise = {}) const;
-  /// The body. Errors: kMalformed, kTooLarge.
-  Result<Value> json() const;
+  /// The body, in UTF-8 or UTF-16. Integers beyond 2^53 are an error, except in the top-level
+  /// member `rounded`. Errors: kMalformed, kTooLarge.
+  Result<Value> json(std::string_view rounded = {}) const;
   /// The body as a JSON object that has only `known` members. No body counts as `{}`.
   Result<Value> fields(std::initializer_list<std::string_view> known) const;
   /// The path of an object as this client addresses it, including a proxy's X-Forwarded-Prefix.

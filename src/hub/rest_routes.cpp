@@ -113,6 +113,10 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(url, bus::named_object(name));
   SYNCLINE_TRY_ASSIGN(options, creation_options(fields));
   SYNCLINE_TRY_ASSIGN(data, field<Value>(fields, "data", Value::object()));
+  RestWarnings warnings(url);
+  warnings.check_rules(options.access, text_of(request.http.body), "access", call.policy());
+  warnings.check_schema(options.schema);
+  call.warn(std::move(warnings));
   const auto on_created = [&call, &request, url](const Result<Object>& object) {
     if (object.ok()) return finish_creation(call, request, url);
     const Error& error = object.error();
@@ -305,6 +309,9 @@ Result<void> import(RestCall& call, const RestRequest& request) {
 
 Result<void> set_access(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(rules, request.json());
+  RestWarnings warnings(request.url);
+  warnings.check_rules(rules, text_of(request.http.body), {}, call.policy());
+  call.warn(std::move(warnings));
   return write(call, request,
                bus::SetAccess{.request = kRequest, .url = request.url, .access = std::move(rules)});
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "access/warnings.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/edits.hpp"
@@ -108,6 +109,7 @@ void Room::dispatch(const bus::Message& message) {
 void Room::create(const bus::Message& message, std::optional<crdt::Update> initial) {
   const Turn turn(*this);
   const std::string& author = message.identity;
+  access::log_warnings(url(), state_.head.rules, ports_.policy);
   // Whose client ids a first state has is open: an imported one was written by others, who go on.
   Bytes first;
   if (initial) {
@@ -313,23 +315,26 @@ Value Room::description(const std::string& identity) {
       declined.push_back(
           Value::object({{"by", one.by}, {"what", one.what}, {"reason", one.reason}}));
   const bool offered = head.is_on_offer(ports_.clock.wall_ms());
-  return Value::object({{"url", head.url},
-                        {"owner", head.owner},
-                        {"access", head.rules.print()},
-                        {"parent", head.parent ? Value(head.parent->url) : Value()},
-                        {"epoch", head.epoch},
-                        {"incarnation", head.incarnation},
-                        {"seq", state_.seq},
-                        {"durable", head.durable},
-                        {"schema", head.schema},
-                        {"created_ms", head.created_ms},
-                        {"invited", std::move(invited)},
-                        {"offered_to", offered ? Value(head.offered->to) : Value()},
-                        {"declined", std::move(declined)},
-                        {"subscribers", members_.size()},
-                        {"bytes", measured_bytes_},
-                        {"state_vector", std::move(clocks)},
-                        {"roots", describe_roots(*state_.doc)}});
+  Value out = Value::object({{"url", head.url},
+                             {"owner", head.owner},
+                             {"access", head.rules.print()},
+                             {"parent", head.parent ? Value(head.parent->url) : Value()},
+                             {"epoch", head.epoch},
+                             {"incarnation", head.incarnation},
+                             {"seq", state_.seq},
+                             {"durable", head.durable},
+                             {"schema", head.schema},
+                             {"created_ms", head.created_ms},
+                             {"invited", std::move(invited)},
+                             {"offered_to", offered ? Value(head.offered->to) : Value()},
+                             {"declined", std::move(declined)},
+                             {"subscribers", members_.size()},
+                             {"bytes", measured_bytes_},
+                             {"state_vector", std::move(clocks)},
+                             {"roots", describe_roots(*state_.doc)}});
+  const access::Warnings warnings = access::warnings_of(head.rules, ports_.policy);
+  if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
+  return out;
 }
 
 // ---- the end -----------------------------------------------------------------------------------

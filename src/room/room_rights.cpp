@@ -1,6 +1,7 @@
 // Who may write: verdicts of members, and what happens when rules, owner or the hour change them.
 #include <algorithm>
 
+#include "access/warnings.hpp"
 #include "room/creation.hpp"
 #include "room/room.hpp"
 
@@ -43,6 +44,7 @@ void Room::set_access(const bus::Message& message, const bus::SetAccess& request
   if (!rules.ok()) return refuse(message, rules.error());
   head.leave_parent();
   head.rules = *std::move(rules);
+  access::log_warnings(url(), head.rules, ports_.policy);
   ++head.epoch;
   // Whoever offered it may have had the right to from the old rules alone.
   const bool offers_anyway =

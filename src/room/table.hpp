@@ -29,6 +29,8 @@ class RoomTable final : private RoomEvents {
   /// durable and folded. REQUIRES: called once.
   void close(std::function<void()> done);
 
+  /// The hub's policy, or null.
+  const access::Policy* policy() const { return ports_.policy; }
   /// The hub's policy has changed: everybody has the rights that they have now.
   void renew_rights();
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
@@ -53,6 +53,15 @@ test("a syncer with a data file does so, too", async () => {
   await ok(["create", url, "--access", "open", "--data", '{"n":1}']);
   await ok(["set", url, "/n", "2", ...data]);
   assert.equal(await ok(["get", url, "/n"]), "2");
+});
+
+test("SSL_CERT_FILE may have a BOM, or be UTF-16", async () => {
+  const text = `\ufeff${readFileSync(certificate, "utf8").replaceAll("\n", "\r\n")}`;
+  for (const encoding of ["utf8", "utf16le"]) {
+    const file = join(directory, `${encoding}.pem`);
+    writeFileSync(file, text, encoding);
+    await asking({ env: { ...trusting, SSL_CERT_FILE: file } }).ok(["ls", "--json"]);
+  }
 });
 
 test("whoever cannot prove to be the hub hears nothing", async () => {

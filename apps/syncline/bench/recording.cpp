@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/check.hpp"
-#include "encoding/json.hpp"
+#include "encoding/text_input.hpp"
 #include "encoding/utf16.hpp"
 #include "syncline/error.hpp"
 #include "syncline/value.hpp"
@@ -195,7 +195,7 @@ void read_concurrent(const std::string& path, const Value& parsed, Recording& re
 
 Recording read_recording(const std::string& path) {
   const std::string file = read_file(path);
-  auto parsed = encoding::parse_json(file);
+  auto parsed = encoding::parse_json_input(file);
   if (!parsed) fail(path, parsed.error().message());
   Recording recording;
   recording.inserted.reserve(file.size());

@@ -2,21 +2,43 @@
 #include "adapters/openssl/tls.hpp"
 
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
+#include <fstream>
 #include <optional>
+#include <sstream>
 
 #include "adapters/openssl/tuning.hpp"
 #include "base/check.hpp"
+#include "encoding/text_input.hpp"
 
 namespace syncline::adapters {
 namespace {
 
 using transport::Stream;
 using OnStream = std::function<void(Result<std::unique_ptr<Stream>>)>;
+
+/// Adds the certificates of SSL_CERT_FILE if it is UTF-16, which OpenSSL does not read.
+void trust_utf16_certificates(SSL_CTX* context) {
+  const char* const path = ::secure_getenv(X509_get_default_cert_file_env());
+  if (path == nullptr) return;
+  std::ostringstream content;
+  content << std::ifstream(path, std::ios::binary).rdbuf();
+  if (encoding::detect_encoding(content.view()) == encoding::TextEncoding::kUtf8) return;
+  const Result<std::string> pem = encoding::decode_text(content.view());
+  if (!pem.ok()) return;
+  const std::unique_ptr<BIO, decltype(&BIO_free)> in(BIO_new_mem_buf(pem->c_str(), -1), BIO_free);
+  while (X509* const certificate = PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)) {
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate);
+    X509_free(certificate);
+  }
+  ERR_clear_error();
+}
 
 std::shared_ptr<SSL_CTX> make_context() {
   std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
@@ -25,6 +47,7 @@ std::shared_ptr<SSL_CTX> make_context() {
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_mode(context.get(), SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_CTX_set_default_verify_paths(context.get());
+  trust_utf16_certificates(context.get());
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
   return context;
 }

@@ -100,10 +100,11 @@ TEST(Rules, RefuseWhatTheyDoNotKnow) {
                                     "path": "/user-*"}]})")
                 .find("a * within a step"),
             std::string::npos);
-  EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "read"}]})").find("has no who"),
+  EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "read"}]})")
+                .find(R"(missing required field "who")"),
             std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [{"effect": "maybe", "actions": "read", "who": "*"}]})")
-                .find("neither allow nor deny"),
+                .find(R"(must be allow or deny, got "maybe")"),
             std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "read", "who": "*",
                                     "path": "/secret"}]})")
@@ -111,7 +112,7 @@ TEST(Rules, RefuseWhatTheyDoNotKnow) {
             std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "write", "who": "*",
                                     "path": "secret"}]})")
-                .find("no JSON pointer"),
+                .find("not a JSON pointer"),
             std::string::npos);
   EXPECT_NE(
       error_of(R"({"rules": [{"effect": "allow", "actions": [], "who": "*"}]})").find("empty list"),
@@ -122,7 +123,7 @@ TEST(Rules, RefuseWhatTheyDoNotKnow) {
             std::string::npos);
   EXPECT_NE(error_of(R"({"combine": "or", "rules": []})").find("combine"), std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [], "owner": "me"})").find("unknown field"), std::string::npos);
-  EXPECT_NE(error_of("{}").find("no rules"), std::string::npos);
+  EXPECT_NE(error_of("{}").find(R"(missing required field "rules")"), std::string::npos);
   EXPECT_NE(error_of("[]").find("preset"), std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [7]})").find("rule 1: must be an object"), std::string::npos);
 }

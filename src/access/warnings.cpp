@@ -1,0 +1,205 @@
+// One check per field of a rule. Each returns the problem as text, or nothing.
+#include "access/warnings.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "base/glob.hpp"
+#include "base/log.hpp"
+#include "bus/address.hpp"
+#include "encoding/json.hpp"
+#include "syncline/path.hpp"
+
+namespace syncline::access {
+namespace {
+
+using Problem = std::optional<std::string>;
+
+/// Warnings per rule set: a client must not be able to fill the hub's log with one request.
+constexpr std::size_t kWarningsMax = 20;
+
+constexpr const char* kStraySpace = "has a leading or trailing space; remove it";
+
+class WarningList {
+ public:
+  void add(const std::string& where, const Value& value, const Problem& problem) {
+    if (!problem || ++count_ > kWarningsMax) return;
+    list_.push_back(where + ": " + encoding::write_json_short(value) + " " + *problem);
+  }
+  Warnings take() {
+    if (count_ > kWarningsMax)
+      list_.push_back(std::to_string(count_ - kWarningsMax) + " more warnings are not shown");
+    return std::move(list_);
+  }
+
+ private:
+  Warnings list_;
+  std::size_t count_ = 0;
+};
+
+bool has_stray_space(std::string_view text) {
+  // The last three come with pasted text: no-break space, zero-width space, BOM.
+  constexpr std::array<std::string_view, 7> kSpaces{" ",        "\t",           "\r",          "\n",
+                                                    "\xc2\xa0", "\xe2\x80\x8b", "\xef\xbb\xbf"};
+  return std::ranges::any_of(kSpaces, [&](std::string_view space) {
+    return text.starts_with(space) || text.ends_with(space);
+  });
+}
+
+/// For names that are compared literally: methods, groups, roles and roots.
+Problem name_problem(std::string_view name) {
+  if (has_stray_space(name)) return kStraySpace;
+  if (name.find('*') != std::string_view::npos)
+    return "is compared literally, and * is not a wildcard here; write the exact name";
+  return std::nullopt;
+}
+
+Problem path_problem(const std::string& path) {
+  if (path == "/") return "matches only the empty key \"\"; omit path to cover the whole object";
+  if (path.ends_with('/'))
+    return "has a trailing slash and matches only the empty key \"\"; remove the slash";
+  for (const std::string& step : parse_pointer(path)) {
+    if (step.empty()) return "has a double slash and matches only the empty key \"\"; remove one";
+    if (has_stray_space(step)) return "has a key with a leading or trailing space; remove it";
+    // Longer numbers are more likely keys, such as years and ids.
+    if (step.size() <= 2 && step.find_first_not_of("0123456789") == std::string::npos)
+      return "matches the map key \"" + step + "\" but no list element; use * for list elements";
+  }
+  return std::nullopt;
+}
+
+Problem root_problem(const std::string& root) {
+  if (root == "*") return std::nullopt;
+  if (root.starts_with('/')) return "looks like a path; use path, or remove the slash";
+  return name_problem(root);
+}
+
+/// `identity`: an identity or a glob of identities, in canonical form.
+Problem identity_problem(std::string_view identity) {
+  const std::size_t separator = identity.find("://");
+  if (separator == std::string_view::npos) return std::nullopt;
+  const std::string_view scheme = identity.substr(0, separator);
+  if (has_stray_space(scheme)) return kStraySpace;
+  if (scheme.empty() || !glob_match(scheme, "hyperty"))
+    return "has an unknown scheme and never matches; identities start with hyperty://";
+  const std::string_view rest = identity.substr(separator + 3);
+  const std::size_t slash = rest.find('/');
+  if (rest.substr(0, slash).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-._~:[]*") !=
+      std::string_view::npos)
+    return "has a space or another invalid character in its domain and never matches; remove it";
+  if (slash == std::string_view::npos) {
+    if (rest.find("**") != std::string_view::npos) return std::nullopt;
+    return "never matches, because * does not match a slash; append /**";
+  }
+  for (std::size_t begin = 0; begin <= rest.size();) {
+    const std::size_t end = std::min(rest.find('/', begin), rest.size());
+    const std::string_view step = rest.substr(begin, end - begin);
+    if (step.empty()) return "has a trailing or double slash and never matches; remove the slash";
+    if (step == "." || step == "..") return "has a . or .. segment and never matches; remove it";
+    const Result<std::string> decoded = bus::percent_decode(step);
+    if (decoded.ok() && has_stray_space(*decoded)) return kStraySpace;
+    if (decoded.ok() && (decoded->ends_with(',') || decoded->ends_with(';')))
+      return "ends with a separator; write several identities as a JSON array";
+    begin = end + 1;
+  }
+  return std::nullopt;
+}
+
+void check_subject(const Who& who, const Rule& rule, const Policy* policy, const std::string& where,
+                   WarningList& out) {
+  if (who.kind == Who::Kind::kIdentity) out.add(where, who.text, identity_problem(who.text));
+  if (who.kind == Who::Kind::kCreator && (rule.actions & kWrite).empty())
+    out.add(where, "creator", "matches only add, change, remove and write; did you mean owner?");
+  if (who.kind == Who::Kind::kSubscriber && rule.actions == ActionSet{Action::kSubscribe})
+    out.add(where, "subscriber", "never matches the action subscribe; name who may subscribe");
+  if (who.kind != Who::Kind::kGroup && who.kind != Who::Kind::kRole) return;
+  const bool group = who.kind == Who::Kind::kGroup;
+  if (policy != nullptr && (group ? policy->groups() : policy->roles()).contains(who.text)) return;
+  const std::string kind = group ? "group" : "role";
+  Problem problem = name_problem(who.text);
+  if (!problem && policy != nullptr)
+    problem = "is not defined in the hub's configuration and matches only tokens that list it; " +
+              ("check the spelling or define the " + kind);
+  out.add(where, kind + ":" + who.text, problem);
+}
+
+Problem operand_problem(std::string_view attribute, std::string_view op, const Value& operand) {
+  if (!operand.is_string()) return std::nullopt;
+  const std::string& text = operand.string();
+  if (has_stray_space(text)) return kStraySpace;
+  if (attribute == "domain" && text.find_first_of("/@ ,") != std::string::npos)
+    return "is not a domain and never matches; write only the host, such as example.org";
+  if (op != "like" && text.find('*') != std::string::npos)
+    return "is compared literally; use {\"like\": ...} for wildcards";
+  return std::nullopt;
+}
+
+void check_test(const std::string& attribute, std::string_view op, const Value& operand,
+                const std::string& where, WarningList& out) {
+  if (!operand.is_array()) return out.add(where, operand, operand_problem(attribute, op, operand));
+  const Value::Array& items = operand.items();
+  for (const Value& item : items) out.add(where, item, operand_problem(attribute, op, item));
+  if (attribute == "date" && op == "between" && items[0].string() > items[1].string())
+    out.add(where, operand, "ends before it starts and never matches; swap the dates");
+}
+
+/// REQUIRES: Condition::parse accepted `condition`.
+void check_condition(const Value& condition, const std::string& where, WarningList& out) {
+  for (const auto& [name, value] : condition.members()) {
+    const std::string here = where + "." + name;
+    if (name == "not") {
+      check_condition(value, here, out);
+    } else if (name == "all" || name == "any") {
+      for (const Value& item : value.items()) check_condition(item, here, out);
+    } else if (value.is_object()) {
+      for (const auto& [op, operand] : value.members()) check_test(name, op, operand, here, out);
+    } else {
+      check_test(name, "equals", value, here, out);
+    }
+  }
+}
+
+void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
+  for (const Rule& rule : rules.rules()) {
+    const std::string where = "rule " + std::to_string(rule.number) + ", ";
+    for (const std::string& method : rule.methods)
+      out.add(where + "actions", "execute:" + method, name_problem(method));
+    for (const Who& who : rule.who) check_subject(who, rule, policy, where + "who", out);
+    for (const std::string& path : rule.paths) out.add(where + "path", path, path_problem(path));
+    out.add(where + "root", rule.root, root_problem(rule.root));
+    if (rule.when) check_condition(rule.when->print(), where + "when", out);
+  }
+}
+
+void check_members(const Policy::Members& lists, const std::string& field, WarningList& out) {
+  for (const auto& [name, members] : lists) {
+    if (has_stray_space(name)) out.add(field, name, kStraySpace);
+    const std::string where = field + ", " + encoding::write_json_short(name);
+    for (const Who& member : members) out.add(where, member.text, identity_problem(member.text));
+  }
+}
+
+}  // namespace
+
+Warnings warnings_of(const Rules& rules, const Policy* policy) {
+  WarningList out;
+  check_rules(rules, policy, out);
+  return out.take();
+}
+
+Warnings warnings_of(const Policy& policy) {
+  WarningList out;
+  check_members(policy.groups(), "groups", out);
+  check_members(policy.roles(), "roles", out);
+  check_rules(policy.rules(), &policy, out);
+  return out.take();
+}
+
+void log_warnings(std::string_view url, const Rules& rules, const Policy* policy) {
+  for (const std::string& warning : warnings_of(rules, policy))
+    log::warning("access", std::string(url) + ": " + warning);
+}
+
+}  // namespace syncline::access

@@ -1,0 +1,29 @@
+// Finds parts of valid rule sets that cannot match, or that almost certainly contain a typo.
+//
+// A deny rule that never matches leaves the object unprotected. Such rules stay valid, because
+// stored objects may have them, so they are reported as warnings.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "access/policy.hpp"
+#include "access/rules.hpp"
+
+namespace syncline::access {
+
+/// One line of text each, which names the rule, the field and the value. A long list is cut short,
+/// and its last entry says so.
+using Warnings = std::vector<std::string>;
+
+/// Checks an object's rules. Groups and roles are looked up in `policy`, unless it is null.
+Warnings warnings_of(const Rules& rules, const Policy* policy);
+
+/// Checks a hub's own rules and the members of its groups and roles.
+Warnings warnings_of(const Policy& policy);
+
+/// Logs the warnings for rules that the object `url` was just given.
+void log_warnings(std::string_view url, const Rules& rules, const Policy* policy);
+
+}  // namespace syncline::access

@@ -1,0 +1,36 @@
+// Warnings about the rules and the schema in a REST request, and their form in the response.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "access/warnings.hpp"
+#include "syncline/value.hpp"
+#include "transport/http.hpp"
+
+namespace syncline::hub {
+
+/// Invalid rules and schemas cause no warnings: their request fails.
+class RestWarnings {
+ public:
+  RestWarnings() = default;
+  explicit RestWarnings(std::string url) : url_(std::move(url)) {}
+
+  /// `rules` was parsed from `body` or, if `member` is given, from that member of it. `policy` may
+  /// be null.
+  void check_rules(const Value& rules, std::string_view body, std::string_view member,
+                   const access::Policy* policy);
+  void check_schema(const Value& source);
+
+  /// If `response` is a success, adds the warnings to its headers and to the JSON body of a 201.
+  /// Also logs those that the room does not find itself.
+  void report(transport::Response& response) const;
+
+ private:
+  std::string url_;
+  access::Warnings logged_by_room_;
+  access::Warnings others_;
+};
+
+}  // namespace syncline::hub
