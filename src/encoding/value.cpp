@@ -120,7 +120,7 @@ namespace detail {
 
 void throw_too_large(std::uint64_t number) {
   throw Error(Code::kSchema,
-              std::to_string(number) + "is out of range: integers must be below 2^63");
+              std::to_string(number) + " is out of range: integers must be below 2^63");
 }
 
 void throw_wrong_kind(const Value& value, const char* wanted) {
