@@ -57,10 +57,10 @@ test("an object with a schema", async () => {
   await ok(["set", url, "/title", '"Plan B"']);
   assert.deepEqual(await json(["get", url]), { title: "Plan B" });
   assert.deepEqual((await json(["info", url, "--json"])).schema.required, ["title"]);
-  writeFileSync(file, '{"format":"email"}');
+  writeFileSync(file, '{"type":"text"}');
   const bad = await run(["create", unique(), "--schema", file], hub.env);
   assert.equal(bad.status, 2);
-  assert.match(bad.stderr, /\/format is a keyword that Syncline does not check/);
+  assert.match(bad.stderr, /invalid schema: \/type must be .*, got "text"/);
 });
 
 test("data comes from standard input, too", async () => {
