@@ -20,7 +20,7 @@ Result<std::optional<crdt::Update>> state_of(const Bytes& bytes) {
   if (update.empty()) return std::optional<crdt::Update>();
   const crdt::Doc nothing({});
   if (!nothing.unmet(update).empty())
-    return Error(Code::kMalformed, "the first state depends on changes that are not in it");
+    return Error(Code::kMalformed, "the initial state depends on changes that it does not contain");
   SYNCLINE_TRY(check_placement(update, nothing));
   SYNCLINE_TRY(check_subdocuments(update));
   return std::optional(std::move(update));
@@ -43,8 +43,8 @@ Result<access::Rules> rules_for(const Value& access, std::string_view owner) {
   SYNCLINE_TRY(rules.check_subjects());
   if (access::is_anonymous(owner) && rules == access::Rules::owner())
     return Error(Code::kUnauthenticated,
-                 "an anonymous session owns nothing, so nobody could write this object: say who "
-                 "you are, or create it with access open");
+                 "an anonymous session cannot own an object, so this one would have no writer: set "
+                 "an identity, or create it with access open");
   return rules;
 }
 
@@ -54,7 +54,8 @@ Result<Creation> judge_creation(const bus::Create& request, std::string_view ide
     return Error(Code::kMalformed,
                  "the nonce is longer than " + std::to_string(kNonceBytes) + " bytes");
   if (request.invite.size() > kInvited)
-    return Error(Code::kTooLarge, "an object has at most " + std::to_string(kInvited) + " invited");
+    return Error(Code::kTooLarge,
+                 "an object can have at most " + std::to_string(kInvited) + " invited identities");
   SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, identity));
   SYNCLINE_TRY_ASSIGN(initial, state_of(request.state));
   if (initial)

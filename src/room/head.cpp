@@ -32,10 +32,10 @@ Result<void> check_invited(const std::vector<Invited>& invited, const std::strin
   std::size_t bytes = (invited.size() + more) * url.size();
   for (const Invited& one : invited) bytes += one.identity.size() + one.from.size();
   if (invited.size() + more <= kInvited && bytes <= kInvitedBytes) return {};
-  return Error(Code::kTooLarge, "an object has at most " + std::to_string(kInvited) +
-                                    " invited, of whom each takes its own URL, that of whoever "
-                                    "invited it and the object's: " +
-                                    std::to_string(kInvitedBytes) + " bytes in all");
+  return Error(Code::kTooLarge, "an object can have at most " + std::to_string(kInvited) +
+                                    " invited identities, and the URLs in its invitations "
+                                    "(invitee, inviter and object) at most " +
+                                    std::to_string(kInvitedBytes) + " bytes in total");
 }
 
 access::Subject Head::subject(std::string_view identity, const access::Token* token) const {
@@ -191,7 +191,7 @@ Result<Head> Head::decode(ByteView bytes) {
                  "an object was stored by a newer version of Syncline (head format " +
                      std::to_string(format) + ", this one reads up to " + std::to_string(kFormat) +
                      "): run that version");
-  if (format == 0) reader.fail("no head has format 0");
+  if (format == 0) reader.fail("invalid format 0");
   Head head;
   head.url = reader.var_string();
   head.owner = reader.var_string();
@@ -257,7 +257,8 @@ Result<Head> Head::decode(ByteView bytes) {
     head.buried_nonces.emplace_back(reader.var_string());
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
-    return Error(Code::kMalformed, "a stored head is damaged: " + reader.error().message());
+    return Error(Code::kMalformed,
+                 "the stored object metadata is damaged: " + reader.error().message());
   SYNCLINE_TRY_ASSIGN(parsed, access::Rules::parse(rules));
   head.rules = std::move(parsed);
   return head;

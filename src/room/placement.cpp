@@ -41,14 +41,15 @@ class Placement {
       for (const Struct& one : structs) {
         if (!one.is_item() || one.id.clock + one.length <= known) continue;
         if (one.right_origin && is_torn(one, known))
-          return Error(Code::kMalformed, "misplaced",
-                       "a struct stands between units of two lists or keys, before a value of its "
-                       "key, or, as too many do, between units that were never neighbours");
+          return Error(
+              Code::kMalformed, "misplaced",
+              "invalid struct position: its origins are in different lists or keys, it precedes a "
+              "value of its key, or too many structs have origins that were never adjacent");
         if (one.kind == StructKind::kType &&
             steps_to({client, std::max(one.id.clock, known)}) > kTypeSteps)
-          return Error(
-              Code::kMalformed, "nested_too_deep",
-              "its shared types would nest deeper than " + std::to_string(kTypeSteps) + " levels");
+          return Error(Code::kMalformed, "nested_too_deep",
+                       "the update's shared types would nest deeper than " +
+                           std::to_string(kTypeSteps) + " levels");
       }
     }
     return {};

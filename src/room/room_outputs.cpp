@@ -180,7 +180,7 @@ void Room::fail(const Error& error) {
   life_ = Life::kFailed;
   // What the disk said, and where it is, is for the log.
   const std::string words =
-      "the change could not be stored: nothing was kept, and the hub's log says why; try again";
+      "the change could not be stored and was discarded: see the hub's log, and try again";
   while (!outputs_.empty()) {
     Output output = outputs_.pop();
     bus::UpdateRefused refusal{
@@ -218,10 +218,11 @@ void Room::end_members(const bus::Body& farewell) {
   const auto questions = std::exchange(questions_, {});
   for (const auto& [id, question] : questions)
     send(question.request.from,
-         bus::Refused{.request = bus::request_of(question.request.body),
-                      .code = Code::kUnavailable,
-                      .reason = "handler_gone",
-                      .message = url() + ": whoever was asked is not subscribed any more"});
+         bus::Refused{
+             .request = bus::request_of(question.request.body),
+             .code = Code::kUnavailable,
+             .reason = "handler_gone",
+             .message = url() + ": the session that was handling the request has unsubscribed"});
   for (const auto& [session, member] : members)
     if (member.active) send(session, farewell);
 }
@@ -265,7 +266,7 @@ void Room::folded(const Result<void>& result, const Folding& covered, std::size_
     fold_again_at_ = 0;
   } else {
     // Nothing is lost by it, the log stays long.
-    log::warning("room", url() + ": no snapshot was stored: " + result.error().message());
+    log::warning("room", url() + ": cannot store a snapshot: " + result.error().message());
     fold_again_at_ = state_.unfolded_updates + kFoldUpdates;
   }
   for (auto& done : std::exchange(on_folded_, {})) done();

@@ -55,17 +55,17 @@ Result<void> Room::enlist(const Invited& invited) {
 }
 
 void Room::kick(const bus::Message& message, const bus::Kick& request) {
-  const Result<std::string> identity = somebody(request.identity, "be kicked: change the rules");
+  const Result<std::string> identity =
+      somebody(request.identity, "be kicked: change the access rules instead");
   if (!identity.ok()) return refuse(message, identity.error());
   Head& head = state_.head;
   if (*identity == head.owner)
-    return refuse(message,
-                  Error(Code::kConflict, "owner",
-                        *identity + " owns " + url() + ": give it to somebody else first"));
+    return refuse(message, Error(Code::kConflict, "owner",
+                                 *identity + " owns " + url() + ": transfer ownership first"));
   if (head.all_kicked().size() >= kKicked || request.reason.size() > kReasonBytes)
     return refuse(message,
-                  Error(Code::kTooLarge, "an object keeps out at most " + std::to_string(kKicked) +
-                                             " identities, for reasons of at most " +
+                  Error(Code::kTooLarge, "an object can ban at most " + std::to_string(kKicked) +
+                                             " identities, each with a reason of at most " +
                                              std::to_string(kReasonBytes) + " bytes"));
   head.leave_parent();
   if (head.offered && (head.offered->to == *identity || head.offered->from == *identity))
@@ -86,7 +86,7 @@ void Room::transfer(const bus::Message& message, const bus::Transfer& request) {
     if (head.offered) replace_offer(std::nullopt, message.identity);
     return done();
   }
-  const Result<std::string> to = somebody(request.to, "own anything");
+  const Result<std::string> to = somebody(request.to, "own objects");
   if (!to.ok()) return refuse(message, to.error());
   if (*to == head.owner) return done();
   if (request.at_once) {
@@ -101,8 +101,8 @@ void Room::transfer(const bus::Message& message, const bus::Transfer& request) {
     if (same && head.offered->leave == request.leave) return done();
     if (!same)
       return refuse(message, Error(Code::kConflict, "pending",
-                                   url() + " is on offer to " + head.offered->to +
-                                       " already: take that back first, or wait for the answer"));
+                                   url() + " is already offered to " + head.offered->to +
+                                       ": withdraw that offer first, or wait for the answer"));
   }
   // Who offers it decides about it: what it has from its parent does not change meanwhile.
   head.leave_parent();
@@ -152,13 +152,14 @@ void Room::decline(const bus::Message& message, const bus::Decline& request) {
   Head& head = state_.head;
   const std::string& by = message.identity;
   if (request.reason.size() > kReasonBytes)
-    return refuse(message, Error(Code::kTooLarge, "a reason has at most " +
+    return refuse(message, Error(Code::kTooLarge, "a reason can have at most " +
                                                       std::to_string(kReasonBytes) + " bytes"));
   const bool ownership = request.what == bus::kOwnership;
   if (!ownership && request.what != bus::kInvitation)
-    return refuse(message, Error(Code::kMalformed,
-                                 "\"" + request.what +
-                                     "\" cannot be declined: say \"ownership\" or \"invitation\""));
+    return refuse(message,
+                  Error(Code::kMalformed,
+                        "\"" + request.what +
+                            "\" cannot be declined: expected \"ownership\" or \"invitation\""));
   const Invited* const invited = head.find_invited(by);
   std::string asked_by;
   if (ownership && head.offered && head.offered->to == by) asked_by = head.offered->from;

@@ -19,7 +19,7 @@ void Room::handle(const bus::Message& message, const bus::HandleActions& request
   Member* member = find(message.from);
   if (member == nullptr) return refuse(message, unsubscribed(url()));
   if (request.actions.size() > kHandled)
-    return refuse(message, Error(Code::kTooLarge, "a session handles at most " +
+    return refuse(message, Error(Code::kTooLarge, "a session can handle at most " +
                                                       std::to_string(kHandled) + " actions"));
   member->handles = {request.actions.begin(), request.actions.end()};
   // Also with none left: it may have been asked something.
@@ -42,9 +42,10 @@ void Room::execute(const bus::Message& message, const bus::Execute& request) {
   std::string action = "execute:" + request.method;
   const Member* handler = handler_of(action);
   if (handler == nullptr)
-    return refuse(message, Error(Code::kUnavailable, "no_handler",
-                                 "nobody who owns " + url() + " is there to execute \"" +
-                                     request.method + "\""));
+    return refuse(message,
+                  Error(Code::kUnavailable, "no_handler",
+                        "the owner of " + url() + " has no connected handler for the method \"" +
+                            request.method + "\""));
   ask(*handler, message, std::move(action), request.parameters);
 }
 
@@ -109,9 +110,9 @@ void Room::give_up_questions(MemberId handler) {
   for (const auto& [id, question] : questions_)
     if (question.handler == handler) open.push_back(id);
   for (const std::uint64_t id : open)
-    refuse(close_question(id)->request,
-           Error(Code::kUnavailable, "handler_gone",
-                 url() + ": whoever was asked is not there any more, or does not own it"));
+    refuse(close_question(id)->request, Error(Code::kUnavailable, "handler_gone",
+                                              url() + ": the session that was handling the request "
+                                                      "has left, or no longer owns the object"));
 }
 
 }  // namespace syncline::room

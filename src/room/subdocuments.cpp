@@ -47,7 +47,7 @@ Result<void> check_subdocuments(const crdt::Update& update) {
     count += static_cast<std::size_t>(std::ranges::count_if(structs, is_subdocument));
   if (count <= kSubdocumentsAtOnce) return {};
   return Error(Code::kTooLarge, "subdocuments",
-               "an update brings at most " + std::to_string(kSubdocumentsAtOnce) +
+               "an update can add at most " + std::to_string(kSubdocumentsAtOnce) +
                    " subdocuments, since each gets a room; this one has " + std::to_string(count));
 }
 
@@ -58,7 +58,7 @@ Result<void> check_room_of(const crdt::Struct& one, const std::string& object,
   if (!url || may_take(token, *url)) return {};
   return Error(Code::kDenied, "denied",
                "a subdocument in " + object + " has the room " + *url +
-                   ", where the token of whoever put it there does not let them write");
+                   ", which the author's token does not grant write access to");
 }
 
 void Room::share_rights(const std::vector<std::string>& rooms, const Namer& by) {

@@ -19,7 +19,7 @@ Error wrong(const std::string& why) { return {Code::kUnauthenticated, "the token
 Result<std::int64_t> read_date(const Value& payload, const char* name, std::int64_t absent) {
   const Value* const date = payload.find(name);
   if (date == nullptr) return absent;
-  if (!date->is_number()) return wrong(std::string("has a \"") + name + "\" that is no number");
+  if (!date->is_number()) return wrong(std::string("has a \"") + name + "\" that is not a number");
   return static_cast<std::int64_t>(
       std::floor(std::clamp(date->number(), -kSecondsMax, kSecondsMax) * 1000));
 }
@@ -27,7 +27,7 @@ Result<std::int64_t> read_date(const Value& payload, const char* name, std::int6
 Result<void> add_names(const Value& of, const char* name, std::vector<std::string>& to) {
   const Value* const names = of.find(name);
   if (names == nullptr) return {};
-  const auto bad = [&] { return wrong(std::string("has \"") + name + "\" that are no strings"); };
+  const auto bad = [&] { return wrong(std::string("has \"") + name + "\" that are not strings"); };
   if (!names->is_array()) return bad();
   for (const Value& one : names->items()) {
     if (!one.is_string()) return bad();
@@ -41,7 +41,7 @@ Result<void> add_grants(const Value& of, std::vector<access::Grant>& to) {
   if (grants == nullptr) return {};
   const auto bad = [] {
     return wrong(
-        R"(has a grant that is none: {"object": GLOB, "role": "reader", "writer", "owner" or "admin"} is one)");
+        R"(has an invalid grant: expected {"object": GLOB, "role": "reader", "writer", "owner" or "admin"})");
   };
   if (!grants->is_array()) return bad();
   for (const Value& one : grants->items()) {
@@ -52,7 +52,7 @@ Result<void> add_grants(const Value& of, std::vector<access::Grant>& to) {
     const auto known = access::role_from(role->string());
     if (!known) return bad();
     Result<std::string> glob = bus::url_glob(object->string());
-    if (!glob.ok()) return wrong("has a grant that opens nothing: " + glob.error().message());
+    if (!glob.ok()) return wrong("has a grant with an invalid glob: " + glob.error().message());
     to.push_back({*std::move(glob), *known});
   }
   return {};
@@ -72,7 +72,7 @@ Value payload_of(std::string_view token) {
 }  // namespace
 
 Result<Verified> read_claims(const Value& payload, std::int64_t now_ms) {
-  if (!payload.is_object()) return wrong("has a payload that is no JSON object");
+  if (!payload.is_object()) return wrong("has a payload that is not a JSON object");
   SYNCLINE_TRY_ASSIGN(begins, read_date(payload, "nbf", now_ms));
   if (now_ms < begins) return wrong("is not valid yet");
   Verified out;
@@ -81,16 +81,16 @@ Result<Verified> read_claims(const Value& payload, std::int64_t now_ms) {
   out.until_ms = ends;
 
   const Value* const bearer = payload.find("sub");
-  if (bearer == nullptr || !bearer->is_string()) return wrong("names nobody (\"sub\")");
+  if (bearer == nullptr || !bearer->is_string()) return wrong("has no subject (\"sub\")");
   const Result<std::string> identity = bus::identity_url(bearer->string());
-  if (!identity.ok()) return wrong("is for nobody: " + identity.error().message());
+  if (!identity.ok()) return wrong("has an invalid subject: " + identity.error().message());
   out.identity = *identity;
 
   access::Token token;
   SYNCLINE_TRY(add_names(payload, "groups", token.groups));
   SYNCLINE_TRY(add_names(payload, "roles", token.roles));
   if (const Value* const own = payload.find("syncline"); own != nullptr) {
-    if (!own->is_object()) return wrong("has a \"syncline\" claim that is no object");
+    if (!own->is_object()) return wrong("has a \"syncline\" claim that is not an object");
     SYNCLINE_TRY(add_grants(*own, token.grants));
     SYNCLINE_TRY(add_names(*own, "groups", token.groups));
     SYNCLINE_TRY(add_names(*own, "roles", token.roles));

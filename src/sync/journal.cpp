@@ -216,7 +216,7 @@ void Journal::fold_if_long() {
 
 void Journal::fold(Result<Kept> kept, std::size_t covered) {
   if (!kept.ok()) {
-    log::warning("sync", url_ + " cannot be folded: " + kept.error().message());
+    log::warning("sync", url_ + " cannot be compacted: " + kept.error().message());
     return;  // And not tried again by this process.
   }
   if (batches_ > 0) {  // It may hold a part of what has to be stored as one.

@@ -59,7 +59,7 @@ Result<void> known_format(Reader& reader, std::uint64_t format) {
                  "the data was written by a newer version of Syncline (format " +
                      std::to_string(format) + ", this one reads up to " + std::to_string(kFormat) +
                      "): run that version");
-  if (format == 0) reader.fail("there is no format 0");
+  if (format == 0) reader.fail("invalid format 0");
   return {};
 }
 
@@ -103,7 +103,7 @@ Changes read_changes(Reader& reader) {
   for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
     Change change;
     const std::uint8_t type = reader.u8();
-    if (type > static_cast<std::uint8_t>(Change::Type::kFormat)) reader.fail("no type of change");
+    if (type > static_cast<std::uint8_t>(Change::Type::kFormat)) reader.fail("unknown change type");
     change.type = static_cast<Change::Type>(type);
     const std::uint64_t steps = reader.var_uint();
     for (std::uint64_t step = 0; step < steps && !reader.failed(); ++step) {
@@ -340,7 +340,8 @@ Result<void> Kept::replay(const storage::Record& record) {
   }
   if (record.seq <= seq) return {};
   if (record.seq > seq + 1)
-    return Error(Code::kMalformed, "what is kept lacks " + std::to_string(record.seq - seq - 1) +
+    return Error(Code::kMalformed, "the data file is missing " +
+                                       std::to_string(record.seq - seq - 1) +
                                        " entries before entry " + std::to_string(record.seq));
   SYNCLINE_TRY_ASSIGN(entry, decode_entry(record));
   seq = record.seq;
@@ -471,7 +472,7 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   }
   for (const storage::Record& record : stored.tail) SYNCLINE_TRY(kept.replay(record));
   if ((kept.seq == 0 && stored.snapshot.empty()) || (kept.facts.creation && !kept.first))
-    return Error(Code::kMalformed, "what is kept lacks the object itself");
+    return Error(Code::kMalformed, "the data file is missing the object's initial state");
   SYNCLINE_TRY(check_updates(kept));
   return kept;
 }

@@ -289,12 +289,12 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
                       .client = draw_client_id(context_->random()), .cleanup = false})};
   for (const bus::Part& part : subscribed.missing) {
     SYNCLINE_TRY_ASSIGN(applied, rebuilt.doc->apply_update_v1(*part.update));
-    if (applied.pending) return Error(Code::kMalformed, "the room's state is incomplete");
+    if (applied.pending) return Error(Code::kMalformed, "the hub sent an incomplete state");
   }
   if (journal_) rebuilt.room = share(rebuilt.doc->encode_state_as_update_v1());
   const Error why = std::exchange(refused_, std::nullopt)
                         .value_or(Error(Code::kConflict, "rebuilt",
-                                        "this copy of " + url_ + " had to be made anew"));
+                                        "this copy of " + url_ + " had to be rebuilt"));
   if (rebuild_cause_.empty()) rebuild_cause_ = "rebuilt";
   const bool stolen = why.reason() == "client_id_taken";
   const auto not_taken_back = std::exchange(not_taken_back_, std::nullopt);
@@ -534,15 +534,17 @@ void Replica::put_in_place_kept(Rebuilt rebuilt, const Error& why) {
   if (!rebuilt.lost_beyond) {
     parked = std::move(rebuilt.beyond);
   } else if (!rebuilt.beyond.empty()) {
-    const std::string told = "the hub has lost a part of " + url_ +
-                             ", which others may bring back, and does not take it from here: ";
+    const std::string told =
+        "the hub has lost part of " + url_ +
+        "; other clients may restore it, but the hub rejects it from this one: ";
     park(std::move(rebuilt.beyond), Error(why.code(), "lost", told + why.message()),
          std::move(rebuilt.lost_beyond));
   }
   if (!rebuilt.whole.empty()) {
     park(std::move(rebuilt.whole),
          Error(Code::kGone, "lost",
-               "the hub had lost " + url_ + ", and somebody has made another one there since"));
+               "the hub had lost " + url_ +
+                   ", and another object has since been created at that URL"));
   } else if (fate == Fate::kParked)
     std::ranges::move(lost.refused, std::back_inserter(parked));
   if (fate != Fate::kRemade) lost.refused.clear();
@@ -590,8 +592,9 @@ void Replica::park(Changes changes, const Error& why, SharedBytes lost) {
   // The facts are those of whoever follows the object now, which need not be this one.
   journal_->write({parked});
   context_->on_parked(url_, std::move(parked));
-  context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
-                                    why.message() + " (" + changes_text(count) + " parked)"));
+  context_->on_refused(
+      *this, Error(why.code(), std::string(why.reason()),
+                   why.message() + " (" + changes_text(count) + " saved as rejected edits)"));
 }
 
 namespace {

@@ -29,7 +29,8 @@ Result<std::string> decode_owner(ByteView bytes) {
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
   if (reader.failed() || !reader.at_end())
-    return Error(Code::kInternal, "storage", "the data does not say whose it is: it is damaged");
+    return Error(Code::kInternal, "storage",
+                 "the data file is damaged: its identity cannot be read");
   return identity;
 }
 
@@ -60,8 +61,8 @@ void read_identity(storage::Storage& storage,
       if (!entries.ok()) return done(entries.error());
       if (entries->empty()) return done(std::optional<std::string>());
       done(Error(Code::kConflict, "other_use",
-                 "the data holds the objects of a host (a hub, or a syncer without one): it cannot "
-                 "be a syncer's local copy as well; choose another file"));
+                 "the data file belongs to a hub or a hosting syncer, so a client cannot use it: "
+                 "choose another file"));
     });
   });
 }
@@ -76,8 +77,8 @@ void ReplicaStore::open(std::string identity, std::function<void(Result<Objects>
     if (!*found) return claim(identity, opening);
     if (**found != identity)
       return opening->done(Error(Code::kConflict, "other_identity",
-                                 "the data belongs to " + **found + ", not to " + identity +
-                                     ": what it holds was written in that name"));
+                                 "the data file belongs to " + **found + ", not to " + identity +
+                                     ": use that identity, or choose another file"));
     list_next(opening);
   });
 }

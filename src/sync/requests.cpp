@@ -28,8 +28,8 @@ Result<Answer> result_of(bus::Body body, bool repeated) {
 }  // namespace
 
 Error unexpected(const bus::Body& body) {
-  return {Code::kInternal, "the host answered with \"" + std::string(bus::name_of(body)) +
-                               "\", which is no answer to this request"};
+  return {Code::kInternal, "the hub answered with \"" + std::string(bus::name_of(body)) +
+                               "\", which is not a valid reply to this request"};
 }
 
 void Requests::add(bus::Body body, Repeat repeat, Done done) {
@@ -94,8 +94,8 @@ void Requests::on_down(const Error& why) {
   on_their_way_ = 0;
   unsent_ = 0;
   for (const bus::RequestId id : lost) {
-    finish(id, Error(Code::kUnavailable,
-                     why.message() + "; whether the request was carried out is not known"));
+    finish(id,
+           Error(Code::kUnavailable, why.message() + "; the request may still have been applied"));
   }
 }
 
@@ -129,7 +129,7 @@ void Requests::time_out(bus::RequestId id) {
     finish(id, Error(Code::kUnavailable, "not connected for " + seconds + " s" +
                                              (down_ ? ": " + down_->message() : std::string())));
   } else {
-    finish(id, Error(Code::kTimeout, "the host did not answer \"" +
+    finish(id, Error(Code::kTimeout, "the hub did not answer \"" +
                                          std::string(bus::name_of(found->second.body)) +
                                          "\" within " + seconds + " s"));
   }

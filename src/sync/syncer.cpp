@@ -11,8 +11,9 @@ namespace syncline::sync {
 namespace {
 
 Error too_large(const std::string& url) {
-  return {Code::kTooLarge, (url.empty() ? "this" : url + ": what was written") +
-                               " is larger than the host takes in one message: write it in parts"};
+  return {Code::kTooLarge,
+          (url.empty() ? "the request" : url + ": the change") +
+              " exceeds the hub's message size limit: split it into smaller writes"};
 }
 
 /// What a host answers that does not want the message.
@@ -56,7 +57,7 @@ Syncer::~Syncer() {
   link_.stop();
   for (const auto& [url, replica] : replicas_) replica->detach();
   for (const auto& replica : ended_) replica->detach();
-  const Error ended(Code::kUnavailable, "the syncer ended");
+  const Error ended(Code::kUnavailable, "the syncer was destroyed");
   requests_.fail_all(ended);
   for (Flush& flush : std::exchange(flushes_, {})) flush.done(ended);
   for (const CatchUp& waiting : std::exchange(catching_up_, {})) waiting.done(ended);
@@ -190,7 +191,7 @@ void Syncer::send(const bus::Body& body) {
                             .value = {},
                             .code = Code::kTooLarge,
                             .reason = "too_large",
-                            .message = "the answer is larger than the host takes in one message"});
+                            .message = "the result exceeds the hub's message size limit"});
   }
   // The host would end the connection, and hear the same on the next. So its answer is given here.
   later([this, refusal = refusal_of(body, too_large(url_of(body)))] { on_body(refusal); });
@@ -257,7 +258,7 @@ void Syncer::request_value(bus::Body body, Repeat repeat, Done<Value> done) {
 }
 
 void Syncer::give_up_connection(const std::string& why) {
-  log::warning("sync", why + "; connecting anew");
+  log::warning("sync", why + "; reconnecting");
   link_.restart(why);
 }
 

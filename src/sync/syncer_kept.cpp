@@ -58,7 +58,7 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
     if (!ready.ok()) return done(ready.error());
     if (const Error* damage = damaged(url)) return done(*damage);
     if (const auto known = replica(url))
-      return done(Error(Code::kConflict, "exists", "there is a copy of " + url + " here already"));
+      return done(Error(Code::kConflict, "exists", "this syncer already has a copy of " + url));
     const auto made =
         std::make_shared<Replica>(context(), url, std::move(*held), store_->journal(url));
     replicas_[url] = made;
@@ -81,7 +81,8 @@ void Syncer::create_offline(const std::string& url) {
                  subscribing = std::move(found.mapped().subscribing),
                  // Its own journal holds this.
                  weak = std::weak_ptr(replica(url))](const Result<void>& saved) {
-    Result<Object> object = Error(Code::kUnavailable, "the object ended before it began");
+    Result<Object> object =
+        Error(Code::kUnavailable, "the object was closed before it finished loading");
     const auto known = weak.lock();
     if (known) object = known->live();
     if (known && !saved.ok() && !known->confirmed()) {
@@ -119,7 +120,7 @@ void Syncer::on_renamed(Replica& replica, const std::string& from) {
   replicas_[replica.url()] = replica.shared_from_this();
   replicas_.erase(from);
   move_talk(from, replica.url());
-  log::info("sync", from + " is " + replica.url() + " from here on");
+  log::info("sync", from + " was renamed to " + replica.url());
 }
 
 std::shared_ptr<Journal> Syncer::journal(const std::string& url) { return store_->journal(url); }
@@ -154,15 +155,16 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
     if (!canonical.ok()) return done(canonical.error());
     const auto known = replica(*canonical);
     if (!known)
-      return done(Error(Code::kNotFound, url + " was deleted or unsubscribed: there is nothing to "
-                                               "make the edit in"));
+      return done(Error(Code::kNotFound,
+                        url + " was deleted or unsubscribed, so the edit cannot be reapplied"));
     if (id == 0) {
       known->resume();
       return done({});
     }
     const auto edits = parked_.find(*canonical);
     if (edits == parked_.end() || !edits->second.contains(id))
-      return done(Error(Code::kNotFound, url + " has no parked edit " + std::to_string(id)));
+      return done(
+          Error(Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)));
     const ParkedEdit edit = edits->second.at(id);
     const Result<void> remade = known->remake(edit);
     if (remade.ok()) edits->second.erase(id);
@@ -177,12 +179,13 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
     if (id == 0) {
       const auto known = replica(*canonical);
       if (!known || !known->undecided())
-        return done(Error(Code::kNotFound, url + " does not wait for a decision"));
+        return done(Error(Code::kNotFound, url + " has no conflict to resolve"));
       return known->drop(done);
     }
     const auto edits = parked_.find(*canonical);
     if (edits == parked_.end() || edits->second.erase(id) == 0)
-      return done(Error(Code::kNotFound, url + " has no parked edit " + std::to_string(id)));
+      return done(
+          Error(Code::kNotFound, url + " has no rejected edit with the ID " + std::to_string(id)));
     store_->journal(*canonical)->write({Released{id}});
     done({});
   });

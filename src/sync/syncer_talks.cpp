@@ -56,7 +56,7 @@ void Syncer::send_event(const std::string& url, const std::string& name, Value v
   // What nobody would hear now is not kept for later.
   if (!known || known->channel() == 0) {
     later([done, url] {
-      done(Error(Code::kUnavailable, "unsubscribed", url + " is not followed here now"));
+      done(Error(Code::kUnavailable, "unsubscribed", url + " has no active subscription"));
     });
     return;
   }

@@ -74,9 +74,10 @@ Awareness& Talk::presence() {
 
 Result<void> Talk::set_presence(Value state) {
   if (const std::size_t bytes = state.to_json().size(); bytes > room::kPresenceStateBytes)
-    return Error(Code::kTooLarge, "a presence of " + std::to_string(bytes) + " bytes: rooms take " +
+    return Error(Code::kTooLarge, "a presence state of " + std::to_string(bytes) +
+                                      " bytes exceeds the limit of " +
                                       std::to_string(room::kPresenceStateBytes) +
-                                      "; put what is large into the object");
+                                      "; store large values in the object");
   presence().set_local_state(std::move(state));
   return {};
 }
@@ -126,7 +127,7 @@ void Talk::on_asked(const bus::Asked& asked) {
   };
   const auto found = answerers_.find(asked.action);
   if (found == answerers_.end())
-    return reply(Error(Code::kUnavailable, "no_handler", "nobody handles this any more"));
+    return reply(Error(Code::kUnavailable, "no_handler", "the handler was removed"));
   // The copy keeps it alive when it ends its handle.
   const std::shared_ptr<Answerer> answerer = found->second.back();
   (*answerer)(asked, std::move(reply));

@@ -30,12 +30,12 @@ test("who comes to an object, who goes, and whose it is", async () => {
   await fails(["get", url, ...as("bob")], /be kind/);
   await ok(["invite", url, bob, ...as("alice")]);
   await ok(["transfer", url, bob, ...as("alice")]);
-  await fails(["transfer", url, "hyperty://example.org/carol", ...as("alice")], /on offer to .*bob/);
+  await fails(["transfer", url, "hyperty://example.org/carol", ...as("alice")], /is already offered to .*bob/);
   assert.equal((await json(["info", url, "--json", ...as("alice")])).owner, "hyperty://example.org/alice");
   await ok(["accept", url, ...as("bob")]);
   assert.equal((await json(["info", url, "--json", ...as("alice")])).owner, bob);
   await fails(["delete", url, ...as("alice")], /may not delete/);
-  await fails(["execute", url, "dim", ...as("alice")], /nobody who owns/);
+  await fails(["execute", url, "dim", ...as("alice")], /has no connected handler for the method "dim"/);
   assert.equal((await run(["transfer", url, ...as("bob")], hub.env)).status, 2);
 });
 

@@ -106,7 +106,7 @@ test("a limit on the size of files is a full disk", async () => {
   limit(1_000_000);
   const refused = await create();
   assert.equal(refused.status, 1);
-  assert.match(refused.stderr, /^syncline: the change could not be stored: [^/]*\n$/, "no path of the hub's machine");
+  assert.match(refused.stderr, /^syncline: the change could not be stored and was discarded: [^/]*\n$/, "no path of the hub's machine");
   limit("unlimited");
   assert.equal((await create()).status, 0);
   assert.equal((await hub.stop()).status, 0);
