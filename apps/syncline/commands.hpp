@@ -1,5 +1,5 @@
 // The commands of `syncline`: what each is told (arguments*.cpp read it from the command line) and
-// what it answers (docs/CLI.md is the contract).
+// what it answers (docs/reference/cli.md is the contract).
 //
 // A command returns its exit status. It throws Usage for arguments that cannot be meant, before it
 // connects to anything, and Error for what was refused or failed; main() says both in one line.

@@ -1,4 +1,4 @@
-// `syncline demo --headless`: the three flows of docs/seed (create and share; hyperty 1 changes;
+// `syncline demo --headless`: the three flows (create and share; hyperty 1 changes;
 // hyperty 2 changes) between two processes and a hub, told as the lines of its message sequence
 // chart.
 //

@@ -1,5 +1,5 @@
-// `syncline`: one command for everything (docs/CLI.md). Each subcommand is a struct of arguments
-// and a run() in the file named after it.
+// `syncline`: one command for everything (docs/reference/cli.md). Each subcommand is a struct of
+// arguments and a run() in the file named after it.
 #include <csignal>
 #include <exception>
 

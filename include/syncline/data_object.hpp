@@ -185,7 +185,7 @@ class DataObject {
   std::string owner() const;
   /// Whether the rules in force let this syncer write anything.
   bool may_write() const;
-  /// The JSON Schema it has to keep to (docs/SCHEMA.md); null for none.
+  /// The JSON Schema it has to keep to (docs/guides/schemas.md); null for none.
   Value schema() const;
 
   Node operator[](std::string_view key) const;
@@ -207,7 +207,7 @@ class DataObject {
   void read(const std::function<void()>& body) const;
 
   /// Calls `observer` with every change at any depth, of what exists now and what is created later,
-  /// or with those of the types given. docs/OBSERVING.md has the whole contract; in short:
+  /// or with those of the types given. docs/guides/objects.md has the whole contract; in short:
   ///
   /// - One call for each transaction (a change outside transact() is one) or remote batch, at its
   ///   end, with its records in order; none where nothing concerns the observer.

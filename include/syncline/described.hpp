@@ -12,7 +12,7 @@
 //     plan[&Plan::title] = "Garden fence";
 //     const Plan now = plan.get();
 //
-// docs/STRUCTS.md has the whole of it. This is the only header of Syncline that needs Boost
+// docs/guides/objects.md has the whole of it. This is the only header of Syncline that needs Boost
 // (Describe and Mp11, headers alone), so syncline.hpp leaves it out.
 #pragma once
 

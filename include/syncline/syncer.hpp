@@ -107,8 +107,8 @@ struct CreateOptions {
   std::vector<std::string> invite{};
   /// False: lives in the host's memory only; acknowledgements say so.
   bool durable = true;
-  /// A JSON Schema that the object has to keep to, for good (docs/SCHEMA.md); null: none. A write
-  /// that breaks it throws kSchema at its line; the room refuses what comes otherwise.
+  /// A JSON Schema that the object has to keep to, for good (docs/guides/schemas.md); null: none. A
+  /// write that breaks it throws kSchema at its line; the room refuses what comes otherwise.
   Value schema{};
 };
 
@@ -236,9 +236,9 @@ class Syncer {
   /// Says no; whoever asked hears the reason, at once or when they are back.
   Pending<Unit> decline(const InvitationNotice& invitation, const std::string& reason = {});
   Pending<Unit> decline(const OfferNotice& offer, const std::string& reason = {});
-  /// Gives an object another rule set: "owner", "open", "private", or rules (docs/ACCESS.md).
-  /// `if_epoch`: only while the object has that epoch; 0: whatever it has. Errors: kDenied,
-  /// kMalformed, kConflict ("epoch").
+  /// Gives an object another rule set: "owner", "open", "private", or rules
+  /// (docs/guides/access.md). `if_epoch`: only while the object has that epoch; 0: whatever it has.
+  /// Errors: kDenied, kMalformed, kConflict ("epoch").
   Pending<Unit> set_access(const std::string& url, Value access, std::uint64_t if_epoch = 0);
   /// Has a method of an object carried out by its owner's program, and brings the result. Errors:
   /// kDenied, kUnavailable (nobody there handles it), kTimeout, and what the method failed with.
@@ -268,7 +268,7 @@ class Syncer {
   /// Waits until every local change made so far, objects created offline among them, is
   /// acknowledged (durable, where the object is), refused, or waits for a decision (parked()).
   /// Errors: why the hub does not want this syncer (kUnauthenticated, …); kNotFound where it does
-  /// not know an object that was written here, which stays as it is (docs/OFFLINE.md).
+  /// not know an object that was written here, which stays as it is (docs/guides/offline.md).
   Pending<Unit> flush();
   /// Waits until an object is the same here and at the hub: what others wrote is here, what was
   /// written here so far is there, or was refused. Errors: kUnavailable, at once, where the hub

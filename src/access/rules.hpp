@@ -1,5 +1,5 @@
-// Rules: what an object lets whom do. Parsed from and printed to the JSON form of docs/ACCESS.md;
-// the presets are names for three of them.
+// Rules: what an object lets whom do. Parsed from and printed to the JSON form of
+// docs/guides/access.md; the presets are names for three of them.
 #pragma once
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 // The wire layout of every message: its type number, its name, and its fields in order.
 //
 // One table, read three ways: the encoder writes the fields, the decoder reads them, and tests and
-// tools print them by name. docs/PROTOCOL.md says the same in words. A frame is the type, the
-// request id (0 where the message has none), then these fields. Numbers are never reused.
+// tools print them by name. docs/reference/protocol.md says the same in words. A frame is the type,
+// the request id (0 where the message has none), then these fields. Numbers are never reused.
 #pragma once
 
 #include "bus/message.hpp"

@@ -1,5 +1,5 @@
-// The messages of the sync-api, as values. docs/PROTOCOL.md tells the story of each; codec.hpp
-// their bytes.
+// The messages of the sync-api, as values. docs/reference/protocol.md tells the story of each;
+// codec.hpp their bytes.
 //
 // On the wire an object is named by a channel number; on the bus by its address. Sessions
 // translate: `channel` means nothing outside the session that handed it out, and rooms leave it 0.
@@ -434,7 +434,7 @@ std::string* url_in(Body& body);
 const Channel* channel_in(const Body& body);
 Channel* channel_in(Body& body);
 
-/// The message's name as docs/PROTOCOL.md has it: "subscribe", "update_refused".
+/// The message's name as docs/reference/protocol.md has it: "subscribe", "update_refused".
 std::string_view name_of(const Body& body);
 
 }  // namespace syncline::bus

@@ -1,5 +1,5 @@
 // Doc: one document, the unit of integration. Yjs 13's model and merge rules (YATA);
-// docs/internals-crdt.md tells how.
+// docs/internals/crdt.md tells how.
 //
 // A Doc has no clock, socket or thread. It is touched by one thread at a time: its owner's.
 #pragma once

@@ -3,7 +3,7 @@
 // Everything a document holds is a struct: an item, or a GC that only remembers that units existed.
 // Both live in one pool and are addressed by a 32-bit Ref, so a struct costs one slot of fixed size
 // and no allocation; what varies in size (text, values, rare contents) lives in the arenas of
-// struct_store.hpp. docs/internals-crdt.md tells what the fields mean together.
+// struct_store.hpp. docs/internals/crdt.md tells what the fields mean together.
 #pragma once
 
 #include <algorithm>

@@ -47,7 +47,7 @@ struct Counters {
   /// Refused, in whole or in part, and told so.
   std::uint64_t updates_refused = 0;
   /// What a plain Yjs client had written where it may not, and said again when it came: left out
-  /// without a word, since it would say it for ever (docs/ACCESS.md).
+  /// without a word, since it would say it for ever (docs/internals/write-path.md).
   std::uint64_t updates_left_out = 0;
   /// From a decision to its being durable.
   Durations stored;

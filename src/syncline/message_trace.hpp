@@ -10,8 +10,8 @@ namespace syncline {
 
 class Syncer;
 
-/// `message`: its name as docs/PROTOCOL.md has it. `url`: the object it is about; empty for none.
-/// Called on the syncer's thread, with the syncer entered.
+/// `message`: its name as docs/reference/protocol.md has it. `url`: the object it is about; empty
+/// for none. Called on the syncer's thread, with the syncer entered.
 using MessageTrace =
     std::function<void(bool sent, std::string_view message, const std::string& url)>;
 

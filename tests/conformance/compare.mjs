@@ -1,4 +1,4 @@
-// Two answers to one request, compared; what may differ is what docs/yjs-compatibility.md lists.
+// Two answers to one request, compared; what may differ is what docs/reference/yjs-compatibility.md lists.
 import { canonicalJson } from './values.mjs'
 
 /** Overlapping, unsorted or touching ranges are one and the same deletion. */

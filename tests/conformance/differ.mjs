@@ -1,4 +1,4 @@
-// The whole line protocol of docs/ENGINE.md beside yjs: random programs of requests, each line sent to `syncline engine`
+// The whole line protocol of docs/reference/engine.md beside yjs: random programs of requests, each line sent to `syncline engine`
 // and to oracle.mjs, the answers compared. What differs is cut down to the fewest lines that still differ.
 //
 //   node differ.mjs PATH_OF_SYNCLINE [--seeds N] [--from S] [--seconds T] [--groups base,format,…] [--keep-going] [--out DIR]

@@ -1,4 +1,4 @@
-// The line protocol of docs/ENGINE.md answered by yjs itself: the other side of every comparison in this folder.
+// The line protocol of docs/reference/engine.md answered by yjs itself: the other side of every comparison in this folder.
 //
 // `node oracle.mjs` reads lines and writes answers as `syncline engine` does; differ.mjs uses the class in its own
 // process. Where yjs throws, the code of the contract is answered; where it fails in a way no code stands for, Broken
@@ -51,7 +51,7 @@ const versions = {
 }
 
 /**
- * An update as its structs and deletions. Beyond what yjs throws at, refuses what docs/yjs-compatibility.md counts as malformed, too:
+ * An update as its structs and deletions. Beyond what yjs throws at, refuses what docs/reference/yjs-compatibility.md counts as malformed, too:
  * Yjs ignores it, or fails at it halfway.
  */
 function decoded (update, version) {

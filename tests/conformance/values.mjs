@@ -1,10 +1,10 @@
-// Values on the lines of `syncline engine` and what they are in yjs, both ways (docs/ENGINE.md).
+// Values on the lines of `syncline engine` and what they are in yjs, both ways (docs/reference/engine.md).
 import * as Y from 'yjs'
 
 export const base64 = bytes => Buffer.from(bytes).toString('base64')
 export const bytes = text => new Uint8Array(Buffer.from(text, 'base64'))
 
-/** What an answer's error says: a code of docs/ENGINE.md. */
+/** What an answer's error says: a code of docs/reference/engine.md. */
 export class Refusal extends Error {
   constructor (code, message) {
     super(message)

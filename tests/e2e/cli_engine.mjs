@@ -1,4 +1,4 @@
-// `syncline engine`: the contract of docs/ENGINE.md line by line, as far as this version has it. That its documents are
+// `syncline engine`: the contract of docs/reference/engine.md line by line, as far as this version has it. That its documents are
 // those of yjs is for tests/property.
 import assert from "node:assert/strict";
 import test from "node:test";

@@ -68,7 +68,7 @@ export class CodeMirror {
     }
   }
 
-  /** What somebody else might do to such a document: an operation of docs/ENGINE.md. */
+  /** What somebody else might do to such a document: an operation of docs/reference/engine.md. */
   static operation (chance, doc) {
     const text = doc.getText('text').toString()
     const [at, end] = someRange(chance, text, 12)

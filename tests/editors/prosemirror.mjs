@@ -105,7 +105,7 @@ export class ProseMirror {
     }
   }
 
-  /** What somebody else might do to such a document: an operation of docs/ENGINE.md. */
+  /** What somebody else might do to such a document: an operation of docs/reference/engine.md. */
   static operation (chance, doc) {
     const places = placesIn(doc.getXmlFragment('prosemirror'), { root: 'prosemirror', type: 'xml-fragment' })
     const place = chance.weighted([[1, places[0]], [2, chance.pick(places)], [4, chance.pick([places[0], ...places.filter(({ kind }) => kind === 'xml-text')])]])

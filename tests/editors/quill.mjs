@@ -56,7 +56,7 @@ export class QuillEditor {
     }
   }
 
-  /** What somebody else might do to such a document: an operation of docs/ENGINE.md. */
+  /** What somebody else might do to such a document: an operation of docs/reference/engine.md. */
   static operation (chance, doc, style) {
     const text = doc.getText('quill')
     const delta = text.toDelta()

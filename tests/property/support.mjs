@@ -1,5 +1,5 @@
 // What the randomized tests beside yjs share: chance from a seed, the engine as a child process, values in the
-// forms of docs/ENGINE.md, and the loop over seeds. SYNCLINE_TRANSCRIPT=FILE keeps all of a failing run.
+// forms of docs/reference/engine.md, and the loop over seeds. SYNCLINE_TRANSCRIPT=FILE keeps all of a failing run.
 import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
@@ -267,7 +267,7 @@ export function someXml (chance, depth = 0) {
   }
 }
 
-/** What Yjs holds, in the JSON form of docs/ENGINE.md with members sorted, as one comparable text. */
+/** What Yjs holds, in the JSON form of docs/reference/engine.md with members sorted, as one comparable text. */
 export const canonical = value => canonicalJson(writeValue(value))
 
 // ---- operations ----

@@ -52,7 +52,7 @@ await runSeeds('yjs_crafted', async (engine, chance, steps) => {
     const client = chance.pick([...clocks.keys()])
     const left = chance.from(-1, units.length - 1)
     const right = chance.from(left + 1, units.length)
-    const size = keyed ? 1 : chance.from(1, 3) // a key's values are one unit each; docs/yjs-compatibility.md
+    const size = keyed ? 1 : chance.from(1, 3) // a key's values are one unit each; docs/reference/yjs-compatibility.md
     const content = keyed ? [step] : 'abcdefgh'.slice(step % 5, step % 5 + size)
     const update = crafted(client, clocks.get(client), units[left], units[right], content, keyed)
     clocks.set(client, clocks.get(client) + size)

@@ -66,7 +66,8 @@ struct Plan {
   /// Nothing: nobody attacks.
   std::optional<std::size_t> attacker = std::nullopt;
   /// It uses others' client ids. Then no old backup is put back under the hub: nobody can tell any
-  /// more what stood under the ids that it has lost (docs/decisions/0013-backups-of-a-hub.md).
+  /// more what stood under the ids that it has lost
+  /// (docs/internals/decisions/0013-recovery-after-a-restore.md).
   bool steals_ids = false;
   /// It sends back all that it hears.
   bool echoes = false;

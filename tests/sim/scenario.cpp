@@ -395,7 +395,8 @@ void Scenario::check_disk() {
     EXPECT_EQ((*doc->root("data", crdt::TypeKind::kMap))->to_json(), copy->get());
     EXPECT_EQ(doc->state_vector(), copy->live()->doc().state_vector());
     // Whoever may write can write something again. What the hub took and lost, whoever was refused
-    // something before it makes anew (docs/OFFLINE.md), and others bring back the first of it.
+    // something before it makes anew (docs/internals/write-path.md), and others bring back the
+    // first of it.
     const bool attacked = plan_.attacker && planned.may_write(*plan_.attacker);
     const bool made_anew = shared_.went_back && shared_.refusals > 0;
     if (!attacked && !made_anew && !oracle_.may_be_twice()) check_nothing_is_twice(copy->get());

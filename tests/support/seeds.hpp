@@ -1,4 +1,4 @@
-// The seeds of randomized tests, and the time they may take (docs/testing.md).
+// The seeds of randomized tests, and the time they may take (docs/internals/testing.md).
 #pragma once
 
 #include <gtest/gtest.h>

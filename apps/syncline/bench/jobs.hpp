@@ -45,7 +45,7 @@ std::span<const Job> object_jobs();
 std::span<const Job> access_jobs();
 std::span<const Job> crdt_benchmarks();
 
-/// All of them, in the order of docs/CLI.md.
+/// All of them, in the order of docs/reference/cli.md.
 const std::vector<Job>& jobs();
 /// nullptr where there is none of that name.
 const Job* find_job(std::string_view name);

@@ -13,8 +13,8 @@
 
 namespace syncline::json_lines {
 
-/// Why a request is not done; `code` is one of docs/ENGINE.md's error codes. Thrown by whatever
-/// meets the reason, turned into an answer by the session.
+/// Why a request is not done; `code` is one of docs/reference/engine.md's error codes. Thrown by
+/// whatever meets the reason, turned into an answer by the session.
 struct Refusal {
   const char* code;
   std::string message;

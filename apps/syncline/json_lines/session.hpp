@@ -1,5 +1,5 @@
 // The documents of one `syncline engine` process, and the answer to each line
-// (docs/ENGINE.md).
+// (docs/reference/engine.md).
 //
 // Thread: one.
 #pragma once

@@ -1,5 +1,5 @@
 // The bytes of the sync-api: one table of messages, read by the encoder, the decoder and the type
-// checker. docs/PROTOCOL.md says what the messages mean; tests/unit/bus/golden keeps this table and
+// checker. docs/reference/protocol.md says what the messages mean; tests/unit/bus/golden keeps this table and
 // the one in C++ equal.
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";

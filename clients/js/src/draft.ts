@@ -1,6 +1,6 @@
 // A transaction that is still open: what it has made and deleted, and how to take that back. Until it
 // ends Yjs has told nobody, and has neither merged nor collected anything
-// (docs/decisions/0019-javascript-judges-whole-transactions.md).
+// (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
 
 export const parentOf = (item: Y.Item): Y.AbstractType<any> => item.parent as Y.AbstractType<any>;

@@ -1,4 +1,4 @@
-// An object's access rules as one writer can read them (docs/ACCESS.md; the room's are src/access/verdict.cpp).
+// An object's access rules as one writer can read them (docs/guides/access.md; the room's are src/access/verdict.cpp).
 //
 // What only the room knows is supposed to be in the writer's favour: a rule that allows applies where
 // it may, one that denies where it must. However rules are combined, a no is then the room's no, too.

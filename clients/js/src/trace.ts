@@ -1,4 +1,4 @@
-// The steps a change takes, as the sequence chart of docs/ARCHITECTURE.md draws them.
+// The steps a change takes, as the sequence chart of docs/internals/architecture.md draws them.
 
 /** The participants, from the program to the hub. */
 export type Participant = "hyperty" | "object" | "syncer" | "bus";

@@ -1,5 +1,5 @@
-// The line protocol of `syncline engine` (docs/ENGINE.md): what is refused, and what a refusal
-// leaves. That answers are those of Yjs is what tests/conformance shows.
+// The line protocol of `syncline engine` (docs/reference/engine.md): what is refused, and what a
+// refusal leaves. That answers are those of Yjs is what tests/conformance shows.
 #include <gtest/gtest.h>
 
 #include <string>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes messages.json, the golden frames of the sync-api, from docs/PROTOCOL.md alone.
+"""Writes messages.json, the golden frames of the sync-api, from docs/reference/protocol.md alone.
 
 This is a second, independent encoder: when it and src/bus/codec.cpp disagree, one of them misreads the
 specification. Run it by hand after a change of the specification; tests only read messages.json.
