@@ -43,9 +43,9 @@ test("without a command the help goes to standard error", async () => {
 });
 
 test("unknown commands, options and missing arguments", async () => {
-  await refused(["frobnicate"], /no command frobnicate \(/);
-  await refused(["--frobnicate"], /no option --frobnicate/);
-  await refused(["lst"], /no command lst; did you mean ls\?/);
+  await refused(["frobnicate"], /unknown command frobnicate \(/);
+  await refused(["--frobnicate"], /unknown option --frobnicate/);
+  await refused(["lst"], /unknown command lst; did you mean ls\?/);
   await refused(["rm", "comm://a/b"], /did you mean delete\?/);
   await refused(["get", "comm://a/b", "--hlep"], /--hlep; did you mean --help\?/);
   await refused(["create", "comm://a/b", "--acess", "open"], /did you mean --access\?/);
