@@ -3,7 +3,7 @@
 
 #include "commands.hpp"
 #include "connection.hpp"
-#include "crdt/update.hpp"
+#include "crdt/update_stream.hpp"
 #include "encoding/json.hpp"
 #include "encoding/text_input.hpp"
 #include "forms.hpp"
@@ -37,7 +37,7 @@ Format format_of_content(const std::string& path, const Bytes& content) {
   if (encoding::parse_json_input(text_of(content)).ok()) return Format::kJson;
   // Format 2 begins with a 0, format 1 only where it holds nothing but deletions.
   const bool may_be_yjs2 = !content.empty() && content.front() == 0;
-  if (may_be_yjs2 && crdt::decode_update_v2(content).ok()) return Format::kYjs2;
+  if (may_be_yjs2 && crdt::convert_object_v2_to_v1(content).ok()) return Format::kYjs2;
   if (crdt::decode_update_v1(content).ok()) return Format::kYjs1;
   return format_of_file(path).value_or(Format::kJson);
 }
@@ -54,7 +54,7 @@ Value tree_of(const std::string& path, ByteView content) {
 /// A Yjs update in format 1, which hubs speak.
 Bytes update_of(const std::string& path, const Bytes& content, Format format) {
   Result<Bytes> update = content;
-  if (format == Format::kYjs2) update = crdt::convert_update_v2_to_v1(content);
+  if (format == Format::kYjs2) update = crdt::convert_object_v2_to_v1(content);
   if (update) {
     const auto decoded = crdt::decode_update_v1(*update);
     if (decoded) return std::move(update).value();
@@ -112,10 +112,12 @@ int run(const Import& arguments) {
     return kDone;
   }
   const Bytes update = update_of(arguments.file, content, *format);
-  ask_hub(arguments.caller, [&](Client& hub) {
-    hub.import(url, update, options);
-    warn_of_undefined_groups(hub, url, options.access);
-  });
+  ask_hub(arguments.caller,
+          [&](Client& hub) {
+            hub.import(url, update, options);
+            warn_of_undefined_groups(hub, url, options.access);
+          },
+          {.on_warning = [&url](const std::string& warning) { warn(url, {warning}); }});
   return kDone;
 }
 

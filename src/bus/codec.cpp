@@ -201,4 +201,16 @@ std::string_view name_of(const Body& body) {
       body);
 }
 
+std::vector<SharedBytes> cut_frame(SharedBytes frame, std::size_t piece_bytes) {
+  if (frame->size() <= piece_bytes) return {std::move(frame)};
+  std::vector<SharedBytes> pieces;
+  for (ByteView rest = *frame; !rest.empty();) {
+    const ByteView next = rest.first(std::min(rest.size(), piece_bytes));
+    rest = rest.subspan(next.size());
+    pieces.push_back(
+        share(encode(Piece{.last = rest.empty(), .bytes = Bytes(next.begin(), next.end())})));
+  }
+  return pieces;
+}
+
 }  // namespace syncline::bus

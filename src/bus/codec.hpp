@@ -10,7 +10,14 @@ namespace syncline::bus {
 inline constexpr std::uint64_t kProtocolVersion = 1;
 inline constexpr const char* kSubprotocol = "syncline.v1";
 
+/// The feature of a host that accepts a frame from a client as Piece messages.
+inline constexpr std::string_view kUploads = "uploads";
+
 Bytes encode(const Body& body);
+
+/// Returns `frame` as encoded Piece messages of `piece_bytes` each, or unchanged if it is no
+/// longer.
+std::vector<SharedBytes> cut_frame(SharedBytes frame, std::size_t piece_bytes);
 
 /// Reads one frame completely. kMalformed names the message and the offset. A type that is not
 /// known becomes Unknown.

@@ -5,7 +5,7 @@ syncline_layer(crdt SOURCES
   wire_write.cpp
   update.cpp
   update_merge.cpp
-  update_pieces.cpp
+  update_stream.cpp
   obfuscate.cpp
   text_difference.cpp
   tree.cpp
@@ -46,6 +46,8 @@ syncline_layer(crdt SOURCES
   inspect.cpp
   doc.cpp
   tree_texts.cpp
+  memory_estimate.cpp
+  pending_structs.cpp
   LINK lz4 zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

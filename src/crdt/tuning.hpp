@@ -8,9 +8,14 @@ namespace syncline::crdt::tuning {
 
 /// Structs in one update. More is kTooLarge: nobody's document needs them, an attacker's does.
 inline constexpr std::size_t kStructsMax = std::size_t{1} << 24;
-/// Bytes that one update may take up once decoded: its structs, their contents, and what shared
-/// types become in a document. More is kTooLarge.
+/// Bytes that one update may take once decoded: its structs, their contents, and what shared types
+/// become in a document. More is kTooLarge.
 inline constexpr std::uint64_t kDecodedBytesMax = std::uint64_t{1} << 30;
+/// A long update may take this multiple of its own size instead. The v1 state of a real document
+/// stays below it, so a large object can be decoded while a few hostile bytes cannot fill memory.
+inline constexpr std::uint64_t kDecodedBytesPerByte = 80;
+/// The upper bound of that allowance: kStructsMax structs and their contents.
+inline constexpr std::uint64_t kDecodedObjectBytesMax = std::uint64_t{6} << 30;
 /// What is kept of text, or of deleted units, between others of a list where a whole state is
 /// loaded. kStructsMax of them are kDecodedBytesMax; other structs count for what they are.
 inline constexpr std::uint64_t kBesideBytes = 64;

@@ -60,12 +60,6 @@ Result<UpdateMeta> parse_meta(ByteView bytes, UpdateFormat format) {
   return meta;
 }
 
-/// Yjs's convertUpdateFormat.
-Result<Bytes> convert(ByteView bytes, UpdateFormat from, UpdateFormat to) {
-  SYNCLINE_TRY_ASSIGN(flat, wire::read_update(bytes, from));
-  return wire::write_update(to, flat.structs, flat.deletes);
-}
-
 }  // namespace
 
 Result<Update> decode_update_v1(ByteView bytes) { return decode(bytes, UpdateFormat::kV1); }
@@ -79,14 +73,6 @@ Result<UpdateMeta> parse_update_meta_v1(ByteView update) {
 
 Result<UpdateMeta> parse_update_meta_v2(ByteView update) {
   return parse_meta(update, UpdateFormat::kV2);
-}
-
-Result<Bytes> convert_update_v1_to_v2(ByteView update) {
-  return convert(update, UpdateFormat::kV1, UpdateFormat::kV2);
-}
-
-Result<Bytes> convert_update_v2_to_v1(ByteView update) {
-  return convert(update, UpdateFormat::kV2, UpdateFormat::kV1);
 }
 
 Value json_value(const Content& content) {

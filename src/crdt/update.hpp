@@ -110,9 +110,6 @@ Result<Bytes> merge_updates_v2(std::span<const Bytes> updates);
 /// What of `update` a document at `since` lacks (Yjs's diffUpdate).
 Result<Bytes> diff_update_v1(ByteView update, const StateVector& since);
 Result<Bytes> diff_update_v2(ByteView update, const StateVector& since);
-/// The same as several updates of at most `bytes_max` bytes each, as far as single values and the
-/// deletions (the last) are no larger: to be applied in this order, none needs a later one.
-Result<std::vector<Bytes>> cut_update_v1(ByteView update, std::size_t bytes_max);
 /// The same update in the other format (Yjs's convertUpdateFormat). What embeds and formats say
 /// becomes a value, or JSON text, which cannot say all that a value can.
 Result<Bytes> convert_update_v1_to_v2(ByteView update);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <algorithm>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,14 @@ namespace syncline::crdt::wire {
 
 /// A rough size of a decoded value. Depth is bounded by Reader::any.
 std::uint64_t decoded_bytes(const Value& value);
+
+/// Returns how many bytes `update` may take once it is decoded.
+inline std::uint64_t decoded_bytes_max(ByteView update, Bounds bounds) {
+  if (bounds == Bounds::kOwn) return std::numeric_limits<std::uint64_t>::max();
+  if (bounds == Bounds::kObject) return tuning::kDecodedObjectBytesMax;
+  return std::clamp(update.size() * tuning::kDecodedBytesPerByte, tuning::kDecodedBytesMax,
+                    tuning::kDecodedObjectBytesMax);
+}
 
 /// Text, or units that came deleted, between others of a list: what nearly all structs are.
 struct Beside {
@@ -49,7 +58,7 @@ template <typename Decoder, typename Taker>
 class UpdateReader {
  public:
   UpdateReader(ByteView bytes, Bounds bounds, Taker& taker)
-      : in_(bytes), taker_(taker), bounded_(bounds == Bounds::kWorld) {}
+      : in_(bytes), taker_(taker), limit_(decoded_bytes_max(bytes, bounds)) {}
 
   Result<void> read() {
     for (std::uint64_t left = reader_.var_uint(); left > 0 && going(); --left) read_section();
@@ -57,10 +66,9 @@ class UpdateReader {
       read_deletes();
     }
     if (too_large_) {
-      return Error(Code::kTooLarge,
-                   "the update is too large: more than 2^24 structs or 1 GiB "
-                   "decoded, at byte " +
-                       std::to_string(reader_.position()));
+      return Error(Code::kTooLarge, "the update is too large: more than 2^24 structs or " +
+                                        std::to_string(limit_ >> 20) + " MiB decoded, at byte " +
+                                        std::to_string(reader_.position()));
     }
     if (!reader_.failed() && !reader_.at_end()) reader_.fail("bytes after the end of the update");
     if (reader_.failed()) return reader_.error();
@@ -77,16 +85,16 @@ class UpdateReader {
 
   void spend(std::uint64_t bytes) {
     spent_ += bytes;
-    if (bounded_ && spent_ > tuning::kDecodedBytesMax) too_large_ = true;
+    if (spent_ > limit_) too_large_ = true;
   }
 
   void read_section() {
     std::uint64_t left = reader_.var_uint();
     // Refused at once: whoever claims more either cannot keep it or means to fill our memory.
     if (!in_.may_hold(left)) return reader_.fail("a section claims more structs than it has bytes");
-    if (bounded_ &&
+    if (limit_ <= tuning::kDecodedObjectBytesMax &&
         left > std::min<std::uint64_t>(tuning::kStructsMax - structs_,
-                                       (tuning::kDecodedBytesMax - spent_) / kLeastBytes)) {
+                                       (limit_ - spent_) / kLeastBytes)) {
       too_large_ = true;
       return;
     }
@@ -303,7 +311,7 @@ class UpdateReader {
   Taker& taker_;
   std::uint64_t structs_ = 0;
   std::uint64_t spent_ = 0;
-  bool bounded_ = true;
+  const std::uint64_t limit_;
   bool too_large_ = false;
 };
 

@@ -32,8 +32,12 @@ std::vector<Struct> diff_structs(std::vector<Struct> structs, const StateVector&
 /// Several updates' structs as those of one (the structs of Yjs's mergeUpdates).
 std::vector<Struct> merge_structs(std::vector<std::vector<Struct>> updates);
 
-/// Bytes from the world are bounded (tuning.hpp); what the engine wrote itself is not.
-enum class Bounds { kWorld, kOwn };
+/// How much an update may hold once it is decoded (tuning.hpp).
+enum class Bounds {
+  kWorld,   ///< untrusted input: in proportion to its size
+  kObject,  ///< as much as the largest object holds
+  kOwn,     ///< no limit: the engine wrote it
+};
 
 /// Decodes and bounds; see decode_update_v1.
 Result<FlatUpdate> read_update(ByteView bytes, UpdateFormat format, Bounds bounds = Bounds::kWorld);

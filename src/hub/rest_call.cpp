@@ -35,12 +35,16 @@ void RestCall::start() {
 sync::Syncer& RestCall::syncer() {
   if (syncer_) return *syncer_;
   const auto on_refused = [this](const std::string&, const Error& error) { rejected_ = error; };
+  const auto on_warning = [this](const std::string& warning) {
+    warnings_ = RestWarnings(request_.url);
+    warnings_.add(warning);
+  };
   return syncer_.emplace(
       ports_.executor, ports_.clock, ports_.random, ports_.connector,
       sync::Syncer::Options{
           .link = {.url = {}, .identity = caller().identity, .token = caller_.claim.token},
           .wait_for_host = false,
-          .hooks = {.on_refused = on_refused}});
+          .hooks = {.on_refused = on_refused, .on_warning = on_warning}});
 }
 
 void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,

@@ -61,17 +61,6 @@ Response created(const RestRequest& request, const std::string& url) {
   return response;
 }
 
-/// Answers once all parts of a large object have arrived. If one is rejected, removes the object,
-/// so that a retry does not find the URL taken.
-void finish_creation(RestCall& call, const RestRequest& request, const std::string& url) {
-  call.syncer().flush([&call, &request, url](const Result<void>& result) {
-    if (call.answered()) return;
-    const std::optional<Error> error = call.failure(result);
-    if (!error) return call.answer(created(request, url));
-    call.syncer().remove(url, [&call, error](const Result<void>&) { call.fail(*error); });
-  });
-}
-
 // ---- objects ------------------------------------------------------------------------------------
 
 Result<void> list(RestCall& call, const RestRequest& request) {
@@ -118,7 +107,7 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   warnings.check_schema(options.schema);
   call.warn(std::move(warnings));
   const auto on_created = [&call, &request, url](const Result<Object>& object) {
-    if (object.ok()) return finish_creation(call, request, url);
+    if (object.ok()) return call.answer(created(request, url));
     const Error& error = object.error();
     if (!request.precondition || error.reason() != "exists") return call.fail(error);
     call.fail({Code::kConflict, bus::kPreconditionFailed,
@@ -292,7 +281,7 @@ Result<void> import(RestCall& call, const RestRequest& request) {
   call.syncer().create_from(request.url, update, {.access = request.query("access", "owner")},
                             [&call, &request, update](const Result<Object>& object) {
                               if (call.answered()) return;
-                              if (object.ok()) return finish_creation(call, request, request.url);
+                              if (object.ok()) return call.answer(created(request, request.url));
                               call.syncer().subscribe_existing(
                                   request.url, object.error(),
                                   call.then<Object>([&call, &request, update](const Object&) {

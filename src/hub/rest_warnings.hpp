@@ -22,6 +22,7 @@ class RestWarnings {
   void check_rules(const Value& rules, std::string_view body, std::string_view member,
                    const access::Policy* policy);
   void check_schema(const Value& source);
+  void add(std::string warning) { others_.push_back(std::move(warning)); }
 
   /// If `response` is a success, adds the warnings to its headers and to the JSON body of a 201.
   /// Also logs those that the room does not find itself.

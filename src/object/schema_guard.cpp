@@ -116,8 +116,7 @@ std::unique_ptr<crdt::Doc> SchemaGuard::restored(crdt::ClientId client) {
   auto doc = std::make_unique<crdt::Doc>(
       crdt::DocOptions{.client = client, .cleanup = doc_->options().cleanup});
   doc->load_own_state(base_);
-  for (const SharedBytes& update : since_)
-    SYNCLINE_CHECK(doc->apply_update_v1(*update).ok(), "an update that was applied is read again");
+  for (const SharedBytes& update : since_) doc->load_own_state(*update);
   restored_ = doc.get();
   return doc;
 }

@@ -22,11 +22,11 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
   return std::visit(
       [](const auto& body) -> Question {
         using M = std::decay_t<decltype(body)>;
-        // Leaving, saying no, hearing it and saying how much one can take need no right; creating
-        // what exists is answered by the room with a conflict.
+        // Leaving, declining, flow control and a new token need no right; creating what exists is
+        // answered by the room with a conflict.
         if constexpr (std::is_same_v<M, bus::Create> || std::is_same_v<M, bus::Unsubscribe> ||
                       std::is_same_v<M, bus::Decline> || std::is_same_v<M, bus::Heard> ||
-                      std::is_same_v<M, bus::Flow>)
+                      std::is_same_v<M, bus::Flow> || std::is_same_v<M, bus::Hello>)
           return {.free = true};
         else if constexpr (std::is_same_v<M, bus::TakeOver>)
           return {.offered = true};
@@ -35,7 +35,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
         else if constexpr (std::is_same_v<M, bus::Invite>)
           return {.action = Action::kInvite};
         else if constexpr (std::is_same_v<M, bus::Subscribe> || std::is_same_v<M, bus::Update> ||
-                           std::is_same_v<M, bus::HandleActions> || std::is_same_v<M, bus::Answer>)
+                           std::is_same_v<M, bus::HandleActions> ||
+                           std::is_same_v<M, bus::Answer> || std::is_same_v<M, bus::Lacks>)
           return {.action = Action::kSubscribe};
         else if constexpr (std::is_same_v<M, bus::Presence>)
           return {.action = Action::kPresence};

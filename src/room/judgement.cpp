@@ -385,8 +385,8 @@ std::optional<Judgement> judge_ids(const crdt::Update& update, const crdt::Doc& 
       continue;
     }
     ids.adds = true;
-    if (free && !writer.relayed && !access::is_anonymous(writer.identity))
-      ids.held.push_back(client);
+    const bool relayed = writer.relayed || writer.own_id.value_or(client) != client;
+    if (free && !relayed && !access::is_anonymous(writer.identity)) ids.held.push_back(client);
   }
   return std::nullopt;
 }
@@ -418,6 +418,10 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   if (tells_cut && !ids.adds) return taken_client_id(ids.cut.front(), writer.identity);
   crdt::Update cut;
   for (const crdt::ClientId client : ids.cut) cut.structs.insert(update.structs.extract(client));
+  // Without the structs that replace them, these values would leave their keys empty.
+  if (writer.plain && !cut.structs.empty())
+    update.deletes =
+        difference(update.deletes, kept_of(update.deletes, replaced_by(cut, doc), doc));
   if (!ids.adds && update.deletes.empty() && head.refused.empty())
     return just(Outcome::kNothingNew);
   if (const crdt::StateVector unmet = doc.unmet(update); !unmet.empty()) {

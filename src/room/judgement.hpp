@@ -33,6 +33,8 @@ struct Writer {
   bool plain = false;
   /// Client ids under which others are here, who bring what is theirs. Null: none.
   const std::set<crdt::ClientId>* others = nullptr;
+  /// A Yjs client's own client id, if known. It does not come to hold the other ids that it relays.
+  std::optional<crdt::ClientId> own_id = {};
 };
 
 /// What becomes of an update.

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -80,8 +81,10 @@ struct Member {
   std::size_t parked_bytes = 0;
   /// A plain client was asked for what these lack. All that came before its answer is in that.
   bool asked = false;
-  /// Its last answer did not fit into the object.
-  bool left_out = false;
+  /// The bytes that its last answer would have added, if that did not fit into the object.
+  std::optional<std::size_t> left_out_bytes;
+  /// It subscribed with a document that had content.
+  bool had_content = false;
 };
 
 }  // namespace syncline::room

@@ -75,10 +75,7 @@ Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
 
 }  // namespace
 
-// Those from 2^52 on are marks of the JavaScript client (incarnation.ts).
-crdt::ClientId draw_client_id(Random& random) {
-  return random.next() & (encoding::kMaxSafeInteger >> 1);
-}
+crdt::ClientId draw_client_id(Random& random) { return static_cast<std::uint32_t>(random.next()); }
 
 std::string draw_incarnation(Random& random) {
   constexpr char kDigits[] = "0123456789abcdef";

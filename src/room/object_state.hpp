@@ -15,7 +15,7 @@
 
 namespace syncline::room {
 
-/// A client id for structs made in this process: below 2^53.
+/// Returns a random client id. It has 32 bits, as in Yjs 13: yrs before 0.26 truncates wider ones.
 crdt::ClientId draw_client_id(Random& random);
 /// 64 bits as text.
 std::string draw_incarnation(Random& random);
@@ -48,6 +48,8 @@ struct ObjectState {
   /// The storage knows the object (a plain client's empty room is first stored with its first
   /// update).
   bool stored = false;
+  /// Only Yjs clients that may not write have opened it. They wait in it for the first writer.
+  bool placeholder = false;
 
   bool fold_due() const;
   /// Holds the document to the head's schema from here on, if there is one. kMalformed where the

@@ -17,7 +17,10 @@ Result<std::vector<PresenceState>> decode_presence(ByteView bytes) {
     state.client = reader.var_uint();
     state.clock = reader.var_uint();
     state.json = reader.var_string();
-    if (state.json.size() > kPresenceStateBytes) reader.fail("a state is longer than the limit");
+    if (state.json.size() > kPresenceStateBytes)
+      return Error(Code::kMalformed, "presence: a state of " + std::to_string(state.json.size()) +
+                                         " bytes exceeds the limit of " +
+                                         std::to_string(kPresenceStateBytes));
     if (!reader.failed() && !encoding::parse_json(state.json).ok())
       reader.fail("a state is no JSON");
     out.push_back(std::move(state));
@@ -59,52 +62,96 @@ void Presence::release(const Entry& entry) {
   if (--found->second.states == 0) shares_.erase(found);
 }
 
-std::vector<PresenceState> Presence::receive(const std::string& session,
-                                             const std::string& identity,
-                                             std::span<const PresenceState> states, Duration now) {
-  std::vector<PresenceState> changed;
-  if (states.empty()) return changed;
+Presence::Received Presence::receive(const std::string& session, const std::string& identity,
+                                     std::span<const PresenceState> states, Duration now,
+                                     Returning returning) {
+  Received out;
+  if (states.empty()) return out;
   const auto first = states.size() == 1 ? std::optional(states.front().client) : std::nullopt;
-  const std::optional<crdt::ClientId> mine = own_.try_emplace(session, first).first->second;
-  for (const PresenceState& state : states) {
-    const bool own = state.client == mine && first_to_show(state.client, identity);
-    const Entry next{state.clock, state.json, session, identity, own, now};
-    const auto found = entries_.find(state.client);
-    if (found == entries_.end()) {
-      if (is_of_another(state.client, identity)) continue;
-      const auto old = left_.find(state.client);
-      if (old != left_.end() && state.clock <= old->second) continue;
-      if (state.is_null() || entries_.size() >= kPresenceEntries) continue;
-      if (!fits(session, state.json.size())) continue;
-      left_.erase(state.client);
-      hold(next);
-      entries_[state.client] = next;
-      changed.push_back(state);
-      continue;
+  const auto [mine, first_frame] = own_.try_emplace(session, first);
+  for (PresenceState state : states) {
+    const bool own = state.client == mine->second && first_to_show(state.client, identity);
+    bool raise = false;
+    std::optional<Left> seen;
+    if (own && first_frame && returning != Returning::kNo) {
+      seen = last_seen(state.client, now);
+      raise = seen ? state.clock == seen->clock : returning == Returning::kLikely;
+    } else if (const auto found = entries_.find(state.client); own && found != entries_.end()) {
+      // The owner changed its state before it learned of the raised clock.
+      const Entry& entry = found->second;
+      raise = entry.raised && entry.session == session && entry.clock == state.clock &&
+              entry.json != state.json;
     }
-    Entry& entry = found->second;
-    const bool held = entry.session == session;
-    const bool claimed = next.own && !entry.own;
-    const bool newer = state.clock > entry.clock;
-    const bool ends = held && state.clock == entry.clock && state.is_null();
-    if (!newer && !ends && !claimed) continue;
-    if (!held && !claimed && entry.identity != identity) continue;
-    release(entry);
-    if (state.is_null()) {
-      remember_left(state.client, state.clock);
-      entries_.erase(found);
-    } else {
-      const bool taken = fits(session, state.json.size());
-      if (taken) entry = next;
-      hold(entry);
-      if (!taken) continue;
-    }
-    changed.push_back(state);
+    raise = raise && !state.is_null() && state.clock > 0 && state.clock < kRaisedClockMax;
+    state.clock += raise ? 1 : 0;
+    out.raised = out.raised || raise;
+    take(state, {state.clock, state.json, session, identity, own, now, raise}, out);
+    if (seen) raise_known(state.client, seen->at, now, out);
   }
-  return changed;
+  return out;
 }
 
-std::vector<PresenceState> Presence::leave(const std::string& session) {
+void Presence::take(const PresenceState& state, const Entry& next, Received& out) {
+  const auto found = entries_.find(state.client);
+  if (found == entries_.end()) {
+    if (is_of_another(state.client, next.identity)) return;
+    const auto old = left_.find(state.client);
+    if (state.is_null() || (old != left_.end() && state.clock <= old->second.clock)) return;
+    if (entries_.size() >= kPresenceEntries || !fits(next.session, state.json.size())) {
+      out.over_limit = true;
+      return;
+    }
+    left_.erase(state.client);
+    hold(next);
+    entries_[state.client] = next;
+    return out.changed.push_back(state);
+  }
+  Entry& entry = found->second;
+  const bool held = entry.session == next.session;
+  const bool claimed = next.own && !entry.own;
+  const bool newer = state.clock > entry.clock;
+  const bool ends = held && state.clock == entry.clock && state.is_null();
+  if (!newer && !ends && !claimed) return;
+  if (!held && !claimed && entry.identity != next.identity) return;
+  release(entry);
+  if (state.is_null()) {
+    remember_left(state.client, {state.clock, next.since});
+    entries_.erase(found);
+  } else {
+    const bool taken = fits(next.session, state.json.size());
+    if (taken) entry = next;
+    hold(entry);
+    out.over_limit = out.over_limit || !taken;
+    if (!taken) return;
+  }
+  out.changed.push_back(state);
+}
+
+std::optional<Presence::Left> Presence::last_seen(crdt::ClientId client, Duration now) const {
+  if (const auto old = left_.find(client); old != left_.end()) return old->second;
+  // The room has not noticed yet that the client's last connection is dead.
+  const auto found = entries_.find(client);
+  if (found != entries_.end() && found->second.own) return Left{found->second.clock, now};
+  return std::nullopt;
+}
+
+void Presence::raise_known(crdt::ClientId client, Duration seen, Duration now, Received& out) {
+  for (auto& [other, entry] : entries_) {
+    const bool known = entry.since <= seen && now - entry.since < kPresenceFor;
+    if (other == client || !entry.own || !known || entry.clock >= kRaisedClockMax) continue;
+    ++entry.clock;
+    entry.since = now;
+    entry.raised = out.raised = true;
+    out.changed.push_back({other, entry.clock, entry.json});
+  }
+}
+
+std::optional<crdt::ClientId> Presence::own_id(const std::string& session) const {
+  const auto found = own_.find(session);
+  return found == own_.end() ? std::nullopt : found->second;
+}
+
+std::vector<PresenceState> Presence::leave(const std::string& session, Duration now) {
   std::vector<PresenceState> changed;
   own_.erase(session);
   for (auto entry = entries_.begin(); entry != entries_.end();) {
@@ -113,7 +160,7 @@ std::vector<PresenceState> Presence::leave(const std::string& session) {
       continue;
     }
     changed.push_back({entry->first, entry->second.clock, "null"});
-    remember_left(entry->first, entry->second.clock);
+    remember_left(entry->first, {entry->second.clock, now});
     release(entry->second);
     entry = entries_.erase(entry);
   }
@@ -148,8 +195,8 @@ bool Presence::is_of_another(crdt::ClientId client, const std::string& identity)
   return first != nullptr && *first != identity && !access::is_anonymous(*first);
 }
 
-void Presence::remember_left(crdt::ClientId client, std::uint64_t clock) {
-  left_[client] = clock;
+void Presence::remember_left(crdt::ClientId client, Left left) {
+  left_[client] = left;
   if (left_.size() > kPresenceEntries) left_.erase(left_.begin());
 }
 

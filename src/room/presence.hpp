@@ -38,16 +38,39 @@ Bytes encode_presence(std::span<const PresenceState> states);
 /// The states of one room. Value type.
 class Presence {
  public:
-  /// Takes a frame of a session; returns what changed, for the others. A clock that is not larger
+  /// Whether a session may be a Yjs provider that has reconnected.
+  enum class Returning {
+    kNo,       ///< a sync-api client, which raises its own clock
+    kIfKnown,  ///< it is, if the room knows its client id
+    kLikely,   ///< it came with content; the room may have been restarted since
+  };
+  struct Received {
+    /// The states that changed, for the other sessions.
+    std::vector<PresenceState> changed;
+    /// The room raised some of their clocks itself, so the sender has to get them too.
+    bool raised = false;
+    /// A state was left out because the session or the room holds too much.
+    bool over_limit = false;
+  };
+
+  /// Takes a frame of a session. A clock that is not larger
   /// changes nothing, but for the owner's null. A state that a session of another identity holds
   /// stays, unless that one only relayed it and it is the new one's own; one of the same identity
   /// changes hands. Nobody else shows a state in the place of somebody who is away. What is more
   /// than a session or a room may hold is dropped.
-  std::vector<PresenceState> receive(const std::string& session, const std::string& identity,
-                                     std::span<const PresenceState> states, Duration now);
+  ///
+  /// After a reconnect, Yjs clients ignore every state whose clock they have seen, although they
+  /// have removed it. So the room raises those clocks by one: that of a `returning` session's own
+  /// state, and those of the states that it knew. An owner adopts its raised clock.
+  Received receive(const std::string& session, const std::string& identity,
+                   std::span<const PresenceState> states, Duration now,
+                   Returning returning = Returning::kNo);
 
   /// Removes what a session holds; returns the removals, for the others.
-  std::vector<PresenceState> leave(const std::string& session);
+  std::vector<PresenceState> leave(const std::string& session, Duration now);
+
+  /// The client id under which a session shows its own state; nullopt if it has shown none.
+  std::optional<crdt::ClientId> own_id(const std::string& session) const;
 
   /// Who shows a state of their own under a client id; null: nobody.
   const std::string* identity_of(crdt::ClientId client) const;
@@ -66,6 +89,12 @@ class Presence {
     std::string identity;
     bool own = false;  ///< and not relayed
     Duration since{0};
+    /// The room raised `clock`; the owner may use the same one for its next state.
+    bool raised = false;
+  };
+  struct Left {
+    std::uint64_t clock = 0;
+    Duration at{0};
   };
   /// What a session holds.
   struct Share {
@@ -83,7 +112,7 @@ class Presence {
   std::map<std::string, std::optional<crdt::ClientId>> own_;
   std::size_t json_bytes_ = 0;  ///< of all entries
   /// Clocks of those that left: what others echo of them later is old.
-  std::map<crdt::ClientId, std::uint64_t> left_;
+  std::map<crdt::ClientId, Left> left_;
 
   /// Who was the first to show a state of their own under a client id. It stays theirs when they
   /// leave: others would stop them from writing when they come back, or speak in their name.
@@ -91,7 +120,13 @@ class Presence {
 
   bool first_to_show(crdt::ClientId client, const std::string& identity);
   bool is_of_another(crdt::ClientId client, const std::string& identity) const;
-  void remember_left(crdt::ClientId client, std::uint64_t clock);
+  void remember_left(crdt::ClientId client, Left left);
+  /// When and with which clock the owner of `client` was last connected; nullopt if it is unknown.
+  std::optional<Left> last_seen(crdt::ClientId client, Duration now) const;
+  /// Replaces the entry of `state` by `next`, if the rules of receive() allow that.
+  void take(const PresenceState& state, const Entry& next, Received& out);
+  /// Raises the clocks of the states that have not changed since `seen`, except that of `client`.
+  void raise_known(crdt::ClientId client, Duration seen, Duration now, Received& out);
 };
 
 }  // namespace syncline::room

@@ -35,6 +35,10 @@ void Room::receive(bus::Message message) {
   // It is for whatever takes this object's place once its end is stored.
   if (life_ == Life::kDeleted && std::holds_alternative<bus::Create>(message.body))
     return outputs_.push(std::move(message));
+  if (state_.placeholder && !state_.stored) {
+    if (!message.plain) return answer_as_missing(std::move(message));
+    state_.placeholder = access::role_on(message.token.get(), url()) < access::Role::kWriter;
+  }
   if (!outputs_.stored())
     if (const Result<void> passed = gate_.ask(message); !passed.ok())
       return refuse(message, passed.error(), gate_.rule(message));
@@ -45,6 +49,17 @@ void Room::receive(bus::Message message) {
   refuse(message,
          failed ? Error(Code::kUnavailable, "storage", url() + " could not be stored; try again")
                 : Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+}
+
+void Room::answer_as_missing(bus::Message message) {
+  if (!std::holds_alternative<bus::Create>(message.body)) {
+    if (bus::request_of(message.body) != 0) refuse(message, missing(url()));
+    return;
+  }
+  // The readers reconnect, and are then judged by the new object's rules.
+  end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "created"});
+  events_.on_replaced(*this);
+  outbox_.push_back(std::move(message));
 }
 
 void Room::dispatch(const bus::Message& message) {
@@ -98,6 +113,10 @@ void Room::dispatch(const bus::Message& message) {
           create_again(message, body);
         else if constexpr (std::is_same_v<M, bus::Flow>)
           flow(message, body);
+        else if constexpr (std::is_same_v<M, bus::Hello>)
+          renew_token(message);
+        else if constexpr (std::is_same_v<M, bus::Lacks>)
+          say(message.from, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
         else
           SYNCLINE_CHECK(false, "the gate lets only messages to rooms pass");
       },
@@ -113,8 +132,9 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
   // Whose client ids a first state has is open: an imported one was written by others, who go on.
   Bytes first;
   if (initial) {
-    const auto violation = apply(*initial, first);
-    SYNCLINE_CHECK(!violation, "a first state was judged before");
+    first = state_.doc->apply(*initial, {}, crdt::Relay::kYes).update;
+    // judge_creation() has checked it against the schema.
+    if (state_.guard) state_.guard->watch(*state_.doc);
   }
   if (!first.empty()) {
     share_rights(rooms_of_subdocuments(*initial, url(), message.token.get()),
@@ -191,9 +211,10 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
     announce_over(message.identity, bus::Invitation{.url = url()});
   }
   if (!request.live) return say(message.from, std::move(answer));
-  const MemberId id = join(message).id;
+  Member& member = join(message);
+  member.had_content = !theirs.empty();
   say(message.from, std::move(answer));
-  activate(message.from, id, state_.seq);
+  activate(message.from, member.id, state_.seq);
 }
 
 void Room::unsubscribe(const bus::Message& message, const bus::Unsubscribe& request) {
@@ -224,7 +245,7 @@ void Room::leave(const bus::Address& session) {
   sessions_.erase(id);
   members_.erase(found);
   if (handlers_.erase(id) != 0) give_up_questions(id);
-  const std::vector<PresenceState> gone = presence_.leave(session);
+  const std::vector<PresenceState> gone = presence_.leave(session, ports_.clock.now());
   if (gone.empty()) return;
   relay(session, bus::Presence{.awareness = share(encode_presence(gone))});
 }
@@ -258,13 +279,25 @@ void Room::flow(const bus::Message& message, const bus::Flow& request) {
 // ---- what is relayed and never stored -----------------------------------------------------------
 
 void Room::presence(const bus::Message& message, const bus::Presence& frame) {
-  if (find(message.from) == nullptr || !frame.awareness) return;
+  const Member* const member = find(message.from);
+  if (member == nullptr) return;
+  // A frame without content is a Yjs client's query.
+  if (!frame.awareness) return member->congested ? void() : send_presence(*member);
   const Result<std::vector<PresenceState>> states = decode_presence(*frame.awareness);
   if (!states.ok()) return refuse(message, states.error());
-  const std::vector<PresenceState> changed =
-      presence_.receive(message.from, message.identity, *states, ports_.clock.now());
-  if (!changed.empty())
-    relay(message.from, bus::Presence{.awareness = share(encode_presence(changed))});
+  using Returning = Presence::Returning;
+  const Returning returning = !member->plain        ? Returning::kNo
+                              : member->had_content ? Returning::kLikely
+                                                    : Returning::kIfKnown;
+  const Presence::Received received =
+      presence_.receive(message.from, message.identity, *states, ports_.clock.now(), returning);
+  if (!received.changed.empty())
+    relay(received.raised ? bus::Address() : message.from,
+          bus::Presence{.awareness = share(encode_presence(received.changed))});
+  if (received.over_limit)
+    refuse(message,
+           Error(Code::kTooLarge, "presence: a state was left out because this connection or " +
+                                      url() + " holds too many, or too large ones"));
 }
 
 void Room::event(const bus::Message& message, const bus::Event& event) {

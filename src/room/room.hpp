@@ -17,6 +17,8 @@
 #include <vector>
 
 #include "bus/bus.hpp"
+#include "room/backlog.hpp"
+#include "room/capacity.hpp"
 #include "room/counters.hpp"
 #include "room/gate.hpp"
 #include "room/invitations.hpp"
@@ -44,6 +46,8 @@ struct Ports {
   const access::Policy* policy = nullptr;
   /// What an object may take in memory. Past it what adds to it is refused with 413 "object_full".
   std::size_t object_bytes = kObjectBytesMost;
+  /// Shared, because the storage may call back after the rooms are gone.
+  std::shared_ptr<Backlog> backlog = std::make_shared<Backlog>();
 };
 
 /// Hears of a room's life. None of these may destroy the room before it returns.
@@ -56,6 +60,8 @@ class RoomEvents {
   virtual void on_failed(Room& room, const Error& error) = 0;
   /// The object was deleted, durably. Everybody was told.
   virtual void on_deleted(Room& room) = 0;
+  /// A placeholder (ObjectState::placeholder) gives way to an object that is being created.
+  virtual void on_replaced(Room& room) = 0;
   /// Someone was invited, offered the object, or said no to, durably.
   virtual void on_notice(const std::string& identity, const Notice& notice) = 0;
   /// What someone was asked or told is over, durably.
@@ -132,6 +138,8 @@ class Room : public std::enable_shared_from_this<Room> {
 
   // Requests and fan-in (room.cpp).
   void dispatch(const bus::Message& message);
+  /// Handles a sync-api request to a placeholder, which for its sender is no object.
+  void answer_as_missing(bus::Message message);
   void subscribe(const bus::Message& message, const bus::Subscribe& subscribe);
   void unsubscribe(const bus::Message& message, const bus::Unsubscribe& unsubscribe);
   void presence(const bus::Message& message, const bus::Presence& frame);
@@ -197,6 +205,8 @@ class Room : public std::enable_shared_from_this<Room> {
   access::Circumstances circumstances() const;
   access::WriteVerdict write_verdict(const std::string& identity, const access::Token* token) const;
   bool may(access::Action action, const std::string& identity, const access::Token* token) const;
+  /// Gives a member the rights of the token that `message` carries.
+  void renew_token(const bus::Message& message);
   /// Time alone may have changed it.
   void renew_verdict(Member& member);
   /// Whoever sent the message gave other rights here: they hold for members and subdocuments.
@@ -242,8 +252,6 @@ class Room : public std::enable_shared_from_this<Room> {
   /// Applies; `relay` is what others are sent. A violation of the schema: nothing was applied.
   std::optional<schema::Violation> apply(crdt::Update update, Bytes& relay);
   std::optional<schema::Violation> take_back_violation();
-  /// Whether it takes as much memory as an object may.
-  bool is_full();
   void tell_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void refuse(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void park(Member& member, Parked parked);
@@ -309,10 +317,7 @@ class Room : public std::enable_shared_from_this<Room> {
   std::uint64_t released_epoch_ = 0;
   bool deliver_due_ = false;
   bool flush_posted_ = false;
-  /// What the document takes in memory, and how many bytes of updates came since that was looked
-  /// at.
-  std::optional<std::size_t> weight_;
-  std::size_t unweighed_ = 0;
+  Capacity capacity_{ports_.object_bytes};
   /// The size of the state as an update, and where that was.
   std::size_t measured_bytes_ = 0;
   std::optional<bus::Position> measured_at_;

@@ -59,6 +59,14 @@ void Room::policy_changed() {
   if (life_ == Life::kOpen) renew_rights();
 }
 
+void Room::renew_token(const bus::Message& message) {
+  Member* const member = find(message.from);
+  if (member == nullptr || !member->token || !message.token) return;
+  const bool same_grants = *member->token == *message.token;
+  member->token = message.token;
+  if (!same_grants) renew_rights();
+}
+
 void Room::rights_changed(const bus::Message& message) {
   heritage_.reset();
   renew_rights();

@@ -31,20 +31,6 @@ bus::UpdateRefused gap(const std::string& and_more = {}) {
   return out;
 }
 
-Error object_full(const std::string& url, std::size_t bytes) {
-  return {Code::kTooLarge, "object_full",
-          url + " takes the " + std::to_string(bytes) +
-              " bytes of memory that an object may: delete something first"};
-}
-
-/// Whether it has units that are not there yet.
-bool adds(const crdt::Update& update, const crdt::StateVector& before) {
-  return std::ranges::any_of(update.structs, [&](const auto& section) {
-    const crdt::Struct& last = section.second.back();
-    return last.id.clock + last.length > before.get(section.first);
-  });
-}
-
 /// New units that came as nothing: their author may hold what they were, and clocks do not tell.
 crdt::IdSet collected(const crdt::Update& update, const crdt::StateVector& before) {
   crdt::IdSet units;
@@ -106,13 +92,15 @@ std::set<crdt::ClientId> Room::reserve_shown_ids(const crdt::Update& update, con
 Judgement Room::judge_from(Member& member, bool relayed, crdt::Update update) {
   renew_verdict(member);
   const std::set<crdt::ClientId> others = reserve_shown_ids(update, member);
-  return judge(std::move(update), *state_.doc, state_.head, state_.authorship,
-               {.identity = member.identity,
-                .verdict = member.verdict,
-                .token = member.token.get(),
-                .relayed = relayed,
-                .plain = member.plain,
-                .others = &others});
+  return judge(
+      std::move(update), *state_.doc, state_.head, state_.authorship,
+      {.identity = member.identity,
+       .verdict = member.verdict,
+       .token = member.token.get(),
+       .relayed = relayed,
+       .plain = member.plain,
+       .others = &others,
+       .own_id = member.plain && !relayed ? presence_.own_id(member.session) : std::nullopt});
 }
 
 void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement judgement) {
@@ -137,13 +125,12 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
   Brought brought = brought_by(member, relayed, judgement.update);
   Bytes relay;
   std::optional<bus::UpdateRefused> whole;
-  bool fits = !adds(judgement.update, brought.before) || !is_full();
-  if (!fits && member.plain && relayed) {
-    take_deletions(member, judgement.update);
-    fits = !is_full();
-    member.left_out = !fits;
+  std::optional<std::size_t> excess = capacity_.reserve(*state_.doc, judgement.update);
+  if (member.plain && relayed) {
+    if (excess) take_deletions(member, judgement.update);
+    member.left_out_bytes = excess;
   }
-  if (!fits) {
+  if (excess) {
     whole = refusal_for(object_full(url(), ports_.object_bytes));
   } else if (const auto violation = apply(std::move(judgement.update), relay)) {
     whole = refusal_for(violation->error(url()));
@@ -157,7 +144,7 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
   }
   const bool changed = !relay.empty();
   log_taken(member, judgement, std::move(brought), std::move(relay));
-  SYNCLINE_CHECK(changed || !head_changed_, "what is new about the head came with something new");
+  if (head_changed_) log_head(member.identity);
   if (judgement.refusal) tell_refusal(member, sequence, std::move(*judgement.refusal));
   outputs_.push(ChangeOutput{changed ? state_.seq : 0, member.id, sequence});
 }
@@ -201,10 +188,11 @@ void Room::log_gone(const crdt::IdSet& gone, const std::string& author) {
 /// wrote in turns gets it back from both, and each part builds on one of the other. All of it is
 /// judged again, and answered, when the rest can come. False: nothing was taken.
 bool Room::take_ahead(Member& member, crdt::Update ready) {
-  if ((ready.structs.empty() && ready.deletes.empty()) || is_full()) return false;
+  if (ready.empty()) return false;
   Judgement judgement = judge_from(member, true, std::move(ready));
   if (judgement.outcome != Judgement::Outcome::kTaken || (judgement.refusal && !member.plain))
     return false;
+  if (capacity_.reserve(*state_.doc, judgement.update)) return false;
   Brought brought = brought_by(member, true, judgement.update);
   Bytes relay;
   if (apply(std::move(judgement.update), relay) || relay.empty()) return false;
@@ -214,7 +202,7 @@ bool Room::take_ahead(Member& member, crdt::Update ready) {
 }
 
 /// A plain client keeps what does not fit and sends it again with each step 2: what it deletes of
-/// the object counts all the same, and may make room for the rest.
+/// the object counts all the same.
 void Room::take_deletions(const Member& member, const crdt::Update& update) {
   Bytes relay;
   crdt::Update deletions;
@@ -231,15 +219,6 @@ std::optional<schema::Violation> Room::apply(crdt::Update update, Bytes& relay) 
   return take_back_violation();
 }
 
-bool Room::is_full() {
-  if (!weight_ || *weight_ > ports_.object_bytes ||
-      unweighed_ >= ports_.object_bytes / kWeighShare) {
-    weight_ = state_.doc->bytes();
-    unweighed_ = 0;
-  }
-  return *weight_ > ports_.object_bytes;
-}
-
 /// Nobody has heard yet of what was just done to the document.
 std::optional<schema::Violation> Room::take_back_violation() {
   if (!state_.guard) return std::nullopt;
@@ -249,8 +228,7 @@ std::optional<schema::Violation> Room::take_back_violation() {
 }
 
 void Room::edit(const bus::Message& message, const bus::Edit& request) {
-  const auto deletes = [](const bus::EditOp& op) { return op.op == "delete"; };
-  if (!std::ranges::all_of(request.ops, deletes) && is_full())
+  if (capacity_.reserve(*state_.doc, request))
     return refuse_edit(message, object_full(url(), ports_.object_bytes));
   const access::WriteVerdict verdict = write_verdict(message.identity, message.token.get());
   // Only who reads is told what is there.
@@ -273,7 +251,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
     // To open a root decides its kind for everybody, whatever else is done.
     if (rehearsed->empty()) return done();
     Result<crdt::Update> made = crdt::decode_update_v1(*rehearsed);
-    SYNCLINE_CHECK(made.ok(), "an update of our own document cannot be read");
+    if (!made.ok()) return refuse(message, made.error());
     const auto refusal = judge_edit(
         *made, *state_.doc, state_.head, state_.authorship,
         {.identity = message.identity, .verdict = verdict, .token = message.token.get()});
@@ -339,7 +317,8 @@ void Room::park(Member& member, Parked parked) {
         self->give_up_parked(session, id, sequence);
       });
   // A plain client answers sync step 1 with what is missing, if it has it, and if that may fit.
-  const bool may_fit = !member.left_out || !is_full();
+  const bool may_fit =
+      !member.left_out_bytes || capacity_.has_room(*state_.doc, *member.left_out_bytes);
   const bool asks =
       member.plain && !parked.relayed && may_fit && !std::exchange(member.asked, true);
   member.parked_bytes += parked.update->size();
@@ -407,7 +386,6 @@ void Room::log_update(Bytes update, const std::string& author, MemberId from) {
   state_.next_seq(ports_.random);
   ++state_.unfolded_updates;
   const std::size_t bytes = update.size();
-  unweighed_ += bytes;
   std::vector<storage::Record> records;
   if (state_.head.durable) {
     records.push_back({.object = url(),
@@ -449,9 +427,13 @@ void Room::append(std::vector<storage::Record> records, std::size_t update_bytes
   if (!state_.head.durable) return ports_.counters.took(update_bytes);
   state_.stored = true;
   outputs_.decided();
+  std::size_t bytes = 0;
+  for (const storage::Record& record : records) bytes += record.bytes.size();
+  ports_.backlog->add(bytes);
   ports_.storage.append(std::move(records),
-                        [weak = weak_from_this(), update_bytes,
+                        [weak = weak_from_this(), backlog = ports_.backlog, bytes, update_bytes,
                          decided = ports_.clock.now()](const Result<storage::Ticket>& result) {
+                          backlog->remove(bytes);
                           const auto self = weak.lock();
                           if (!self) return;
                           Counters& counters = self->ports_.counters;

@@ -146,11 +146,12 @@ void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uin
       const bool created = !repeated && create(message, *request, base_seq, tombstone);
       waiting.pop_front();
       if (created) break;
-    } else if (subscribe != nullptr && subscribe->create_open && !gone &&
-               access::role_on(message.token.get(), url) >= access::Role::kWriter) {
+    } else if (subscribe != nullptr && subscribe->create_open && !gone) {
       Head head;
       head.rules = access::Rules::open();
-      attach(make_state(new_head(std::move(head), url, 0), ports_.random));
+      ObjectState state = make_state(new_head(std::move(head), url, 0), ports_.random);
+      state.placeholder = true;
+      on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
       break;
     } else {
       refuse(message, gone ? Error(Code::kGone, url + " was deleted") : missing(url));
@@ -163,6 +164,11 @@ void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uin
 bool RoomTable::create(const bus::Message& message, const bus::Create& request,
                        std::uint64_t base_seq, const Head* tombstone) {
   Result<Creation> creation = judge_creation(request, message.identity, message.token.get());
+  if (creation.ok() && creation->initial)
+    if (const Result<void> fits =
+            check_initial_size(*creation->initial, message.to, ports_.object_bytes);
+        !fits.ok())
+      creation = fits.error();
   if (!creation.ok()) {
     refuse(message, creation.error());
     return false;
@@ -240,6 +246,8 @@ void RoomTable::on_failed(Room& room, const Error& error) {
   }
   detach(room.url());
 }
+
+void RoomTable::on_replaced(Room& room) { detach(room.url()); }
 
 void RoomTable::on_deleted(Room& room) {
   invitations_.remove(room.head());

@@ -78,6 +78,7 @@ class RoomTable final : private RoomEvents {
   void on_idle(Room& room) override;
   void on_failed(Room& room, const Error& error) override;
   void on_deleted(Room& room) override;
+  void on_replaced(Room& room) override;
   void on_notice(const std::string& identity, const Notice& notice) override;
   void on_notice_over(const std::string& identity, const Notice& notice) override;
   void on_subdocuments(const Room& room, const std::vector<std::string>& urls,

@@ -55,6 +55,14 @@ inline constexpr Duration kIdleBeforeUnload = std::chrono::seconds(30);
 /// Between two lines about objects that cannot be stored: on a full disk every write would be one.
 inline constexpr Duration kFailureTold = std::chrono::minutes(1);
 
+// ---- back-pressure
+
+/// Bytes that may wait for the disk, of all rooms together: enough to fill each commit. Past it:
+/// sessions stop reading from connections that write, until half of it is stored.
+inline constexpr std::size_t kBacklogBytes = std::size_t{8} << 20;
+/// The memory that one append takes beyond its content.
+inline constexpr std::size_t kAppendOverheadBytes = 512;
+
 // ---- size
 
 /// The most that any object may take in memory (crdt::Doc::bytes). Its snapshot stays below the
@@ -64,6 +72,9 @@ inline constexpr std::size_t kObjectBytesMost = std::size_t{384} << 20;
 /// Bytes of updates and edits after which that is looked at again: this part of what an object may
 /// take.
 inline constexpr std::size_t kWeighShare = 64;
+/// A new object may pass the limit by this fraction: sizes are estimated, and the export of a full
+/// object has to fit.
+inline constexpr std::size_t kImportSlackShare = 8;
 /// Values in one edit, members and elements at every depth: each becomes a struct, and everybody
 /// else waits meanwhile. Past it: 413.
 inline constexpr std::size_t kEditValues = 1'000'000;
@@ -152,6 +163,8 @@ inline constexpr std::size_t kPresenceBytesOfSession = std::size_t{256} << 10;
 /// Clients renew a state after half of this, and drop what was not renewed (y-protocols). Past it:
 /// whoever comes is not told of it.
 inline constexpr Duration kPresenceFor = std::chrono::seconds(30);
+/// The room raises no clock past this: yrs reads clocks of 32 bits.
+inline constexpr std::uint64_t kRaisedClockMax = 0xffff'ffff;
 /// Bytes of one state's JSON. Past it: the frame is malformed.
 inline constexpr std::size_t kPresenceStateBytes = std::size_t{64} << 10;
 

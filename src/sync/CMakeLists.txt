@@ -22,4 +22,8 @@ syncline_layer(sync SOURCES
   talk.cpp
   verifier.cpp
   y_protocol.cpp
-  y_session.cpp)
+  y_session.cpp
+  y_transfer.cpp
+  intake.cpp
+  reconnect_brake.cpp
+  upload.cpp)

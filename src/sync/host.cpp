@@ -1,5 +1,6 @@
 #include "sync/host.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,10 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
            HostOptions options)
     : executor_(executor),
       random_(random),
+      uploads_{.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
+                                           transport::tuning::kMessageBytesMax)},
+      rejections_(executor, "sync"),
+      brake_(executor, clock),
       rooms_({.executor = executor,
               .clock = clock,
               .random = random,
@@ -22,13 +27,17 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
               .bus = bus_,
               .counters = counters_,
               .policy = options.policy,
-              .object_bytes = options.object_bytes}),
+              .object_bytes = options.object_bytes,
+              .backlog = backlog_}),
       ports_{.executor = executor,
              .clock = clock,
              .bus = bus_,
              .gate = gate_,
              .verifier = options.verifier ? *options.verifier : local_,
              .frames = frames_,
+             .backlog = *backlog_,
+             .uploads = uploads_,
+             .rejections = rejections_,
              .handshake = options.handshake,
              .stalled = options.stalled} {}
 
@@ -57,28 +66,38 @@ void Host::cut(const std::string& name, const Session& back) {
   if (found->second->who().identity == back.who().identity) found->second->cut();
 }
 
-const Session* Host::accept_y(std::unique_ptr<transport::Connection> connection, YRequest request) {
+YSession* Host::accept_y(std::unique_ptr<transport::Connection> connection, YRequest request) {
+  // Hocuspocus providers back off by themselves.
+  if (!request.is_hocuspocus())
+    connection = brake_.wrap(std::move(connection), request.url + ' ' + request.claim.identity +
+                                                        ' ' + request.claim.token);
   const auto refuse = [&](std::uint16_t code, const std::string& why) {
     connection->close(code, why.substr(0, 100));
     return nullptr;
   };
   if (shutting_down_) return refuse(transport::kCloseRestart, "shutting down");
   const Result<Verified> who = ports_.verifier.verify(request.claim);
-  if (!who.ok())
-    return refuse(who.error().code() == Code::kMalformed ? 4400 : 4401, who.error().message());
+  if (!who.ok()) {
+    const std::string& why = who.error().message();
+    rejections_.warning(
+        why, request.url + ": rejected a Yjs client (" + connection->peer() + "): " + why);
+    return refuse(who.error().code() == Code::kMalformed ? 4400 : 4401, why);
+  }
   connection->let_in();
   const SessionId id = ++last_session_;
-  return (sessions_[id] =
-              std::make_unique<YSession>(ports_, address_of(id), std::move(request), *who,
-                                         std::move(connection), [this, id] { destroy_later(id); }))
-      .get();
+  auto session =
+      std::make_unique<YSession>(ports_, address_of(id), std::move(request), *who,
+                                 std::move(connection), [this, id] { destroy_later(id); });
+  YSession* const opened = session.get();
+  sessions_[id] = std::move(session);
+  return opened;
 }
 
 void Host::accept_hocuspocus(std::unique_ptr<transport::Connection> connection, Claim outside) {
   if (shutting_down_) return connection->close(transport::kCloseRestart, "shutting down");
   const SessionId id = ++last_session_;
   sessions_[id] = std::make_unique<HocuspocusSocket>(
-      executor_, ports_.handshake, std::move(outside), std::move(connection),
+      ports_, std::move(outside), std::move(connection),
       [this](auto line, YRequest request) { return accept_y(std::move(line), std::move(request)); },
       [this, id] { destroy_later(id); });
 }

@@ -12,6 +12,7 @@
 #include "bus/bus.hpp"
 #include "room/table.hpp"
 #include "storage/storage.hpp"
+#include "sync/reconnect_brake.hpp"
 #include "sync/session.hpp"
 #include "sync/tuning.hpp"
 #include "sync/y_session.hpp"
@@ -47,7 +48,7 @@ class Host {
   /// Takes a connection that speaks the sync-api. `outside`: what its URL says of who it is.
   void accept(std::unique_ptr<transport::Connection> connection, Claim outside = {});
   /// Takes a y-websocket connection. Its session; null where it was refused, and closed.
-  const Session* accept_y(std::unique_ptr<transport::Connection> connection, YRequest request);
+  YSession* accept_y(std::unique_ptr<transport::Connection> connection, YRequest request);
   /// Takes a connection of Hocuspocus' provider.
   void accept_hocuspocus(std::unique_ptr<transport::Connection> connection, Claim outside);
 
@@ -83,6 +84,10 @@ class Host {
 
   Executor& executor_;
   Random& random_;
+  const std::shared_ptr<room::Backlog> backlog_ = std::make_shared<room::Backlog>();
+  UploadBudget uploads_;
+  log::Throttle rejections_;
+  ReconnectBrake brake_;
   LocalVerifier local_;
   bus::Bus bus_;
   SessionGate gate_;

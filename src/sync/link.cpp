@@ -20,6 +20,7 @@ using std::chrono::milliseconds;
 
 /// The id of every connection's first request, and of its repetitions.
 constexpr bus::RequestId kHello = 1;
+constexpr double kNoLimit = 1e15;
 
 /// What a close means for whoever waits for an answer.
 Error error_of(const transport::Close& close) {
@@ -29,13 +30,11 @@ Error error_of(const transport::Close& close) {
   return {Code::kUnavailable, "the connection to the host broke: " + why};
 }
 
-/// What the host takes in one message; one that does not say so takes everything.
-std::size_t message_bytes_max(const bus::Welcome& welcome) {
-  constexpr double kEverything = 1e15;
-  const Value* const limit = welcome.limits.find("message_bytes");
+/// Returns one of the host's limits in bytes, or `otherwise` if the host does not announce it.
+std::size_t limit_of(const bus::Welcome& welcome, std::string_view name, double otherwise) {
+  const Value* const limit = welcome.limits.find(name);
   const bool told = limit != nullptr && limit->is_number();
-  return static_cast<std::size_t>(
-      std::clamp(told ? limit->number() : kEverything, 0., kEverything));
+  return static_cast<std::size_t>(std::clamp(told ? limit->number() : otherwise, 0., kNoLimit));
 }
 
 }  // namespace
@@ -75,9 +74,16 @@ void Link::restart(const std::string& why) {
 bool Link::send(const bus::Body& body) {
   SYNCLINE_CHECK(up(), "a message is sent on a link that is not up");
   Bytes message = bus::encode(body);
-  if (message.size() > bytes_max_) return false;
   const std::size_t bytes = message.size();
-  connection_->send(share(std::move(message)));
+  if (bytes <= bytes_max_) {
+    connection_->send(share(std::move(message)));
+  } else {
+    const bool uploads =
+        std::holds_alternative<bus::Update>(body) || std::holds_alternative<bus::Create>(body);
+    if (!uploads || bytes > upload_bytes_max_) return false;
+    for (SharedBytes& piece : bus::cut_frame(share(std::move(message)), tuning::kUploadPieceBytes))
+      connection_->send(std::move(piece));
+  }
   const auto queued = static_cast<std::int64_t>(connection_->queued_bytes());
   const Duration slowest =
       Duration{std::chrono::seconds(queued)} / transport::tuning::kSlowestBytes;
@@ -173,7 +179,10 @@ void Link::greeted(bus::Body body) {
   state_ = State::kUp;
   was_up_ = tried_ = true;
   session_ = welcome->session;
-  bytes_max_ = message_bytes_max(*welcome);
+  bytes_max_ = limit_of(*welcome, "message_bytes", kNoLimit);
+  const bool uploads =
+      std::ranges::find(welcome->features, bus::kUploads) != welcome->features.end();
+  upload_bytes_max_ = uploads ? limit_of(*welcome, "upload_bytes", 0) : 0;
   delay_ = Duration{0};
   watch();
   watch_token(*welcome);

@@ -99,6 +99,8 @@ class Link final : public transport::ConnectionEvents {
   std::string session_;
   /// Of one message to the host.
   std::size_t bytes_max_ = 0;
+  /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
+  std::size_t upload_bytes_max_ = 0;
   Duration delay_{0};
   Duration heard_{0};
   int pings_ = 0;                ///< since something was heard

@@ -10,17 +10,7 @@
 
 namespace syncline::sync {
 
-std::vector<SharedBytes> in_pieces(SharedBytes update) {
-  if (update->size() <= tuning::kPieceBytes) return {std::move(update)};
-  Result<std::vector<Bytes>> pieces = crdt::cut_update_v1(*update, tuning::kPieceBytes);
-  SYNCLINE_CHECK(pieces.ok(), "an update that a document took cannot be cut");
-  std::vector<SharedBytes> shared;
-  for (Bytes& piece : *pieces) shared.push_back(share(std::move(piece)));
-  return shared;
-}
-
 void Outbox::push(SharedBytes update, std::uint64_t changes) {
-  if (update->size() > tuning::kUpdateBytesMax) return push_relayed(std::move(update), changes);
   bytes_ += update->size();
   changes_ += changes;
   unmerged_ = update->size() < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
@@ -30,13 +20,9 @@ void Outbox::push(SharedBytes update, std::uint64_t changes) {
 
 void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
   unmerged_ = 0;
-  for (SharedBytes& piece : in_pieces(std::move(update))) {
-    bytes_ += piece->size();
-    entries_.push_back({.update = std::move(piece), .relayed = true, .changes = 0});
-  }
-  // It is acknowledged once its last piece is.
+  bytes_ += update->size();
   changes_ += changes;
-  entries_.back().changes = changes;
+  entries_.push_back({.update = std::move(update), .relayed = true, .changes = changes});
 }
 
 void Outbox::merge() {
@@ -48,14 +34,10 @@ void Outbox::merge() {
 }
 
 void Outbox::push_missing(SharedBytes update) {
-  auto place = entries_.begin() + static_cast<std::ptrdiff_t>(sent_);
-  for (SharedBytes& piece : in_pieces(std::move(update))) {
-    bytes_ += piece->size();
-    place = entries_.insert(
-        place, {.update = std::move(piece), .relayed = true, .missing = true, .changes = 0});
-    ++place;
-    ++missing_;
-  }
+  bytes_ += update->size();
+  ++missing_;
+  entries_.insert(entries_.begin() + static_cast<std::ptrdiff_t>(sent_),
+                  {.update = std::move(update), .relayed = true, .missing = true, .changes = 0});
 }
 
 const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {

@@ -13,9 +13,6 @@
 
 namespace syncline::sync {
 
-/// An update as several that each fit into a message; the one given where it fits.
-std::vector<SharedBytes> in_pieces(SharedBytes update);
-
 /// A queue in order of making. Pure: no clock, no connection.
 class Outbox {
  public:
@@ -34,8 +31,7 @@ class Outbox {
     std::uint64_t sequence = 0;
   };
 
-  /// Appends what this replica made; a long run of unsent entries is merged, and what no host takes
-  /// in one message goes in pieces.
+  /// Appends what this replica made; a long run of unsent entries is merged.
   /// `changes`: how many local transactions are in it.
   void push(SharedBytes update, std::uint64_t changes = 1);
   /// Appends what came from elsewhere (an imported document), however large.

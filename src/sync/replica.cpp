@@ -443,7 +443,7 @@ void Replica::note_refused(const bus::UpdateRefused& refused) {
   const Outbox::Entry& entry = outbox_.refuse(refused.sequence, std::move(units));
   if (!entry.missing) return;
   if (!not_taken_back_) not_taken_back_.emplace();
-  not_taken_back_->add(entry.refused_units);  // It may have gone in pieces.
+  not_taken_back_->add(entry.refused_units);
 }
 
 void Replica::on_changed(const bus::Changed& changed) {

@@ -81,7 +81,7 @@ class ReplicaContext {
   virtual void on_renamed(Replica& replica, const std::string& from) = 0;
 };
 
-/// A fresh client id: below 2^53, so that JavaScript can count it.
+/// Returns a random client id of 32 bits.
 crdt::ClientId draw_client_id(Random& random);
 
 /// "1 change", "2 changes".
@@ -317,7 +317,7 @@ class Replica final : public object::LiveObjectEvents,
   /// The room did not know the position: an old backup may have been put back under it, which lacks
   /// deletions that its clocks do not tell. Until everything is acknowledged.
   bool room_went_back_ = false;
-  /// It lacks something that no local change brings, or may: it began with a part of the object.
+  /// It lacks something that no local change brings, or may: its create was repeated.
   bool room_lacks_ = false;
   /// Of what it lacks, what it took the ids of and nothing else, when it refused to have it back.
   std::optional<crdt::IdSet> not_taken_back_;

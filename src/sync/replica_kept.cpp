@@ -91,27 +91,13 @@ void Replica::keep_everything() {
               .state = share(live_->doc().encode_state_as_update_v1())}});
 }
 
-/// The queue, as a journal has it: what goes up in pieces is one there, or would count more than
-/// once in the next run.
+/// Returns the queue as journal entries.
 std::vector<JournalEntry> Replica::queued() const {
   std::vector<JournalEntry> entries;
   std::uint64_t number = settled();
-  std::vector<Bytes> pieces;
-  const std::deque<Outbox::Entry>& queue = outbox_.entries();
-  for (auto entry = queue.begin(); entry != queue.end(); ++entry) {
-    number += entry->changes;
-    const auto next = std::next(entry);
-    const bool goes_on = entry->changes == 0 && next != queue.end() && next->relayed;
-    if (goes_on || !pieces.empty()) pieces.push_back(*entry->update);
-    if (goes_on) continue;
-    SharedBytes update = entry->update;
-    if (!pieces.empty()) {
-      Result<Bytes> whole = crdt::merge_updates_v1(std::exchange(pieces, {}));
-      SYNCLINE_CHECK(whole.ok(), "an update of our own document cannot be read");
-      update = share(*std::move(whole));
-    }
-    entries.emplace_back(
-        Made{.number = number, .relayed = entry->relayed, .update = std::move(update)});
+  for (const Outbox::Entry& entry : outbox_.entries()) {
+    number += entry.changes;
+    entries.emplace_back(Made{.number = number, .relayed = entry.relayed, .update = entry.update});
   }
   return entries;
 }
@@ -175,18 +161,9 @@ void Replica::begin(Creation creation, SharedBytes state, const Value& schema) {
   seek();
 }
 
-/// A room that was told a piece of the first state has that; the rest is the first edit.
 void Replica::keep_confirmed() {
-  const std::vector<SharedBytes> pieces = in_pieces(std::exchange(first_, nullptr));
-  if (pieces.size() == 1) return keep({Confirmed{position_->seq}});
-  const std::deque<Outbox::Entry> edits = outbox_.take();
-  for (std::size_t i = 1; i < pieces.size(); ++i)
-    outbox_.push_relayed(pieces[i], i + 1 == pieces.size() ? 1 : 0);
-  requeue({edits.begin(), edits.end()});
-  stand_ins_ = ++made_;
-  std::vector<JournalEntry> entries{Reset{.position = position_->seq, .state = pieces.front()}};
-  std::ranges::move(queued(), std::back_inserter(entries));
-  keep(std::move(entries));
+  first_.reset();
+  keep({Confirmed{position_->seq}});
 }
 
 void Replica::send_create() {
@@ -194,22 +171,20 @@ void Replica::send_create() {
   phase_ = Phase::kSubscribing;
   retry_.reset();
   ++attempt_;
-  const std::vector<SharedBytes> pieces = in_pieces(first_);
   bus::Create create{.url = url_,
                      .nonce = creation_->nonce,
                      .schema = schema_ ? *schema_ : Value(),
                      .access = creation_->access,
-                     .state = *pieces.front(),
+                     .state = *first_,
                      .invite = creation_->invite,
                      .durable = creation_->durable};
-  context_->request(
-      std::move(create), Repeat::kNo,
-      [weak = weak_from_this(), attempt = attempt_,
-       lacks = std::exchange(create_sent_, true) || pieces.size() > 1](Result<Answer> answer) {
-        const auto self = weak.lock();
-        if (!self || self->attempt_ != attempt) return;
-        self->create_answered(std::move(answer), lacks);
-      });
+  context_->request(std::move(create), Repeat::kNo,
+                    [weak = weak_from_this(), attempt = attempt_,
+                     lacks = std::exchange(create_sent_, true)](Result<Answer> answer) {
+                      const auto self = weak.lock();
+                      if (!self || self->attempt_ != attempt) return;
+                      self->create_answered(std::move(answer), lacks);
+                    });
 }
 
 void Replica::create_answered(Result<Answer> answer, bool lacks) {
@@ -305,8 +280,7 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
 /// What was made here becomes an edit of the object that exists.
 void Replica::join_existing() {
   const std::deque<Outbox::Entry> edits = outbox_.take();
-  const bool large = first_->size() > tuning::kPieceBytes;
-  requeue({{.update = std::exchange(first_, nullptr), .relayed = large}});
+  requeue({{.update = std::exchange(first_, nullptr)}});
   requeue({edits.begin(), edits.end()});
   outbox_.merge();
   // Until the room answers it is kept as it was: the next run asks again what is to become of it.

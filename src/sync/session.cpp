@@ -36,18 +36,6 @@ Result<void> SessionGate::pass(const bus::Message& message) const {
       message.body);
 }
 
-std::vector<SharedBytes> cut_frame(SharedBytes frame) {
-  if (frame->size() <= tuning::kFramePieceBytes) return {std::move(frame)};
-  std::vector<SharedBytes> pieces;
-  for (ByteView rest = *frame; !rest.empty();) {
-    const ByteView next = rest.first(std::min(rest.size(), tuning::kFramePieceBytes));
-    rest = rest.subspan(next.size());
-    pieces.push_back(share(
-        bus::encode(bus::Piece{.last = rest.empty(), .bytes = Bytes(next.begin(), next.end())})));
-  }
-  return pieces;
-}
-
 FrameCache::Frame& FrameCache::frame(const bus::Updated& updated) {
   look_at(updated);
   Frame& frame = frames_[updated.channel];
@@ -57,7 +45,7 @@ FrameCache::Frame& FrameCache::frame(const bus::Updated& updated) {
 
 const std::vector<SharedBytes>& FrameCache::encode_in_pieces(const bus::Updated& updated) {
   Frame& made = frame(updated);
-  if (made.pieces.empty()) made.pieces = cut_frame(made.whole);
+  if (made.pieces.empty()) made.pieces = bus::cut_frame(made.whole, tuning::kFramePieceBytes);
   return made.pieces;
 }
 

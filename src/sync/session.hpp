@@ -10,7 +10,10 @@
 #include <vector>
 
 #include "base/executor.hpp"
+#include "base/log_throttle.hpp"
 #include "bus/bus.hpp"
+#include "room/backlog.hpp"
+#include "sync/upload.hpp"
 #include "sync/verifier.hpp"
 #include "transport/connection.hpp"
 
@@ -21,9 +24,6 @@ class SessionGate final : public bus::Gate {
  public:
   Result<void> pass(const bus::Message& message) const override;
 };
-
-/// A frame of the sync-api in pieces (bus::Piece); itself where it is short.
-std::vector<SharedBytes> cut_frame(SharedBytes frame);
 
 /// Those who need the same bytes get the same buffer: of the last fan-out, since rooms tell all
 /// their subscribers one after the other, and of large objects that several read slowly, or not at
@@ -63,6 +63,10 @@ struct SessionPorts {
   const SessionGate& gate;
   const Verifier& verifier;
   FrameCache& frames;
+  room::Backlog& backlog;
+  UploadBudget& uploads;
+  /// Logs the messages and connections that sessions reject.
+  log::Throttle& rejections;
   /// HostOptions::handshake and HostOptions::stalled.
   Duration handshake;
   Duration stalled;

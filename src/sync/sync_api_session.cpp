@@ -23,9 +23,11 @@ SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, 
       outside_(std::move(outside)),
       events_(std::move(events)),
       connection_(std::move(connection)),
+      intake_(ports.backlog, *connection_),
       outlet_(ports.executor, ports.frames, ports.stalled, *connection_,
               {.on_congested = [this](bool congested) { tell_flow(congested); },
                .on_stalled = [this] { close(transport::kCloseTryLater, "reads too slowly"); }}),
+      upload_(ports.uploads),
       expiry_(ports, [this] { close(4401, "the token has expired"); }) {
   connection_->set_events(this);
   attached_ = ports_.bus.attach(address_, ports_.gate,
@@ -37,7 +39,15 @@ SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, 
 SyncApiSession::~SyncApiSession() = default;
 
 void SyncApiSession::close(std::uint16_t code, const std::string& reason) {
-  if (!closed_) connection_->close(code, reason);
+  if (closed_) return;
+  if (code != transport::kCloseRestart)
+    log_rejection("closed a sync-api client with " + std::to_string(code), reason);
+  connection_->close(code, reason);
+}
+
+void SyncApiSession::log_rejection(const std::string& what, const std::string& why) {
+  const std::string name = greeted_ ? who_.identity + ", " : "";
+  ports_.rejections.warning(what + why, what + " (" + name + connection_->peer() + "): " + why);
 }
 
 void SyncApiSession::cut() {
@@ -53,11 +63,30 @@ void SyncApiSession::on_message(ByteView message) {
   if (closed_ || outlet_.stalled()) return;
   Result<bus::Body> body = bus::decode(message);
   if (!body.ok()) return fail(body.error().message());
-  if (greeted_) {
-    take(std::move(*body));
-  } else {
-    greet(std::move(*body));
+  if (!greeted_) return greet(std::move(*body));
+  if (const auto* piece = std::get_if<bus::Piece>(&*body)) return take_piece(*piece);
+  take(std::move(*body), message.size());
+}
+
+void SyncApiSession::take_piece(const bus::Piece& piece) {
+  upload_timer_.reset();
+  const Result<std::optional<Bytes>> frame = upload_.add(piece);
+  if (!frame.ok()) {
+    const bool too_large = frame.error().code() == Code::kTooLarge;
+    return close(too_large ? transport::kCloseTooLarge : transport::kCloseTryLater,
+                 frame.error().message());
   }
+  if (!*frame) {
+    upload_timer_ = ports_.executor.after(tuning::kUploadPause, [this] {
+      close(transport::kCloseTryLater, "timed out waiting for the next piece of an upload");
+    });
+    return on_part();
+  }
+  Result<bus::Body> body = bus::decode(**frame);
+  if (!body.ok()) return fail(body.error().message());
+  if (!std::holds_alternative<bus::Update>(*body) && !std::holds_alternative<bus::Create>(*body))
+    return fail("only update and create can be uploaded in pieces");
+  take(std::move(*body), (*frame)->size());
 }
 
 /// Only we know that a large message is still on its way, and its sender would give the line up.
@@ -83,6 +112,7 @@ void SyncApiSession::greet(bus::Body body) {
   }
   Result<Verified> who = verify(*hello);
   if (!who.ok()) {
+    log_rejection("rejected the hello of a sync-api client", who.error().message());
     refuse(hello->request, who.error());
     if (who.error().code() == Code::kUnauthenticated) close(4401, "no valid token");
     return;
@@ -125,17 +155,18 @@ Result<Verified> SyncApiSession::verify(const bus::Hello& hello) const {
 }
 
 void SyncApiSession::welcome(bus::RequestId request) {
-  Value limits = Value::object({{"message_bytes", transport::tuning::kMessageBytesMax}});
+  Value limits = Value::object({{"message_bytes", transport::tuning::kMessageBytesMax},
+                                {"upload_bytes", ports_.uploads.frame_bytes_max}});
   if (who_.until_ms != std::numeric_limits<std::int64_t>::max())
     limits.set("token_ms", who_.until_ms - ports_.clock.wall_ms());
   send(bus::Welcome{.request = request,
                     .identity = who_.identity,
                     .session = name_,
                     .limits = std::move(limits),
-                    .features = {}});
+                    .features = {std::string(bus::kUploads)}});
 }
 
-void SyncApiSession::take(bus::Body body) {
+void SyncApiSession::take(bus::Body body, std::size_t bytes) {
   std::visit(
       [&](auto& message) {
         using M = std::decay_t<decltype(message)>;
@@ -169,6 +200,7 @@ void SyncApiSession::take(bus::Body body) {
         }
       },
       body);
+  intake_.wrote(bytes);
 }
 
 void SyncApiSession::take_update(bus::Update update) {
@@ -268,7 +300,8 @@ void SyncApiSession::send(const bus::Body& body) {
   SharedBytes frame = share(bus::encode(body));
   if (!takes_pieces_) return outlet_.send(std::move(frame));
   const std::size_t bytes = frame->size();
-  for (const SharedBytes& piece : cut_frame(std::move(frame))) outlet_.send(piece, bytes);
+  for (const SharedBytes& piece : bus::cut_frame(std::move(frame), tuning::kFramePieceBytes))
+    outlet_.send(piece, bytes);
 }
 
 void SyncApiSession::refuse(bus::RequestId request, const Error& error) {
@@ -332,6 +365,8 @@ void SyncApiSession::deliver_news(bus::Message message) {
       outlet_.send(piece, bytes);
     return;
   }
+  if (const auto* refused = std::get_if<bus::Refused>(&message.body))
+    log_rejection("left out a message of a sync-api client", refused->message);
   const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||
                     std::holds_alternative<bus::Deleted>(message.body);
   if (ends) end_channel(message.from);
@@ -375,6 +410,7 @@ void SyncApiSession::end_channel(const std::string& url) {
 void SyncApiSession::on_closed(const transport::Close&) {
   closed_ = true;
   hello_timer_.reset();
+  upload_timer_.reset();
   expiry_.stop();
   // Rooms that are still opening for us would go on to tell us everything: wait for their answers.
   std::erase_if(asked_,

@@ -8,6 +8,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "sync/intake.hpp"
 #include "sync/session.hpp"
 
 namespace syncline::sync {
@@ -54,7 +55,9 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void greet_again(const bus::Hello& hello);
   Result<Verified> verify(const bus::Hello& hello) const;
   void welcome(bus::RequestId request);
-  void take(bus::Body body);
+  void take_piece(const bus::Piece& piece);
+  /// `bytes`: the size of its frame.
+  void take(bus::Body body, std::size_t bytes);
   void take_update(bus::Update update);
   void take_on_channel(bus::Channel channel, bus::Body body);
   void take_unsubscribe(const bus::Unsubscribe& unsubscribe);
@@ -66,6 +69,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void send(const bus::Body& body);
   void refuse(bus::RequestId request, const Error& error);
   void fail(const std::string& why);
+  void log_rejection(const std::string& what, const std::string& why);
 
   void deliver(bus::Message message);
   void deliver_answer(bus::Message message);
@@ -82,7 +86,10 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   const Claim outside_;
   const Events events_;
   std::unique_ptr<transport::Connection> connection_;
+  Intake intake_;
   Outlet outlet_;
+  Upload upload_;
+  Handle upload_timer_;
   Expiry expiry_;
   Handle attached_;
   Handle hello_timer_;

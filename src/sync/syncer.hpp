@@ -73,6 +73,8 @@ struct SyncerHooks {
   std::function<void(const std::string& url, const Error& why)> on_ended;
   /// The host can be reached (null), or cannot any more.
   std::function<void(const Error* down)> on_connection;
+  /// An import succeeded, but left something out.
+  std::function<void(const std::string& warning)> on_warning;
 };
 
 /// Hears of every message, for message sequence charts: its name as docs/PROTOCOL.md has it, and
@@ -281,6 +283,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void create_offline(const std::string& url);
 
   ReplicaContext& context() { return *this; }
+  void warn_of_pending();
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
   void unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done);

@@ -6,6 +6,7 @@
 
 #include "bus/address.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/utf16.hpp"
 #include "sync/syncer.hpp"
@@ -38,6 +39,18 @@ Result<void> check_schema(const Value& schema, crdt::Doc& doc, const std::string
   SYNCLINE_TRY_ASSIGN(compiled, schema::Schema::compile(schema));
   SYNCLINE_TRY_ASSIGN(root, doc.root(object::kDataRoot, crdt::TypeKind::kMap));
   return object::check(compiled, root->to_json(), url);
+}
+
+/// Returns `update` without the changes that would stay pending in `doc`. Error: kConflict "gap" if
+/// no content remains, which means that it is a difference to another document.
+Result<Bytes> without_pending(const Bytes& update, const crdt::Doc& doc) {
+  SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(update));
+  crdt::drop_pending(decoded, doc);
+  if (decoded.structs.empty() || !doc.unmet(decoded).empty())
+    return Error(Code::kConflict, "gap",
+                 "the update depends on changes that are neither in it nor in the object: import "
+                 "the whole document");
+  return crdt::encode_update_v1(decoded);
 }
 
 /// Whether the first `made` changes of a replica are still to be waited for.
@@ -100,8 +113,17 @@ void Syncer::create_from(const std::string& url, Bytes state, CreateRequest requ
                          Done<Object> done) {
   auto doc = make_doc(random_);
   Result<crdt::Applied> applied = doc->apply_update_v1(state);
-  if (applied.ok() && applied->pending)
-    applied = Error(Code::kConflict, "gap", "the document lacks changes it depends on");
+  if (applied.ok() && applied->pending) {
+    Result<Bytes> complete = without_pending(state, *make_doc(random_));
+    if (complete.ok()) {
+      return create_from(url, *std::move(complete), std::move(request),
+                         [this, done = std::move(done)](Result<Object> created) {
+                           if (created.ok()) warn_of_pending();
+                           done(std::move(created));
+                         });
+    }
+    applied = complete.error();
+  }
   if (!applied.ok()) {
     later([done, error = applied.error()] { done(error); });
     return;
@@ -127,15 +149,12 @@ void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc,
                      .invite = std::move(request.invite),
                      .durable = request.durable};
   if (store_) return create_kept(*canonical, std::move(doc), std::move(create), std::move(done));
-  // A room that begins with a piece is told the rest as what it lacks.
-  const bool whole = create.state.size() <= tuning::kPieceBytes;
-  if (!whole) create.state = *in_pieces(share(std::move(create.state))).front();
   // Done is copyable, so what it holds is shared.
   const auto held = std::make_shared<std::unique_ptr<crdt::Doc>>(std::move(doc));
   this->request(std::move(create), Repeat::kYes,
-                [this, canonical = *canonical, held, done, whole,
+                [this, canonical = *canonical, held, done,
                  schema = std::move(request.schema)](Result<Answer> answer) {
-                  const bool lacks = !whole || (answer.ok() && answer->repeated);
+                  const bool lacks = answer.ok() && answer->repeated;
                   Result<bus::Created> created = expect<bus::Created>(std::move(answer));
                   if (!created.ok()) return done(created.error());
                   const auto replica =
@@ -356,7 +375,19 @@ Result<void> Syncer::import(const std::string& url, Bytes update) {
   const auto known = replica(canonical);
   if (!known) return Error(Code::kNotFound, url + " is not subscribed here");
   SYNCLINE_TRY(crdt::check_root_kinds(known->live()->doc(), update));
-  return known->import(std::move(update));
+  Result<void> imported = known->import(update);
+  if (imported.ok() || imported.error().reason() != "gap") return imported;
+  SYNCLINE_TRY_ASSIGN(complete, without_pending(update, known->live()->doc()));
+  SYNCLINE_TRY(known->import(std::move(complete)));
+  warn_of_pending();
+  return {};
+}
+
+void Syncer::warn_of_pending() {
+  if (!options_.hooks.on_warning) return;
+  options_.hooks.on_warning(
+      "the document has pending changes that depend on an update it never received; they were left "
+      "out, and Yjs does not show them either");
 }
 
 void Syncer::flush(Done<void> done) {

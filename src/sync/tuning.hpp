@@ -41,6 +41,18 @@ inline constexpr std::size_t kFramePieceBytes = 16 * 1024;
 /// Whoever sends a message that takes longer hears a ping this often while it comes.
 inline constexpr Duration kComing = seconds(5);
 
+/// What a connection may write while the disk's backlog is full: some keystrokes, so that typists
+/// are not paused for another connection's flood. Past it: reading pauses until the backlog drains.
+inline constexpr std::size_t kBacklogAllowanceBytes = 16 * 1024;
+
+/// The unfinished uploads of all sessions together. Past it: the session is closed with 1013.
+inline constexpr std::size_t kUploadsBytesMax = std::size_t{1} << 30;
+/// One upload may be this multiple of the object limit, since an update spells out ids and keys.
+/// Past it: closed with 1009.
+inline constexpr std::size_t kUploadPerObjectByte = 2;
+/// Between two pieces of an upload. Past it: closed with 1013.
+inline constexpr Duration kUploadPause = seconds(120);
+
 /// Requests of one session without an answer. Past it: 429 "too_fast".
 inline constexpr std::size_t kRequestsMax = 1024;
 /// Requests that a syncer has on their way at a time: half of that, since it stops waiting for some
@@ -52,17 +64,41 @@ inline constexpr std::size_t kChannelsMax = 100'000;
 /// y-websocket clients drop a server that says nothing for 30 s: an empty awareness update goes out
 /// after half of that.
 inline constexpr Duration kYKeepAlive = seconds(15);
-/// What an object may take to go to a Yjs client in one message: the slowest line worth waiting for
-/// carries that before the client gives up. Past it: several updates of kYPieceBytes.
+/// A state up to this size goes to a Yjs client in one message, without a probe: the slowest
+/// supported link carries it before the client gives up. Past it: see y_transfer.hpp.
 inline constexpr std::size_t kYWholeBytes = 30 * std::size_t{transport::tuning::kSlowestBytes};
+/// The probe is the state's size divided by this, sent as messages of kYPaddingBytes.
+inline constexpr std::size_t kYProbeShare = 16;
+inline constexpr std::size_t kYPaddingBytes = 16 * 1024;
+/// How long the probe may take. Past it: the state goes in as many pieces as allowed.
+inline constexpr Duration kYProbeTimeout = seconds(4);
+/// A state that the link carries in this time goes in one message. Past it: in pieces that take
+/// kYPieceTime each, well within the 30 s after which clients give up.
+inline constexpr Duration kYWholeTime = seconds(20);
+inline constexpr Duration kYPieceTime = seconds(8);
+/// The smallest piece and the most pieces: a client's work grows with the square of their number.
 inline constexpr std::size_t kYPieceBytes = 128 * 1024;
-/// How long we wait for a Yjs client's step 1, which all of them send at once, before our own goes
-/// out: with it, one subscription answers both directions.
-inline constexpr Duration kYFirstStep = milliseconds(100);
+inline constexpr std::size_t kYPiecesMax = 64;
+/// The `ws` package accepts messages of 100 MiB. Past it: pieces, however fast the link is.
+inline constexpr std::size_t kYMessageBytesMax = std::size_t{96} << 20;
+/// How long we wait for a Yjs client's step 1, which all providers send at once. Past it: the
+/// client gets the whole state.
+inline constexpr Duration kYFirstStep = seconds(1);
 
-/// What a Yjs client may say before its room is open (its awareness; its changes come again as the
-/// answer to our step 1). Past it: closed with 1009.
+/// What a Yjs client may send before its room is open. Past it: reading pauses until then.
 inline constexpr std::size_t kYEarlyBytesMax = 256 * 1024;
+
+/// Connections of one Yjs client that are rejected at once within kBrakePeriod. Past it: the close
+/// is delayed by kBrakeDelay, which is y-websocket's own longest back-off.
+inline constexpr int kBrakeAfter = 3;
+inline constexpr Duration kBrakePeriod = seconds(30);
+inline constexpr Duration kBrakeDelay = milliseconds(2500);
+
+/// What a Hocuspocus connection may send for documents whose token has not come yet. Past it:
+/// updates are answered with SyncStatus 0, and come again in the provider's step 2.
+inline constexpr std::size_t kBeforeTokenBytesMax = 1024 * 1024;
+/// A Hocuspocus client that goes on writing to a closed document is told why again after this.
+inline constexpr Duration kRepeatNotice = seconds(1);
 
 /// Documents on one connection of a Hocuspocus client. Past it: PermissionDenied.
 inline constexpr std::size_t kDocumentsMax = 1000;
@@ -122,12 +158,11 @@ inline constexpr std::size_t kOutboxBytesMax = 64 * 1024 * 1024;
 /// Updates that wait to be sent before they are merged into one. An offline typist makes one for
 /// each keystroke.
 inline constexpr std::size_t kMergeUpdates = 64;
-/// An update that goes as a whole: what hosts take in one message, less what goes with it. Past it:
-/// it goes in pieces; a single value that is larger throws kTooLarge where it is written.
+/// One value: what hosts take in one message, less what goes with it. Past it: the write throws
+/// kTooLarge.
 inline constexpr std::size_t kUpdateBytesMax = transport::tuning::kMessageBytesMax - 64 * 1024;
-/// What is brought to a room beside single writes (imported documents, the beginning of an object,
-/// what a room was found to lack) goes in updates of this size: hosts take 16 MiB in one message.
-inline constexpr std::size_t kPieceBytes = std::size_t{8} << 20;
+/// An `update` or `create` that is larger than one message is uploaded in pieces of this size.
+inline constexpr std::size_t kUploadPieceBytes = 256 * 1024;
 /// Merged updates stay below this, far from the frame limit. Past it: the next one begins.
 inline constexpr std::size_t kMergeBytesMax = 1024 * 1024;
 /// Bytes queued on the syncer's connection before it stops sending updates until they left.

@@ -1,5 +1,6 @@
 #include "sync/y_protocol.hpp"
 
+#include "encoding/json.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::sync::y {
@@ -7,6 +8,8 @@ namespace {
 
 constexpr std::uint64_t kSyncMessage = 0;
 constexpr std::uint64_t kAwarenessMessage = 1;
+constexpr std::uint64_t kAuthMessage = 2;
+constexpr std::uint64_t kPermissionDenied = 0;
 constexpr std::uint64_t kQueryAwarenessMessage = 3;
 constexpr std::uint64_t kStatelessMessage = 5;
 constexpr std::uint64_t kCheckMessage = 102;
@@ -18,7 +21,7 @@ constexpr std::size_t kCheckBytes = 64;
 Result<Frame> decode(ByteView frame) {
   encoding::Reader reader(frame);
   const std::uint64_t type = reader.var_uint();
-  Frame result = OtherFrame{};
+  Frame result = OtherFrame{.type = type};
   if (type == kSyncMessage) {
     const std::uint64_t step = reader.var_uint();
     if (step > 2) reader.fail("an unknown step of the sync protocol");
@@ -70,6 +73,24 @@ Bytes encode_check(ByteView payload) {
 Bytes encode_alive() {
   const Bytes nobody{0};
   return encode_awareness(nobody);
+}
+
+Bytes encode_padding(std::size_t bytes) { return encode_awareness(Bytes(bytes, 0)); }
+
+Bytes encode_denied(std::string_view reason) {
+  encoding::Writer writer;
+  writer.var_uint(kAuthMessage);
+  writer.var_uint(kPermissionDenied);
+  writer.var_string(reason);
+  return writer.take();
+}
+
+Bytes encode_stateless_error(const Error& error) {
+  const Value details = Value::object({{"code", static_cast<int>(error.code())},
+                                       {"reason", error.reason()},
+                                       {"message", error.message()}});
+  return encode_stateless(
+      encoding::write_json(Value::object({{"syncline", Value::object({{"error", details}})}})));
 }
 
 }  // namespace syncline::sync::y

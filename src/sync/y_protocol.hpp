@@ -36,8 +36,10 @@ struct StatelessFrame {
 struct CheckFrame {
   ByteView payload;
 };
-/// Authentication, and types that are not known: nothing to do, as the reference server.
-struct OtherFrame {};
+/// A type that the host does not handle.
+struct OtherFrame {
+  std::uint64_t type = 0;
+};
 using Frame = std::variant<SyncFrame, AwarenessFrame, QueryAwarenessFrame, StatelessFrame,
                            CheckFrame, OtherFrame>;
 
@@ -50,5 +52,11 @@ Bytes encode_stateless(std::string_view text);
 Bytes encode_check(ByteView payload);
 /// An awareness update about nobody: shows that the server is alive.
 Bytes encode_alive();
+/// The same with `bytes` of padding, which clients do not read.
+Bytes encode_padding(std::size_t bytes);
+/// y-protocols' "permission denied". y-websocket prints `reason` and stays connected.
+Bytes encode_denied(std::string_view reason);
+/// A stateless message with the JSON `{"syncline": {"error": {"code", "reason", "message"}}}`.
+Bytes encode_stateless_error(const Error& error);
 
 }  // namespace syncline::sync::y

@@ -2,14 +2,13 @@
 // loaded and what is in it is durable, since the room answers a subscription no sooner.
 #include "sync/y_session.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "access/verdict.hpp"
-#include "crdt/update.hpp"
 #include "encoding/lib0.hpp"
 #include "room/presence.hpp"
 #include "sync/tuning.hpp"
-#include "sync/y_protocol.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -24,13 +23,24 @@ std::optional<crdt::ClientId> first_in(ByteView awareness) {
   return states->front().client;
 }
 
-/// Whether an update brings something, and not only what was written under this client id: a page
-/// sends so what y-indexeddb kept of its earlier visits.
-bool was_kept(ByteView update, crdt::ClientId own) {
-  encoding::Reader in(update);
-  const std::uint64_t clients = in.var_uint();
-  in.var_uint();  // how many structs the first of them has
-  return clients > 1 || (clients == 1 && in.var_uint() != own);
+/// The clients whose structs a v1 update holds, read from its first bytes.
+struct UpdateAuthors {
+  std::uint64_t count = 0;
+  crdt::ClientId first = 0;
+
+  explicit UpdateAuthors(ByteView update) {
+    encoding::Reader in(update);
+    count = in.var_uint();
+    in.var_uint();  // the first client's number of structs
+    first = in.var_uint();
+  }
+};
+
+/// Whether a frame carries something that has to reach the room even if its sender has left.
+bool is_write(const y::Frame& frame) {
+  const auto* sync = std::get_if<y::SyncFrame>(&frame);
+  return sync != nullptr ? sync->step != y::Sync::kStep1
+                         : std::holds_alternative<y::StatelessFrame>(frame);
 }
 
 }  // namespace
@@ -44,17 +54,21 @@ YSession::YSession(const SessionPorts& ports, bus::Address address, YRequest req
       who_(std::move(who)),
       on_ended_(std::move(on_ended)),
       connection_(std::move(connection)),
+      intake_(ports.backlog, *connection_),
       outlet_(ports.executor, ports.frames, ports.stalled, *connection_,
-              {.on_congested =
-                   [this](bool congested) {
-                     if (state_ == State::kOpen) post(bus::Flow{.congested = congested});
-                   },
+              {.on_congested = [this](bool) { tell_flow(); },
                .on_stalled = [this] { close(transport::kCloseTryLater, "reads too slowly"); }}),
+      transfer_(ports, *connection_, outlet_,
+                [this] {
+                  settle_upto(acknowledged_);
+                  tell_flow();
+                }),
       expiry_(ports, [this] { close(4401, "the token has expired"); }) {
   connection_->set_events(this);
   attached_ = ports_.bus.attach(address_, ports_.gate,
                                 [this](bus::Message message) { deliver(std::move(message)); });
-  first_step_ = ports_.executor.after(tuning::kYFirstStep, [this] { subscribe(Want::kOpen, {0}); });
+  // Live updates make sense only on top of the state, so a client that does not ask gets all of it.
+  first_step_ = ports_.executor.after(tuning::kYFirstStep, [this] { open({0}); });
   expiry_.watch(who_.until_ms);
   sent_at_ = ports_.clock.now();
   keep_alive();
@@ -63,7 +77,20 @@ YSession::YSession(const SessionPorts& ports, bus::Address address, YRequest req
 YSession::~YSession() = default;
 
 void YSession::close(std::uint16_t code, const std::string& reason) {
-  if (state_ != State::kClosed) connection_->close(code, reason);
+  if (!connected_) return;
+  if (code != transport::kCloseRestart)
+    log_rejection("closed a Yjs client with " + std::to_string(code), reason);
+  connection_->close(code, reason);
+}
+
+void YSession::renew(Verified who) {
+  if (who.identity != who_.identity)
+    return close(transport::kCloseRestart, "the new token has another identity: reconnect");
+  if (access::role_on(who.token.get(), request_.url) == access::Role::kNone)
+    return close(4403, "the new token grants no access to " + request_.url);
+  who_ = std::move(who);
+  expiry_.watch(who_.until_ms);
+  if (state_ == State::kOpen) post(bus::Hello{});
 }
 
 void YSession::keep_alive() {
@@ -76,63 +103,75 @@ void YSession::keep_alive() {
 // ---- from the connection ----
 
 void YSession::on_message(ByteView message) {
-  if (state_ == State::kClosed || outlet_.stalled()) return;
+  if (!connected_ || outlet_.stalled()) return;
   const Result<y::Frame> frame = y::decode(message);
   if (!frame.ok()) return close(4400, frame.error().message().substr(0, 100));
-  if (const auto* sync = std::get_if<y::SyncFrame>(&*frame)) {
-    if (sync->step == y::Sync::kStep1) {
-      take_step1(sync->payload);
-    } else {
-      take_update(sync->payload, sync->step == y::Sync::kStep2);
-    }
-  } else if (const auto* awareness = std::get_if<y::AwarenessFrame>(&*frame)) {
-    take_awareness(awareness->payload);
-  } else if (const auto* stateless = std::get_if<y::StatelessFrame>(&*frame)) {
-    if (state_ == State::kOpen)
-      post(bus::Event{.name = std::string(kStateless), .value = stateless->text});
-  } else if (const auto* check = std::get_if<y::CheckFrame>(&*frame)) {
+  state_ == State::kOpen ? take(*frame) : take_early(*frame, message);
+}
+
+void YSession::take(const y::Frame& frame) {
+  if (const auto* sync = std::get_if<y::SyncFrame>(&frame)) {
+    if (sync->step == y::Sync::kStep1) return take_step1(sync->payload);
+    take_update(sync->payload, sync->step == y::Sync::kStep2);
+  } else if (const auto* awareness = std::get_if<y::AwarenessFrame>(&frame)) {
+    if (!own_id_) own_id_ = first_in(awareness->payload);
+    post(bus::Presence{.awareness = share({awareness->payload.begin(), awareness->payload.end()})});
+  } else if (std::holds_alternative<y::QueryAwarenessFrame>(frame)) {
+    post(bus::Presence{});
+  } else if (const auto* stateless = std::get_if<y::StatelessFrame>(&frame)) {
+    post(bus::Event{.name = std::string(kStateless), .value = stateless->text});
+    intake_.wrote(stateless->text.size());
+  } else if (const auto* check = std::get_if<y::CheckFrame>(&frame)) {
     take_check(check->payload);
+  } else {
+    warn({Code::kMalformed, "unknown_message",
+          "unsupported message type " + std::to_string(std::get<y::OtherFrame>(frame).type)});
   }
-  // A query of awareness is not answered, as by the reference server: who subscribes is told.
+}
+
+void YSession::take_early(const y::Frame& frame, ByteView message) {
+  const auto* sync = std::get_if<y::SyncFrame>(&frame);
+  if (state_ == State::kSilent && sync != nullptr && sync->step == y::Sync::kStep1) {
+    had_nothing_ = sync->payload.size() == 1 && sync->payload[0] == 0;
+    return open({sync->payload.begin(), sync->payload.end()});
+  }
+  early_writes_ = early_writes_ || is_write(frame);
+  early_.emplace_back(message.begin(), message.end());
+  early_bytes_ += message.size() + sizeof(Bytes);
+  intake_.hold(early_bytes_ > tuning::kYEarlyBytesMax);
 }
 
 void YSession::take_step1(ByteView state_vector) {
-  if (state_ == State::kSilent) {
-    had_nothing_ = state_vector.size() == 1 && state_vector[0] == 0;
-    subscribe(Want::kOpenAndStep2, {state_vector.begin(), state_vector.end()});
-  } else if (wants_.size() < tuning::kRequestsMax) {
-    subscribe(Want::kStep2, {state_vector.begin(), state_vector.end()});
+  if (transfer_.probing() || outlet_.congested()) {
+    // Everything that the client lacks is on its way already; another copy would only delay it.
+    if (request_.is_hocuspocus()) post(bus::Lacks{});
+    transfer_.send_state(share({0, 0}));
+  } else if (open_requests_ < tuning::kRequestsMax) {
+    subscribe({state_vector.begin(), state_vector.end()}, false);
   } else {
     close(transport::kCloseTryLater, "too many requests");
   }
 }
 
 void YSession::take_update(ByteView update, bool step2) {
-  // What comes before our step 1 went out comes again in the answer to it.
-  if (state_ != State::kOpen) {
-    ++early_updates_;
-    return;
-  }
   const std::uint64_t sequence = ++last_sequence_;
-  if (step2 || (own_id_ && was_kept(update, *own_id_))) kept_.insert(sequence);
+  const UpdateAuthors authors(update);
+  const bool relayed =
+      !step2 && own_id_ && authors.count > 0 && (authors.count > 1 || authors.first != *own_id_);
+  if (relayed) {
+    relays_ = true;
+    transfer_.forbid_pieces();
+  }
+  // A deletion names no author: from a client that relays, it may be another user's.
+  if (step2 || relayed || (relays_ && authors.count == 0))
+    repeats_.emplace(sequence,
+                     relayed && authors.count > 1 ? Repeats::kSeveralAuthors : Repeats::kOneAuthor);
   if (step2) has_answered();
   post(bus::Update{.channel = 0,
                    .sequence = sequence,
                    .update = share({update.begin(), update.end()}),
                    .relayed = step2});
-}
-
-void YSession::take_awareness(ByteView awareness) {
-  if (!own_id_) own_id_ = first_in(awareness);
-  SharedBytes shared = share({awareness.begin(), awareness.end()});
-  if (state_ == State::kOpen) {
-    post(bus::Presence{.channel = 0, .awareness = std::move(shared)});
-    return;
-  }
-  early_bytes_ += shared->size();
-  if (early_bytes_ > tuning::kYEarlyBytesMax)
-    return close(transport::kCloseTooLarge, "too much before the room is open");
-  early_.push_back(std::move(shared));
+  intake_.wrote(update.size());
 }
 
 void YSession::take_check(ByteView payload) {
@@ -158,13 +197,15 @@ void YSession::answer_checks() {
   }
 }
 
-void YSession::subscribe(Want want, Bytes state_vector) {
+void YSession::open(Bytes state_vector) {
   first_step_.reset();
-  if (state_ == State::kSilent) state_ = State::kSubscribing;
-  const bus::RequestId request = ++last_request_;
-  wants_.emplace(request, want);
-  const bool live = want == Want::kOpen || want == Want::kOpenAndStep2;
-  post(bus::Subscribe{.request = request,
+  state_ = State::kSubscribing;
+  subscribe(std::move(state_vector), true);
+}
+
+void YSession::subscribe(Bytes state_vector, bool live) {
+  ++open_requests_;
+  post(bus::Subscribe{.request = ++last_request_,
                       .url = request_.url,
                       .since = {},
                       .state_vector = std::move(state_vector),
@@ -181,8 +222,14 @@ void YSession::post(bus::Body body) {
                    .body = std::move(body)});
 }
 
+void YSession::tell_flow() {
+  const bool congested = outlet_.congested() || transfer_.congested();
+  if (state_ == State::kOpen && std::exchange(congested_, congested) != congested)
+    post(bus::Flow{.congested = congested});
+}
+
 void YSession::send(Bytes frame) {
-  if (state_ == State::kClosed) return;
+  if (!connected_) return;
   sent_at_ = ports_.clock.now();
   outlet_.send(share(std::move(frame)));
 }
@@ -190,44 +237,37 @@ void YSession::send(Bytes frame) {
 // ---- from the room ----
 
 void YSession::deliver(bus::Message message) {
-  if (const auto request = bus::request_of(message.body); request != 0) {
-    const auto found = wants_.find(request);
-    if (found == wants_.end() || std::holds_alternative<bus::Provisional>(message.body)) return;
-    const Want want = found->second;
-    wants_.erase(found);
-    const auto* subscribed = std::get_if<bus::Subscribed>(&message.body);
-    if (state_ == State::kClosed) {
-      // The room opened for nobody.
-      if (subscribed && want != Want::kStep2) post(bus::Unsubscribe{});
-      if (wants_.empty()) on_ended_();
-    } else if (subscribed) {
-      opened(*subscribed, want);
-    } else if (const auto* refused = std::get_if<bus::Refused>(&message.body)) {
-      end_with(refused->code, refused->message);
-    }
+  if (state_ == State::kEnded) {
+    if (const auto* lost = std::get_if<bus::UpdateRefused>(&message.body))
+      log_rejection("left out an update of a Yjs client that had left", lost->message);
     return;
   }
-  if (state_ != State::kOpen) return;
+  if (bus::request_of(message.body) != 0) return answered(message.body);
   if (const auto* updated = std::get_if<bus::Updated>(&message.body)) {
     sent_at_ = ports_.clock.now();
-    for (const SharedBytes& frame : ports_.frames.encode_y(*updated)) outlet_.send(frame);
+    for (const SharedBytes& frame : ports_.frames.encode_y(*updated))
+      transfer_.send_after_state(frame);
+    tell_flow();
   } else if (const auto* presence = std::get_if<bus::Presence>(&message.body)) {
     send(y::encode_awareness(*presence->awareness));
   } else if (const auto* event = std::get_if<bus::Event>(&message.body)) {
     // y-websocket's clients do not know this frame.
-    if (request_.on_settled && event->name == kStateless && event->value.is_string())
-      send(y::encode_stateless(event->value.string()));
+    if (request_.is_hocuspocus() && event->name == kStateless && event->value.is_string())
+      transfer_.send_after_state(share(y::encode_stateless(event->value.string())));
+    tell_flow();
   } else if (const auto* ack = std::get_if<bus::Ack>(&message.body)) {
-    kept_.erase(kept_.begin(), kept_.upper_bound(ack->upto));
+    repeats_.erase(repeats_.begin(), repeats_.upper_bound(ack->upto));
     settle_upto(ack->upto);
   } else if (const auto* update_refused = std::get_if<bus::UpdateRefused>(&message.body)) {
     refused(*update_refused);
+  } else if (const auto* rejected = std::get_if<bus::Refused>(&message.body)) {
+    warn({rejected->code, rejected->reason, rejected->message});
   } else if (const auto* changed = std::get_if<bus::Changed>(&message.body)) {
     learn_rights(changed->may_write);
   } else if (const auto* lacks = std::get_if<bus::Lacks>(&message.body)) {
     send(y::encode_sync(y::Sync::kStep1, lacks->state_vector));
   } else if (const auto* unsubscribed = std::get_if<bus::Unsubscribed>(&message.body)) {
-    if (unsubscribed->reason == "shutdown") {
+    if (unsubscribed->reason == "shutdown" || unsubscribed->reason == "created") {
       close(transport::kCloseRestart, unsubscribed->reason);
     } else {
       end_with(unsubscribed->code, unsubscribed->reason);
@@ -237,39 +277,56 @@ void YSession::deliver(bus::Message message) {
   }
 }
 
-void YSession::opened(const bus::Subscribed& subscribed, Want want) {
-  const bool opens = want == Want::kOpen || want == Want::kOpenAndStep2;
-  if (opens) {
-    state_ = State::kOpen;
-    learn_rights(subscribed.may_write);
-    send(y::encode_sync(y::Sync::kStep1, subscribed.state_vector));
-    if (had_nothing_ && early_updates_ == 0) has_answered();
+void YSession::answered(const bus::Body& answer) {
+  --open_requests_;
+  const auto* subscribed = std::get_if<bus::Subscribed>(&answer);
+  const bool opens = state_ == State::kSubscribing;
+  if (const auto* refused = std::get_if<bus::Refused>(&answer)) {
+    if (connected_) return end_with(refused->code, refused->message);
+    if (early_writes_)
+      log_rejection("dropped the updates of a Yjs client that had left", refused->message);
+    return end();
   }
-  if (want == Want::kOpenAndStep2 || want == Want::kStep2) {
-    std::vector<Bytes> parts;
-    for (const bus::Part& part : subscribed.missing) parts.push_back(*part.update);
-    // Step 2 is always sent: it is what tells a client that it is in step.
-    Result<Bytes> missing = parts.size() == 1 ? Result<Bytes>(std::move(parts.front()))
-                            : parts.empty()   ? crdt::encode_update_v1({})
-                                              : crdt::merge_updates_v1(parts);
-    SYNCLINE_CHECK(missing.ok(), "a room's update cannot be read");
-    send_step2(*std::move(missing));
-  }
-  for (SharedBytes& awareness : std::exchange(early_, {}))
-    post(bus::Presence{.channel = 0, .awareness = std::move(awareness)});
+  if (subscribed == nullptr) return;
+  // Hocuspocus providers count a step 1 of their own as unsynced until they have answered ours.
+  if (!opens) return send_state(*subscribed, request_.is_hocuspocus());
+
+  state_ = State::kOpen;
+  // The token may have been renewed while the room was loading.
+  if (request_.is_hocuspocus()) post(bus::Hello{});
+  if (had_nothing_) has_answered();
+  if (connected_) learn_rights(subscribed->may_write);
+  // Before the state is sent: early updates show whether the client has a second source.
+  replay_early();
+  if (!connected_) return end();
+  send_state(*subscribed, true);
+  intake_.hold(false);
 }
 
-void YSession::send_step2(Bytes missing) {
-  if (missing.size() > tuning::kYWholeBytes) {
-    const std::size_t bytes = missing.size();
-    Result<std::vector<Bytes>> pieces = crdt::cut_update_v1(missing, tuning::kYPieceBytes);
-    SYNCLINE_CHECK(pieces.ok(), "a room's update cannot be cut");
-    missing = std::move(pieces->back());
-    pieces->pop_back();
-    for (const Bytes& piece : *pieces)
-      outlet_.send(share(y::encode_sync(y::Sync::kUpdate, piece)), bytes);
-  }
-  send(y::encode_sync(y::Sync::kStep2, missing));
+void YSession::replay_early() {
+  const std::vector<Bytes> early = std::exchange(early_, {});
+  std::vector<y::Frame> frames;
+  for (const Bytes& message : early)
+    if (const Result<y::Frame> frame = y::decode(message); frame.ok()) frames.push_back(*frame);
+  // Awareness names the client's own id, which tells its edits from relayed ones.
+  std::ranges::stable_partition(frames, [](const y::Frame& frame) {
+    return std::holds_alternative<y::AwarenessFrame>(frame);
+  });
+  for (const y::Frame& frame : frames)
+    if (connected_ || is_write(frame)) take(frame);
+  // The client may have written these offline, like the content of its step 2.
+  for (std::uint64_t sequence = 1; sequence <= last_sequence_; ++sequence)
+    repeats_.try_emplace(sequence, Repeats::kOneAuthor);
+}
+
+void YSession::send_state(const bus::Subscribed& subscribed, bool with_step1) {
+  // A request without a position is answered with exactly one part.
+  const SharedBytes& state = subscribed.missing.at(0).update;
+  // The client's answer to our step 1 must not delay its answer to the probe.
+  const bool probes = YTransfer::is_large(*state);
+  if (probes) transfer_.send_state(state);
+  if (with_step1) send(y::encode_sync(y::Sync::kStep1, subscribed.state_vector));
+  if (!probes) transfer_.send_state(state);
 }
 
 void YSession::learn_rights(std::string_view may_write) {
@@ -278,32 +335,55 @@ void YSession::learn_rights(std::string_view may_write) {
 }
 
 void YSession::settle_upto(std::uint64_t sequence) {
-  while (settled_ < sequence) {
+  acknowledged_ = std::max(acknowledged_, sequence);
+  // A Hocuspocus provider reports "synced" once its updates are confirmed, with or without a state.
+  if (transfer_.probing()) return;
+  while (settled_ < acknowledged_) {
     const bool taken = refused_.erase(++settled_) == 0;
     if (request_.on_settled) request_.on_settled(taken);
   }
-  if (request_.on_settled)
-    for (; early_updates_ > 0; --early_updates_) request_.on_settled(true);
   answer_checks();
 }
 
 void YSession::refused(const bus::UpdateRefused& refused) {
-  const bool kept = kept_.erase(refused.sequence) > 0;
-  left_out_ = true;
-  // Told at once: an acknowledgement may be long in coming.
-  refused_.insert(refused.sequence);
-  if (refused.sequence == settled_ + 1) settle_upto(refused.sequence);
-  // It was asked for what the update depends on, and did not have it either.
-  if (refused.reason == "gap") return;
-  const bool forbidden = refused.code == Code::kDenied || refused.reason == "depends_on_refused";
-  // A client that keeps its document would be closed again and again.
-  if (kept && (forbidden || refused.reason == "object_full")) return;
-  if (forbidden) {
-    // It knows that it only reads, or deletions follow that put its copy right.
-    if (request_.on_settled && (!*writes_ || refused.correction == bus::Correction::kDeletes))
-      return;
+  const auto repeat = repeats_.extract(refused.sequence);
+  // Another author's content reaches the room through that author's own connection.
+  const bool foreign = repeat && relays_ && refused.reason == "client_id_taken";
+  if (!foreign) {
+    left_out_ = true;
+    refused_.insert(refused.sequence);
   }
-  end_with(refused.code, refused.message);
+  // Told at once: an acknowledgement may be long in coming.
+  if (refused.sequence == acknowledged_ + 1) settle_upto(refused.sequence);
+  if (foreign) {
+    log_rejection("left out an update that a Yjs client relayed", "it has another author");
+    // A cache mixes authors. The client's own share is accepted when it comes in a step 2.
+    if (repeat.mapped() == Repeats::kSeveralAuthors) post(bus::Lacks{});
+    return;
+  }
+  const bool forbidden = refused.code == Code::kDenied || refused.reason == "depends_on_refused";
+  // It was asked for what the update depends on, and did not have it either.
+  const bool gap = refused.reason == "gap";
+  // A client that keeps its document would be closed again and again.
+  const bool repeated = repeat && (forbidden || refused.reason == "object_full");
+  // It knows that it only reads, or deletions follow that put its copy right.
+  const bool knows = forbidden && request_.is_hocuspocus() &&
+                     (!*writes_ || refused.correction == bus::Correction::kDeletes);
+  if (!gap && !repeated && !knows) return end_with(refused.code, refused.message);
+  if (!request_.is_hocuspocus()) return warn({refused.code, refused.reason, refused.message});
+  log_rejection("left out an update of a Yjs client", refused.message);
+}
+
+void YSession::warn(const Error& why) {
+  if (!warned_.emplace(why.reason()).second) return;
+  log_rejection("left out a message of a Yjs client", why.message());
+  // To a Hocuspocus provider, "permission denied" would mean that the document is closed.
+  send(request_.is_hocuspocus() ? y::encode_stateless_error(why) : y::encode_denied(why.message()));
+}
+
+void YSession::log_rejection(const std::string& what, const std::string& why) {
+  ports_.rejections.warning(request_.url + what, request_.url + ": " + what + " (" + who_.identity +
+                                                     ", " + connection_->peer() + "): " + why);
 }
 
 /// y-websocket clients stop for good at 4400 to 4499, and come back after every other code.
@@ -338,14 +418,20 @@ void YSession::end_with(Code code, const std::string& reason) {
 // ---- the end ----
 
 void YSession::on_closed(const transport::Close&) {
-  const bool follows = state_ == State::kOpen;
-  state_ = State::kClosed;
-  first_step_.reset();
+  connected_ = false;
   alive_timer_.reset();
   expiry_.stop();
-  if (follows) post(bus::Unsubscribe{});
-  std::erase_if(wants_, [](const auto& want) { return want.second == Want::kStep2; });
-  if (wants_.empty()) on_ended_();
+  intake_.hold(false);
+  // The room's answer ends the session, after the early writes were passed on.
+  if (state_ == State::kSubscribing && open_requests_ > 0) return;
+  if (state_ == State::kSilent && early_writes_) return open({0});
+  end();
+}
+
+void YSession::end() {
+  first_step_.reset();
+  if (std::exchange(state_, State::kEnded) == State::kOpen) post(bus::Unsubscribe{});
+  on_ended_();
 }
 
 }  // namespace syncline::sync

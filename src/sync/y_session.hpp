@@ -1,9 +1,10 @@
 // YSession: the host's side of one y-websocket connection: any Yjs client, unchanged, on one room.
 //
-// The client knows neither acknowledgements nor refusals: what it may not write closes it (a live
-// update) or is left out (its answer to our step 1, which may repeat what it wrote offline).
-// Hocuspocus' clients are told, and closed only where their copy would stay wrong. y-sweet's ask
-// whether what they sent is stored.
+// The protocol has neither acknowledgements nor rejections. A forbidden live update closes the
+// connection. Forbidden content that the client only repeats (offline edits, a cache, another
+// author's edits) is left out with a warning, because the client would send it again after every
+// reconnect. Hocuspocus clients get a status for each update, and are closed only if their copy
+// would stay wrong. y-sweet clients ask whether their updates are stored.
 #pragma once
 
 #include <map>
@@ -13,7 +14,11 @@
 #include <string_view>
 #include <vector>
 
+#include "crdt/id.hpp"
+#include "sync/intake.hpp"
 #include "sync/session.hpp"
+#include "sync/y_protocol.hpp"
+#include "sync/y_transfer.hpp"
 
 namespace syncline::sync {
 
@@ -29,6 +34,8 @@ struct YRequest {
   std::function<void(bool taken)> on_settled = {};
   /// For the same: whether they may write anything; when the room is open, and when it changes.
   std::function<void(bool writes)> on_rights = {};
+
+  bool is_hocuspocus() const { return on_settled != nullptr; }
 };
 
 class YSession final : public Session, private transport::ConnectionEvents {
@@ -41,57 +48,76 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void close(std::uint16_t code, const std::string& reason) override;
   const Verified& who() const override { return who_; }
 
+  /// Replaces the session's token; the new one's grants and expiry apply from now on. A token of
+  /// another identity closes the connection with 1012, so that the client reconnects with it.
+  void renew(Verified who);
+
  private:
   /// Where the subscription stands.
-  enum class State { kSilent, kSubscribing, kOpen, kClosed };
-  /// What an answer of the room is for.
-  enum class Want { kOpen, kOpenAndStep2, kStep2 };
+  enum class State { kSilent, kSubscribing, kOpen, kEnded };
 
   void on_message(ByteView message) override;
   void on_drained() override { outlet_.drained(); }
   void on_closed(const transport::Close& close) override;
 
+  void take(const y::Frame& frame);
+  void take_early(const y::Frame& frame, ByteView message);
   void take_step1(ByteView state_vector);
   void take_update(ByteView update, bool step2);
-  void take_awareness(ByteView awareness);
   void take_check(ByteView payload);
   void has_answered();
   void answer_checks();
-  void subscribe(Want want, Bytes state_vector);
+  void open(Bytes state_vector);
+  void subscribe(Bytes state_vector, bool live);
   void post(bus::Body body);
+  void tell_flow();
   void send(Bytes frame);
   void keep_alive();
 
   void deliver(bus::Message message);
-  void opened(const bus::Subscribed& subscribed, Want want);
-  /// Large ones in pieces: each is a sign of life, and whoever loses the line goes on from there.
-  void send_step2(Bytes missing);
+  void answered(const bus::Body& answer);
+  void replay_early();
+  void send_state(const bus::Subscribed& subscribed, bool with_step1);
   void learn_rights(std::string_view may_write);
   void refused(const bus::UpdateRefused& refused);
   void settle_upto(std::uint64_t sequence);
+  /// Tells the client and the log that a message was left out. Once per `why.reason()`.
+  void warn(const Error& why);
+  void log_rejection(const std::string& what, const std::string& why);
   void end_with(Code code, const std::string& reason);
+  void end();
 
   const SessionPorts ports_;
   const bus::Address address_;
   const YRequest request_;
-  const Verified who_;
+  Verified who_;
   const std::function<void()> on_ended_;
   std::unique_ptr<transport::Connection> connection_;
+  Intake intake_;
   Outlet outlet_;
+  YTransfer transfer_;
   Expiry expiry_;
   Handle attached_;
   Handle first_step_;
   Handle alive_timer_;
 
   State state_ = State::kSilent;
+  /// False once the connection has ended. Early writes may still wait for the room.
+  bool connected_ = true;
+  /// What the room was last told in a Flow message.
+  bool congested_ = false;
   std::optional<bool> writes_;
   bus::RequestId last_request_ = 0;
-  std::unordered_map<bus::RequestId, Want> wants_;
+  std::size_t open_requests_ = 0;
   std::uint64_t last_sequence_ = 0;
   /// Under which client id it writes: the first that it showed its presence under.
   std::optional<crdt::ClientId> own_id_;
-  /// Which of the updates under way brought what it had before: answers to our step 1, for one.
-  std::set<std::uint64_t> kept_;
+  /// The client has relayed content from another source on this connection.
+  bool relays_ = false;
+  /// What an update repeats or relays, as opposed to the user's edit of this moment.
+  enum class Repeats { kOneAuthor, kSeveralAuthors };
+  /// Those of the unanswered updates that are no live edits.
+  std::map<std::uint64_t, Repeats> repeats_;
   /// The client's document was empty when it came.
   bool had_nothing_ = false;
   /// Whether it has sent all that it had then. Its last check waits for that.
@@ -101,14 +127,15 @@ class YSession final : public Session, private transport::ConnectionEvents {
   std::map<std::uint64_t, Bytes> checks_;
   /// Whether something of what it sent was not taken.
   bool left_out_ = false;
-  /// How far the room has answered, what it refused beyond, and how many updates came too early,
-  /// which come again in the answer to our step 1.
+  std::set<std::string, std::less<>> warned_;
+  /// How far the room has answered, how far the client was told, and the rejected updates beyond.
+  std::uint64_t acknowledged_ = 0;
   std::uint64_t settled_ = 0;
   std::set<std::uint64_t> refused_;
-  std::size_t early_updates_ = 0;
-  /// Awareness that came before the room was open.
-  std::vector<SharedBytes> early_;
+  /// Frames that arrived before the room was open, in order.
+  std::vector<Bytes> early_;
   std::size_t early_bytes_ = 0;
+  bool early_writes_ = false;
   Duration sent_at_{0};
 };
 

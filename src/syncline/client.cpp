@@ -70,8 +70,8 @@ DataObject Client::create(const std::string& url, const Value& initial,
       url, [&](auto done) { syncer_->create(url, initial, request_of(options), std::move(done)); });
 }
 
-/// Waits for the rest, too, where an object is larger than a message. If that fails, or a signal
-/// comes, what there is of it is removed: whoever tries again would find the URL taken.
+/// Removes the object again if a signal interrupts the call, so that a second attempt finds the URL
+/// free.
 DataObject Client::created(const std::string& url,
                            const std::function<void(sync::Done<sync::Syncer::Object>)>& start) {
   refused_->reset();

@@ -69,6 +69,12 @@ class Connection {
   /// It is known by now who the other side is: until then a server takes small messages only
   /// (tuning::kStrangerBytesMax), so that strangers fill no memory.
   virtual void let_in() {}
+  /// Stops (true) or resumes (false) delivering messages, so that the sender is slowed down by the
+  /// transport's flow control. close() resumes. Connections without flow control ignore it.
+  virtual void pause(bool /*paused*/) {}
+  /// Calls `received` once the other side has read everything sent so far; never if the connection
+  /// ends first. A connection that cannot tell calls it at once.
+  virtual void when_received(std::function<void()> received) { received(); }
   /// The other side, for logs.
   virtual std::string peer() const = 0;
 };

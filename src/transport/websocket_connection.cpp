@@ -64,10 +64,24 @@ class WebSocketCore final : public StreamEvents,
     if (state_ != State::kOpen) return;
     send_control(Opcode::kClose, close_payload(close));
     state_ = State::kClosing;
+    pause(false);
     asked_ = std::move(close);
     timer_ = executor_.after(group_->timing_.close_timeout, [this] {
       drop({.code = kCloseAbnormal, .reason = "the closing handshake timed out"});
     });
+  }
+
+  void pause(bool paused) {
+    paused = paused && state_ == State::kOpen;
+    if (std::exchange(paused_, paused) == paused || !stream_) return;
+    paused ? stream_->pause(true) : decode_later(std::exchange(early_, {}));
+  }
+
+  void when_received(std::function<void()> received) {
+    if (state_ != State::kOpen) return;
+    receipts_.push_back(std::move(received));
+    ++last_receipt_;
+    ping();
   }
 
   /// The owner destroyed its handle.
@@ -94,6 +108,8 @@ class WebSocketCore final : public StreamEvents,
   /// One ping interval has passed.
   void tick() {
     if (state_ != State::kOpen) return;
+    // Its pongs are not read either, so its silence proves nothing.
+    if (paused_) return ping();
     // Someone who is still taking what was queued before the ping has not had the chance to answer
     // it.
     const std::size_t queued = stream_->queued_bytes();
@@ -121,7 +137,7 @@ class WebSocketCore final : public StreamEvents,
 
   void on_bytes(ByteView bytes) override {
     heard_ = true;
-    if (waiting_) {
+    if (waiting_ || paused_) {
       early_.insert(early_.end(), bytes.begin(), bytes.end());
       return;
     }
@@ -142,15 +158,15 @@ class WebSocketCore final : public StreamEvents,
   /// In a turn of its own. Reading pauses until then.
   void decode_later(ByteView input) {
     early_.assign(input.begin(), input.end());
-    waiting_ = true;
     stream_->pause(true);
+    if (paused_ || std::exchange(waiting_, true)) return;
     executor_.post([weak = weak_from_this()] {
       const auto self = weak.lock();
       if (!self) return;
       self->waiting_ = false;
       const Bytes bytes = std::exchange(self->early_, {});
       self->decode(bytes);
-      if (self->stream_ && !self->waiting_) self->stream_->pause(false);
+      if (self->stream_ && !self->waiting_ && !self->paused_) self->stream_->pause(false);
     });
   }
 
@@ -159,6 +175,7 @@ class WebSocketCore final : public StreamEvents,
     const auto self = shared_from_this();
     const Duration began = now();
     for (int taken = 0; state_ == State::kOpen || state_ == State::kClosing; ++taken) {
+      if (paused_) return decode_later(input);
       if (!input.empty() && taken > 0 &&
           (taken == tuning::kMessagesPerTurn || now() - began >= tuning::kTurnTime))
         return decode_later(input);
@@ -186,6 +203,8 @@ class WebSocketCore final : public StreamEvents,
         case Decoded::Kind::kPong:
           if (std::exchange(pinged_, false)) unanswered_ -= before_ping_;
           if (unanswered_ > tuning::kSlowestBytes && state_ == State::kOpen) ping();
+          if (!receipts_.empty() && std::ranges::equal(decoded.payload, ping_payload()))
+            for (const auto& received : std::exchange(receipts_, {})) received();
           break;
         case Decoded::Kind::kClose:
           if (state_ == State::kClosing) {
@@ -233,6 +252,7 @@ class WebSocketCore final : public StreamEvents,
   /// Nothing more is to be said: ends the stream, gives it a moment to do so, and tells the owner.
   void end(Close close) {
     state_ = State::kEnded;
+    pause(false);
     count_begun(0);
     stream_->finish();
     timer_ = executor_.after(tuning::kLingerTimeout, [this] { leave(); });
@@ -252,8 +272,11 @@ class WebSocketCore final : public StreamEvents,
 
   void ping() {
     if (!std::exchange(pinged_, true)) before_ping_ = unanswered_;
-    send_control(Opcode::kPing, {});
+    send_control(Opcode::kPing, ping_payload());
   }
+
+  /// A client may answer only the newest of several pings, so each names the newest receipt.
+  Bytes ping_payload() const { return receipts_.empty() ? Bytes{} : Bytes{last_receipt_}; }
 
   void send_control(Opcode opcode, ByteView payload) {
     if (role_ == Role::kClient) {
@@ -285,6 +308,10 @@ class WebSocketCore final : public StreamEvents,
   // Bytes that wait for their turn.
   Bytes early_;
   bool waiting_ = false;
+  bool paused_ = false;
+  // Callbacks of when_received(), and the number of the newest.
+  std::vector<std::function<void()>> receipts_;
+  std::uint8_t last_receipt_ = 0;
   // Signs of life since the last ping.
   bool heard_ = true;
   int silent_pings_ = 0;
@@ -317,6 +344,10 @@ class WebSocket final : public Connection {
   std::size_t queued_bytes() const override { return core_->queued_bytes(); }
   void close(std::uint16_t code, std::string reason) override {
     core_->close({.code = code, .reason = std::move(reason)});
+  }
+  void pause(bool paused) override { core_->pause(paused); }
+  void when_received(std::function<void()> received) override {
+    core_->when_received(std::move(received));
   }
   void let_in() override { core_->let_in(); }
   std::string peer() const override { return core_->peer(); }

@@ -250,7 +250,6 @@ test("what is larger than a message is imported all the same", async () => {
 });
 
 test("of a large object that is interrupted on its way nothing stays", async (t) => {
-  // The object is there once its first part, 8 MiB, was taken.
   let passed = 0;
   let half;
   const halfway = new Promise((resolve) => (half = resolve));

@@ -319,7 +319,7 @@ TEST_P(RefusedImportTest, WhatTookThePlaceOfSomebodyElsesValueIsParked) {
 }
 INSTANTIATE_TEST_SUITE_P(Times, RefusedImportTest, ::testing::Range<std::uint64_t>(0, 45));
 
-TEST_F(RefusedPlaceTest, AnImportInPiecesCountsOnceInTheNextRunToo) {
+TEST_F(RefusedPlaceTest, ALargeImportCountsOnceInTheNextRunToo) {
   meet();
   simulation::Link slow;
   slow.bytes_per_second = 1'000'000;

@@ -44,7 +44,7 @@ TEST_F(FullObjectTest, TakesOnlyWhatMakesItSmaller) {
     run();
     if (alice_.has<bus::UpdateRefused>()) break;
   }
-  EXPECT_LE(taken, 5);
+  EXPECT_EQ(taken, 2) << "a third would pass the limit";
   const auto refusal = alice_.take_one<bus::UpdateRefused>();
   EXPECT_EQ(refusal.code, Code::kTooLarge);
   EXPECT_EQ(refusal.reason, "object_full");
@@ -58,9 +58,46 @@ TEST_F(FullObjectTest, TakesOnlyWhatMakesItSmaller) {
     run();
     return alice_.has<bus::Done>();
   };
-  EXPECT_FALSE(edit("set", "/a", 1));
-  for (int i = 0; i < 3; ++i) EXPECT_TRUE(edit("delete", "/k" + std::to_string(i)));
-  EXPECT_TRUE(edit("set", "/a", 1));
+  const std::string large(700'000, 'y');
+  EXPECT_FALSE(edit("set", "/a", large));
+  EXPECT_TRUE(edit("set", "/k0", large)) << "it frees what it adds";
+  EXPECT_TRUE(edit("delete", "/k1"));
+  EXPECT_TRUE(edit("set", "/a", large));
+}
+
+TEST_F(FullObjectTest, AValueCanBeOverwrittenNearTheLimit) {
+  object_bytes_ = std::size_t{2} << 20;
+  restart();
+  create();
+  for (const char letter : {'a', 'b', 'c', 'd'})
+    alice_.set("frame", std::string(1'500'000, letter));
+  run();
+  EXPECT_FALSE(alice_.has<bus::UpdateRefused>());
+  EXPECT_EQ(read(bob_, "/frame").string().front(), 'd');
+}
+
+TEST_F(FullObjectTest, AFullObjectCanBeImportedAgainAndALargerOneCannot) {
+  object_bytes_ = std::size_t{1} << 18;
+  restart();
+  create();
+  for (int i = 0; !alice_.has<bus::UpdateRefused>(); ++i) {
+    alice_.update(alice_.make([&](crdt::Map data) {
+      data.set("row" + std::to_string(i),
+               crdt::shared(Value::object({{"n", i + 0.1}, {"cells", Value::array({1, "two"})}})));
+    }));
+    run();
+  }
+  subscribe(bob_);
+  const auto import = [&](const std::string& url) {
+    bob_.send(url, bus::Create{
+                       .request = 7, .url = url, .state = bob_.doc().encode_state_as_update_v1()});
+    run();
+  };
+  import("comm://example.org/copy");
+  EXPECT_TRUE(bob_.has<bus::Created>()) << bob_.names();
+  bob_.edit("more", std::string(object_bytes_ / 2, 'x'));
+  import("comm://example.org/larger");
+  EXPECT_EQ(bob_.take_one<bus::Refused>().reason, "object_full");
 }
 
 TEST_F(FullObjectTest, WhatAPlainClientDeletesMakesRoomForTheRest) {
@@ -78,7 +115,7 @@ TEST_F(FullObjectTest, WhatAPlainClientDeletesIsTakenAlsoWhereTheRestDoesNotFit)
   fill();
   plain_.make([](crdt::Map data) {
     data.remove("small");
-    data.set("more", Value(1));
+    data.set("more", Value(std::string(700'000, 'y')));
     data.set("k0", Value("another"));
     data.set("plan", crdt::shared(Value::object({{"b", 2}})));
   });
@@ -101,7 +138,7 @@ TEST_F(FullObjectTest, APlainClientIsAskedOnceForWhatItsUpdatesLack) {
   plain_.set("c", 3);
   run();
   EXPECT_FALSE(plain_.has<bus::Lacks>()) << "it did not fit, and would not now";
-  for (int i = 0; i < 3; ++i)
+  for (int i = 0; i < 2; ++i)
     alice_.update(alice_.make([&](crdt::Map data) { data.remove("k" + std::to_string(i)); }));
   run();
   plain_.set("d", 4);

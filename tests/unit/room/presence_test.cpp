@@ -14,7 +14,13 @@ using States = std::vector<PresenceState>;
 class PresenceTest : public ::testing::Test {
  protected:
   States receive(const std::string& session, const std::string& identity, States states) {
-    return presence_.receive(session, identity, states, now_);
+    return presence_.receive(session, identity, states, now_).changed;
+  }
+  /// The first frame of a Yjs provider's connection.
+  Presence::Received connect(const std::string& session, const PresenceState& own,
+                             Presence::Returning returning = Presence::Returning::kIfKnown) {
+    now_ += std::chrono::seconds(1);
+    return presence_.receive(session, "a", {&own, 1}, now_, returning);
   }
   States states() const { return presence_.states(now_); }
 
@@ -34,8 +40,8 @@ TEST_F(PresenceTest, AnEchoOfTheSameClockChangesNothing) {
   receive("s1", "a", {{1, 1, "{}"}});
   EXPECT_EQ(receive("s2", "b", {{1, 1, "{}"}}), States{});
   EXPECT_EQ(receive("s2", "b", {{1, 1, "null"}}), States{});
-  EXPECT_EQ(presence_.leave("s2"), States{});
-  EXPECT_EQ(presence_.leave("s1"), (States{{1, 1, "null"}}));
+  EXPECT_EQ(presence_.leave("s2", now_), States{});
+  EXPECT_EQ(presence_.leave("s1", now_), (States{{1, 1, "null"}}));
 }
 
 TEST_F(PresenceTest, NullRemoves) {
@@ -56,8 +62,8 @@ TEST_F(PresenceTest, AnIdOfAnotherIdentityCannotBeRaised) {
 TEST_F(PresenceTest, AnIdOfTheSameIdentityChangesHands) {
   receive("s1", "a", {{1, 1, "{}"}});
   EXPECT_EQ(receive("s2", "a", {{1, 2, "{}"}}), (States{{1, 2, "{}"}}));
-  EXPECT_EQ(presence_.leave("s1"), States{});
-  EXPECT_EQ(presence_.leave("s2"), (States{{1, 2, "null"}}));
+  EXPECT_EQ(presence_.leave("s1", now_), States{});
+  EXPECT_EQ(presence_.leave("s2", now_), (States{{1, 2, "null"}}));
 }
 
 TEST_F(PresenceTest, WhatAnotherTabRelayedIsWhoseItIsOnceTheyCome) {
@@ -69,13 +75,13 @@ TEST_F(PresenceTest, WhatAnotherTabRelayedIsWhoseItIsOnceTheyCome) {
   ASSERT_NE(presence_.identity_of(1), nullptr);
   EXPECT_EQ(*presence_.identity_of(1), "a");
   EXPECT_EQ(receive("bob", "b", {{1, 2, "{}"}}), States{});
-  EXPECT_EQ(presence_.leave("bob"), (States{{2, 1, "null"}}));
+  EXPECT_EQ(presence_.leave("bob", now_), (States{{2, 1, "null"}}));
   EXPECT_EQ(receive("alice", "a", {{1, 2, "{}"}}), (States{{1, 2, "{}"}}));
 }
 
 TEST_F(PresenceTest, AnIdStaysWithWhoeverShowedItWhileTheyAreAway) {
   receive("ann", "a", {{1, 1, "{}"}});
-  presence_.leave("ann");
+  presence_.leave("ann", now_);
   EXPECT_EQ(receive("eve", "e", {{9, 1, "{}"}, {1, 1000, "{\"evil\":1}"}}), (States{{9, 1, "{}"}}));
   EXPECT_EQ(receive("eve again", "e", {{1, 1000, "{\"evil\":1}"}}), States{});
   EXPECT_EQ(receive("another tab of ann's", "a", {{2, 1, "{}"}, {1, 2, "{}"}}).size(), 2U);
@@ -84,13 +90,13 @@ TEST_F(PresenceTest, AnIdStaysWithWhoeverShowedItWhileTheyAreAway) {
 
 TEST_F(PresenceTest, WhoeverWasNobodyMayComeBackAsSomebody) {
   receive("s1", std::string(bus::kAnonymous), {{1, 1, "{}"}});
-  presence_.leave("s1");
+  presence_.leave("s1", now_);
   EXPECT_EQ(receive("s2", "a", {{1, 2, "{}"}}), (States{{1, 2, "{}"}}));
 }
 
 TEST_F(PresenceTest, AnEchoAfterTheEndDoesNotBringAStateBack) {
   receive("s1", "a", {{1, 4, "{}"}});
-  presence_.leave("s1");
+  presence_.leave("s1", now_);
   EXPECT_EQ(receive("s2", "b", {{1, 4, "{}"}}), States{});
   EXPECT_EQ(receive("s3", "a", {{1, 5, "{}"}}), (States{{1, 5, "{}"}}));
 }
@@ -105,6 +111,39 @@ TEST_F(PresenceTest, WhoeverComesIsNotToldOfThoseWhoWentSilent) {
   EXPECT_EQ(states(), (States{{2, 2, "{}"}}));
   EXPECT_EQ(receive("frozen", "a", {{1, 2, "{}"}}).size(), 1U);
   EXPECT_EQ(states().size(), 2U) << "it woke up";
+}
+
+TEST_F(PresenceTest, AReconnectRaisesTheClocksThatClientsHaveSeen) {
+  EXPECT_FALSE(connect("ann", {1, 4, "1"}).raised);
+  connect("bob", {2, 7, "2"});
+  presence_.leave("ann", now_);
+  connect("cleo", {3, 1, "3"});
+  const Presence::Received back = connect("ann again", {1, 4, "1"});
+  EXPECT_TRUE(back.raised);
+  EXPECT_EQ(back.changed, (States{{1, 5, "1"}, {2, 8, "2"}})) << "Ann has not seen Cleo's clock";
+  EXPECT_EQ(receive("bob", "a", {{2, 8, "2"}}), States{}) << "the owner's echo";
+  EXPECT_EQ(receive("bob", "a", {{2, 8, "22"}}), (States{{2, 9, "22"}})) << "a concurrent change";
+  EXPECT_EQ(receive("bob", "a", {{2, 10, "23"}}), (States{{2, 10, "23"}}));
+  EXPECT_EQ(receive("bob", "a", {{2, 10, "24"}}), States{});
+}
+
+TEST_F(PresenceTest, AReconnectTakesTheStateOverFromAConnectionThatIsStillOpen) {
+  connect("ann", {1, 4, "1"});
+  EXPECT_EQ(connect("ann again", {1, 4, "1"}).changed, (States{{1, 5, "1"}}));
+  EXPECT_EQ(presence_.leave("ann", now_), States{});
+}
+
+TEST_F(PresenceTest, AfterARestartAClientWithContentCountsAsReconnecting) {
+  EXPECT_EQ(connect("ann", {1, 4, "1"}, Presence::Returning::kLikely).changed,
+            (States{{1, 5, "1"}}));
+}
+
+TEST_F(PresenceTest, ReportsStatesOverTheLimit) {
+  States many;
+  for (std::uint64_t client = 0; client <= kPresenceStatesOfSession; ++client)
+    many.push_back({client, 1, "1"});
+  EXPECT_TRUE(presence_.receive("s1", "a", many, now_).over_limit);
+  EXPECT_FALSE(connect("s2", {999, 1, "1"}).over_limit);
 }
 
 TEST_F(PresenceTest, IsBounded) {
@@ -131,7 +170,7 @@ TEST_F(PresenceTest, FitsIntoOneMessageForWhoeverComes) {
   EXPECT_EQ(say(1, 2, "null"), 1U);
   EXPECT_EQ(say(9999, 2, large), 1U);
   EXPECT_EQ(say(10000, 1, large), 0U);
-  presence_.leave("s9999");
+  presence_.leave("s9999", now_);
   EXPECT_EQ(say(10000, 2, large), 1U);
 }
 
@@ -148,7 +187,7 @@ TEST_F(PresenceTest, NobodyFillsARoomAlone) {
   many.clear();
   for (std::uint64_t client = 100; client < 1000; ++client) many.push_back({client, 1, "1"});
   EXPECT_EQ(receive("s3", "c", many).size(), kPresenceStatesOfSession);
-  presence_.leave("s3");
+  presence_.leave("s3", now_);
   EXPECT_EQ(receive("s4", "c", many).size(), kPresenceStatesOfSession);
 }
 

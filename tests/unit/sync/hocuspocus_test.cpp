@@ -179,9 +179,8 @@ TEST_F(HocuspocusTest, SpeaksAsItsServerDoes) {
   EXPECT_EQ(say("\11"s), (Frames{"\12"s})) << "ping";
   EXPECT_EQ(say("\12"s), Frames{});
   EXPECT_EQ(say("\1D\7"s), Frames{}) << "the client leaves the document";
-  EXPECT_EQ(say(kStep1), Frames{});
-  EXPECT_EQ(say("\1D\2\0\6reader"s), Frames{});
-  EXPECT_EQ(say(kStep1).front(), kReader) << "and comes back";
+  EXPECT_EQ(say(kStep1), Frames{}) << "it waits for the token";
+  EXPECT_EQ(say("\1D\2\0\6reader"s).at(0), kReader) << "and comes back";
   EXPECT_EQ(closed_, 0);
 }
 
@@ -192,6 +191,50 @@ TEST_F(HocuspocusTest, WhoIsDeniedMayTryAgain) {
   EXPECT_EQ(say("\1D\2\0\5alice"s), Frames{});
   EXPECT_EQ(say(kStep1).front(), kWriter);
   EXPECT_EQ(closed_, 0);
+}
+
+TEST_F(HocuspocusTest, AnswersEveryStep1WithItsOwnSoThatForceSyncSettles) {
+  say("\1D\2\0\5alice"s);
+  say(kStep1);
+  EXPECT_EQ(say(kStep1), (Frames{kStep1, "\1D\0\1\2\0\0"s}));
+}
+
+TEST_F(HocuspocusTest, RejectsAnInvalidNewTokenAndKeepsTheOldOne) {
+  say("\1D\2\0\5alice"s);
+  say(kStep1);
+  EXPECT_EQ(say("\1D\2\0\6forged"s), Frames{"\1D\2\1\2no"s});
+  EXPECT_EQ(say("\1D\2\0\5alice"s), Frames{kWriter});
+  EXPECT_EQ(closed_, 0);
+  say("\1D\2\0\6reader"s);
+  EXPECT_EQ(closed_, transport::kCloseRestart) << "another identity";
+}
+
+TEST_F(HocuspocusTest, KeepsUpdatesThatArriveBeforeTheToken) {
+  EXPECT_EQ(say("\1D\0\2\2\0\0"s), Frames{});
+  say("\1D\2\0\5alice"s);
+  EXPECT_EQ(say(kStep1).back(), kStored);
+}
+
+TEST_F(HocuspocusTest, DeniesADocumentWhoseTokenNeverComes) {
+  say(kStep1);
+  executor_.advance(tuning::kHelloTimeout);
+  ASSERT_EQ(heard_.size(), 1U);
+  EXPECT_TRUE(heard_[0].starts_with("\1D\2\1"s));
+}
+
+TEST_F(HocuspocusTest, AnswersUpdatesForAClosedDocument) {
+  say("\1D\2\0\5alice"s);
+  say(kStep1);
+  const Frames notice = say("\1D\0\7"s);
+  EXPECT_EQ(say("\1D\0\2\2\0\0"s), Frames{kRefused});
+  executor_.advance(tuning::kRepeatNotice);
+  EXPECT_EQ(say("\1D\0\2\2\0\0"s), (Frames{kRefused, notice.at(0)}));
+}
+
+TEST_F(HocuspocusRulesTest, OpensADocumentWithoutATokenIfTheHubNeedsNone) {
+  create("open");
+  EXPECT_EQ(say(kStep1).at(0), kWriter);
+  EXPECT_EQ(write([](crdt::Map& data) { data.set("a", Value(1)); }), Frames{kStored});
 }
 
 TEST_F(HocuspocusTest, DocumentsEndByThemselves) {

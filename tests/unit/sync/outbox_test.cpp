@@ -50,23 +50,6 @@ TEST(Outbox, SendsEverythingAgainAfterTheConnectionBroke) {
   EXPECT_EQ(outbox.send_next(2)->update, made[1]);
 }
 
-TEST(Outbox, SendsInPiecesWhatNoHostTakesInOneMessage) {
-  crdt::Doc doc({.client = 1});
-  std::vector<SharedBytes> made;
-  const Handle listener = doc.on_update(
-      [&made](const Bytes& update, crdt::Transaction&) { made.push_back(share(update)); });
-  crdt::Map map(**doc.root("data", crdt::TypeKind::kMap));
-  doc.transact([&](crdt::Transaction&) {
-    for (const char* key : {"a", "b", "c"}) map.set(key, Value(std::string(6'000'000, 'x')));
-  });
-  Outbox outbox;
-  outbox.push(made.at(0));
-  EXPECT_EQ(outbox.changes(), 1u);
-  EXPECT_GT(outbox.entries().size(), 1u);
-  for (const Outbox::Entry& entry : outbox.entries())
-    EXPECT_LT(entry.update->size(), transport::tuning::kMessageBytesMax);
-}
-
 TEST(Outbox, PutsWhatTheRoomLacksBeforeWhatIsUnsent) {
   crdt::Doc doc({.client = 1});
   Outbox outbox;
@@ -79,31 +62,6 @@ TEST(Outbox, PutsWhatTheRoomLacksBeforeWhatIsUnsent) {
   EXPECT_EQ(outbox.send_next(2)->update, missing);
   EXPECT_EQ(outbox.send_next(3)->update, made[1]);
   EXPECT_EQ(outbox.changes(), 2u) << "it is no local change";
-}
-
-TEST(Outbox, BringsWhatIsLargerThanAMessageInPieces) {
-  crdt::Doc doc({.client = 1});
-  crdt::Map map(**doc.root("data", crdt::TypeKind::kMap));
-  for (const char* key : {"a", "b", "c"})
-    map.set(key, Value(std::string(tuning::kPieceBytes / 2, 'x')));
-  Outbox outbox;
-  outbox.push_relayed(share(doc.encode_state_as_update_v1()));
-  outbox.push_missing(share(doc.encode_state_as_update_v1()));
-  EXPECT_EQ(outbox.entries().size(), 6u);
-  EXPECT_TRUE(outbox.brings_missing());
-  crdt::Doc copy({.client = 2});
-  for (std::uint64_t sequence = 1; const Outbox::Entry* entry = outbox.send_next(sequence);
-       ++sequence) {
-    EXPECT_LE(entry->update->size(), tuning::kPieceBytes);
-    EXPECT_FALSE(copy.apply_update_v1(*entry->update)->pending);
-  }
-  EXPECT_EQ(copy.state_vector(), doc.state_vector());
-  outbox.acknowledge(5);
-  EXPECT_FALSE(outbox.brings_missing());
-  EXPECT_EQ(outbox.changes(), 1u) << "settled with the last piece";
-  outbox.acknowledge(6);
-  EXPECT_EQ(outbox.changes(), 0u);
-  EXPECT_EQ(outbox.bytes(), 0u);
 }
 
 TEST(Outbox, MergesALongRunOfUnsentUpdates) {

@@ -3,103 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "hyperties.hpp"
 #include "raw_client.hpp"
-#include "room/presence.hpp"
 #include "sync/tuning.hpp"
-#include "sync/y_protocol.hpp"
-#include "transport/loopback.hpp"
+#include "y_client.hpp"
 
 namespace syncline::sync {
 namespace {
-
-constexpr const char* kRoom = "yjs://local/room";
-
-/// What y-websocket's client does with its socket.
-class YClient final : private transport::ConnectionEvents {
- public:
-  YClient(test::TestExecutor& executor, Host& host, const YRequest& request) : executor_(executor) {
-    auto [here, there] = transport::make_loopback(executor, executor);
-    connection_ = std::move(here);
-    connection_->set_events(this);
-    host.accept_y(std::move(there), request);
-  }
-
-  void send(Bytes frame) {
-    connection_->send(share(std::move(frame)));
-    executor_.advance(std::chrono::milliseconds(1));
-  }
-  void step1(const crdt::StateVector& state = {}) {
-    send(y::encode_sync(y::Sync::kStep1, state.encode()));
-  }
-  void update(const Bytes& update, y::Sync step = y::Sync::kUpdate) {
-    send(y::encode_sync(step, update));
-  }
-
-  Bytes take() {
-    executor_.run();
-    if (heard.empty()) return {};
-    Bytes frame = std::move(heard.front());
-    heard.erase(heard.begin());
-    return frame;
-  }
-  /// The payload of the next frame, which must be this step.
-  Bytes take(y::Sync step) {
-    const Bytes frame = take();
-    const auto decoded = y::decode(frame);
-    const auto* sync = decoded.ok() ? std::get_if<y::SyncFrame>(&*decoded) : nullptr;
-    if (sync == nullptr || sync->step != step) {
-      ADD_FAILURE() << "not the expected step of the sync protocol";
-      return {};
-    }
-    return {sync->payload.begin(), sync->payload.end()};
-  }
-  /// Goes through the first exchange; returns what it got.
-  Bytes sync(const crdt::StateVector& state = {}) {
-    step1(state);
-    take(y::Sync::kStep1);
-    return take(y::Sync::kStep2);
-  }
-  void hang_up() {
-    connection_.reset();
-    executor_.advance(std::chrono::milliseconds(1));
-  }
-
-  std::vector<Bytes> heard;
-  std::optional<transport::Close> closed;
-
- private:
-  void on_message(ByteView message) override { heard.emplace_back(message.begin(), message.end()); }
-  void on_drained() override {}
-  void on_closed(const transport::Close& close) override { closed = close; }
-
-  test::TestExecutor& executor_;
-  std::unique_ptr<transport::Connection> connection_;
-};
-
-class YSessionTest : public HypertiesTest {
- protected:
-  std::unique_ptr<YClient> client(const std::string& identity = {}, const std::string& url = kRoom,
-                                  bool create = true) {
-    return std::make_unique<YClient>(
-        executor_, host_, YRequest{.url = url, .create = create, .claim = {.identity = identity}});
-  }
-
-  /// A document with one entry, as an update.
-  static Bytes entry(crdt::ClientId client, const std::string& key) {
-    crdt::Doc doc({.client = client});
-    crdt::Map(**doc.root("data", crdt::TypeKind::kMap)).set(key, Value(1));
-    return doc.encode_state_as_update_v1();
-  }
-  static Bytes awareness(crdt::ClientId id, std::uint64_t clock, const std::string& json) {
-    const room::PresenceState state{.client = id, .clock = clock, .json = json};
-    return y::encode_awareness(room::encode_presence({&state, 1}));
-  }
-  std::uint16_t closed(YClient& client) {
-    executor_.advance(std::chrono::milliseconds(1));
-    return client.closed ? client.closed->code : std::uint16_t{0};
-  }
-};
 
 TEST_F(YSessionTest, AnswersTheFirstStepOfAnEmptyRoomAsYjsDoes) {
   const auto one = client();
@@ -109,36 +18,16 @@ TEST_F(YSessionTest, AnswersTheFirstStepOfAnEmptyRoomAsYjsDoes) {
   EXPECT_TRUE(one->take().empty());
 }
 
-TEST_F(YSessionTest, SendsItsStep1AlsoToAClientThatSaysNothing) {
-  const auto one = client();
+TEST_F(YSessionTest, AClientThatSendsNoStep1GetsTheStateBeforeAnyUpdate) {
+  const auto writer = client();
+  writer->sync();
+  writer->update(entry(1, "a"));
+  const auto silent = client();
   executor_.advance(tuning::kYFirstStep);
-  executor_.advance(std::chrono::milliseconds(1));
-  EXPECT_EQ(one->take(), (Bytes{0, 0, 1, 0}));
-  EXPECT_TRUE(one->take().empty());
-  one->step1();
-  EXPECT_EQ(one->take(y::Sync::kStep2), (Bytes{0, 0}));
-}
-
-TEST_F(YSessionTest, ALargeObjectGoesInPieces) {
-  crdt::Doc written({.client = 1});
-  crdt::Text(**written.root("data", crdt::TypeKind::kText))
-      .insert(0, std::string(2 * tuning::kYWholeBytes, 'n'));
-  const auto one = client();
-  one->sync();
-  one->update(written.encode_state_as_update_v1());
-
-  const auto two = client();
-  two->step1();
-  two->take(y::Sync::kStep1);
-  crdt::Doc copy({.client = 2});
-  while (two->heard.size() > 1) {
-    const Bytes piece = two->take(y::Sync::kUpdate);
-    EXPECT_LE(piece.size(), tuning::kYPieceBytes + 100);
-    ASSERT_TRUE(copy.apply_update_v1(piece).ok());
-    EXPECT_FALSE(copy.has_pending()) << "whoever loses the line has what came";
-  }
-  ASSERT_TRUE(copy.apply_update_v1(two->take(y::Sync::kStep2)).ok()) << "in step at the end only";
-  EXPECT_EQ(copy.encode_state_as_update_v1(), written.encode_state_as_update_v1());
+  writer->update(entry(2, "b"));
+  silent->take(y::Sync::kStep1);
+  EXPECT_EQ(silent->take(y::Sync::kStep2), entry(1, "a"));
+  EXPECT_EQ(silent->take(y::Sync::kUpdate), entry(2, "b"));
 }
 
 TEST_F(YSessionTest, RelaysUpdatesToTheOthersOnceTheyAreStored) {
@@ -239,6 +128,7 @@ TEST_F(YSessionTest, AClientWhoseWritesAreLeftOutHearsThatTheHubIsAliveAndNoMore
   bob->sync();
   bob->update(entry(5, "forged"), y::Sync::kStep2);
   bob->send({102, 1, 7});
+  EXPECT_EQ(bob->take().at(0), 2) << "permission denied";
   EXPECT_EQ(bob->take(), y::encode_alive());
 }
 
@@ -317,7 +207,7 @@ TEST_F(YSessionTest, AnAwarenessFrameThatNamesNobodySaysNothingOfTheClientsId) {
 
 TEST_F(YSessionTest, WhatDoesNotFitClosesOnceAndIsLeftOutOfStep2) {
   storage::MemoryStorage storage(executor_);
-  Host small(executor_, executor_, random_, storage, {.object_bytes = 1});
+  Host small(executor_, executor_, random_, storage, {.object_bytes = 400});
   const auto join = [&] {
     auto one = std::make_unique<YClient>(executor_, small, YRequest{.url = kRoom, .create = true});
     one->sync();
@@ -325,11 +215,12 @@ TEST_F(YSessionTest, WhatDoesNotFitClosesOnceAndIsLeftOutOfStep2) {
   };
   const auto one = join();
   one->update(entry(1, "a"));
-  EXPECT_EQ(closed(*one), 0) << "there was nothing yet";
-  one->update(entry(2, "b"));
+  EXPECT_EQ(closed(*one), 0);
+  const Bytes large = entry(2, "b", std::string(400, 'x'));
+  one->update(large);
   EXPECT_EQ(closed(*one), transport::kCloseTooLarge);
   const auto again = join();
-  again->update(entry(2, "b"), y::Sync::kStep2);
+  again->update(large, y::Sync::kStep2);
   EXPECT_EQ(closed(*again), 0);
 }
 
@@ -413,6 +304,109 @@ TEST_F(YSessionTest, AStoreThatFailsSendsClientsAwayToComeBack) {
   storage_.fail_appends(std::nullopt);
   const auto again = client();
   EXPECT_EQ(again->sync(), entry(1, "a"));
+}
+
+TEST_F(YSessionTest, StoresUpdatesThatArriveBeforeTheRoomIsOpenEvenIfTheClientLeaves) {
+  for (const bool with_step1 : {true, false}) {
+    const std::string url = with_step1 ? "yjs://local/a" : "yjs://local/b";
+    const auto writer = client({}, url);
+    if (with_step1) writer->queue(y::encode_sync(y::Sync::kStep1, Bytes{0}));
+    writer->queue(y::encode_sync(y::Sync::kUpdate, entry(1, "a")));
+    writer->hang_up();
+    EXPECT_EQ(host_.sessions(), 0U);
+    EXPECT_EQ(client({}, url)->sync(), entry(1, "a")) << url;
+  }
+}
+
+TEST_F(YSessionTest, PausesAClientThatSendsTooMuchBeforeTheRoomIsOpen) {
+  const auto writer = client();
+  const Bytes large = entry(1, "a", std::string(tuning::kYEarlyBytesMax, 'x'));
+  writer->update(large);
+  EXPECT_TRUE(writer->link->paused);
+  executor_.advance(tuning::kYFirstStep);
+  EXPECT_FALSE(writer->link->paused);
+  EXPECT_EQ(client()->sync(), large);
+}
+
+TEST_F(YSessionTest, WarnsOnceOfAnOversizedAwarenessStateAndStaysOpen) {
+  const auto one = client();
+  one->sync();
+  const std::string huge = '"' + std::string(room::kPresenceStateBytes, 'x') + '"';
+  one->send(awareness(7, 1, huge));
+  one->send(awareness(7, 2, huge));
+  EXPECT_NE(text_of(one->take()).find("exceeds the limit of 65536"), std::string::npos);
+  EXPECT_TRUE(one->take().empty());
+  EXPECT_EQ(closed(*one), 0);
+}
+
+TEST_F(YSessionTest, AnswersAQueryOfAwareness) {
+  const auto one = client();
+  one->sync();
+  one->send(awareness(7, 1, "{}"));
+  one->send({3});
+  EXPECT_EQ(one->take(), awareness(7, 1, "{}"));
+}
+
+TEST_F(YSessionTest, LeavesOutAnotherAuthorsUpdateWithoutClosing) {
+  crdt::Doc doc({.client = 1});
+  crdt::Map map(**doc.root("data", crdt::TypeKind::kMap));
+  map.set("a", Value(1));
+  const Bytes first = doc.encode_state_as_update_v1();
+  map.set("a", Value(2));
+  const Bytes second = doc.encode_state_as_update_v1(*crdt::StateVector::decode(Bytes{1, 1, 1}));
+  const auto ann = client(kAlice);
+  ann->sync();
+  ann->send(awareness(1, 1, "{}"));
+  ann->update(first);
+  const auto bob = client(kBob);
+  bob->sync();
+  bob->send(awareness(2, 1, "{}"));
+  const auto reader = hyperty(kAlice);
+  const auto stored = [&] {
+    return *ask<Value>([&](auto done) { reader->syncer->read(kRoom, {}, done); });
+  };
+  bob->update(second);
+  bob->update(second, y::Sync::kStep2);
+  EXPECT_EQ(closed(*bob), 0);
+  EXPECT_EQ(stored(), Value::object({{"a", 1}})) << "neither the new value nor the deletion";
+  ann->update(second);
+  EXPECT_EQ(stored(), Value::object({{"a", 2}}));
+}
+
+TEST_F(YSessionTest, RelayingAnUnknownAuthorDoesNotLockThatAuthorOut) {
+  crdt::Doc doc({.client = 1});
+  crdt::Map map(**doc.root("data", crdt::TypeKind::kMap));
+  map.set("a", Value(1));
+  const auto bob = client(kBob);
+  bob->sync();
+  bob->send(awareness(2, 1, "{}"));
+  bob->update(doc.encode_state_as_update_v1());
+  map.set("b", Value(1));
+  const auto ann = client(kAlice);
+  ann->sync();
+  ann->update(doc.encode_state_as_update_v1());
+  EXPECT_EQ(closed(*ann), 0);
+  EXPECT_EQ(client()->sync(), doc.encode_state_as_update_v1());
+}
+
+TEST_F(YSessionTest, DelaysTheCloseForAClientThatIsRejectedInALoop) {
+  for (const char* identity : {"no identity", kBob}) {
+    const auto rejected = [&] {
+      auto one = client(identity, "comm://example.org/nothing", false);
+      one->step1();
+      return one;
+    };
+    const std::uint16_t code = closed(*rejected());
+    EXPECT_GE(code, 4400);
+    for (int i = 1; i < tuning::kBrakeAfter; ++i) EXPECT_EQ(closed(*rejected()), code);
+    const auto looping = rejected();
+    EXPECT_EQ(closed(*looping), 0);
+    EXPECT_EQ(host_.sessions(), 0U);
+    executor_.advance(tuning::kBrakeDelay);
+    EXPECT_EQ(closed(*looping), code);
+    executor_.advance(tuning::kBrakePeriod);
+    EXPECT_EQ(closed(*rejected()), code);
+  }
 }
 
 TEST_F(YSessionTest, AnIdentityThatIsNoneIsSentAway) {

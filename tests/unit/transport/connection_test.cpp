@@ -107,6 +107,43 @@ TEST_F(WebSocketConnectionTest, MessagesGoBothWays) {
   EXPECT_EQ(client_.messages, (std::vector<std::string>{"to the client", ""}));
 }
 
+TEST_F(WebSocketConnectionTest, APausedConnectionDeliversNothingAndIsNotDroppedForItsSilence) {
+  connect();
+  server_.connection->pause(true);
+  client_.send("one");
+  client_.send("two");
+  for (int interval = 0; interval < 5; ++interval) {
+    server_.send("still here");
+    executor_.advance(timing_.ping_interval);
+  }
+  EXPECT_TRUE(server_.messages.empty());
+  server_.connection->pause(false);
+  executor_.run();
+  EXPECT_EQ(server_.messages, (std::vector<std::string>{"one", "two"}));
+  EXPECT_TRUE(server_.closes.empty());
+}
+
+TEST_F(WebSocketConnectionTest, APausedConnectionCompletesItsClosingHandshake) {
+  connect();
+  server_.connection->pause(true);
+  server_.connection->close(4400, "no");
+  executor_.run();
+  EXPECT_EQ(server_.closes, (std::vector<Close>{{4400, "no"}}));
+}
+
+TEST_F(WebSocketConnectionTest, OnlyThePongForItsOwnPingConfirmsAReceipt) {
+  connect_raw();
+  int received = 0;
+  server_.connection->when_received([&received] { ++received; });
+  raw_send(Opcode::kPong, "");
+  executor_.run();
+  EXPECT_EQ(received, 0);
+  raw_send(Opcode::kPong, "\1");
+  raw_send(Opcode::kPong, "\1");
+  executor_.run();
+  EXPECT_EQ(received, 1);
+}
+
 TEST_F(WebSocketConnectionTest, WhoeverSendsALotAtOnceLetsOthersHaveTheirTurn) {
   connect_raw();
   EXPECT_EQ(most_in_a_turn(), static_cast<std::size_t>(tuning::kMessagesPerTurn));

@@ -1,0 +1,24 @@
+// Rewrites updates one struct at a time. Decoding a whole update takes about 300 bytes per struct;
+// these functions need memory for their input and output only.
+#pragma once
+
+#include <vector>
+
+#include "crdt/update.hpp"
+
+namespace syncline::crdt {
+
+/// Splits a v1 update into pieces that a Yjs document applies in one transaction.
+///
+/// The last piece holds the first struct of each client, and the delete set. Every other struct
+/// therefore follows a gap in its client's clocks, and stays pending until the last piece arrives.
+/// This holds for a document whose state vector is the one that the update was made for.
+///
+/// A piece has about `piece_bytes` bytes, but a single value and the delete set are never split.
+Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_t piece_bytes);
+
+/// Converts the v2 encoding of a whole object to v1. Unlike convert_update_v2_to_v1(), it accepts
+/// as much as an object can hold, however short the input is. Use it for the user's own files.
+Result<Bytes> convert_object_v2_to_v1(ByteView update);
+
+}  // namespace syncline::crdt

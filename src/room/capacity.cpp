@@ -1,0 +1,62 @@
+#include "room/capacity.hpp"
+
+#include "crdt/memory_estimate.hpp"
+#include "room/edits.hpp"
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+
+Error object_full(const std::string& url, std::size_t limit) {
+  return {Code::kTooLarge, "object_full",
+          url + " would exceed the object size limit of " + std::to_string(limit) +
+              " bytes: delete content, or split it across objects"};
+}
+
+Result<void> check_initial_size(const crdt::Update& state, const std::string& url,
+                                std::size_t limit) {
+  if (crdt::bytes_added(state) <= limit + limit / kImportSlackShare) return {};
+  return object_full(url, limit);
+}
+
+std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, const crdt::Update& update) {
+  return reserve(doc, crdt::bytes_added(update),
+                 [&] { return crdt::bytes_freed(doc, update.deletes); });
+}
+
+std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& edit) {
+  std::size_t added = 0;
+  for (const bus::EditOp& op : edit.ops)
+    if (op.op != "delete") added += crdt::bytes_added(op.value);
+  return reserve(doc, added, [&] {
+    // A replaced value leaves a tombstone, which is about the size of a null.
+    const std::size_t tombstone = crdt::bytes_added(Value());
+    std::size_t freed = 0;
+    for (const bus::EditOp& op : edit.ops) {
+      const Result<Value> old =
+          read_value(doc, {.url = edit.url, .root = edit.root, .pointer = op.pointer});
+      if (old.ok()) freed += crdt::bytes_added(*old) - tombstone;
+    }
+    return freed;
+  });
+}
+
+std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t added,
+                                             FunctionRef<std::size_t()> freed) {
+  if (added > 0 && !has_room(doc, added)) {
+    const std::size_t gone = freed();
+    if (added > gone && !has_room(doc, added - gone)) return added - gone;
+  }
+  added_ += added;
+  return std::nullopt;
+}
+
+bool Capacity::has_room(const crdt::Doc& doc, std::size_t bytes) {
+  const auto fits = [&] { return *measured_ + added_ + bytes <= limit_; };
+  if (!measured_ || !fits() || added_ >= limit_ / kWeighShare) {
+    measured_ = doc.bytes();
+    added_ = 0;
+  }
+  return fits();
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,45 @@
+// Enforces the size limit of one object. A write is rejected if the object would pass the limit
+// with it, so every object can be exported and imported again under the same limit.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "bus/message.hpp"
+#include "crdt/doc.hpp"
+
+namespace syncline::room {
+
+/// Returns the 413 "object_full" error for an object with a limit of `limit` bytes.
+Error object_full(const std::string& url, std::size_t limit);
+
+/// Checks the first state of a new object against `limit`. Error: object_full().
+Result<void> check_initial_size(const crdt::Update& state, const std::string& url,
+                                std::size_t limit);
+
+/// Tracks the memory that one document takes. Measuring walks the document, so writes are
+/// estimated in between. Value type.
+class Capacity {
+ public:
+  explicit Capacity(std::size_t limit) : limit_(limit) {}
+
+  /// Returns the bytes by which `doc` would grow if that takes it past the limit. Otherwise returns
+  /// nullopt and counts the write as applied. A write that frees what it adds always fits.
+  std::optional<std::size_t> reserve(const crdt::Doc& doc, const crdt::Update& update);
+  std::optional<std::size_t> reserve(crdt::Doc& doc, const bus::Edit& edit);
+
+  /// Whether `doc` can grow by `bytes`.
+  bool has_room(const crdt::Doc& doc, std::size_t bytes);
+
+ private:
+  std::optional<std::size_t> reserve(const crdt::Doc& doc, std::size_t added,
+                                     FunctionRef<std::size_t()> freed);
+
+  std::size_t limit_;
+  std::optional<std::size_t> measured_;
+  /// Estimated bytes of the writes since the document was measured.
+  std::size_t added_ = 0;
+};
+
+}  // namespace syncline::room
