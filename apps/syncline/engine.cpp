@@ -1,4 +1,4 @@
-// `syncline engine`: documents over JSON Lines, a line in, a line out (docs/ENGINE.md).
+// `syncline engine`: documents over JSON Lines, a line in, a line out (docs/reference/engine.md).
 #include <iostream>
 #include <optional>
 #include <string>

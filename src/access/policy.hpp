@@ -19,8 +19,8 @@ class Policy {
 
   Policy();
 
-  /// Reads the JSON form of docs/ACCESS.md: `groups`, `roles`, `access`, each optional. kMalformed
-  /// names the field and what would do. Bounded by tuning.hpp.
+  /// Reads the JSON form of docs/guides/access.md: `groups`, `roles`, `access`, each optional.
+  /// kMalformed names the field and what would do. Bounded by tuning.hpp.
   static Result<Policy> parse(const Value& value);
 
   /// Whether the group or role that a rule names has this identity. Anonymous sessions, which are

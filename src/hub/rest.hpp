@@ -1,5 +1,5 @@
 // Rest: objects over plain HTTP, below /api/v1: the verbs of the command, a request each
-// (docs/REST.md).
+// (docs/reference/rest.md).
 //
 // Each request reaches the room directly or through a short-lived syncer, so it passes the same
 // gate as any other client's.

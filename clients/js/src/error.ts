@@ -1,4 +1,4 @@
-// The one error type of this package: a code of the table in docs/PROTOCOL.md, and words.
+// The one error type of this package: a code of the table in docs/reference/errors.md, and words.
 
 export class SynclineError extends Error {
   override name = "SynclineError";

@@ -45,7 +45,7 @@ export class Presence extends Awareness {
 
   /**
    * Says the own state under a new clock: the others have heard that whoever said the last one is gone.
-   * Without one it says so, since by that the room holds the client id for this identity (docs/ACCESS.md).
+   * Without one it says so, since by that the room holds the client id for this identity (docs/internals/write-path.md).
    */
   renew(): void {
     if (this.isHere) undisturbed(() => this.setLocalState(this.getLocalState()));

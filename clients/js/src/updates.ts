@@ -1,5 +1,5 @@
 // What is done to Yjs' updates without a document, beyond what Yjs has for it. Update format 1:
-// docs/internals-crdt.md.
+// docs/internals/crdt.md.
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 

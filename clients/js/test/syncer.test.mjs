@@ -1,4 +1,4 @@
-// The Syncer against a fake hub on a real WebSocket: the flows of docs/PROTOCOL.md, and what goes
+// The Syncer against a fake hub on a real WebSocket: the flows of docs/reference/protocol.md, and what goes
 // wrong on the way.
 import assert from "node:assert/strict";
 import test from "node:test";
