@@ -46,7 +46,7 @@ check: setup-test
 format: setup-test
 	tools/check.sh fix
 
-## bench: the engine beside its rivals (docs/PERFORMANCE.md; make bench ARGS="--traces DIR"; PEERS=native: Rust's too)
+## bench: the engine beside its rivals (docs/reference/performance.md; make bench ARGS="--traces DIR"; PEERS=native: Rust's too)
 bench: setup-bench release
 	@node bench/run.mjs $(if $(filter native,$(PEERS)),--native) $(ARGS)
 
@@ -54,7 +54,7 @@ bench: setup-bench release
 instructions: setup-test release
 	@node bench/instructions.mjs build/release/syncline --renew
 
-## soak: the randomized tests and fuzzers for long (docs/testing.md)
+## soak: the randomized tests and fuzzers for long (docs/internals/testing.md)
 soak: setup-test
 	tools/soak.sh $(ARGS)
 

@@ -1,5 +1,5 @@
-// Bytes of the sync-api (docs/PROTOCOL.md): one message a frame, lib0 primitives, so that a
-// JavaScript client needs nothing new.
+// Bytes of the sync-api (docs/reference/protocol.md): one message a frame, lib0 primitives, so that
+// a JavaScript client needs nothing new.
 #pragma once
 
 #include "bus/message.hpp"

@@ -1,8 +1,8 @@
 // Updates without a document: what an update holds, decoded and bounded, before anybody lets it
 // near a document.
 //
-// A room decodes, judges and only then applies (docs/ARCHITECTURE.md, "validate before apply");
-// `Doc::apply` takes the decoded form, so nothing is parsed twice.
+// A room decodes, judges and only then applies (docs/internals/architecture.md, "validate before
+// apply"); `Doc::apply` takes the decoded form, so nothing is parsed twice.
 #pragma once
 
 #include <cstdint>

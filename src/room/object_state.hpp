@@ -37,7 +37,7 @@ struct ObjectState {
 
   /// The number of the next update. After a load it is far beyond the last, by chance: what came
   /// after a backup that was put back had numbers, too, and none is ever given out twice
-  /// (docs/decisions/0013-backups-of-a-hub.md).
+  /// (docs/internals/decisions/0013-recovery-after-a-restore.md).
   std::uint64_t next_seq(Random& random);
 
   // What a load would have to read: when to fold.

@@ -1,5 +1,5 @@
-// SyncApiSession: the host's side of one sync-api connection (docs/PROTOCOL.md). It turns frames
-// into messages on the bus, and messages for its address into frames.
+// SyncApiSession: the host's side of one sync-api connection (docs/reference/protocol.md). It turns
+// frames into messages on the bus, and messages for its address into frames.
 //
 // Here a connection becomes an identity: what is on the bus in its name was checked here, and
 // nothing of it was taken from a later frame. And here URLs become channel numbers.

@@ -30,7 +30,7 @@ struct CreateRequest {
   Value access = "owner";
   std::vector<std::string> invite;
   bool durable = true;
-  /// A JSON Schema (docs/SCHEMA.md) that the object has to keep to; null: none.
+  /// A JSON Schema (docs/guides/schemas.md) that the object has to keep to; null: none.
   Value schema = {};
 };
 
@@ -43,7 +43,7 @@ struct TransferRequest {
   std::uint64_t if_epoch = 0;
 };
 
-/// Where in an object `read` and `edit` look (docs/PROTOCOL.md).
+/// Where in an object `read` and `edit` look (docs/reference/protocol.md).
 struct Place {
   std::string root = "data";
   /// "map", "array", "text" or "xml"; empty: as it is.
@@ -77,8 +77,8 @@ struct SyncerHooks {
   std::function<void(const std::string& warning)> on_warning;
 };
 
-/// Hears of every message, for message sequence charts: its name as docs/PROTOCOL.md has it, and
-/// the object it is about, where it is about one.
+/// Hears of every message, for message sequence charts: its name as docs/reference/protocol.md has
+/// it, and the object it is about, where it is about one.
 using MessageTrace =
     std::function<void(bool sent, std::string_view message, const std::string& url)>;
 

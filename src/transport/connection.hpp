@@ -13,8 +13,8 @@
 
 namespace syncline::transport {
 
-/// Why a connection ended: a WebSocket close code (RFC 6455 section 7.4, and 44xx of PROTOCOL.md)
-/// and words for people.
+/// Why a connection ended: a WebSocket close code (RFC 6455 section 7.4, and 44xx of
+/// docs/reference/errors.md) and words for people.
 struct Close {
   std::uint16_t code = 1006;
   std::string reason;
