@@ -214,6 +214,13 @@ test("a view's write over a rejected value is reapplied", async () => {
   await rejecting([({ words }) => (words[1] = "too long"), ({ todos, words }) => (words.push("z"), todos.push({}))], { words: ["x", "y", "z"], todos: [{}] });
 });
 
+test("a value stays if every write over it is rejected", async () => {
+  const write = (name) => (value) => (value.name = name);
+  const { writes } = await rejecting([write("too long"), write("also too long")], {});
+  assert.deepEqual(writes.map(({ value }) => value), ["too long", "also too long"]);
+  await rejecting([write("ok"), (value) => value.words.push((value.name = "too long").at(0)), write("also too long")], { name: "ok", words: ["x", "y", "t"] });
+});
+
 test("overwriting a rejected value through transact, or writing into one, is undone and kept", async () => {
   const set = (name) => (_, object) => object.transact((data) => data.set("name", name));
   const turns = [set("too long"), set("ok"), ({ todos }) => todos.push({ title: "too long" }), ({ todos }) => (todos[0].done = true)];

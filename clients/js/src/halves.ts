@@ -1,7 +1,7 @@
 // What a room refused as a whole, though it may be one edit of many that breaks the schema: it goes
 // again in halves, until what is refused is one edit.
 import * as Y from "yjs";
-import { cutInHalf, inOrder, updateOf } from "./updates.js";
+import { contains, cutInHalf, idsOf, inOrder, updateOf } from "./updates.js";
 import type { Struct } from "./updates.js";
 
 /** What stands or falls together: a new list or map with what is in it, a value with the deletion of the one before. */
@@ -62,8 +62,8 @@ function withoutOverwritten(update: Uint8Array, doc: Y.Doc): Uint8Array {
 
 /** Tells of an id whether the update brings it. */
 function isNewIn(update: Uint8Array): (id: Y.ID) => boolean {
-  const { from } = Y.parseUpdateMeta(update);
-  return ({ client, clock }) => clock >= (from.get(client) ?? Infinity);
+  const ids = idsOf(update);
+  return (id) => contains(ids, id);
 }
 
 /** The second half of what somebody appended to a list bit by bit. A text is one value. */
@@ -102,6 +102,8 @@ function editsOf(update: Uint8Array, doc: Y.Doc, reach: number): Edit[] {
     const isDeleted = Y.isDeleted(ds, struct.id);
     if (isDeleted) edit.deletes.push({ client, clock, len: struct.length });
     if (!(item instanceof Y.Item)) continue;
+    // If a later update deleted this value, Yjs may have merged it with the one that it replaced.
+    if (item.deleted && !isNew(item.id)) replaced.set(item, edit);
     if (isDeleted) {
       // What was written and overwritten here is empty by now: until the next value comes its member would have none.
       if (item.parentSub !== null) joinWith(item.right);
