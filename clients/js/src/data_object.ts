@@ -88,6 +88,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
         return !this.replica.rights.foresight.judges && this.updates.setQuietly(map, key, value);
       },
     });
+    this.tree.catchUp();
     return this.tree.root.object as T;
   }
   /** The Yjs document. It is replaced at `rebuilt`. */

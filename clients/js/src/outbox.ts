@@ -34,8 +34,9 @@ export class Outbox {
     return this.items.slice(first);
   }
 
-  add(edit: Edit): Queued {
-    for (const { client } of idsOf(edit.update)) this.own.add(client);
+  /** `clients`: the client IDs of the update's structs. */
+  add(edit: Edit, clients = idsOf(edit.update).map(({ client }) => client)): Queued {
+    for (const client of clients) this.own.add(client);
     const item = this.queued(edit, ++this.last);
     this.items.push(item);
     return item;

@@ -223,13 +223,13 @@ export class Replica {
   captured(update: Uint8Array, viaView: boolean): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
-    const clients = viaView ? [] : idsOf(update).map(({ client }) => client);
+    const clients = viaView ? [this.doc.clientID] : idsOf(update).map(({ client }) => client);
     // A persistence provider may apply its content at any time.
     if (this.position && isOfAnother(clients, this.url, this.position.incarnation)) return this.recreated();
     const relayed = clients.some((client) => client !== this.doc.clientID);
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     this.recovery.noteQueued(update);
-    const item = this.outbox.add({ update: viaView ? update : unmarked(update), relayed, viaView, refused: false });
+    const item = this.outbox.add({ update: viaView ? update : unmarked(update), relayed, viaView, refused: false }, clients);
     this.journal?.queued(item);
     this.host.emit("pending", this.pending);
     this.sendQueue();
