@@ -4,7 +4,10 @@ import { defineConfig } from "vite";
 
 export default defineConfig({
   resolve: {
-    alias: { "@syncline/client": new URL("../clients/js/src/index.ts", import.meta.url).pathname },
+    alias: {
+      "@syncline/client/object-observe": new URL("../clients/js/src/object-observe.ts", import.meta.url).pathname,
+      "@syncline/client": new URL("../clients/js/src/index.ts", import.meta.url).pathname,
+    },
     // Two copies of Yjs in one page would not know each other's types.
     dedupe: ["yjs", "lib0", "y-protocols"],
   },

@@ -60,9 +60,10 @@ export class Board {
   }
 
   private attempt(change: Parameters<Write>[0]): boolean {
+    const { object } = this;
     try {
-      this.object?.transact(change);
-      return this.object !== null;
+      object?.transact((data) => change(data, () => object.value));
+      return object !== null;
     } catch (error) {
       if (!(error instanceof SynclineError) || error.code !== 403) throw error;
       this.facts.replaceChildren(`Undone: ${error.message}.`);
@@ -106,7 +107,7 @@ export class Board {
     this.fields.disabled = !mayWrite;
     mayWriteAll(data.doc!, object.mayWrite === "all");
     this.title.show(data.get("title"), () => textAt(data, "title"));
-    this.steps.show(data.get("steps"), progress(data.get("progress")));
+    this.steps.show(data.get("steps"), progress(object.value.progress));
     this.editor.show(data.get("notes"), awareness, mayWrite);
     this.showPending();
   }
@@ -136,8 +137,7 @@ export class Board {
 
   private async create(): Promise<void> {
     const initial = { title: new Y.Text("Our plan"), steps: [], notes: new Y.Text() };
-    // Somebody else may be faster; then this page finds theirs.
-    await this.syncer.create(BOARD, initial, { access: "open" }).catch(() => {});
+    await this.syncer.open(BOARD, { initial, access: "open" }).catch(() => {}); // look() shows the error
     await this.look();
   }
 }
@@ -156,8 +156,7 @@ function userOf(identity: string): { name: string; color: string; colorLight: st
 
 /** The native hyperty counts the steps: its answer to each change. */
 function progress(value: unknown): string {
-  if (!(value instanceof Y.Map)) return "";
-  const { done, total } = value.toJSON();
+  const { done, total } = Object(value);
   return typeof done === "number" && typeof total === "number" ? `${done} of ${total} done` : "";
 }
 

@@ -80,8 +80,7 @@ export class Machine {
       h("code", {}, object.owner),
       " alone; this is a live copy.",
     );
-    object.on("changed", () => this.show());
-    object.on("rebuilt", () => this.show());
+    Object.observe(object.value, () => this.show(), { deep: true });
     object.on("refused", ({ error, paths }) => {
       this.verdict.classList.add("refused");
       this.verdict.replaceChildren(
@@ -112,7 +111,7 @@ export class Machine {
 
   private show(): void {
     if (!this.object) return;
-    const value = this.object.toJSON();
+    const { value } = this.object;
     this.members.show(value);
     const numbers = [...leaves(value)];
     if (this.shown.length < TILES.length) this.choose(numbers);

@@ -1,5 +1,6 @@
 // The demo page: one Syncer, two objects, and the chart of what happens between them and the hub.
 import { Syncer } from "@syncline/client";
+import "@syncline/client/object-observe";
 import { Board } from "./board";
 import { Chart } from "./chart";
 import { byId } from "./dom";

@@ -1,5 +1,6 @@
 // The board's list of steps: {text, done}, the text a live one. A plain text is a step, too, as `syncline set` and
 // programs write it; it stays one for them until somebody ticks it here.
+import { toShared } from "@syncline/client";
 import * as Y from "yjs";
 import { h } from "./dom";
 import { elementsOf, indexOf, isText, listAt, reading, replace, textAt } from "./live";
@@ -80,7 +81,7 @@ export class StepList {
   }
 
   private make(step: Element): Row {
-    const done = h("input", { type: "checkbox", onchange: () => this.write(() => this.tick(row.step, done.checked)) });
+    const done = h("input", { type: "checkbox", onchange: () => this.tick(row.step, done.checked) });
     const text = new TextField({ "aria-label": "Step" }, this.write);
     const remove = h(
       "button",
@@ -89,7 +90,7 @@ export class StepList {
         class: "quiet",
         "aria-label": "Remove step",
         title: "Remove",
-        onclick: () => this.write(() => this.steps?.delete(indexOf(this.steps, row.step))),
+        onclick: () => this.write((_, view) => this.steps && view().steps.splice(indexOf(this.steps, row.step), 1)),
       },
       "×",
     );
@@ -98,9 +99,12 @@ export class StepList {
   }
 
   private tick(step: Element, done: boolean): void {
-    const { value } = step;
-    const ticked: Y.Map<any> = value instanceof Y.Map ? value : this.remake(step, newStep(reading(value)));
-    ticked.set("done", done);
+    this.write((_, view) => {
+      if (!this.steps) return;
+      const index = indexOf(this.steps, step);
+      if (!(step.value instanceof Y.Map)) this.remake(step, toShared(newStep(reading(step.value))) as Y.Map<unknown>);
+      view().steps[index].done = done;
+    });
   }
 
   private remake<T extends Y.Text | Y.Map<any>>(step: Element, made: T): T {
@@ -112,13 +116,13 @@ export class StepList {
     const text = this.text.value.trim();
     if (text === "") return;
     this.text.value = "";
-    this.write((data) => listAt(data, "steps").push([newStep(text)]));
+    this.write((data, view) => {
+      listAt(data, "steps"); // tabs that create the list at the same time create the same one
+      view().steps.push(newStep(text));
+    });
   }
 }
 
-function newStep(text: string): Y.Map<unknown> {
-  return new Y.Map<unknown>([
-    ["text", new Y.Text(text)],
-    ["done", false],
-  ]);
+function newStep(text: string): { text: Y.Text; done: boolean } {
+  return { text: new Y.Text(text), done: false };
 }

@@ -1,11 +1,12 @@
 // A line of live text: those who type in it at once keep each other's letters.
 import { rewrite } from "@syncline/client";
+import type { Content } from "@syncline/client";
 import * as Y from "yjs";
 import { h } from "./dom";
 import { isText, reading } from "./live";
 
-/** Makes a change of the board's tree; not while there is none, nor against its rules. Says whether. */
-export type Write = (change: (data: Y.Map<any>) => void) => boolean;
+/** Makes a change of the board's tree; not while there is none, nor against its rules. Says whether. `view()` gives the board's view. */
+export type Write = (change: (data: Y.Map<any>, view: () => Content) => void) => boolean;
 
 /** Letters of a line that is typed or pasted: browsers take seconds to draw a line of megabytes. */
 export const LENGTH_MAX = 1000;
