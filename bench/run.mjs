@@ -15,14 +15,17 @@ import { table, wins } from './report.mjs'
 const out = 'build/bench'
 const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
+// Measured by js_client.mjs, which has other rivals and prints a table of its own.
+const clientJob = 'js_client'
+const jobNames = [...Object.keys(jobs), clientJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
 function options () {
-  const given = { traces: '', rounds: 5, peers: rivals, native: false, jobs: Object.keys(jobs).filter(job => !jobs[job].onRequest) }
+  const given = { traces: '', rounds: 5, peers: rivals, native: false, jobs: jobNames.filter(job => !jobs[job]?.onRequest) }
   const rest = process.argv.slice(2)
   const complain = why => {
-    console.error(`bench: ${why}\nusage: make bench [PEERS=native] ARGS="[--traces DIR] [--rounds N] [--peers ${rivals.join(',')}] [--jobs ${Object.keys(jobs).join(',')}]"`)
+    console.error(`bench: ${why}\nusage: make bench [PEERS=native] ARGS="[--traces DIR] [--rounds N] [--peers ${rivals.join(',')}] [--jobs ${jobNames.join(',')}]"`)
     process.exit(2)
   }
   const names = (text, known) => text.split(',').map(name => known.includes(name) ? name : complain(`there is no ${name}`))
@@ -33,7 +36,7 @@ function options () {
     if (option === '--traces') given.traces = value
     else if (option === '--rounds') given.rounds = Number.parseInt(value) > 0 ? Number.parseInt(value) : complain('--rounds needs a number')
     else if (option === '--peers') given.peers = names(value, rivals)
-    else if (option === '--jobs') given.jobs = names(value, Object.keys(jobs))
+    else if (option === '--jobs') given.jobs = names(value, jobNames)
     else complain(`unknown option ${option}`)
   }
   return given
@@ -121,6 +124,13 @@ if (!existsSync(syncline)) {
 }
 rmSync(`${out}/traces`, { recursive: true, force: true })
 mkdirSync(`${out}/traces`, { recursive: true })
+if (given.jobs.includes(clientJob)) {
+  const figures = execFileSync(process.execPath, ['bench/js_client.mjs', syncline, String(given.rounds)], { encoding: 'utf8' })
+  console.log(figures)
+  writeFileSync(`${out}/js_client.md`, figures)
+  given.jobs = given.jobs.filter(job => job !== clientJob)
+  if (given.jobs.length === 0) process.exit(0)
+}
 const native = given.native ? buildNative() : null
 const measured = [...given.peers, ...(native?.built ? Object.keys(nativePeers) : [])]
 const columns = [...given.peers, ...(native ? Object.keys(nativePeers) : [])]

@@ -61,7 +61,7 @@ node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"
 
 # npm packages, by the lock file; again only when it changed. The demo needs no test tools.
-workspaces=(--workspace clients/js --workspace web --workspace examples/browser_editor)
+workspaces=(--workspace clients/js --workspace web --workspace examples/browser_editor --workspace examples/todo)
 stamps=(node_modules/.syncline-build node_modules/.syncline-test node_modules/.syncline-bench)
 if [ "$1" != build ] && [ "$1" != package ]; then
   workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tests/docs --workspace tools/lint

@@ -12,7 +12,7 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 add_test(NAME client_js.unit
          COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/codec.test.mjs test/connection.test.mjs
                  test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/presence.test.mjs
-                 test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
+                 test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
 set_tests_properties(client_js.unit PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
 
@@ -51,4 +51,5 @@ syncline_e2e(rest)
 syncline_e2e(tokens)
 # Starts a browser: more than one at a time would starve the others.
 syncline_e2e(page TIMEOUT 240)
-set_tests_properties(e2e.page PROPERTIES PROCESSORS 2)
+syncline_e2e(js_todo TIMEOUT 240)
+set_tests_properties(e2e.page e2e.js_todo PROPERTIES PROCESSORS 2)

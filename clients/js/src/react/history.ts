@@ -1,0 +1,74 @@
+// The undo history of one object's local edits, shared by the components that show it.
+import * as Y from "yjs";
+import type { DataObject } from "../data_object.js";
+
+/** The result of `useUndo`. */
+export interface UndoState {
+  canUndo: boolean;
+  canRedo: boolean;
+  /** Reverts this client's last edit. Edits less than 500 ms apart count as one. */
+  undo(): void;
+  redo(): void;
+}
+
+export const NO_HISTORY: UndoState = { canUndo: false, canRedo: false, undo() {}, redo() {} };
+
+const histories = new WeakMap<object, History>();
+
+export class History {
+  state = NO_HISTORY;
+  private manager!: Y.UndoManager;
+  private readonly listeners = new Set<() => void>();
+
+  private constructor(private readonly object: DataObject<object>) {
+    this.start();
+    // The history refers to the items of one document.
+    object.on("rebuilt", () => {
+      this.manager.destroy();
+      this.start();
+    });
+    object.on("ended", () => {
+      this.manager.destroy();
+      this.publish(NO_HISTORY);
+    });
+  }
+
+  static find(object: object): History | undefined {
+    return histories.get(object);
+  }
+
+  /** Starts recording if necessary. Returns the function that removes `listener`. */
+  static watch(object: DataObject<object>, listener: () => void): () => void {
+    const history = History.find(object) ?? new History(object);
+    histories.set(object, history);
+    history.listeners.add(listener);
+    return () => void history.listeners.delete(listener);
+  }
+
+  private start(): void {
+    this.manager = new Y.UndoManager(this.object.data);
+    for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const) this.manager.on(event, this.refresh);
+    this.refresh();
+  }
+
+  private readonly undo = (): void => {
+    this.manager.undo();
+    this.refresh();
+  };
+
+  private readonly redo = (): void => {
+    this.manager.redo();
+    this.refresh();
+  };
+
+  private readonly refresh = (): void => {
+    const { state, undo, redo } = this;
+    const [canUndo, canRedo] = [this.manager.canUndo(), this.manager.canRedo()];
+    if (state === NO_HISTORY || canUndo !== state.canUndo || canRedo !== state.canRedo) this.publish({ canUndo, canRedo, undo, redo });
+  };
+
+  private publish(state: UndoState): void {
+    this.state = state;
+    for (const listener of [...this.listeners]) listener();
+  }
+}

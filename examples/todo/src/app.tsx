@@ -1,0 +1,81 @@
+import type { DataObject, Syncer } from "@syncline/client";
+import { useConnectionState, useItems, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/react";
+import { memo, useState } from "react";
+import type { FormEvent } from "react";
+
+interface Todo {
+  id: string;
+  title: string;
+  done: boolean;
+}
+
+interface TodoList {
+  todos: Todo[];
+}
+
+export function App({ syncer }: { syncer: Syncer }) {
+  const { object, error } = useObject<TodoList>(syncer, "todos", { initial: { todos: [] }, access: "open" });
+  if (error) return <p role="alert">{error.message}</p>;
+  if (!object) return <p>Loading…</p>;
+  return (
+    <>
+      <h1>Todos</h1>
+      <NewTodo list={object.value} />
+      <Todos list={object.value} />
+      <Footer object={object} />
+      <Status syncer={syncer} object={object} />
+    </>
+  );
+}
+
+function NewTodo({ list }: { list: TodoList }) {
+  const [title, setTitle] = useState("");
+  const add = (event: FormEvent) => {
+    event.preventDefault();
+    list.todos.push({ id: Math.random().toString(36).slice(2), title, done: false });
+    setTitle("");
+  };
+  return (
+    <form onSubmit={add}>
+      <input type="text" aria-label="New todo" required value={title} onChange={(event) => setTitle(event.target.value)} />
+      <button>Add</button>
+    </form>
+  );
+}
+
+function Todos({ list }: { list: TodoList }) {
+  const todos = useItems(list.todos);
+  return <ul>{todos.map((todo) => <Row key={todo.id} list={list} todo={todo} />)}</ul>;
+}
+
+// A row renders again only when its own todo changes.
+const Row = memo(function Row({ list, todo }: { list: TodoList; todo: Todo }) {
+  const { title, done } = useValue(todo);
+  return (
+    <li>
+      <input type="checkbox" aria-label={`Done: ${title}`} checked={done} onChange={() => (todo.done = !done)} />
+      <input type="text" aria-label="Title" value={title} onChange={(event) => (todo.title = event.target.value)} />
+      <button aria-label={`Remove: ${title}`} onClick={() => list.todos.splice(list.todos.indexOf(todo), 1)}>×</button>
+    </li>
+  );
+});
+
+function Footer({ object }: { object: DataObject<TodoList> }) {
+  const left = useValue(object.value, ({ todos }) => todos.filter((todo) => !todo.done).length);
+  const { canUndo, canRedo, undo, redo } = useUndo(object);
+  return (
+    <footer>
+      <span>{left} left</span>
+      <button disabled={!canUndo} onClick={undo}>Undo</button>
+      <button disabled={!canRedo} onClick={redo}>Redo</button>
+    </footer>
+  );
+}
+
+function Status({ syncer, object }: { syncer: Syncer; object: DataObject<TodoList> }) {
+  const online = useConnectionState(syncer) === "connected";
+  const pending = usePending(object);
+  const others = usePresence(object, { name: syncer.identity });
+  const text = online ? `Online, ${others.length + 1} here` : "Offline";
+  return <p role="status">{pending > 0 ? `${text}, changes not synced yet` : text}</p>;
+}
