@@ -264,7 +264,8 @@ void Syncer::give_up_later(std::list<Flush>::iterator flush, std::optional<std::
     if (flush->targets.empty()) return;  // It ends in the next turn.
     auto& [waiting, made] = flush->targets.back();
     if (const auto replica = waiting.lock();
-        replica && replica->sending() && (!seq || replica->seq() > *seq || busy())) {
+        replica && (replica->sending() || (!replica->confirmed() && busy())) &&
+        (!seq || replica->seq() > *seq || busy())) {
       made = std::min(made, replica->made());
       return give_up_later(flush, replica->seq());
     }

@@ -1,6 +1,7 @@
 // The command on a data file: objects begin and change without a hub, a command that is killed in
 // the middle breaks nothing, and what was written goes up once.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { Running, run, startHub, temporaryDirectory } from "./support.mjs";
@@ -147,7 +148,9 @@ test("an object whose URL was taken is named, holds up no other, and is decided 
 });
 
 test("what no hub takes is named and holds up nothing else", async () => {
-  const hub = await startHub();
+  const config = join(temporaryDirectory(), "hub.json");
+  writeFileSync(config, JSON.stringify({ limits: { object_bytes: 1_000_000 } }));
+  const hub = await startHub({ more: ["--config", config] });
   const alice = person("alice", hub);
   const [large, small] = ["comm://example.org/large", "comm://example.org/small"];
   const input = JSON.stringify({ much: "x".repeat(17 << 20) });

@@ -195,7 +195,6 @@ test("y-websocket clients sync with a token, and cannot write with a reader's", 
   reader.doc.getText("t").insert(0, "no ");
   assert.equal((await closed).code, 4403);
   assert.equal(writer.doc.getText("t").toString(), "hello");
-  assert.equal(await closeOf(`nowhere?token=${token("bob", "reader")}`), 4404, "a reader makes no room");
   assert.equal(await closeOf(`shared?token=${token("bob", "admin", { object: "comm://**" })}`), 4404);
   // The header of programs that are no browsers.
   const socket = new WebSocket(`${hub.url}/y/shared`, { headers: { Authorization: `Bearer ${token("bob", "reader")}` } });

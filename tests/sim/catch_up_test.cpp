@@ -97,18 +97,16 @@ TEST_F(CatchUpTest, AnObjectThatExistsIsSaidAndHoldsUpNoOther) {
   EXPECT_EQ((*alice_)->syncer->parked()[0].url, kBoard);
 }
 
-TEST_F(CatchUpTest, AnObjectThatIsTooLargeWaitsAndHoldsUpNoOther) {
+TEST_F(CatchUpTest, AnObjectLargerThanAMessageIsUploadedBesideOthers) {
   create(*alice_, kBoard, {{"much", too_much()}});
   create(*alice_, kOther, {{"n", 1}});
   start_hub();
   ASSERT_TRUE(until([&] { return (*alice_)->syncer->connected(); }));
   EXPECT_EQ(catch_up(*alice_, kOther), "");
-  EXPECT_EQ(catch_up(*alice_), "too_large");
+  EXPECT_EQ(catch_up(*alice_), "");
   EXPECT_EQ(at_hub(kOther), Value::object({{"n", 1}}));
-  const std::vector<Parked> parked = (*alice_)->syncer->parked();
-  ASSERT_EQ(parked.size(), 1u);
-  EXPECT_EQ(parked[0].url, kBoard);
-  EXPECT_EQ(parked[0].why.code(), Code::kTooLarge);
+  EXPECT_TRUE(at_hub() == Value::object({{"much", too_much()}}));
+  EXPECT_TRUE((*alice_)->syncer->parked().empty());
 }
 
 TEST_F(CatchUpTest, AValueThatNoHubTakesThrowsWhereItIsWrittenAndAllElseGoesUp) {
