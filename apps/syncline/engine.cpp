@@ -1,7 +1,7 @@
 // `syncline engine`: documents over JSON Lines, a line in, a line out (docs/reference/engine.md).
 #include <iostream>
-#include <optional>
 #include <string>
+#include <utility>
 
 #include "commands.hpp"
 #include "encoding/text_input.hpp"
@@ -19,12 +19,12 @@ class LineReader {
   /// Returns false at the end of the input. A line that does not decode is returned as it is.
   bool next(std::string& line) {
     if (!std::getline(in_, line)) return false;
-    if (!encoding_) encoding_ = encoding::detect_encoding(line + '\n');
+    if (!std::exchange(detected_, true)) encoding_ = encoding::detect_encoding(line + '\n');
     for (std::string more; !in_.eof() && !ends_line(line); line += more) {
       more.clear();
       std::getline(in_, more);
     }
-    Result<std::string> text = encoding::decode_text(line, *encoding_);
+    Result<std::string> text = encoding::decode_text(line, encoding_);
     if (text.ok()) line = *std::move(text);
     return true;
   }
@@ -52,7 +52,8 @@ class LineReader {
   }
 
   std::istream& in_;
-  std::optional<encoding::TextEncoding> encoding_;
+  encoding::TextEncoding encoding_ = encoding::TextEncoding::kUtf8;
+  bool detected_ = false;
 };
 
 }  // namespace
