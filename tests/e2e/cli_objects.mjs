@@ -260,7 +260,7 @@ test("of a large object that is interrupted on its way nothing stays", async (t)
       upstream.write(bytes);
       if ((passed += bytes.length) < 9 << 20 || !half) return;
       client.pause();
-      half(() => client.resume());
+      half(() => client.destroy());
       half = undefined;
     });
     for (const socket of [client, upstream]) socket.on("error", () => {}).on("close", () => (client.destroy(), upstream.destroy()));
@@ -271,10 +271,10 @@ test("of a large object that is interrupted on its way nothing stays", async (t)
   const data = JSON.stringify(Object.fromEntries(Array.from({ length: 12 }, (_, i) => [i, "x".repeat(1_000_000)])));
   const env = { SYNCLINE_HUB: `ws://127.0.0.1:${slow.address().port}` };
   const create = new Running(["create", url, "--data", "-"], env, data);
-  const resume = await within(halfway, "half of the object");
+  const cut = await within(halfway, "half of the object");
   create.child.kill("SIGINT");
-  resume();
   assert.equal((await within(create.exited, "its end")).status, 1);
+  cut();
   assert.match(create.stderr, /interrupted/);
   await ok(["create", url]);
 });
@@ -361,7 +361,7 @@ test("import reads what export wrote, whatever the file is called", async () => 
   await ok(["import", unique(), "-"], Buffer.from(Y.encodeStateAsUpdateV2(update)));
   const file = join(directory, "text");
   writeFileSync(file, '{"a": 1,}');
-  await fails(["import", unique(), file], /text: .*column 9/);
+  await fails(["import", unique(), file], /text: trailing comma .*column 8/);
 });
 
 test("watch prints a line for each change at or below the pointer", async () => {
