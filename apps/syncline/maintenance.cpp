@@ -24,7 +24,7 @@ class ObjectDecoder final : private Random {
       client_file_ = true;
       return {};
     }
-    const Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(stored);
+    Result<void> decoded = client_file_ ? outcome(sync::read_kept(stored)) : load(stored);
     if (decoded.ok() || decoded.error().code() == Code::kUnavailable) return decoded;
     return Error(Code::kMalformed, decoded.error().message());
   }
