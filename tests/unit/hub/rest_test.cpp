@@ -60,7 +60,7 @@ TEST_F(RestTest, PassesTheSameGateAsEverybody) {
   EXPECT_EQ(refusal(403, ask("GET", std::string(kBoard) + "/data", "", "bob")), "kicked");
 }
 
-TEST_F(RestTest, OfALargeObjectWhoseCreationFailsNothingStays) {
+TEST_F(RestTest, ALargeObjectIsCreatedWholeEvenIfItsRulesAllowNoWrites) {
   std::string data;
   for (char part = 'a'; part < 'j'; ++part)
     data += (data.empty() ? "\"" : ",\"") + std::string(1, part) + "\":\"" +
@@ -68,9 +68,8 @@ TEST_F(RestTest, OfALargeObjectWhoseCreationFailsNothingStays) {
   const std::string request = R"({"url":"comm://example.org/board","data":{)" + data +
                               R"(},"access":{"rules":[
       {"effect":"allow","actions":["read","subscribe","delete"],"who":"*"}]}})";
-  for (int again = 0; again < 2; ++again)
-    EXPECT_EQ(refusal(403, ask("POST", "/api/v1/objects", request)), "denied");
-  EXPECT_EQ(refusal(410, ask("GET", kBoard)), "gone");
+  EXPECT_EQ(ask("POST", "/api/v1/objects", request).status, 201);
+  EXPECT_EQ(ask("GET", std::string(kBoard) + "/data/i").body.size(), 1'000'002U);
 }
 
 TEST_F(RestTest, HandsObjectsOver) {
