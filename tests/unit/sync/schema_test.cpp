@@ -28,7 +28,7 @@ TEST_F(SchemaSyncTest, CreatorAndSubscriberAreStoppedAtTheirLine) {
   const auto alice = hyperty(kAlice);
   const auto bob = hyperty(kBob);
   EXPECT_EQ(create(*alice, Value::object(), schema()).error().code(), Code::kSchema);
-  EXPECT_EQ(create(*alice, Value::object(), {{"format", "x"}}).error().code(), Code::kMalformed);
+  EXPECT_EQ(create(*alice, Value::object(), {{"type", "none"}}).error().code(), Code::kMalformed);
   const DataObject mine(create(*alice, {{"title", "Plan"}}, schema()).take_or_throw());
   const DataObject theirs = subscribe(*bob);
   EXPECT_EQ(theirs.schema(), schema());
