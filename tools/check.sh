@@ -24,4 +24,6 @@ git ls-files -z '*.js' '*.mjs' '*.cjs' '*.jsx' '*.ts' '*.mts' '*.tsx' |
   xargs -0 node_modules/.bin/eslint --max-warnings 0 --no-warn-ignored
 
 echo "check: types of the TypeScript sources"
+# The examples import the client as users do, so they need its declarations.
+npm run --silent build --workspace clients/js
 npm run --silent typecheck --workspaces --if-present
