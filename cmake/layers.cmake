@@ -7,7 +7,7 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt object bus access storage room transport sync hub
+  base encoding schema crdt object bus access storage room transport host sync hub
   adapters_asio adapters_openssl adapters_sqlite simulation syncline)
 
 set(SYNCLINE_USES_base "")
@@ -20,10 +20,11 @@ set(SYNCLINE_USES_access crdt bus)
 set(SYNCLINE_USES_storage base)
 set(SYNCLINE_USES_room object access storage bus)
 set(SYNCLINE_USES_transport base)
+set(SYNCLINE_USES_host room transport)
 set(SYNCLINE_USES_sync room transport)
-set(SYNCLINE_USES_hub sync)
+set(SYNCLINE_USES_hub host sync)
 set(SYNCLINE_USES_adapters_asio transport)
-set(SYNCLINE_USES_adapters_openssl sync)
+set(SYNCLINE_USES_adapters_openssl access transport)
 set(SYNCLINE_USES_adapters_sqlite storage)
 set(SYNCLINE_USES_simulation transport storage)
 set(SYNCLINE_USES_syncline hub adapters_asio adapters_openssl adapters_sqlite)

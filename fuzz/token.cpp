@@ -3,11 +3,11 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "access/claims.hpp"
 #include "adapters/openssl/key_set.hpp"
 #include "adapters/openssl/tuning.hpp"
 #include "base/check.hpp"
 #include "encoding/json.hpp"
-#include "sync/claims.hpp"
 
 namespace {
 
@@ -26,12 +26,12 @@ const adapters::KeySet& keys() {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view input = text_of({data, size});
   SYNCLINE_CHECK(!keys().read(input).ok(), "a token that nobody signed is valid");
-  (void)sync::bearer_of(input);
+  (void)access::bearer_of(input);
 
   const Result<Value> payload = encoding::parse_json(input);
   if (!payload.ok()) return 0;
   (void)adapters::KeySet::parse(*payload);
-  const Result<sync::Verified> who = sync::read_claims(*payload, 1'700'000'000'000);
+  const Result<access::Verified> who = access::read_claims(*payload, 1'700'000'000'000);
   if (!who.ok()) return 0;
   SYNCLINE_CHECK(who->token != nullptr && !who->identity.empty(), "somebody is nobody");
   const Result<std::string> token = keys().sign(*payload);

@@ -5,8 +5,8 @@
 
 #include <cstdlib>
 
+#include "access/claims.hpp"
 #include "bus/address.hpp"
-#include "sync/claims.hpp"
 
 namespace syncline::command {
 namespace {
@@ -40,7 +40,7 @@ std::string environment(const char* name, std::string fallback) {
 
 void add_caller(CLI::App& app, Caller& caller) {
   const std::string token = token_from_environment();
-  const std::string bearer = sync::bearer_of(token);
+  const std::string bearer = access::bearer_of(token);
   caller = {environment("SYNCLINE_HUB", kDefaultHub), bearer.empty() ? user_identity() : bearer,
             token, environment("SYNCLINE_DATA", "")};
   app.add_option("--hub", caller.hub,

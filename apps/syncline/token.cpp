@@ -3,9 +3,9 @@
 #include <chrono>
 #include <memory>
 
+#include "access/claims.hpp"
 #include "commands.hpp"
 #include "forms.hpp"
-#include "sync/claims.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -37,10 +37,10 @@ int run(const Token& arguments) {
   const std::int64_t now_ms =
       std::chrono::duration_cast<std::chrono::milliseconds>(system_clock::now().time_since_epoch())
           .count();
-  const sync::Verified who{.identity = identities_of({arguments.identity}).front(),
-                           .token = std::make_shared<const access::Token>(std::move(token)),
-                           .until_ms = now_ms + time_of(arguments.ttl)};
-  const Value payload = sync::write_claims(who, now_ms);
+  const access::Verified who{.identity = identities_of({arguments.identity}).front(),
+                             .token = std::make_shared<const access::Token>(std::move(token)),
+                             .until_ms = now_ms + time_of(arguments.ttl)};
+  const Value payload = access::write_claims(who, now_ms);
   print(keys_of(arguments.auth).sign(payload).take_or_throw() + "\n");
   return kDone;
 }

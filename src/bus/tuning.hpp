@@ -17,4 +17,8 @@ inline constexpr std::size_t kUrlBytesMax = 4096;
 /// malformed.
 inline constexpr std::size_t kRoomNameBytesMax = 1024;
 
+/// Longer frames of the sync-api are sent in pieces of this size to peers that can reassemble them.
+/// On a slow link each piece is a sign of life: 2 kB/s carry one in 8 s.
+inline constexpr std::size_t kFramePieceBytes = 16 * 1024;
+
 }  // namespace syncline::bus

@@ -49,9 +49,9 @@ Response page_response(const Request& request, const Page& page) {
 }
 
 /// What a request says of who sends it. Never logged: it may hold a token.
-sync::Claim claim_of(const Request& request) {
-  sync::Claim claim{.identity = request.query_value("identity").value_or(""),
-                    .token = request.query_value("token").value_or("")};
+access::Claim claim_of(const Request& request) {
+  access::Claim claim{.identity = request.query_value("identity").value_or(""),
+                      .token = request.query_value("token").value_or("")};
   constexpr std::string_view kBearer = "Bearer ";
   const auto authorization = request.headers.find("Authorization");
   if (authorization && authorization->size() > kBearer.size() &&
@@ -63,7 +63,7 @@ sync::Claim claim_of(const Request& request) {
 }  // namespace
 
 Hub::Hub(Executor& executor, Clock& clock, Random& random, transport::Network& network,
-         sync::Host& host, HubOptions options)
+         host::Host& host, HubOptions options)
     : host_(host),
       network_(network),
       options_(std::move(options)),
@@ -131,7 +131,7 @@ std::optional<Response> Hub::reject_origin(const Request& request) {
 void Hub::handle(Request request, Respond respond) {
   if (auto rejection = reject_origin(request)) return respond(std::move(*rejection));
   if (!request.path.starts_with(kRestPath)) return respond(answer(request));
-  sync::Claim claim = claim_of(request);
+  access::Claim claim = claim_of(request);
   rest_.handle(std::move(request), std::move(claim), std::move(respond));
 }
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "base/executor.hpp"
+#include "host/host.hpp"
 #include "hub/limits.hpp"
 #include "hub/rest.hpp"
-#include "sync/host.hpp"
 #include "transport/server.hpp"
 
 namespace syncline::hub {
@@ -39,7 +39,7 @@ class Hub final : private transport::RequestHandler {
  public:
   /// All must outlive the hub.
   Hub(Executor& executor, Clock& clock, Random& random, transport::Network& network,
-      sync::Host& host, HubOptions options);
+      host::Host& host, HubOptions options);
   ~Hub() override;
 
   /// Begins to listen, and says so in the log. Errors: kMalformed (bad address), kDenied (an
@@ -70,7 +70,7 @@ class Hub final : private transport::RequestHandler {
   transport::Upgrade open_sync(const transport::Request& request);
   transport::Upgrade open_room(const transport::Request& request, std::string_view room);
 
-  sync::Host& host_;
+  host::Host& host_;
   transport::Network& network_;
   const HubOptions options_;
   bool ready_ = false;

@@ -5,9 +5,9 @@
 
 #include "base/executor.hpp"
 #include "base/result.hpp"
+#include "host/tuning.hpp"
 #include "hub/tuning.hpp"
 #include "room/tuning.hpp"
-#include "sync/tuning.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::hub {
@@ -16,8 +16,8 @@ namespace syncline::hub {
 struct Limits {
   std::size_t connections = tuning::kConnectionsMax;
   std::size_t yjs_message_bytes = tuning::kYjsMessageBytesMax;
-  Duration handshake = sync::tuning::kHelloTimeout;
-  Duration stalled = sync::tuning::kStalledTimeout;
+  Duration handshake = host::tuning::kHelloTimeout;
+  Duration stalled = host::tuning::kStalledTimeout;
   std::size_t object_bytes = room::kObjectBytesMost;
 
   /// `{"connections": 20000, "yjs_message_bytes": 104857600, "handshake_seconds": 10,

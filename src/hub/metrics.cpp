@@ -44,7 +44,7 @@ void add_durations(MetricsPage& page, const room::Durations& durations) {
 
 }  // namespace
 
-std::string metrics_text(const sync::Host& host, std::size_t connections) {
+std::string metrics_text(const host::Host& host, std::size_t connections) {
   const room::Counters& rooms = host.counters();
   MetricsPage page;
   page.begin("connections", "gauge", "Open WebSockets.");

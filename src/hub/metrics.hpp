@@ -5,13 +5,13 @@
 #include <cstddef>
 #include <string>
 
-#include "sync/host.hpp"
+#include "host/host.hpp"
 
 namespace syncline::hub {
 
 inline constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 
 /// `connections`: open WebSockets.
-std::string metrics_text(const sync::Host& host, std::size_t connections);
+std::string metrics_text(const host::Host& host, std::size_t connections);
 
 }  // namespace syncline::hub

@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "access/claims.hpp"
 #include "hub/cors.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_routes.hpp"
 #include "hub/tuning.hpp"
-#include "sync/claims.hpp"
 
 namespace syncline::hub {
 
@@ -25,7 +25,7 @@ Response queue_full() {
 
 }  // namespace
 
-Rest::Rest(Executor& executor, Clock& clock, Random& random, sync::Host& host,
+Rest::Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
            RejectionLog& rejections)
     : executor_(executor),
       clock_(clock),
@@ -39,17 +39,17 @@ Rest::~Rest() {
   alive_.reset();
 }
 
-Result<sync::Verified> Rest::authenticate(const Request& request, sync::Claim claim) {
+Result<access::Verified> Rest::authenticate(const Request& request, access::Claim claim) {
   // A hub without authentication also takes the identity from a token.
-  if (claim.identity.empty()) claim.identity = sync::bearer_of(claim.token);
-  Result<sync::Verified> caller = host_.verify(claim);
+  if (claim.identity.empty()) claim.identity = access::bearer_of(claim.token);
+  Result<access::Verified> caller = host_.verify(claim);
   if (!caller.ok()) rejections_.add(request, caller.error());
   return caller;
 }
 
-std::optional<Response> Rest::refuse_body(const Request& head, const sync::Claim& claim,
+std::optional<Response> Rest::refuse_body(const Request& head, const access::Claim& claim,
                                           std::size_t bytes, Handle& coming) {
-  const Result<sync::Verified> caller = authenticate(head, claim);
+  const Result<access::Verified> caller = authenticate(head, claim);
   if (!caller.ok()) return error_response(caller.error());
   const std::string& identity = caller->identity;
   if (!turns_.expect(identity, bytes)) return queue_full();
@@ -80,7 +80,8 @@ void Rest::count_unread(const std::string& identity, SharedBytes& body) {
   body = SharedBytes(answer, answer->bytes.get());
 }
 
-void Rest::handle(Request request, sync::Claim claim, transport::RequestHandler::Respond respond) {
+void Rest::handle(Request request, access::Claim claim,
+                  transport::RequestHandler::Respond respond) {
   const auto answer = [respond = std::move(respond)](Response response) {
     // Browsers cache a 410, but an object can be created again.
     response.headers.add("Cache-Control", "no-store");
@@ -91,7 +92,7 @@ void Rest::handle(Request request, sync::Claim claim, transport::RequestHandler:
   if (!parsed.ok()) return answer(error_response(parsed.error()));
   auto route = find_route(*parsed);
   if (auto* const rejection = std::get_if<Response>(&route)) return answer(std::move(*rejection));
-  const Result<sync::Verified> who = authenticate(parsed->http, claim);
+  const Result<access::Verified> who = authenticate(parsed->http, claim);
   if (!who.ok()) return answer(error_response(who.error()));
 
   const std::uint64_t id = ++last_call_;

@@ -10,9 +10,9 @@
 #include <unordered_map>
 
 #include "base/executor.hpp"
+#include "host/loopback_connector.hpp"
 #include "hub/rejection_log.hpp"
 #include "hub/turns.hpp"
-#include "sync/loopback_connector.hpp"
 #include "transport/server.hpp"
 
 namespace syncline::hub {
@@ -21,22 +21,22 @@ namespace syncline::hub {
 class Rest {
  public:
   /// All must outlive it.
-  Rest(Executor& executor, Clock& clock, Random& random, sync::Host& host,
+  Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
        RejectionLog& rejections);
   /// Whoever still waits is answered 503.
   ~Rest();
 
   /// See transport::RequestHandler::refuse_body.
   std::optional<transport::Response> refuse_body(const transport::Request& head,
-                                                 const sync::Claim& claim, std::size_t bytes,
+                                                 const access::Claim& claim, std::size_t bytes,
                                                  Handle& coming);
   /// Answers a request below kRestPath. `claim`: what it says of who sends it.
-  void handle(transport::Request request, sync::Claim claim,
+  void handle(transport::Request request, access::Claim claim,
               transport::RequestHandler::Respond respond);
 
  private:
   /// Verifies `claim`, and logs a failure.
-  Result<sync::Verified> authenticate(const transport::Request& request, sync::Claim claim);
+  Result<access::Verified> authenticate(const transport::Request& request, access::Claim claim);
   /// Counts an answer until its last byte has gone.
   void count_unread(const std::string& identity, SharedBytes& body);
   void start_next();
@@ -45,9 +45,9 @@ class Rest {
   Executor& executor_;
   Clock& clock_;
   Random& random_;
-  sync::Host& host_;
+  host::Host& host_;
   RejectionLog& rejections_;
-  sync::LoopbackConnector connector_;
+  host::LoopbackConnector connector_;
   Turns turns_;
   /// Requests on their way, those that wait among them.
   std::unordered_map<std::uint64_t, std::unique_ptr<class RestCall>> calls_;

@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
+#include "host/host.hpp"
 #include "hub/rest_request.hpp"
 #include "hub/rest_warnings.hpp"
 #include "hub/room_client.hpp"
-#include "sync/host.hpp"
 #include "sync/syncer.hpp"
 #include "transport/server.hpp"
 
@@ -27,12 +27,12 @@ class RestCall {
     Executor& executor;
     Clock& clock;
     Random& random;
-    sync::Host& host;
+    host::Host& host;
     transport::Connector& connector;
   };
   struct Caller {
-    sync::Claim claim;
-    sync::Verified verified;
+    access::Claim claim;
+    access::Verified verified;
   };
 
   /// `id` is unique in the hub.
@@ -46,7 +46,7 @@ class RestCall {
   void start();
   bool started() const { return started_; }
   bool answered() const { return !respond_; }
-  const sync::Verified& caller() const { return caller_.verified; }
+  const access::Verified& caller() const { return caller_.verified; }
 
   /// A syncer with the caller's identity, created on first use. REQUIRES: not answered(); the
   /// syncer fails its pending callbacks while the call is being destroyed.

@@ -5,7 +5,7 @@
 namespace syncline::hub {
 
 RoomClient::RoomClient(Executor& executor, bus::Bus& bus, bus::Address address,
-                       sync::Verified caller, std::string url)
+                       access::Verified caller, std::string url)
     : executor_(executor),
       bus_(bus),
       address_(std::move(address)),

@@ -8,10 +8,10 @@
 #include <memory>
 #include <string>
 
+#include "access/verifier.hpp"
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
-#include "sync/session.hpp"
-#include "sync/verifier.hpp"
+#include "host/session.hpp"
 
 namespace syncline::hub {
 
@@ -24,7 +24,7 @@ class RoomClient {
   static constexpr bus::RequestId kRequest = 1;
 
   /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical.
-  RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, sync::Verified caller,
+  RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, access::Verified caller,
              std::string url);
   /// Ends any subscription. A pending reply is dropped.
   ~RoomClient();
@@ -44,9 +44,9 @@ class RoomClient {
   Executor& executor_;
   bus::Bus& bus_;
   const bus::Address address_;
-  const sync::Verified caller_;
+  const access::Verified caller_;
   const std::string url_;
-  sync::SessionGate gate_;
+  host::SessionGate gate_;
   Handle attached_;
   OnReply on_reply_;
   bool subscribed_ = false;  ///< or about to be

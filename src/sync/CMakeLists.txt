@@ -1,29 +1,16 @@
 syncline_layer(sync SOURCES
   awareness.cpp
-  claims.cpp
-  hocuspocus.cpp
-  host.cpp
   journal.cpp
   kept.cpp
   link.cpp
-  loopback_connector.cpp
   outbox.cpp
   replica.cpp
   replica_kept.cpp
   replica_rebuild.cpp
   replica_store.cpp
   requests.cpp
-  session.cpp
-  sync_api_session.cpp
   syncer.cpp
   syncer_kept.cpp
   syncer_objects.cpp
   syncer_talks.cpp
-  talk.cpp
-  verifier.cpp
-  y_protocol.cpp
-  y_session.cpp
-  y_transfer.cpp
-  intake.cpp
-  reconnect_brake.cpp
-  upload.cpp)
+  talk.cpp)

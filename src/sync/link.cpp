@@ -6,10 +6,11 @@
 #include <utility>
 #include <variant>
 
+#include "access/claims.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/codec.hpp"
-#include "sync/claims.hpp"
+#include "bus/tuning.hpp"
 #include "sync/tuning.hpp"
 #include "transport/tuning.hpp"
 
@@ -47,7 +48,7 @@ Link::Link(Executor& executor, Clock& clock, Random& random, transport::Connecto
       connector_(connector),
       options_(std::move(options)),
       events_(events),
-      grants_(grants_of(options_.token)) {}
+      grants_(access::grants_of(options_.token)) {}
 
 Link::~Link() = default;
 
@@ -116,7 +117,7 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 }
 
 void Link::greet(const std::string& token) {
-  grants_ = grants_of(token);
+  grants_ = access::grants_of(token);
   connection_->send(share(bus::encode(bus::Hello{.request = kHello,
                                                  .version = bus::kProtocolVersion,
                                                  .token = token,
@@ -213,7 +214,7 @@ void Link::ping() {
 /// A ping goes behind what takes a slow line long: its answer says when all of it has arrived.
 void Link::count(std::size_t bytes) {
   carried_ += bytes;
-  if (!asked_ && carried_ >= tuning::kFramePieceBytes) ping();
+  if (!asked_ && carried_ >= bus::kFramePieceBytes) ping();
 }
 
 void Link::watch() {

@@ -60,9 +60,9 @@ void HubProcess::open(HubProcessOptions options) {
   if (options.keys)
     verifier_ =
         std::make_unique<adapters::TokenVerifier>(std::move(*options.keys), runtime_->executor());
-  host_ = std::make_unique<sync::Host>(
+  host_ = std::make_unique<host::Host>(
       executor, runtime_->executor(), runtime_->random(), *storage_,
-      sync::HostOptions{.verifier = verifier_.get(),
+      host::HostOptions{.verifier = verifier_.get(),
                         .policy = &policy_,
                         .handshake = options.hub.limits.handshake,
                         .stalled = options.hub.limits.stalled,

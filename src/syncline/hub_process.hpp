@@ -65,7 +65,7 @@ class HubProcess {
   std::deque<int> signalled_;
   std::unique_ptr<adapters::SignalWatch> signals_;
   std::unique_ptr<storage::Storage> storage_;
-  std::unique_ptr<sync::Host> host_;
+  std::unique_ptr<host::Host> host_;
   std::unique_ptr<hub::Hub> hub_;
   std::string address_;
 };

@@ -5,11 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "access/claims.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "base/check.hpp"
+#include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
-#include "sync/claims.hpp"
-#include "sync/loopback_connector.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
@@ -54,7 +54,7 @@ std::function<Result<std::string>()> guarded(std::function<std::string()> new_to
 /// Whoever the token is for, where the program does not say who it is.
 std::string identity_of(const SyncerOptions& options) {
   if (!options.identity.empty()) return options.identity;
-  return sync::bearer_of(options.new_token ? options.new_token() : options.token);
+  return access::bearer_of(options.new_token ? options.new_token() : options.token);
 }
 
 }  // namespace
@@ -96,7 +96,7 @@ void Syncer::Impl::open_data(const SyncerOptions& options) {
   // A token says whose changes these are, also where the file is somebody else's.
   if (identity.empty())
     identity = checked_identity(
-        known && sync::bearer_of(options.token).empty() ? *known : identity_of(options));
+        known && access::bearer_of(options.token).empty() ? *known : identity_of(options));
 }
 
 void Syncer::Impl::open(const SyncerOptions& options) {
@@ -104,7 +104,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   std::string url = "loopback:";
   if (options.hub.empty()) {
     host_objects(options);
-    connector = std::make_unique<sync::LoopbackConnector>(runtime->executor(), *host);
+    connector = std::make_unique<host::LoopbackConnector>(runtime->executor(), *host);
   } else {
     url = sync_url(options.hub);
     connector = std::make_unique<transport::WebSocketConnector>(
@@ -146,7 +146,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
   adapters::AsioExecutor& executor = runtime->executor();
   if (!storage) storage = std::make_unique<storage::MemoryStorage>(executor);
-  host = std::make_unique<sync::Host>(executor, executor, runtime->random(), *storage);
+  host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
   if (options.listen.empty()) return;
   hub = std::make_unique<hub::Hub>(executor, executor, runtime->random(), runtime->network(), *host,
                                    hub::HubOptions{.listen = options.listen});

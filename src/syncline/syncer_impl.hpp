@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "host/host.hpp"
 #include "hub/hub.hpp"
 #include "storage/storage.hpp"
-#include "sync/host.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/message_trace.hpp"
 #include "syncline/runtime.hpp"
@@ -105,7 +105,7 @@ class Syncer::Impl {
   Callbacks<const std::string&, const Error&> refusals;
   Callbacks<const std::string&, const Error&> violations;
   std::unique_ptr<storage::Storage> storage;
-  std::unique_ptr<sync::Host> host;
+  std::unique_ptr<host::Host> host;
   std::unique_ptr<hub::Hub> hub;
   std::unique_ptr<transport::Connector> connector;
   std::unique_ptr<sync::Syncer> syncer;

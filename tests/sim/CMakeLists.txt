@@ -2,10 +2,10 @@
 # SYNCLINE_SIM_SECONDS; one seed, with its trace: SYNCLINE_SIM_SEED.
 syncline_test(sim_offline LABEL sim TIMEOUT 600
   SOURCES catch_up_test.cpp conflicts_test.cpp lifecycle_test.cpp offline_test.cpp refusals_test.cpp rules_test.cpp slow_reader_test.cpp
-  LINK syncline::sync syncline::simulation)
+  LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp
-  LINK syncline::sync syncline::simulation)
+  LINK syncline::host syncline::sync syncline::simulation)
 if(SYNCLINE_SANITIZE)
   target_compile_definitions(sim_convergence PRIVATE SYNCLINE_SANITIZED)
 endif()

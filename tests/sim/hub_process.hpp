@@ -3,10 +3,10 @@
 
 #include <memory>
 
+#include "host/host.hpp"
 #include "simulation/disk.hpp"
 #include "simulation/network.hpp"
 #include "simulation/world.hpp"
-#include "sync/host.hpp"
 
 namespace syncline::sim {
 
@@ -21,7 +21,7 @@ struct HubProcess {
     });
   }
   std::unique_ptr<storage::Storage> storage;
-  sync::Host host;
+  host::Host host;
   Handle listening;
 };
 

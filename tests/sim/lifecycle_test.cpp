@@ -147,7 +147,7 @@ TEST_F(LifecycleTest, ARoomThatWasLoadedOnlyToSayNoIsUnloaded) {
   start_hub();
   owner(kAlice, "private").node->crash();
   hub_.crash();
-  const sync::Host* host = nullptr;
+  const host::Host* host = nullptr;
   hub_.start([&](Node& node) {
     const auto process = std::make_shared<HubProcess>(node, hub_disk_, network_);
     host = &process->host;

@@ -5,10 +5,10 @@
 #include <string>
 
 #include "bus/codec.hpp"
+#include "host/tuning.hpp"
 #include "room/object_state.hpp"
 #include "sim/attacker.hpp"
 #include "sim/heap.hpp"
-#include "sync/tuning.hpp"
 
 namespace syncline::sim {
 namespace {
@@ -384,7 +384,7 @@ void Scenario::check_disk() {
   for (const Held& held : held_)
     if (nodes_[held.participant]->incarnation() == held.incarnation)
       check_brought_back(held, there);
-  EXPECT_LE(network_.most_queued_bytes(), sync::tuning::kQueuedBytesMax);
+  EXPECT_LE(network_.most_queued_bytes(), host::tuning::kQueuedBytesMax);
   for (const PlannedObject& planned : plan_.objects) {
     const auto found = documents.find(planned.url);
     const auto owner = participants_[planned.owner].lock();

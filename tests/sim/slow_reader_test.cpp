@@ -1,6 +1,7 @@
 // What waits is bounded: for those who read slowly, and for those who write without a hub.
 #include <gtest/gtest.h>
 
+#include "host/tuning.hpp"
 #include "room/tuning.hpp"
 #include "sim/offline.hpp"
 #include "sync/tuning.hpp"
@@ -39,7 +40,7 @@ TEST_F(QueuesTest, ASlowReaderIsSentNoMoreThanItTakes) {
   }
   // One merged tail comes on top of what makes a session congested.
   EXPECT_LE(network_.most_queued_bytes(),
-            sync::tuning::kCongestedBytes + room::kTailBytes + 2 * kBytes);
+            host::tuning::kCongestedBytes + room::kTailBytes + 2 * kBytes);
   network_.set_link(hub_, bob_.node, {});
   EXPECT_TRUE(world_.run_until([&] { return bob_.board->get() == alice_.board->get(); },
                                std::chrono::minutes(3)));

@@ -10,7 +10,7 @@
 #include "bench/hub_load.hpp"
 #include "crdt/doc.hpp"
 #include "encoding/lib0.hpp"
-#include "sync/y_protocol.hpp"
+#include "host/y_protocol.hpp"
 #include "syncline/error.hpp"
 #include "syncline/runtime.hpp"
 #include "transport/connector.hpp"
@@ -19,7 +19,7 @@ namespace syncline::bench {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-namespace y = sync::y;
+namespace y = host::y;
 
 constexpr std::chrono::seconds kPatience{30};
 

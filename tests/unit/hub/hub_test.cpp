@@ -1,7 +1,7 @@
 // The hub over streams in memory: its endpoints, who is let in, and its end.
 #include "bus/codec.hpp"
+#include "host/y_protocol.hpp"
 #include "sync/syncer.hpp"
-#include "sync/y_protocol.hpp"
 #include "unit/hub/support.hpp"
 
 namespace syncline::hub {
@@ -28,15 +28,15 @@ TEST_F(HubTest, ListensOnLoopbackOnly) {
 }
 
 TEST_F(HubTest, ThatAsksForTokensListensAnywhereAndLetsNobodyInWithoutOne) {
-  const struct final : sync::Verifier {
-    Result<sync::Verified> verify(const sync::Claim& claim) const override {
+  const struct final : access::Verifier {
+    Result<access::Verified> verify(const access::Claim& claim) const override {
       if (claim.token != "secret") return Error(Code::kUnauthenticated, "no token");
-      return sync::Verified{.identity = "hyperty://x/alice",
-                            .token = std::make_shared<const access::Token>(access::Token{
-                                {{"yjs://local/open/**", access::Role::kWriter}}, {}, {}})};
+      return access::Verified{.identity = "hyperty://x/alice",
+                              .token = std::make_shared<const access::Token>(access::Token{
+                                  {{"yjs://local/open/**", access::Role::kWriter}}, {}, {}})};
     }
   } verifier;
-  sync::Host host(executor_, executor_, random_, storage_, {.verifier = &verifier});
+  host::Host host(executor_, executor_, random_, storage_, {.verifier = &verifier});
   Hub open(executor_, executor_, random_, network_, host, {.listen = "0.0.0.0:1"});
   ASSERT_TRUE(open.start().ok());
   EXPECT_NE(log_[log_.size() - 2].find("nothing is encrypted"), std::string::npos);

@@ -3,8 +3,8 @@
 #include "crdt/doc.hpp"
 #include "crdt/tree.hpp"
 #include "encoding/json.hpp"
+#include "host/loopback_connector.hpp"
 #include "hub/tuning.hpp"
-#include "sync/loopback_connector.hpp"
 #include "sync/syncer.hpp"
 #include "unit/hub/rest_fixture.hpp"
 
@@ -261,7 +261,7 @@ TEST_F(BusyRestTest, AThousandRequestsOfOneAtOnceAllSucceed) {
 
 TEST_F(BusyRestTest, WhoWaitsTooLongIsToldToComeBack) {
   create();
-  sync::LoopbackConnector connector(executor_, host_);
+  host::LoopbackConnector connector(executor_, host_);
   sync::Syncer owner(executor_, executor_, random_, connector,
                      {.link = {.url = {}, .identity = "hyperty://example.org/alice"}});
   owner.subscribe("comm://example.org/board", [](const Result<sync::Syncer::Object>&) {});

@@ -72,7 +72,7 @@ class HubTest : public ::testing::Test {
   transport::FakeRandom random_;
   transport::FakeNetwork network_{executor_};
   storage::MemoryStorage storage_{executor_};
-  sync::Host host_{executor_, executor_, random_, storage_};
+  host::Host host_{executor_, executor_, random_, storage_};
   transport::WebSocketConnector connector_{executor_, network_, random_};
   std::vector<std::string> log_;
   std::optional<Hub> hub_;

@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
+#include "host/host.hpp"
+#include "host/loopback_connector.hpp"
 #include "names.hpp"
 #include "scripted_host.hpp"
 #include "storage/memory.hpp"
-#include "sync/host.hpp"
-#include "sync/loopback_connector.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/data_object.hpp"
 
@@ -113,8 +113,8 @@ class HypertiesTest : public ::testing::Test {
   test::TestExecutor executor_;
   test::CountingRandom random_;
   storage::MemoryStorage storage_{executor_};
-  Host host_{executor_, executor_, random_, storage_};
-  LoopbackConnector connector_{executor_, host_};
+  host::Host host_{executor_, executor_, random_, storage_};
+  host::LoopbackConnector connector_{executor_, host_};
   /// What syncers reach the host by.
   Line line_{executor_, connector_};
   /// What was sent and heard: "alice -> update".

@@ -2,6 +2,7 @@
 // tests/sim.
 #include <gtest/gtest.h>
 
+#include "host/tuning.hpp"
 #include "hyperties.hpp"
 #include "slow_reads.hpp"
 #include "sync/tuning.hpp"
@@ -28,8 +29,8 @@ class OfflineTest : public HypertiesTest {
     Another(test::TestExecutor& executor, test::CountingRandom& random)
         : storage(executor), host(executor, executor, random, storage), connector(executor, host) {}
     storage::MemoryStorage storage;
-    Host host;
-    LoopbackConnector connector;
+    host::Host host;
+    host::LoopbackConnector connector;
   };
   Another another_{executor_, random_};
 };
@@ -75,8 +76,8 @@ class OldBackupTest : public OfflineTest {
 
   const Value whole_ = Value::object({{"list", Value::array({"alice's"})}});
   storage::MemoryStorage backup_{executor_};
-  Host old_{executor_, executor_, random_, backup_};
-  LoopbackConnector old_connector_{executor_, old_};
+  host::Host old_{executor_, executor_, random_, backup_};
+  host::LoopbackConnector old_connector_{executor_, old_};
   std::unique_ptr<Hyperty> alice_;
   std::unique_ptr<Hyperty> bob_;
   std::optional<DataObject> copy_;
@@ -113,7 +114,7 @@ TEST_F(OldBackupTest, WhatNobodyBringsBackIsMadeAnewWhereSomebodySaysSo) {
 
 TEST_F(OfflineTest, AsksForNoMoreThanTheHostTakesAtATime) {
   const auto alice = hyperty(kAlice);
-  constexpr std::size_t kMany = 3 * tuning::kRequestsMax;
+  constexpr std::size_t kMany = 3 * host::tuning::kRequestsMax;
   std::size_t made = 0;
   for (std::size_t i = 0; i < kMany; ++i)
     alice->syncer->create(std::string(kBoard) + std::to_string(i), Value::object(), {},

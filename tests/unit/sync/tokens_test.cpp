@@ -3,10 +3,10 @@
 
 #include <map>
 
+#include "access/claims.hpp"
 #include "encoding/base64.hpp"
 #include "hyperties.hpp"
 #include "raw_client.hpp"
-#include "sync/claims.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -17,14 +17,14 @@ using std::chrono::seconds;
 using test::RawClient;
 
 /// Tokens by their text.
-class ListVerifier final : public Verifier {
+class ListVerifier final : public access::Verifier {
  public:
-  Result<Verified> verify(const Claim& claim) const override {
+  Result<access::Verified> verify(const access::Claim& claim) const override {
     const auto found = known.find(claim.token);
     if (found == known.end()) return Error(Code::kUnauthenticated, "no such token");
     return found->second;
   }
-  std::map<std::string, Verified> known;
+  std::map<std::string, access::Verified> known;
 };
 
 class TokensTest : public ::testing::Test {
@@ -33,15 +33,15 @@ class TokensTest : public ::testing::Test {
   std::string token(const std::string& identity, std::vector<access::Grant> grants,
                     std::optional<Duration> lasts = std::nullopt,
                     std::vector<std::string> groups = {}) {
-    Verified who{.identity = identity,
-                 .token = std::make_shared<const access::Token>(
-                     access::Token{std::move(grants), std::move(groups), {}})};
+    access::Verified who{.identity = identity,
+                         .token = std::make_shared<const access::Token>(
+                             access::Token{std::move(grants), std::move(groups), {}})};
     if (lasts)
       who.until_ms = executor_.wall_ms() +
                      std::chrono::duration_cast<std::chrono::milliseconds>(*lasts).count();
-    const std::string text = "head." +
-                             encoding::to_base64url(view_of(write_claims(who, 0).to_json())) + "." +
-                             std::to_string(verifier_.known.size());
+    const std::string text =
+        "head." + encoding::to_base64url(view_of(access::write_claims(who, 0).to_json())) + "." +
+        std::to_string(verifier_.known.size());
     who.proof = text;
     verifier_.known.emplace(text, std::move(who));
     return text;
@@ -96,8 +96,8 @@ class TokensTest : public ::testing::Test {
   test::CountingRandom random_;
   storage::MemoryStorage storage_{executor_};
   ListVerifier verifier_;
-  Host host_{executor_, executor_, random_, storage_, {.verifier = &verifier_}};
-  LoopbackConnector connector_{executor_, host_};
+  host::Host host_{executor_, executor_, random_, storage_, {.verifier = &verifier_}};
+  host::LoopbackConnector connector_{executor_, host_};
   bus::RequestId last_request_ = 1;
   bus::Refused last_refusal_;
 };

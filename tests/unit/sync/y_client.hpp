@@ -3,10 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "host/y_protocol.hpp"
+#include "host/y_session.hpp"
 #include "hyperties.hpp"
 #include "room/presence.hpp"
-#include "sync/y_protocol.hpp"
-#include "sync/y_session.hpp"
 #include "transport/loopback.hpp"
 
 namespace syncline::sync {
@@ -47,7 +47,8 @@ class ControlledConnection final : public transport::Connection {
 /// What y-websocket's client does with its socket.
 class YClient final : private transport::ConnectionEvents {
  public:
-  YClient(test::TestExecutor& executor, Host& host, const YRequest& request) : executor_(executor) {
+  YClient(test::TestExecutor& executor, host::Host& host, const host::YRequest& request)
+      : executor_(executor) {
     auto [here, there] = transport::make_loopback(executor, executor);
     connection_ = std::move(here);
     connection_->set_events(this);
@@ -60,10 +61,10 @@ class YClient final : private transport::ConnectionEvents {
     executor_.advance(std::chrono::milliseconds(1));
   }
   void step1(const crdt::StateVector& state = {}) {
-    send(y::encode_sync(y::Sync::kStep1, state.encode()));
+    send(host::y::encode_sync(host::y::Sync::kStep1, state.encode()));
   }
-  void update(const Bytes& update, y::Sync step = y::Sync::kUpdate) {
-    send(y::encode_sync(step, update));
+  void update(const Bytes& update, host::y::Sync step = host::y::Sync::kUpdate) {
+    send(host::y::encode_sync(step, update));
   }
 
   Bytes take() {
@@ -74,10 +75,10 @@ class YClient final : private transport::ConnectionEvents {
     return frame;
   }
   /// The payload of the next frame, which must be this step.
-  Bytes take(y::Sync step) {
+  Bytes take(host::y::Sync step) {
     const Bytes frame = take();
-    const auto decoded = y::decode(frame);
-    const auto* sync = decoded.ok() ? std::get_if<y::SyncFrame>(&*decoded) : nullptr;
+    const auto decoded = host::y::decode(frame);
+    const auto* sync = decoded.ok() ? std::get_if<host::y::SyncFrame>(&*decoded) : nullptr;
     if (sync == nullptr || sync->step != step) {
       ADD_FAILURE() << "not the expected step of the sync protocol";
       return {};
@@ -87,8 +88,8 @@ class YClient final : private transport::ConnectionEvents {
   /// Goes through the first exchange; returns what it got.
   Bytes sync(const crdt::StateVector& state = {}) {
     step1(state);
-    take(y::Sync::kStep1);
-    return take(y::Sync::kStep2);
+    take(host::y::Sync::kStep1);
+    return take(host::y::Sync::kStep2);
   }
   void hang_up() {
     connection_.reset();
@@ -116,7 +117,8 @@ class YSessionTest : public HypertiesTest {
   std::unique_ptr<YClient> client(const std::string& identity = {}, const std::string& url = kRoom,
                                   bool create = true) {
     return std::make_unique<YClient>(
-        executor_, host_, YRequest{.url = url, .create = create, .claim = {.identity = identity}});
+        executor_, host_,
+        host::YRequest{.url = url, .create = create, .claim = {.identity = identity}});
   }
 
   /// A document with one entry, as an update.
@@ -127,7 +129,7 @@ class YSessionTest : public HypertiesTest {
   }
   static Bytes awareness(crdt::ClientId id, std::uint64_t clock, const std::string& json) {
     const room::PresenceState state{.client = id, .clock = clock, .json = json};
-    return y::encode_awareness(room::encode_presence({&state, 1}));
+    return host::y::encode_awareness(room::encode_presence({&state, 1}));
   }
   std::uint16_t closed(YClient& client) {
     executor_.advance(std::chrono::milliseconds(1));

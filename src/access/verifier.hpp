@@ -1,0 +1,46 @@
+// Verifier: who a connection may call itself, and what it may do as that.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <string>
+
+#include "access/identity.hpp"
+#include "base/result.hpp"
+
+namespace syncline::access {
+
+/// What a connection says about itself.
+struct Claim {
+  std::string identity;
+  std::string token;
+};
+
+/// Who a connection is from now on.
+struct Verified {
+  /// In canonical form.
+  std::string identity;
+  /// What its token grants; null on hosts without tokens.
+  std::shared_ptr<const Token> token = {};
+  /// When the token ends, in milliseconds since 1970, and the session with it.
+  std::int64_t until_ms = std::numeric_limits<std::int64_t>::max();
+  /// What proved it, to be asked about again.
+  std::string proof = {};
+};
+
+class Verifier {
+ public:
+  virtual ~Verifier() = default;
+  /// Errors: kUnauthenticated (no valid token), kMalformed (an identity that is none).
+  virtual Result<Verified> verify(const Claim& claim) const = 0;
+};
+
+/// Takes every identity at its word, and whoever gives none for anonymous. For hosts that only this
+/// machine can reach.
+class LocalVerifier final : public Verifier {
+ public:
+  Result<Verified> verify(const Claim& claim) const override;
+};
+
+}  // namespace syncline::access

@@ -1,0 +1,12 @@
+syncline_layer(host SOURCES
+  hocuspocus.cpp
+  host.cpp
+  intake.cpp
+  loopback_connector.cpp
+  reconnect_brake.cpp
+  session.cpp
+  sync_api_session.cpp
+  upload.cpp
+  y_protocol.cpp
+  y_session.cpp
+  y_transfer.cpp)

@@ -1,0 +1,111 @@
+// Host: a bus, the rooms behind it and the sessions in front of it. What a hub and a syncer without
+// a hub have in common; the rest of a hub is a port to listen on.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <unordered_map>
+
+#include "base/executor.hpp"
+#include "bus/bus.hpp"
+#include "host/reconnect_brake.hpp"
+#include "host/session.hpp"
+#include "host/tuning.hpp"
+#include "host/y_session.hpp"
+#include "room/table.hpp"
+#include "storage/storage.hpp"
+#include "transport/connection.hpp"
+
+namespace syncline::host {
+
+class SyncApiSession;
+
+struct HostOptions {
+  /// Who connections may call themselves; null: every identity is taken at its word.
+  const access::Verifier* verifier = nullptr;
+  /// What holds for all objects here; null: each has its own rules, and nobody is in a group.
+  const access::Policy* policy = nullptr;
+  /// From an open connection to its hello, or first token. Past it: closed with 4408.
+  Duration handshake = tuning::kHelloTimeout;
+  /// How long a session may read too slowly. Past it: closed with 1013.
+  Duration stalled = tuning::kStalledTimeout;
+  /// What an object may take in memory. Past it: 413 "object_full".
+  std::size_t object_bytes = room::kObjectBytesMost;
+};
+
+/// Identity. Thread: its executor.
+class Host {
+ public:
+  /// All must outlive the host, what the options name, too.
+  Host(Executor& executor, Clock& clock, Random& random, storage::Storage& storage,
+       HostOptions options = {});
+  ~Host();
+  Host(const Host&) = delete;
+  Host& operator=(const Host&) = delete;
+
+  /// Takes a connection that speaks the sync-api. `outside`: what its URL says of who it is.
+  void accept(std::unique_ptr<transport::Connection> connection, access::Claim outside = {});
+  /// Takes a y-websocket connection. Its session; null where it was refused, and closed.
+  YSession* accept_y(std::unique_ptr<transport::Connection> connection, YRequest request);
+  /// Takes a connection of Hocuspocus' provider.
+  void accept_hocuspocus(std::unique_ptr<transport::Connection> connection, access::Claim outside);
+
+  std::size_t sessions() const { return sessions_.size(); }
+  /// Who a claim is of; kUnauthenticated where it proves nothing.
+  Result<access::Verified> verify(const access::Claim& claim) const {
+    return ports_.verifier.verify(claim);
+  }
+  /// Whether connections may call themselves whatever they like.
+  bool believes_everybody() const { return &ports_.verifier == &local_; }
+  const room::RoomTable& rooms() const { return rooms_; }
+  room::RoomTable& rooms() { return rooms_; }
+  /// For callers in this process that send requests to rooms without a session.
+  bus::Bus& bus() { return bus_; }
+  const room::Counters& counters() const { return counters_; }
+
+  /// The verifier knows other keys: whoever has no valid token any more is cut off, with 4401.
+  void verify_again();
+
+  /// Takes no more connections, lets the rooms finish what they began (what was taken is stored and
+  /// acknowledged), closes every connection with 1012, and calls `done` in a later turn.
+  void shutdown(std::function<void()> done);
+
+ private:
+  using SessionId = std::uint64_t;
+
+  static bus::Address address_of(SessionId id) { return "session:" + std::to_string(id); }
+  /// Ends the session that somebody had before, who is back.
+  void cut(const std::string& name, const Session& back);
+  void destroy_later(SessionId id);
+  void finish_if_down();
+  void finish();
+  /// Runs `task` in a turn of its own, if the host is still there then.
+  void later(std::function<void()> task);
+
+  Executor& executor_;
+  Random& random_;
+  const std::shared_ptr<room::Backlog> backlog_ = std::make_shared<room::Backlog>();
+  UploadBudget uploads_;
+  log::Throttle rejections_;
+  ReconnectBrake brake_;
+  access::LocalVerifier local_;
+  bus::Bus bus_;
+  SessionGate gate_;
+  FrameCache frames_;
+  room::Counters counters_;
+  room::RoomTable rooms_;
+  const SessionPorts ports_;
+  SessionId last_session_ = 0;
+  std::unordered_map<SessionId, std::unique_ptr<Session>> sessions_;
+  /// Those of the sync-api, by name.
+  std::unordered_map<std::string, SyncApiSession*> named_;
+  std::function<void()> on_shut_down_;
+  bool shutting_down_ = false;
+  bool rooms_closed_ = false;
+  Handle timeout_;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace syncline::host

@@ -1,0 +1,432 @@
+// One connection: frames in, messages on the bus out, and back.
+#include "host/sync_api_session.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "bus/address.hpp"
+#include "bus/codec.hpp"
+#include "bus/tuning.hpp"
+#include "host/tuning.hpp"
+#include "transport/tuning.hpp"
+
+namespace syncline::host {
+
+SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, std::string name,
+                               access::Claim outside,
+                               std::unique_ptr<transport::Connection> connection, Events events)
+    : ports_(ports),
+      address_(std::move(address)),
+      name_(std::move(name)),
+      outside_(std::move(outside)),
+      events_(std::move(events)),
+      connection_(std::move(connection)),
+      intake_(ports.backlog, *connection_),
+      outlet_(ports.executor, ports.frames, ports.stalled, *connection_,
+              {.on_congested = [this](bool congested) { tell_flow(congested); },
+               .on_stalled = [this] { close(transport::kCloseTryLater, "reads too slowly"); }}),
+      upload_(ports.uploads),
+      expiry_(ports, [this] { close(4401, "the token has expired"); }) {
+  connection_->set_events(this);
+  attached_ = ports_.bus.attach(address_, ports_.gate,
+                                [this](bus::Message message) { deliver(std::move(message)); });
+  hello_timer_ =
+      ports_.executor.after(ports_.handshake, [this] { close(4408, "no hello in time"); });
+}
+
+SyncApiSession::~SyncApiSession() = default;
+
+void SyncApiSession::close(std::uint16_t code, const std::string& reason) {
+  if (closed_) return;
+  if (code != transport::kCloseRestart)
+    log_rejection("closed a sync-api client with " + std::to_string(code), reason);
+  connection_->close(code, reason);
+}
+
+void SyncApiSession::log_rejection(const std::string& what, const std::string& why) {
+  const std::string name = greeted_ ? who_.identity + ", " : "";
+  ports_.rejections.warning(what + why, what + " (" + name + connection_->peer() + "): " + why);
+}
+
+void SyncApiSession::cut() {
+  if (closed_) return;
+  connection_->set_events(nullptr);
+  connection_->close(transport::kCloseNormal, "connected anew");
+  on_closed({});
+}
+
+// ---- from the connection ----
+
+void SyncApiSession::on_message(ByteView message) {
+  if (closed_ || outlet_.stalled()) return;
+  Result<bus::Body> body = bus::decode(message);
+  if (!body.ok()) return fail(body.error().message());
+  if (!greeted_) return greet(std::move(*body));
+  if (const auto* piece = std::get_if<bus::Piece>(&*body)) return take_piece(*piece);
+  take(std::move(*body), message.size());
+}
+
+void SyncApiSession::take_piece(const bus::Piece& piece) {
+  upload_timer_.reset();
+  const Result<std::optional<Bytes>> frame = upload_.add(piece);
+  if (!frame.ok()) {
+    const bool too_large = frame.error().code() == Code::kTooLarge;
+    return close(too_large ? transport::kCloseTooLarge : transport::kCloseTryLater,
+                 frame.error().message());
+  }
+  if (!*frame) {
+    upload_timer_ = ports_.executor.after(tuning::kUploadPause, [this] {
+      close(transport::kCloseTryLater, "timed out waiting for the next piece of an upload");
+    });
+    return on_part();
+  }
+  Result<bus::Body> body = bus::decode(**frame);
+  if (!body.ok()) return fail(body.error().message());
+  if (!std::holds_alternative<bus::Update>(*body) && !std::holds_alternative<bus::Create>(*body))
+    return fail("only update and create can be uploaded in pieces");
+  take(std::move(*body), (*frame)->size());
+}
+
+/// Only we know that a large message is still on its way, and its sender would give the line up.
+void SyncApiSession::on_part() {
+  const Duration now = ports_.clock.now();
+  if (!greeted_ || now - told_ < tuning::kComing) return;
+  told_ = now;
+  send(bus::Ping{});
+}
+
+void SyncApiSession::greet(bus::Body body) {
+  const auto* hello = std::get_if<bus::Hello>(&body);
+  if (!hello) {
+    const bus::RequestId request = bus::request_of(body);
+    if (request == 0) return close(4401, "say hello first");
+    return refuse(request, {Code::kUnauthenticated, "hello_first", "say hello first"});
+  }
+  if (hello->version != bus::kProtocolVersion) {
+    refuse(hello->request, {Code::kMalformed, "version",
+                            "this host speaks version " + std::to_string(bus::kProtocolVersion) +
+                                " of the sync-api, not " + std::to_string(hello->version)});
+    return;
+  }
+  Result<access::Verified> who = verify(*hello);
+  if (!who.ok()) {
+    log_rejection("rejected the hello of a sync-api client", who.error().message());
+    refuse(hello->request, who.error());
+    if (who.error().code() == Code::kUnauthenticated) close(4401, "no valid token");
+    return;
+  }
+  hello_timer_.reset();
+  greeted_ = true;
+  takes_pieces_ = std::ranges::find(hello->features, bus::kPieces) != hello->features.end();
+  connection_->let_in();
+  who_ = std::move(*who);
+  expiry_.watch(who_.until_ms);
+  // What it wrote there may still arrive, and may have been given up since.
+  if (!hello->session.empty()) events_.on_returned(hello->session);
+  welcome(hello->request);
+  // Whoever keeps the invitations hears who is there now.
+  post(std::string(bus::kRooms), bus::Hello{.identity = who_.identity});
+}
+
+/// The identity stays; a new token takes the old one's place.
+void SyncApiSession::greet_again(const bus::Hello& hello) {
+  if (who_.token != nullptr && !hello.token.empty()) {
+    Result<access::Verified> who = verify(hello);
+    if (!who.ok()) return refuse(hello.request, who.error());
+    if (who->identity != who_.identity)
+      return refuse(hello.request, {Code::kUnauthenticated, "other_identity",
+                                    "this session is " + who_.identity + "'s, the new token is " +
+                                        who->identity + "'s: connect anew"});
+    // Rooms know what the old one granted.
+    if (*who->token != *who_.token)
+      return close(transport::kCloseRestart, "the new token has other rights: connect anew");
+    who_ = std::move(*who);
+    expiry_.watch(who_.until_ms);
+  }
+  welcome(hello.request);
+}
+
+Result<access::Verified> SyncApiSession::verify(const bus::Hello& hello) const {
+  return ports_.verifier.verify(
+      {.identity = hello.identity.empty() ? outside_.identity : hello.identity,
+       .token = hello.token.empty() ? outside_.token : hello.token});
+}
+
+void SyncApiSession::welcome(bus::RequestId request) {
+  Value limits = Value::object({{"message_bytes", transport::tuning::kMessageBytesMax},
+                                {"upload_bytes", ports_.uploads.frame_bytes_max}});
+  if (who_.until_ms != std::numeric_limits<std::int64_t>::max())
+    limits.set("token_ms", who_.until_ms - ports_.clock.wall_ms());
+  send(bus::Welcome{.request = request,
+                    .identity = who_.identity,
+                    .session = name_,
+                    .limits = std::move(limits),
+                    .features = {std::string(bus::kUploads)}});
+}
+
+void SyncApiSession::take(bus::Body body, std::size_t bytes) {
+  std::visit(
+      [&](auto& message) {
+        using M = std::decay_t<decltype(message)>;
+        if constexpr (std::is_same_v<M, bus::Subscribe>) {
+          const auto kind = message.live ? Asked::Kind::kFollow : Asked::Kind::kOther;
+          ask_object(std::move(body), kind);
+        } else if constexpr (std::is_same_v<M, bus::Create>) {
+          ask_object(std::move(body), Asked::Kind::kFollow);
+        } else if constexpr (bus::ObjectRequest<M>) {
+          ask_object(std::move(body), Asked::Kind::kOther);
+        } else if constexpr (std::is_same_v<M, bus::List>) {
+          ask(std::string(bus::kRooms), Asked::Kind::kOther, std::move(body));
+        } else if constexpr (std::is_same_v<M, bus::Update>) {
+          take_update(std::move(message));
+        } else if constexpr (std::is_same_v<M, bus::Unsubscribe>) {
+          take_unsubscribe(message);
+        } else if constexpr (std::is_same_v<M, bus::Presence> || std::is_same_v<M, bus::Event> ||
+                             std::is_same_v<M, bus::HandleActions> ||
+                             std::is_same_v<M, bus::Answer>) {
+          take_on_channel(message.channel, std::move(body));
+        } else if constexpr (std::is_same_v<M, bus::Hello>) {
+          greet_again(message);
+        } else if constexpr (std::is_same_v<M, bus::Ping>) {
+          send(bus::Pong{.nonce = message.nonce});
+        } else if constexpr (!std::is_same_v<M, bus::Pong>) {
+          const bus::RequestId request = bus::request_of(body);
+          if (request != 0)
+            refuse(request, {Code::kMalformed, "unknown_message",
+                             "this host does not take \"" + std::string(bus::name_of(body)) +
+                                 "\" messages"});
+        }
+      },
+      body);
+  intake_.wrote(bytes);
+}
+
+void SyncApiSession::take_update(bus::Update update) {
+  if (update.sequence == 0) return fail("updates are counted from 1");
+  const auto found = channels_.find(update.channel);
+  const auto refuse_update = [&](Code code, std::string reason, std::string message) {
+    send(bus::UpdateRefused{.channel = update.channel,
+                            .sequence = update.sequence,
+                            .code = code,
+                            .reason = std::move(reason),
+                            .message = std::move(message)});
+  };
+  if (found == channels_.end()) {
+    return refuse_update(Code::kUnavailable, "unsubscribed",
+                         "nothing is subscribed on this channel (any more): subscribe again");
+  }
+  Following& following = found->second;
+  if (update.sequence < following.next_sequence) return;  // Again.
+  if (update.sequence > following.next_sequence)
+    return refuse_update(Code::kConflict, "gap", "the update before this one did not arrive");
+  ++following.next_sequence;
+  post(following.url, std::move(update));
+}
+
+/// To the room that the channel stands for; with a request id it is a question.
+void SyncApiSession::take_on_channel(bus::Channel channel, bus::Body body) {
+  const auto found = channels_.find(channel);
+  const bus::RequestId request = bus::request_of(body);
+  if (found == channels_.end()) {
+    if (request != 0)
+      refuse(request, {Code::kUnavailable, "unsubscribed",
+                       "nothing is subscribed on this channel (any more): subscribe again"});
+  } else if (request != 0) {
+    ask(found->second.url, Asked::Kind::kOther, std::move(body));
+  } else {
+    post(found->second.url, std::move(body));
+  }
+}
+
+void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
+  const auto found = channels_.find(unsubscribe.channel);
+  if (found != channels_.end()) {
+    const std::string url = found->second.url;
+    if (unsubscribe.request == 0) {
+      end_channel(url);
+      leave(url);
+    } else {
+      ask(url, Asked::Kind::kUnsubscribe, unsubscribe);
+    }
+  } else if (unsubscribe.request != 0) {
+    send(bus::Done{.request = unsubscribe.request});
+  }
+}
+
+void SyncApiSession::ask_object(bus::Body body, Asked::Kind kind) {
+  std::string& url = *bus::url_in(body);
+  Result<std::string> canonical = bus::object_url(url);
+  if (!canonical.ok()) return refuse(bus::request_of(body), canonical.error());
+  url = *canonical;
+  ask(std::move(*canonical), kind, std::move(body));
+}
+
+void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
+  const bus::RequestId request = bus::request_of(body);
+  if (request == 0) return fail("a request without an id");
+  if (request <= last_request_)
+    return refuse(request, {Code::kUnavailable, "repeated",
+                            "a request's id must be larger than the last: ask again"});
+  last_request_ = request;
+  if (asked_.size() >= tuning::kRequestsMax || channels_.size() >= tuning::kChannelsMax)
+    return refuse(request, {Code::kTooFast, "too many requests or subscriptions are open"});
+  // The room counts a new subscription's updates anew, on a new channel; the old one ends here. An
+  // object that exists is not created, and whoever follows it goes on.
+  if (kind == Asked::Kind::kFollow && !std::holds_alternative<bus::Create>(body)) end_channel(to);
+  asked_.emplace(request, Asked{.kind = kind, .url = to});
+  post(to, std::move(body));
+}
+
+void SyncApiSession::post(const std::string& to, bus::Body body) {
+  ports_.bus.send({.from = address_,
+                   .to = to,
+                   .identity = who_.identity,
+                   .token = who_.token,
+                   .plain = false,
+                   .body = std::move(body)});
+}
+
+void SyncApiSession::tell_flow(bool congested) {
+  // Rooms answer at once, also that they are gone.
+  std::vector<std::string> urls;
+  for (const auto& [channel, following] : channels_) urls.push_back(following.url);
+  for (const std::string& url : urls) post(url, bus::Flow{.congested = congested});
+}
+
+void SyncApiSession::send(const bus::Body& body) {
+  if (closed_) return;
+  SharedBytes frame = share(bus::encode(body));
+  if (!takes_pieces_) return outlet_.send(std::move(frame));
+  const std::size_t bytes = frame->size();
+  for (const SharedBytes& piece : bus::cut_frame(std::move(frame), bus::kFramePieceBytes))
+    outlet_.send(piece, bytes);
+}
+
+void SyncApiSession::refuse(bus::RequestId request, const Error& error) {
+  if (request == 0) return fail(error.message());
+  send(bus::Refused{.request = request,
+                    .code = error.code(),
+                    .reason = std::string(error.reason()),
+                    .message = error.message(),
+                    .rule = {}});
+}
+
+void SyncApiSession::fail(const std::string& why) {
+  send(bus::Refused{
+      .request = 0, .code = Code::kMalformed, .reason = "malformed", .message = why, .rule = {}});
+  close(4400, why.substr(0, 100));
+}
+
+// ---- from the bus ----
+
+void SyncApiSession::deliver(bus::Message message) {
+  if (closed_) return deliver_to_nobody(message);
+  if (bus::request_of(message.body) != 0) {
+    deliver_answer(std::move(message));
+  } else {
+    deliver_news(std::move(message));
+  }
+}
+
+void SyncApiSession::deliver_answer(bus::Message message) {
+  if (std::holds_alternative<bus::Provisional>(message.body)) return send(message.body);
+  const auto found = asked_.find(bus::request_of(message.body));
+  if (found == asked_.end()) return;
+  const Asked asked = std::move(found->second);
+  asked_.erase(found);
+  if (auto* created = std::get_if<bus::Created>(&message.body)) {
+    created->channel = open_channel(asked.url);
+  } else if (auto* subscribed = std::get_if<bus::Subscribed>(&message.body)) {
+    subscribed->channel = asked.kind == Asked::Kind::kFollow ? open_channel(asked.url) : 0;
+  } else if (asked.kind == Asked::Kind::kUnsubscribe) {
+    end_channel(asked.url);
+  } else if (asked.kind == Asked::Kind::kFollow && !channel_of_.contains(asked.url)) {
+    // Refused; a subscription from before would go on without a channel.
+    leave(asked.url);
+  }
+  send(message.body);
+}
+
+void SyncApiSession::deliver_news(bus::Message message) {
+  // To an identity, wherever it is: no subscription is needed for these.
+  if (std::holds_alternative<bus::Invitation>(message.body) ||
+      std::holds_alternative<bus::Offer>(message.body) ||
+      std::holds_alternative<bus::Declined>(message.body))
+    return send(message.body);
+  const auto found = channel_of_.find(message.from);
+  if (found == channel_of_.end()) return;
+  if (bus::Channel* channel = bus::channel_in(message.body)) *channel = found->second;
+  if (const auto* updated = std::get_if<bus::Updated>(&message.body)) {
+    if (!takes_pieces_) return outlet_.send(ports_.frames.encode(*updated));
+    const std::size_t bytes = ports_.frames.encode(*updated)->size();
+    for (const SharedBytes& piece : ports_.frames.encode_in_pieces(*updated))
+      outlet_.send(piece, bytes);
+    return;
+  }
+  if (const auto* refused = std::get_if<bus::Refused>(&message.body))
+    log_rejection("left out a message of a sync-api client", refused->message);
+  const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||
+                    std::holds_alternative<bus::Deleted>(message.body);
+  if (ends) end_channel(message.from);
+  send(message.body);
+}
+
+void SyncApiSession::deliver_to_nobody(const bus::Message& message) {
+  const auto found = asked_.find(bus::request_of(message.body));
+  if (found == asked_.end() || std::holds_alternative<bus::Provisional>(message.body)) return;
+  const std::string url = found->second.url;
+  asked_.erase(found);
+  // Also where it was refused: a subscription from before has no channel, and would go on.
+  post(url, bus::Unsubscribe{});
+  end();
+}
+
+/// Unless another subscription is asked for: by now the room counts that one.
+void SyncApiSession::leave(const std::string& url) {
+  const bool returns = std::ranges::any_of(asked_, [&](const auto& asked) {
+    return asked.second.kind == Asked::Kind::kFollow && asked.second.url == url;
+  });
+  if (!returns) post(url, bus::Unsubscribe{});
+}
+
+bus::Channel SyncApiSession::open_channel(const std::string& url) {
+  end_channel(url);
+  channel_of_[url] = ++last_channel_;
+  channels_[last_channel_] = Following{.url = url};
+  return last_channel_;
+}
+
+void SyncApiSession::end_channel(const std::string& url) {
+  const auto found = channel_of_.find(url);
+  if (found == channel_of_.end()) return;
+  channels_.erase(found->second);
+  channel_of_.erase(found);
+}
+
+// ---- the end ----
+
+void SyncApiSession::on_closed(const transport::Close&) {
+  closed_ = true;
+  hello_timer_.reset();
+  upload_timer_.reset();
+  expiry_.stop();
+  // Rooms that are still opening for us would go on to tell us everything: wait for their answers.
+  std::erase_if(asked_,
+                [](const auto& asked) { return asked.second.kind != Asked::Kind::kFollow; });
+  std::vector<std::string> urls;
+  for (const auto& [url, channel] : channel_of_) urls.push_back(url);
+  channel_of_.clear();
+  channels_.clear();
+  for (const std::string& url : urls) post(url, bus::Unsubscribe{});
+  if (greeted_) post(std::string(bus::kRooms), bus::Unsubscribe{});
+  end();
+}
+
+void SyncApiSession::end() {
+  if (asked_.empty()) events_.on_ended();
+}
+
+}  // namespace syncline::host

@@ -1,0 +1,112 @@
+// SyncApiSession: the host's side of one sync-api connection (docs/reference/protocol.md). It turns
+// frames into messages on the bus, and messages for its address into frames.
+//
+// Here a connection becomes an identity: what is on the bus in its name was checked here, and
+// nothing of it was taken from a later frame. And here URLs become channel numbers.
+#pragma once
+
+#include <string>
+#include <unordered_map>
+
+#include "host/intake.hpp"
+#include "host/session.hpp"
+
+namespace syncline::host {
+
+class SyncApiSession final : public Session, private transport::ConnectionEvents {
+ public:
+  struct Events {
+    /// Whoever says hello had the session of this name before.
+    std::function<void(const std::string& name)> on_returned;
+    /// Nothing more comes or goes; to be destroyed, in a turn of its own.
+    std::function<void()> on_ended;
+  };
+
+  /// `name`: what the other side, and nobody else, knows the session by. `outside`: what is known
+  /// of the other side before it says hello (a token or identity in the URL); what hello says goes
+  /// before.
+  SyncApiSession(const SessionPorts& ports, bus::Address address, std::string name,
+                 access::Claim outside, std::unique_ptr<transport::Connection> connection,
+                 Events events);
+  ~SyncApiSession() override;
+
+  void close(std::uint16_t code, const std::string& reason) override;
+  /// Ends it at once: nothing that still arrives is taken.
+  void cut();
+  const access::Verified& who() const override { return who_; }
+
+ private:
+  struct Following {
+    std::string url;
+    std::uint64_t next_sequence = 1;
+  };
+  /// A request on its way through the bus.
+  struct Asked {
+    enum class Kind { kOther, kFollow, kUnsubscribe };
+    Kind kind = Kind::kOther;
+    std::string url;
+  };
+
+  void on_message(ByteView message) override;
+  void on_part() override;
+  void on_drained() override { outlet_.drained(); }
+  void on_closed(const transport::Close& close) override;
+
+  void greet(bus::Body body);
+  void greet_again(const bus::Hello& hello);
+  Result<access::Verified> verify(const bus::Hello& hello) const;
+  void welcome(bus::RequestId request);
+  void take_piece(const bus::Piece& piece);
+  /// `bytes`: the size of its frame.
+  void take(bus::Body body, std::size_t bytes);
+  void take_update(bus::Update update);
+  void take_on_channel(bus::Channel channel, bus::Body body);
+  void take_unsubscribe(const bus::Unsubscribe& unsubscribe);
+  void ask(std::string to, Asked::Kind kind, bus::Body body);
+  void ask_object(bus::Body body, Asked::Kind kind);
+  void post(const std::string& to, bus::Body body);
+  /// Whether we keep up, for those who tell us something.
+  void tell_flow(bool congested);
+  void send(const bus::Body& body);
+  void refuse(bus::RequestId request, const Error& error);
+  void fail(const std::string& why);
+  void log_rejection(const std::string& what, const std::string& why);
+
+  void deliver(bus::Message message);
+  void deliver_answer(bus::Message message);
+  void deliver_news(bus::Message message);
+  void deliver_to_nobody(const bus::Message& message);
+  void leave(const std::string& url);
+  bus::Channel open_channel(const std::string& url);
+  void end_channel(const std::string& url);
+  void end();
+
+  const SessionPorts ports_;
+  const bus::Address address_;
+  const std::string name_;
+  const access::Claim outside_;
+  const Events events_;
+  std::unique_ptr<transport::Connection> connection_;
+  Intake intake_;
+  Outlet outlet_;
+  Upload upload_;
+  Handle upload_timer_;
+  Expiry expiry_;
+  Handle attached_;
+  Handle hello_timer_;
+
+  access::Verified who_;
+  bool greeted_ = false;
+  /// It puts pieces of frames together.
+  bool takes_pieces_ = false;
+  bool closed_ = false;
+  /// When it was told last that its message is coming.
+  Duration told_{0};
+  std::unordered_map<bus::Channel, Following> channels_;
+  std::unordered_map<std::string, bus::Channel> channel_of_;
+  bus::Channel last_channel_ = 0;
+  std::unordered_map<bus::RequestId, Asked> asked_;
+  bus::RequestId last_request_ = 0;
+};
+
+}  // namespace syncline::host

@@ -1,0 +1,107 @@
+// The limits of the host: unit in the name, the reason, and what happens past each.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/executor.hpp"
+#include "transport/tuning.hpp"
+
+namespace syncline::host::tuning {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+/// From an open connection to its hello, or to a Hocuspocus client's first token. Past it: closed
+/// with 4408. The hub's configuration may say otherwise.
+inline constexpr Duration kHelloTimeout = seconds(10);
+
+/// The end of a session's token is looked at after this at the latest: the system's clock may have
+/// been set meanwhile.
+inline constexpr std::int64_t kExpiryLookMs = std::int64_t{60} * 60 * 1000;
+
+/// Bytes queued on a connection before its session counts as congested: some round trips' worth of
+/// updates for a fast reader. Past it: rooms stop queueing for it and send one merged tail when it
+/// drained.
+inline constexpr std::size_t kCongestedBytes = 1024 * 1024;
+/// Bytes queued on a connection at all: congested, and still asking for whole objects. One that is
+/// larger than half of this may be queued twice. Past it: closed with 1013.
+inline constexpr std::size_t kQueuedBytesMax = 64 * 1024 * 1024;
+/// Frames from this size on are kept once for all congested connections that wait for the same
+/// bytes: a large object goes in pieces that are larger. Below it they are not compared.
+inline constexpr std::size_t kSharedBytes = 16 * 1024;
+/// How long a congested session may take less than kStalledBytes. Past it: closed with 1013.
+inline constexpr Duration kStalledTimeout = seconds(60);
+inline constexpr std::int64_t kStalledBytes = 64 * 1024;
+/// Whoever sends a message that takes longer hears a ping this often while it comes.
+inline constexpr Duration kComing = seconds(5);
+
+/// What a connection may write while the disk's backlog is full: some keystrokes, so that typists
+/// are not paused for another connection's flood. Past it: reading pauses until the backlog drains.
+inline constexpr std::size_t kBacklogAllowanceBytes = 16 * 1024;
+
+/// The unfinished uploads of all sessions together. Past it: the session is closed with 1013.
+inline constexpr std::size_t kUploadsBytesMax = std::size_t{1} << 30;
+/// One upload may be this multiple of the object limit, since an update spells out ids and keys.
+/// Past it: closed with 1009.
+inline constexpr std::size_t kUploadPerObjectByte = 2;
+/// Between two pieces of an upload. Past it: closed with 1013.
+inline constexpr Duration kUploadPause = seconds(120);
+
+/// Requests of one session without an answer. Past it: 429 "too_fast".
+inline constexpr std::size_t kRequestsMax = 1024;
+/// Requests that a syncer has on their way at a time: half of that, since it stops waiting for some
+/// that the host still works on. More wait for their turn.
+inline constexpr std::size_t kRequestsAtOnce = 512;
+/// Objects one session may follow at once. Past it: 429 "too_fast".
+inline constexpr std::size_t kChannelsMax = 100'000;
+
+/// y-websocket clients drop a server that says nothing for 30 s: an empty awareness update goes out
+/// after half of that.
+inline constexpr Duration kYKeepAlive = seconds(15);
+/// A state up to this size goes to a Yjs client in one message, without a probe: the slowest
+/// supported link carries it before the client gives up. Past it: see y_transfer.hpp.
+inline constexpr std::size_t kYWholeBytes = 30 * std::size_t{transport::tuning::kSlowestBytes};
+/// The probe is the state's size divided by this, sent as messages of kYPaddingBytes.
+inline constexpr std::size_t kYProbeShare = 16;
+inline constexpr std::size_t kYPaddingBytes = 16 * 1024;
+/// How long the probe may take. Past it: the state goes in as many pieces as allowed.
+inline constexpr Duration kYProbeTimeout = seconds(4);
+/// A state that the link carries in this time goes in one message. Past it: in pieces that take
+/// kYPieceTime each, well within the 30 s after which clients give up.
+inline constexpr Duration kYWholeTime = seconds(20);
+inline constexpr Duration kYPieceTime = seconds(8);
+/// The smallest piece and the most pieces: a client's work grows with the square of their number.
+inline constexpr std::size_t kYPieceBytes = 128 * 1024;
+inline constexpr std::size_t kYPiecesMax = 64;
+/// The `ws` package accepts messages of 100 MiB. Past it: pieces, however fast the link is.
+inline constexpr std::size_t kYMessageBytesMax = std::size_t{96} << 20;
+/// How long we wait for a Yjs client's step 1, which all providers send at once. Past it: the
+/// client gets the whole state.
+inline constexpr Duration kYFirstStep = seconds(1);
+
+/// What a Yjs client may send before its room is open. Past it: reading pauses until then.
+inline constexpr std::size_t kYEarlyBytesMax = 256 * 1024;
+
+/// Connections of one Yjs client that are rejected at once within kBrakePeriod. Past it: the close
+/// is delayed by kBrakeDelay, which is y-websocket's own longest back-off.
+inline constexpr int kBrakeAfter = 3;
+inline constexpr Duration kBrakePeriod = seconds(30);
+inline constexpr Duration kBrakeDelay = milliseconds(2500);
+
+/// What a Hocuspocus connection may send for documents whose token has not come yet. Past it:
+/// updates are answered with SyncStatus 0, and come again in the provider's step 2.
+inline constexpr std::size_t kBeforeTokenBytesMax = 1024 * 1024;
+/// A Hocuspocus client that goes on writing to a closed document is told why again after this.
+inline constexpr Duration kRepeatNotice = seconds(1);
+
+/// Documents on one connection of a Hocuspocus client. Past it: PermissionDenied.
+inline constexpr std::size_t kDocumentsMax = 1000;
+/// How long somebody who was denied may try again before anybody is let in on such a connection.
+/// Past it: closed with 4408.
+inline constexpr Duration kFirstDocument = seconds(60);
+
+/// From the word to shut down to the last connection's end. Past it: the rest is dropped.
+inline constexpr Duration kShutdownTimeout = seconds(8);
+
+}  // namespace syncline::host::tuning

@@ -1,0 +1,11 @@
+# Unit tests of host. They share the fixtures of tests/unit/sync.
+syncline_test(unit_host LABEL unit
+  SOURCES
+    back_pressure_test.cpp
+    hocuspocus_test.cpp
+    host_test.cpp
+    session_test.cpp
+    whole_transactions_test.cpp
+    y_protocol_test.cpp
+    y_session_test.cpp
+  LINK syncline::host syncline::sync)
