@@ -1,5 +1,6 @@
 syncline_layer(crdt SOURCES
   id.cpp
+  awareness_codec.cpp
   update_codec.cpp
   wire.cpp
   wire_write.cpp

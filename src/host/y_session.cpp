@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/verdict.hpp"
+#include "crdt/awareness_codec.hpp"
 #include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
 #include "room/presence.hpp"
@@ -18,7 +19,7 @@ constexpr std::string_view kStateless = "stateless";
 
 /// Whose state stands first in an awareness frame: before all others, a client sends its own.
 std::optional<crdt::ClientId> first_in(ByteView awareness) {
-  const auto states = room::decode_presence(awareness);
+  const auto states = crdt::decode_presence(awareness);
   if (!states.ok() || states->empty()) return std::nullopt;
   return states->front().client;
 }

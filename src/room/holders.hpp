@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "access/identity_table.hpp"
 #include "crdt/id.hpp"
-#include "room/identity_table.hpp"
 
 namespace syncline::room {
 
@@ -52,11 +52,11 @@ class Holders {
   /// All of them fresh. Fails the reader on malformed input.
   static Holders read(encoding::Reader& reader) {
     Holders out;
-    const IdentityTable identities = IdentityTable::read(reader);
+    const access::IdentityTable identities = access::IdentityTable::read(reader);
     const std::uint64_t count = reader.var_uint();
     for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
       const crdt::ClientId client = reader.var_uint();
-      const IdentityTable::Number number = identities.read_number(reader);
+      const access::IdentityTable::Number number = identities.read_number(reader);
       if (!reader.failed()) out.add(client, identities.name(number));
     }
     return out;
@@ -66,7 +66,7 @@ class Holders {
 
  private:
   void write(encoding::Writer& writer, const std::vector<crdt::ClientId>& clients) const {
-    IdentityTable identities;
+    access::IdentityTable identities;
     for (const crdt::ClientId client : clients) identities.number_of(all_.at(client));
     identities.write(writer);
     writer.var_uint(clients.size());

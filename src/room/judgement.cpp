@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/same_units.hpp"
 #include "access/touches.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
 #include "room/deletions.hpp"
 #include "room/placement.hpp"
-#include "room/same_units.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"
 
@@ -366,7 +366,7 @@ std::optional<Judgement> judge_ids(const crdt::Update& update, const crdt::Doc& 
   for (const auto& [client, structs] : update.structs) {
     const crdt::Clock known = crdt::clock_of(doc, client);
     if (own) {
-      auto other = others_units(doc, known, authors, structs, writer.identity);
+      auto other = access::others_units(doc, known, authors, structs, writer.identity);
       if (other) {
         Judgement out = taken_client_id(client, writer.identity);
         // Whoever may write nothing decides nothing.

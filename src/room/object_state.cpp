@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "crdt/inspect.hpp"
+#include "object/client_id.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -15,7 +16,7 @@ constexpr std::uint64_t kSnapshotFormat = 3;
 /// A room writes nothing that no member wrote, so it leaves formats to them.
 std::unique_ptr<crdt::Doc> make_doc(Random& random) {
   return std::make_unique<crdt::Doc>(
-      crdt::DocOptions{.client = draw_client_id(random), .cleanup = false});
+      crdt::DocOptions{.client = object::draw_client_id(random), .cleanup = false});
 }
 
 Error damaged(const Head& head, const std::string& what, const std::string& why) {
@@ -35,7 +36,7 @@ Result<void> read_snapshot(ByteView bytes, ObjectState& state) {
                                          " was stored by a newer version of Syncline (snapshot "
                                          "format " +
                                          std::to_string(format) + "): run that version");
-  state.authorship = Authorship::read(reader);
+  state.authorship = access::Authorship::read(reader);
   if (format > 2) state.head.holders.add_stored(Holders::read(reader));
   const ByteView document = reader.var_bytes();
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the document");
@@ -75,8 +76,6 @@ Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
 
 }  // namespace
 
-crdt::ClientId draw_client_id(Random& random) { return static_cast<std::uint32_t>(random.next()); }
-
 std::string draw_incarnation(Random& random) {
   constexpr char kDigits[] = "0123456789abcdef";
   std::string out;
@@ -107,7 +106,7 @@ Result<void> ObjectState::guard_schema() {
 }
 
 void ObjectState::take_back(Random& random) {
-  std::unique_ptr<crdt::Doc> before = guard->restored(draw_client_id(random));
+  std::unique_ptr<crdt::Doc> before = guard->restored(object::draw_client_id(random));
   guard->watch(*before);
   doc = std::move(before);
 }

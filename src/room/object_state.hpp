@@ -5,18 +5,16 @@
 #include <memory>
 #include <string>
 
+#include "access/authorship.hpp"
 #include "base/executor.hpp"
 #include "crdt/doc.hpp"
 #include "object/schema_guard.hpp"
-#include "room/authorship.hpp"
 #include "room/head.hpp"
 #include "room/tail.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::room {
 
-/// Returns a random client id. It has 32 bits, as in Yjs 13: yrs before 0.26 truncates wider ones.
-crdt::ClientId draw_client_id(Random& random);
 /// 64 bits as text.
 std::string draw_incarnation(Random& random);
 
@@ -26,7 +24,7 @@ struct ObjectState {
   std::unique_ptr<crdt::Doc> doc;
   /// Of objects with a schema.
   std::unique_ptr<object::SchemaGuard> guard;
-  Authorship authorship;
+  access::Authorship authorship;
   Tail tail;
   /// Of the newest update.
   std::uint64_t seq = 0;

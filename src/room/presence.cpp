@@ -1,45 +1,9 @@
 #include "room/presence.hpp"
 
 #include "access/identity.hpp"
-#include "encoding/json.hpp"
-#include "encoding/lib0.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
-
-Result<std::vector<PresenceState>> decode_presence(ByteView bytes) {
-  encoding::Reader reader(bytes);
-  std::vector<PresenceState> out;
-  const std::uint64_t count = reader.var_uint();
-  if (count > kPresenceEntries) reader.fail("more states than a room may have");
-  for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
-    PresenceState state;
-    state.client = reader.var_uint();
-    state.clock = reader.var_uint();
-    state.json = reader.var_string();
-    if (state.json.size() > kPresenceStateBytes)
-      return Error(Code::kMalformed, "presence: a state of " + std::to_string(state.json.size()) +
-                                         " bytes exceeds the limit of " +
-                                         std::to_string(kPresenceStateBytes));
-    if (!reader.failed() && !encoding::parse_json(state.json).ok())
-      reader.fail("a state is no JSON");
-    out.push_back(std::move(state));
-  }
-  if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last state");
-  if (reader.failed()) return Error(Code::kMalformed, "presence: " + reader.error().message());
-  return out;
-}
-
-Bytes encode_presence(std::span<const PresenceState> states) {
-  encoding::Writer writer;
-  writer.var_uint(states.size());
-  for (const PresenceState& state : states) {
-    writer.var_uint(state.client);
-    writer.var_uint(state.clock);
-    writer.var_string(state.json);
-  }
-  return writer.take();
-}
 
 bool Presence::fits(const std::string& session, std::size_t bytes) const {
   const auto found = shares_.find(session);
@@ -63,13 +27,13 @@ void Presence::release(const Entry& entry) {
 }
 
 Presence::Received Presence::receive(const std::string& session, const std::string& identity,
-                                     std::span<const PresenceState> states, Duration now,
+                                     std::span<const crdt::PresenceState> states, Duration now,
                                      Returning returning) {
   Received out;
   if (states.empty()) return out;
   const auto first = states.size() == 1 ? std::optional(states.front().client) : std::nullopt;
   const auto [mine, first_frame] = own_.try_emplace(session, first);
-  for (PresenceState state : states) {
+  for (crdt::PresenceState state : states) {
     const bool own = state.client == mine->second && first_to_show(state.client, identity);
     bool raise = false;
     std::optional<Left> seen;
@@ -91,13 +55,13 @@ Presence::Received Presence::receive(const std::string& session, const std::stri
   return out;
 }
 
-void Presence::take(const PresenceState& state, const Entry& next, Received& out) {
+void Presence::take(const crdt::PresenceState& state, const Entry& next, Received& out) {
   const auto found = entries_.find(state.client);
   if (found == entries_.end()) {
     if (is_of_another(state.client, next.identity)) return;
     const auto old = left_.find(state.client);
     if (state.is_null() || (old != left_.end() && state.clock <= old->second.clock)) return;
-    if (entries_.size() >= kPresenceEntries || !fits(next.session, state.json.size())) {
+    if (entries_.size() >= crdt::kPresenceEntries || !fits(next.session, state.json.size())) {
       out.over_limit = true;
       return;
     }
@@ -151,8 +115,8 @@ std::optional<crdt::ClientId> Presence::own_id(const std::string& session) const
   return found == own_.end() ? std::nullopt : found->second;
 }
 
-std::vector<PresenceState> Presence::leave(const std::string& session, Duration now) {
-  std::vector<PresenceState> changed;
+std::vector<crdt::PresenceState> Presence::leave(const std::string& session, Duration now) {
+  std::vector<crdt::PresenceState> changed;
   own_.erase(session);
   for (auto entry = entries_.begin(); entry != entries_.end();) {
     if (entry->second.session != session) {
@@ -177,8 +141,8 @@ const std::string* Presence::first_of(crdt::ClientId client) const {
   return found == first_.end() ? nullptr : &found->second;
 }
 
-std::vector<PresenceState> Presence::states(Duration now) const {
-  std::vector<PresenceState> out;
+std::vector<crdt::PresenceState> Presence::states(Duration now) const {
+  std::vector<crdt::PresenceState> out;
   for (const auto& [client, entry] : entries_)
     if (now - entry.since < kPresenceFor) out.push_back({client, entry.clock, entry.json});
   return out;
@@ -186,7 +150,7 @@ std::vector<PresenceState> Presence::states(Duration now) const {
 
 bool Presence::first_to_show(crdt::ClientId client, const std::string& identity) {
   const bool first = first_.try_emplace(client, identity).first->second == identity;
-  if (first_.size() > kPresenceEntries) first_.erase(first_.begin());
+  if (first_.size() > crdt::kPresenceEntries) first_.erase(first_.begin());
   return first;
 }
 
@@ -197,7 +161,7 @@ bool Presence::is_of_another(crdt::ClientId client, const std::string& identity)
 
 void Presence::remember_left(crdt::ClientId client, Left left) {
   left_[client] = left;
-  if (left_.size() > kPresenceEntries) left_.erase(left_.begin());
+  if (left_.size() > crdt::kPresenceEntries) left_.erase(left_.begin());
 }
 
 }  // namespace syncline::room

@@ -16,24 +16,10 @@
 #include "base/bytes.hpp"
 #include "base/executor.hpp"
 #include "base/result.hpp"
+#include "crdt/awareness_codec.hpp"
 #include "crdt/id.hpp"
 
 namespace syncline::room {
-
-/// One state of an awareness update. `json` is "null" where the client has none (any more).
-struct PresenceState {
-  crdt::ClientId client = 0;
-  std::uint64_t clock = 0;
-  std::string json;
-
-  bool is_null() const { return json == "null"; }
-  friend bool operator==(const PresenceState&, const PresenceState&) = default;
-};
-
-/// y-protocols' awareness update. kMalformed also for states that are no JSON, or longer than
-/// kPresenceStateBytes.
-Result<std::vector<PresenceState>> decode_presence(ByteView bytes);
-Bytes encode_presence(std::span<const PresenceState> states);
 
 /// The states of one room. Value type.
 class Presence {
@@ -46,7 +32,7 @@ class Presence {
   };
   struct Received {
     /// The states that changed, for the other sessions.
-    std::vector<PresenceState> changed;
+    std::vector<crdt::PresenceState> changed;
     /// The room raised some of their clocks itself, so the sender has to get them too.
     bool raised = false;
     /// A state was left out because the session or the room holds too much.
@@ -63,11 +49,11 @@ class Presence {
   /// have removed it. So the room raises those clocks by one: that of a `returning` session's own
   /// state, and those of the states that it knew. An owner adopts its raised clock.
   Received receive(const std::string& session, const std::string& identity,
-                   std::span<const PresenceState> states, Duration now,
+                   std::span<const crdt::PresenceState> states, Duration now,
                    Returning returning = Returning::kNo);
 
   /// Removes what a session holds; returns the removals, for the others.
-  std::vector<PresenceState> leave(const std::string& session, Duration now);
+  std::vector<crdt::PresenceState> leave(const std::string& session, Duration now);
 
   /// The client id under which a session shows its own state; nullopt if it has shown none.
   std::optional<crdt::ClientId> own_id(const std::string& session) const;
@@ -79,7 +65,7 @@ class Presence {
 
   /// All states, for a new member; without those that have not been renewed for kPresenceFor, which
   /// everybody else has dropped.
-  std::vector<PresenceState> states(Duration now) const;
+  std::vector<crdt::PresenceState> states(Duration now) const;
 
  private:
   struct Entry {
@@ -124,7 +110,7 @@ class Presence {
   /// When and with which clock the owner of `client` was last connected; nullopt if it is unknown.
   std::optional<Left> last_seen(crdt::ClientId client, Duration now) const;
   /// Replaces the entry of `state` by `next`, if the rules of receive() allow that.
-  void take(const PresenceState& state, const Entry& next, Received& out);
+  void take(const crdt::PresenceState& state, const Entry& next, Received& out);
   /// Raises the clocks of the states that have not changed since `seen`, except that of `client`.
   void raise_known(crdt::ClientId client, Duration seen, Duration now, Received& out);
 };

@@ -245,9 +245,9 @@ void Room::leave(const bus::Address& session) {
   sessions_.erase(id);
   members_.erase(found);
   if (handlers_.erase(id) != 0) give_up_questions(id);
-  const std::vector<PresenceState> gone = presence_.leave(session, ports_.clock.now());
+  const std::vector<crdt::PresenceState> gone = presence_.leave(session, ports_.clock.now());
   if (gone.empty()) return;
-  relay(session, bus::Presence{.awareness = share(encode_presence(gone))});
+  relay(session, bus::Presence{.awareness = share(crdt::encode_presence(gone))});
 }
 
 void Room::relay(const bus::Address& except, const bus::Body& body) {
@@ -283,7 +283,7 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
   if (member == nullptr) return;
   // A frame without content is a Yjs client's query.
   if (!frame.awareness) return member->congested ? void() : send_presence(*member);
-  const Result<std::vector<PresenceState>> states = decode_presence(*frame.awareness);
+  const Result<std::vector<crdt::PresenceState>> states = crdt::decode_presence(*frame.awareness);
   if (!states.ok()) return refuse(message, states.error());
   using Returning = Presence::Returning;
   const Returning returning = !member->plain        ? Returning::kNo
@@ -293,7 +293,7 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
       presence_.receive(message.from, message.identity, *states, ports_.clock.now(), returning);
   if (!received.changed.empty())
     relay(received.raised ? bus::Address() : message.from,
-          bus::Presence{.awareness = share(encode_presence(received.changed))});
+          bus::Presence{.awareness = share(crdt::encode_presence(received.changed))});
   if (received.over_limit)
     refuse(message,
            Error(Code::kTooLarge, "presence: a state was left out because this connection or " +

@@ -144,9 +144,9 @@ void Room::activate(const bus::Address& session, MemberId id, std::uint64_t posi
 }
 
 void Room::send_presence(const Member& member) {
-  const std::vector<PresenceState> states = presence_.states(ports_.clock.now());
+  const std::vector<crdt::PresenceState> states = presence_.states(ports_.clock.now());
   if (!states.empty())
-    send(member.session, bus::Presence{.awareness = share(encode_presence(states))});
+    send(member.session, bus::Presence{.awareness = share(crdt::encode_presence(states))});
 }
 
 // ---- slow members -------------------------------------------------------------------------------

@@ -150,9 +150,6 @@ inline constexpr std::int64_t kOfferedForMs = std::int64_t{24} * 60 * 60 * 1000;
 
 // ---- presence
 
-/// States in one room, and clocks remembered of those that left. Past it: new ids are dropped, the
-/// smallest remembered ones forgotten.
-inline constexpr std::size_t kPresenceEntries = 10'000;
 /// Bytes of all states' JSON: whoever subscribes gets them in one message, far below the limit of
 /// those. Past it: what would make it more is dropped.
 inline constexpr std::size_t kPresenceBytes = std::size_t{4} << 20;
@@ -165,7 +162,5 @@ inline constexpr std::size_t kPresenceBytesOfSession = std::size_t{256} << 10;
 inline constexpr Duration kPresenceFor = std::chrono::seconds(30);
 /// The room raises no clock past this: yrs reads clocks of 32 bits.
 inline constexpr std::uint64_t kRaisedClockMax = 0xffff'ffff;
-/// Bytes of one state's JSON. Past it: the frame is malformed.
-inline constexpr std::size_t kPresenceStateBytes = std::size_t{64} << 10;
 
 }  // namespace syncline::room

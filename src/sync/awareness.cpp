@@ -2,9 +2,8 @@
 
 #include <algorithm>
 
+#include "crdt/awareness_codec.hpp"
 #include "encoding/json.hpp"
-#include "room/presence.hpp"
-#include "room/tuning.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -50,10 +49,10 @@ void Awareness::set_local_field(std::string_view field, Value value) {
 }
 
 Result<void> Awareness::apply_update(ByteView update, const Value& origin) {
-  SYNCLINE_TRY_ASSIGN(entries, room::decode_presence(update));
+  SYNCLINE_TRY_ASSIGN(entries, crdt::decode_presence(update));
   AwarenessChange change;
   std::vector<ClientId> renewed;
-  for (const room::PresenceState& entry : entries) {
+  for (const crdt::PresenceState& entry : entries) {
     const ClientId id = entry.client;
     const auto known = heard_.find(id);
     const bool first = known == heard_.end();
@@ -85,7 +84,7 @@ Result<void> Awareness::apply_update(ByteView update, const Value& origin) {
 }
 
 Bytes Awareness::encode_update(std::span<const ClientId> clients) const {
-  std::vector<room::PresenceState> entries;
+  std::vector<crdt::PresenceState> entries;
   for (const ClientId id : clients) {
     const auto known = heard_.find(id);
     if (known == heard_.end()) continue;
@@ -93,7 +92,7 @@ Bytes Awareness::encode_update(std::span<const ClientId> clients) const {
     entries.push_back(
         {id, known->second.clock, state == states_.end() ? "null" : state->second.to_json()});
   }
-  return room::encode_presence(entries);
+  return crdt::encode_presence(entries);
 }
 
 Bytes Awareness::encode_update() const {
@@ -147,7 +146,7 @@ void Awareness::tell(const AwarenessChange& change, const std::vector<ClientId>&
 
 void Awareness::forget_some() {
   for (auto known = heard_.begin(); known != heard_.end();) {
-    if (heard_.size() <= room::kPresenceEntries) return;
+    if (heard_.size() <= crdt::kPresenceEntries) return;
     const bool gone = known->first != client_ && !states_.contains(known->first);
     known = gone ? heard_.erase(known) : std::next(known);
   }
@@ -155,11 +154,11 @@ void Awareness::forget_some() {
 
 Result<Bytes> modify_awareness_update(ByteView update,
                                       const std::function<Value(const Value& state)>& modify) {
-  SYNCLINE_TRY_ASSIGN(entries, room::decode_presence(update));
-  for (room::PresenceState& entry : entries) {
+  SYNCLINE_TRY_ASSIGN(entries, crdt::decode_presence(update));
+  for (crdt::PresenceState& entry : entries) {
     entry.json = modify(encoding::parse_json(entry.json).value()).to_json();
   }
-  return room::encode_presence(entries);
+  return crdt::encode_presence(entries);
 }
 
 }  // namespace syncline::sync

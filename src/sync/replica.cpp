@@ -7,7 +7,6 @@
 
 #include "base/check.hpp"
 #include "base/log.hpp"
-#include "room/object_state.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -55,8 +54,6 @@ bool may_pass(const Error& error, bool kept) {
 std::string changes_text(std::uint64_t changes) {
   return std::to_string(changes) + (changes == 1 ? " local change" : " local changes");
 }
-
-crdt::ClientId draw_client_id(Random& random) { return room::draw_client_id(random); }
 
 Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt::Doc> doc,
                  std::shared_ptr<Journal> journal)
@@ -518,7 +515,7 @@ namespace {
 /// Who made what: recorded where it came from others, and one's own.
 class KnownAuthors final : public access::Authors {
  public:
-  KnownAuthors(const room::Authorship& recorded, crdt::ClientId own, std::string_view identity)
+  KnownAuthors(const access::Authorship& recorded, crdt::ClientId own, std::string_view identity)
       : recorded_(recorded), own_(own), identity_(identity) {}
   std::optional<std::string_view> author_of(crdt::ID unit) const override {
     if (unit.client == own_) return identity_;
@@ -526,7 +523,7 @@ class KnownAuthors final : public access::Authors {
   }
 
  private:
-  const room::Authorship& recorded_;
+  const access::Authorship& recorded_;
   const crdt::ClientId own_;
   const std::string_view identity_;
 };

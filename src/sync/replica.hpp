@@ -16,10 +16,10 @@
 #include <string>
 #include <vector>
 
+#include "access/authorship.hpp"
 #include "access/foresight.hpp"
 #include "bus/message.hpp"
 #include "object/live_object.hpp"
-#include "room/authorship.hpp"
 #include "sync/journal.hpp"
 #include "sync/outbox.hpp"
 #include "sync/requests.hpp"
@@ -80,9 +80,6 @@ class ReplicaContext {
   /// The replica has another URL from here on.
   virtual void on_renamed(Replica& replica, const std::string& from) = 0;
 };
-
-/// Returns a random client id of 32 bits.
-crdt::ClientId draw_client_id(Random& random);
 
 /// "1 change", "2 changes".
 std::string changes_text(std::uint64_t count);
@@ -299,7 +296,7 @@ class Replica final : public object::LiveObjectEvents,
   /// What the rules say about places, as far as that can be told here.
   std::optional<access::Foresight> foresight_;
   /// Who made what came since the object is followed here, where the rules ask for creators.
-  room::Authorship authors_;
+  access::Authorship authors_;
   std::shared_ptr<const Value> schema_;
 
   Outbox outbox_;

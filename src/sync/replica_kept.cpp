@@ -8,6 +8,7 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "crdt/update.hpp"
+#include "object/client_id.hpp"
 #include "object/conflicts.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
@@ -303,7 +304,7 @@ void Replica::part_again(const Error& why) {
   Changes since;
   if (const SharedBytes before = std::exchange(replaced_, nullptr)) {
     auto doc = std::make_unique<crdt::Doc>(
-        crdt::DocOptions{.client = draw_client_id(context_->random()), .cleanup = false});
+        crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
     doc->load_own_state(*before);
     // Written since on the value that was to take its place.
     if (made_ > stand_ins_) since = difference(*doc, live_->doc());
@@ -401,7 +402,7 @@ void Replica::drop(std::function<void(Result<void>)> done) {
       return done(Error(Code::kNotFound, "it does not wait for a decision any more"));
     if (!kept.ok()) return done(kept.error());
     const Journal::Batch batch(self->journal_);
-    auto base = base_document(*kept, draw_client_id(self->context_->random()));
+    auto base = base_document(*kept, object::draw_client_id(self->context_->random()));
     self->outbox_.clear();
     self->keep(
         {Reset{.position = kept->position, .state = share(base->encode_state_as_update_v1())}});

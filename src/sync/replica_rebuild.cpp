@@ -12,12 +12,13 @@
 #include <tuple>
 #include <utility>
 
+#include "access/same_units.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
+#include "object/client_id.hpp"
 #include "object/conflicts.hpp"
-#include "room/same_units.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 
@@ -45,7 +46,7 @@ struct Untaken {
   /// `refused`: what the room said of the units that it has.
   void add(const crdt::Update& update, const crdt::IdSet& refused, const crdt::Doc& room) {
     for (const auto& [client, structs] : update.structs) {
-      const crdt::Clock known = room::same_until(room, structs, crdt::clock_of(room, client));
+      const crdt::Clock known = access::same_until(room, structs, crdt::clock_of(room, client));
       for (const crdt::Struct& one : structs) {
         if (!one.is_item()) continue;
         const crdt::Clock end = one.id.clock + one.length;
@@ -286,7 +287,7 @@ struct Replica::Rebuilt {
 
 Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   Rebuilt rebuilt{.doc = std::make_unique<crdt::Doc>(crdt::DocOptions{
-                      .client = draw_client_id(context_->random()), .cleanup = false})};
+                      .client = object::draw_client_id(context_->random()), .cleanup = false})};
   for (const bus::Part& part : subscribed.missing) {
     SYNCLINE_TRY_ASSIGN(applied, rebuilt.doc->apply_update_v1(*part.update));
     if (applied.pending) return Error(Code::kMalformed, "the hub sent an incomplete state");
@@ -616,7 +617,7 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
   SYNCLINE_TRY(may_write());
   Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
   // Tried on a copy first: a transaction cannot be taken back.
-  crdt::Doc copy({.client = draw_client_id(context_->random())});
+  crdt::Doc copy({.client = object::draw_client_id(context_->random())});
   copy.load_own_state(live_->doc().encode_state_as_update_v1());
   crdt::Tree::Gate gate;
   if (judges_places())

@@ -4,6 +4,7 @@
 
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "object/client_id.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
 
@@ -27,7 +28,8 @@ void Syncer::opened(Result<ReplicaStore::Objects> objects) {
       if (!kept.facts.followed) continue;
       // Whatever was made before keeps its client ids; what is made from here on has a new one.
       const auto replica = std::make_shared<Replica>(
-          context(), url, local_document(kept, draw_client_id(random_)), store_->journal(url));
+          context(), url, local_document(kept, object::draw_client_id(random_)),
+          store_->journal(url));
       replica->restore(kept);
       replicas_[url] = replica;
     }

@@ -9,6 +9,7 @@
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/utf16.hpp"
+#include "object/client_id.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/path.hpp"
@@ -30,7 +31,7 @@ std::string draw_nonce(Random& random) {
 /// Data objects write no formats, and what a copy writes by itself nobody would send.
 std::unique_ptr<crdt::Doc> make_doc(Random& random) {
   return std::make_unique<crdt::Doc>(
-      crdt::DocOptions{.client = draw_client_id(random), .cleanup = false});
+      crdt::DocOptions{.client = object::draw_client_id(random), .cleanup = false});
 }
 
 /// Whether the schema is one, and the document begins as it says.

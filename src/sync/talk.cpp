@@ -4,7 +4,8 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "room/tuning.hpp"
+#include "crdt/awareness_codec.hpp"
+#include "object/client_id.hpp"
 
 namespace syncline::sync {
 
@@ -59,8 +60,8 @@ void Talk::on_presence(const bus::Presence& presence) {
 
 Awareness& Talk::presence() {
   if (presence_) return *presence_;
-  presence_ =
-      std::make_unique<Awareness>(draw_client_id(context_.random()), context_.executor(), clock_);
+  presence_ = std::make_unique<Awareness>(object::draw_client_id(context_.random()),
+                                          context_.executor(), clock_);
   presence_->set_local_state(nullptr);
   sending_presence_ =
       presence_->on_update([this](const AwarenessChange& change, const Value& origin) {
@@ -73,10 +74,10 @@ Awareness& Talk::presence() {
 }
 
 Result<void> Talk::set_presence(Value state) {
-  if (const std::size_t bytes = state.to_json().size(); bytes > room::kPresenceStateBytes)
+  if (const std::size_t bytes = state.to_json().size(); bytes > crdt::kPresenceStateBytes)
     return Error(Code::kTooLarge, "a presence state of " + std::to_string(bytes) +
                                       " bytes exceeds the limit of " +
-                                      std::to_string(room::kPresenceStateBytes) +
+                                      std::to_string(crdt::kPresenceStateBytes) +
                                       "; store large values in the object");
   presence().set_local_state(std::move(state));
   return {};

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
+#include "access/authorship.hpp"
 #include "bench/jobs.hpp"
 #include "bench/tombstones.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/update.hpp"
-#include "room/authorship.hpp"
 #include "room/judgement.hpp"
 
 namespace syncline::bench {
@@ -39,7 +39,7 @@ void hub_update(RecordedRun& run) {
   crdt::Doc doc({.client = kFirstClient + 1, .cleanup = false});
   (void)doc.apply_update_v1(run.material.state_v1()).value();
   room::Head head;
-  room::Authorship authorship;
+  access::Authorship authorship;
   const std::string identity = "hyperty://example.org/ann";
   const room::Writer writer{.identity = identity, .verdict = {.verdict = access::Verdict::kAll}};
   std::size_t bytes = 0;

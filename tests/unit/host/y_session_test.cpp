@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/awareness_codec.hpp"
 #include "host/tuning.hpp"
 #include "unit/sync/raw_client.hpp"
 #include "unit/sync/y_client.hpp"
@@ -200,7 +201,7 @@ TEST_F(YSessionTest, AnAwarenessFrameThatNamesNobodySaysNothingOfTheClientsId) {
   ASSERT_TRUE(alice.take<bus::Created>());
   const auto bob = client(kBob, "comm://example.org/board", false);
   bob->step1();
-  bob->send(y::encode_awareness(room::encode_presence({})));
+  bob->send(y::encode_awareness(crdt::encode_presence({})));
   bob->send(awareness(6, 1, "{}"));
   bob->update(entry(5, "of an earlier visit"));
   EXPECT_EQ(closed(*bob), 0);
@@ -334,7 +335,7 @@ TEST_F(YSessionTest, PausesAClientThatSendsTooMuchBeforeTheRoomIsOpen) {
 TEST_F(YSessionTest, WarnsOnceOfAnOversizedAwarenessStateAndStaysOpen) {
   const auto one = client();
   one->sync();
-  const std::string huge = '"' + std::string(room::kPresenceStateBytes, 'x') + '"';
+  const std::string huge = '"' + std::string(crdt::kPresenceStateBytes, 'x') + '"';
   one->send(awareness(7, 1, huge));
   one->send(awareness(7, 2, huge));
   EXPECT_NE(text_of(one->take()).find("exceeds the limit of 65536"), std::string::npos);

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "room/authorship.hpp"
+#include "access/authorship.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -167,7 +167,7 @@ TEST(Head, SeesSubjectsAsTheObjectDoes) {
 }
 
 TEST(Authorship, KeepsRangesPerClientAndUnitesNeighbours) {
-  Authorship authorship;
+  access::Authorship authorship;
   authorship.record(1, 0, 5, "a");
   authorship.record(1, 5, 8, "a");
   authorship.record(1, 8, 9, "b");
@@ -181,7 +181,7 @@ TEST(Authorship, KeepsRangesPerClientAndUnitesNeighbours) {
 }
 
 TEST(Authorship, KeepsTheFirstAuthorOfAUnit) {
-  Authorship authorship;
+  access::Authorship authorship;
   authorship.record(1, 0, 5, "a");
   authorship.record(1, 3, 7, "b");
   EXPECT_EQ(authorship.author_of({1, 4}), "a");
@@ -189,18 +189,18 @@ TEST(Authorship, KeepsTheFirstAuthorOfAUnit) {
 }
 
 TEST(Authorship, IsReadAsItIsWritten) {
-  Authorship authorship;
+  access::Authorship authorship;
   authorship.record(1, 0, 5, "a");
   authorship.record(1, 9, 12, "b");
   authorship.record(900719925474099, 2, 3, "a");
   encoding::Writer writer;
   authorship.write(writer);
   encoding::Reader reader(writer.bytes());
-  EXPECT_EQ(Authorship::read(reader), authorship);
+  EXPECT_EQ(access::Authorship::read(reader), authorship);
   EXPECT_TRUE(reader.at_end());
   for (std::size_t length = 0; length < writer.size(); ++length) {
     encoding::Reader cut(ByteView(writer.bytes()).first(length));
-    (void)Authorship::read(cut);
+    (void)access::Authorship::read(cut);
     EXPECT_TRUE(cut.failed()) << length;
   }
 }

@@ -1,6 +1,6 @@
 // What of an update a room takes.
 #include "room/judgement.hpp"
-#include "room/authorship.hpp"
+#include "access/authorship.hpp"
 #include "room/tuning.hpp"
 
 #include <gtest/gtest.h>
@@ -51,7 +51,7 @@ class JudgementTest : public ::testing::Test {
     head.rules = access::Rules::open();
     return head;
   }();
-  Authorship authorship_;
+  access::Authorship authorship_;
   Author one_{1};
   Author two_{2};
 };

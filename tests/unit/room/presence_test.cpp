@@ -9,7 +9,7 @@
 namespace syncline::room {
 namespace {
 
-using States = std::vector<PresenceState>;
+using States = std::vector<crdt::PresenceState>;
 
 class PresenceTest : public ::testing::Test {
  protected:
@@ -17,7 +17,7 @@ class PresenceTest : public ::testing::Test {
     return presence_.receive(session, identity, states, now_).changed;
   }
   /// The first frame of a Yjs provider's connection.
-  Presence::Received connect(const std::string& session, const PresenceState& own,
+  Presence::Received connect(const std::string& session, const crdt::PresenceState& own,
                              Presence::Returning returning = Presence::Returning::kIfKnown) {
     now_ += std::chrono::seconds(1);
     return presence_.receive(session, "a", {&own, 1}, now_, returning);
@@ -148,7 +148,7 @@ TEST_F(PresenceTest, ReportsStatesOverTheLimit) {
 
 TEST_F(PresenceTest, IsBounded) {
   std::uint64_t client = 0;
-  for (int session = 0; client < kPresenceEntries; ++session) {
+  for (int session = 0; client < crdt::kPresenceEntries; ++session) {
     States many;
     for (std::size_t i = 0; i < kPresenceStatesOfSession; ++i) many.push_back({client++, 1, "{}"});
     EXPECT_EQ(receive("s" + std::to_string(session), "a", many).size(), many.size());
@@ -157,7 +157,7 @@ TEST_F(PresenceTest, IsBounded) {
 }
 
 TEST_F(PresenceTest, FitsIntoOneMessageForWhoeverComes) {
-  const std::string large = '"' + std::string(kPresenceStateBytes - 2, 'x') + '"';
+  const std::string large = '"' + std::string(crdt::kPresenceStateBytes - 2, 'x') + '"';
   const std::uint64_t fit = kPresenceBytes / large.size();
   const auto say = [&](std::uint64_t client, std::uint64_t clock, const std::string& json) {
     const std::string name = "s" + std::to_string(client);
@@ -175,7 +175,7 @@ TEST_F(PresenceTest, FitsIntoOneMessageForWhoeverComes) {
 }
 
 TEST_F(PresenceTest, NobodyFillsARoomAlone) {
-  const std::string large = '"' + std::string(kPresenceStateBytes - 2, 'x') + '"';
+  const std::string large = '"' + std::string(crdt::kPresenceStateBytes - 2, 'x') + '"';
   const std::uint64_t fit = kPresenceBytesOfSession / large.size();
   States many;
   for (std::uint64_t client = 0; client < 2 * fit; ++client) many.push_back({client, 1, large});
@@ -194,17 +194,17 @@ TEST_F(PresenceTest, NobodyFillsARoomAlone) {
 TEST(PresenceCodec, IsYProtocols) {
   const States states{{1, 2, "{}"}, {300, 1, "null"}};
   const Bytes bytes{2, 1, 2, 2, '{', '}', 0xac, 2, 1, 4, 'n', 'u', 'l', 'l'};
-  EXPECT_EQ(encode_presence(states), bytes);
-  EXPECT_EQ(decode_presence(bytes).value(), states);
+  EXPECT_EQ(crdt::encode_presence(states), bytes);
+  EXPECT_EQ(crdt::decode_presence(bytes).value(), states);
   for (std::size_t length = 0; length < bytes.size(); ++length)
-    EXPECT_FALSE(decode_presence(ByteView(bytes).first(length)).ok()) << length;
+    EXPECT_FALSE(crdt::decode_presence(ByteView(bytes).first(length)).ok()) << length;
 }
 
 TEST(PresenceCodec, RefusesWhatWouldBreakOthers) {
-  EXPECT_FALSE(decode_presence(Bytes{1, 1, 1, 1, '{'}).ok()) << "no JSON";
-  EXPECT_FALSE(decode_presence(Bytes{0, 0}).ok()) << "bytes after the last state";
-  const PresenceState huge{1, 1, '"' + std::string(kPresenceStateBytes, 'x') + '"'};
-  EXPECT_FALSE(decode_presence(encode_presence({&huge, 1})).ok());
+  EXPECT_FALSE(crdt::decode_presence(Bytes{1, 1, 1, 1, '{'}).ok()) << "no JSON";
+  EXPECT_FALSE(crdt::decode_presence(Bytes{0, 0}).ok()) << "bytes after the last state";
+  const crdt::PresenceState huge{1, 1, '"' + std::string(crdt::kPresenceStateBytes, 'x') + '"'};
+  EXPECT_FALSE(crdt::decode_presence(crdt::encode_presence({&huge, 1})).ok());
 }
 
 }  // namespace

@@ -499,8 +499,8 @@ TEST_F(RoomTest, WhoeverShowsPresenceUnderAClientIdWritesUnderIt) {
   create("open");
   Session carol(bus_, "session:3", kCarol, 77);
   subscribe(carol);
-  const PresenceState here{77, 1, "{}"};
-  carol.send(kBoard, bus::Presence{.awareness = share(encode_presence({&here, 1}))});
+  const crdt::PresenceState here{77, 1, "{}"};
+  carol.send(kBoard, bus::Presence{.awareness = share(crdt::encode_presence({&here, 1}))});
   Session thief(bus_, "session:4", kBob, 77);
   subscribe(thief);
   thief.set("a", 1);
@@ -515,8 +515,8 @@ TEST_F(RoomTest, WhoeverShowsPresenceUnderAClientIdWritesUnderIt) {
 class ShownIdTest : public RoomTest {
  protected:
   static void show(Session& session, std::uint64_t clock = 1) {
-    const PresenceState here{77, clock, "{}"};
-    session.send(kBoard, bus::Presence{.awareness = share(encode_presence({&here, 1}))});
+    const crdt::PresenceState here{77, clock, "{}"};
+    session.send(kBoard, bus::Presence{.awareness = share(crdt::encode_presence({&here, 1}))});
   }
   void come() {
     carol_.subscribe();
@@ -575,19 +575,19 @@ TEST_F(ShownIdTest, IsNotItsWhereSomebodyElseWroteUnderIt) {
 TEST_F(RoomTest, PresenceGoesToTheOthersAndEndsWithTheSession) {
   create("open");
   subscribe(bob_);
-  const PresenceState here{1, 1, "{\"cursor\":3}"};
-  alice_.send(kBoard, bus::Presence{.awareness = share(encode_presence({&here, 1}))});
+  const crdt::PresenceState here{1, 1, "{\"cursor\":3}"};
+  alice_.send(kBoard, bus::Presence{.awareness = share(crdt::encode_presence({&here, 1}))});
   run();
-  EXPECT_EQ(*bob_.take_one<bus::Presence>().awareness, encode_presence({&here, 1}));
+  EXPECT_EQ(*bob_.take_one<bus::Presence>().awareness, crdt::encode_presence({&here, 1}));
   EXPECT_FALSE(alice_.has<bus::Presence>());
   Session carol(bus_, "session:3", kCarol, 3);
   carol.subscribe();
   run();
-  EXPECT_EQ(*carol.take_one<bus::Presence>().awareness, encode_presence({&here, 1}));
+  EXPECT_EQ(*carol.take_one<bus::Presence>().awareness, crdt::encode_presence({&here, 1}));
   alice_.leave();
   run();
-  const PresenceState gone{1, 1, "null"};
-  EXPECT_EQ(*bob_.take_one<bus::Presence>().awareness, encode_presence({&gone, 1}));
+  const crdt::PresenceState gone{1, 1, "null"};
+  EXPECT_EQ(*bob_.take_one<bus::Presence>().awareness, crdt::encode_presence({&gone, 1}));
   bob_.send(kBoard, bus::Presence{.awareness = share(Bytes{9})});
   run();
   EXPECT_EQ(bob_.take_one<bus::Refused>().code, Code::kMalformed);

@@ -57,8 +57,8 @@ TEST_F(SecretsTest, WhoMayOnlyAddDoesNotLearnWhatIsThereFromTheAnswers) {
 TEST_F(SecretsTest, AClientIdStaysWhoseItIsWhileTheyAreAway) {
   create("open");
   subscribe(bob_);
-  const PresenceState here{.client = 2, .clock = 1, .json = "{}"};
-  bob_.send(kBoard, bus::Presence{.awareness = share(encode_presence({&here, 1}))});
+  const crdt::PresenceState here{.client = 2, .clock = 1, .json = "{}"};
+  bob_.send(kBoard, bus::Presence{.awareness = share(crdt::encode_presence({&here, 1}))});
   bob_.leave();
   run();
   Session thief(bus_, "session:3", kCarol, 2);

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/awareness_codec.hpp"
 #include "host/y_protocol.hpp"
 #include "host/y_session.hpp"
 #include "hyperties.hpp"
@@ -128,8 +129,8 @@ class YSessionTest : public HypertiesTest {
     return doc.encode_state_as_update_v1();
   }
   static Bytes awareness(crdt::ClientId id, std::uint64_t clock, const std::string& json) {
-    const room::PresenceState state{.client = id, .clock = clock, .json = json};
-    return host::y::encode_awareness(room::encode_presence({&state, 1}));
+    const crdt::PresenceState state{.client = id, .clock = clock, .json = json};
+    return host::y::encode_awareness(crdt::encode_presence({&state, 1}));
   }
   std::uint16_t closed(YClient& client) {
     executor_.advance(std::chrono::milliseconds(1));

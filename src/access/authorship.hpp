@@ -6,17 +6,17 @@
 #include <string>
 #include <string_view>
 
+#include "access/identity_table.hpp"
 #include "access/verdict.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/id.hpp"
 #include "crdt/update.hpp"
-#include "room/identity_table.hpp"
 
-namespace syncline::room {
+namespace syncline::access {
 
 /// Grows with the document; kept in snapshots, and from there on by the authors of log records.
 /// Value type.
-class Authorship final : public access::Authors {
+class Authorship final : public Authors {
  public:
   /// Records what `update` adds to a document that stands at `before`.
   void record(const crdt::Update& update, const crdt::StateVector& before,
@@ -29,8 +29,8 @@ class Authorship final : public access::Authors {
 
   /// Whether nothing was recorded but what one identity wrote. Who has no name is nobody.
   bool is_all_of(std::string_view identity) const {
-    return identities_.size() == 0 || (identities_.size() == 1 && !access::is_anonymous(identity) &&
-                                       identities_.name(0) == identity);
+    return identities_.size() == 0 ||
+           (identities_.size() == 1 && !is_anonymous(identity) && identities_.name(0) == identity);
   }
   /// nullopt for units nobody recorded.
   std::optional<std::string_view> author_of(crdt::ID id) const override;
@@ -52,4 +52,4 @@ class Authorship final : public access::Authors {
   std::map<crdt::ClientId, std::map<crdt::Clock, Range>> ranges_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::access

@@ -1,18 +1,18 @@
-#include "room/same_units.hpp"
+#include "access/same_units.hpp"
 
 #include <algorithm>
 
 #include "crdt/inspect.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::room {
+namespace syncline::access {
 namespace {
 
 using crdt::Clock;
 using crdt::Struct;
 using crdt::StructKind;
 
-std::optional<std::string> another_author(const access::Authors& authors, crdt::ID from, Clock end,
+std::optional<std::string> another_author(const Authors& authors, crdt::ID from, Clock end,
                                           std::string_view writer) {
   while (from.clock < end) {
     const auto author = authors.author_of(from);
@@ -61,8 +61,7 @@ bool same(const Slice& a, const Slice& b, std::uint64_t count) {
 
 }  // namespace
 
-std::optional<std::string> others_units(const crdt::Doc& doc, Clock known,
-                                        const access::Authors& authors,
+std::optional<std::string> others_units(const crdt::Doc& doc, Clock known, const Authors& authors,
                                         const std::vector<Struct>& structs,
                                         std::string_view writer) {
   if (structs.empty()) return std::nullopt;
@@ -91,4 +90,4 @@ Clock same_until(const crdt::Doc& doc, const std::vector<Struct>& structs, Clock
   return end;
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::access

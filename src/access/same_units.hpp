@@ -13,14 +13,14 @@
 #include "access/verdict.hpp"
 #include "crdt/doc.hpp"
 
-namespace syncline::room {
+namespace syncline::access {
 
 /// Who made other units under the ids of `structs`, in a document that has their client's up to
 /// `known`; nullopt where nobody did. Looks only where `authors` names somebody else than `writer`.
 /// Of what is deleted only the place is compared, of what is collected nothing. REQUIRES: structs
 /// of one client.
 std::optional<std::string> others_units(const crdt::Doc& doc, crdt::Clock known,
-                                        const access::Authors& authors,
+                                        const Authors& authors,
                                         const std::vector<crdt::Struct>& structs,
                                         std::string_view writer);
 
@@ -30,4 +30,4 @@ std::optional<std::string> others_units(const crdt::Doc& doc, crdt::Clock known,
 crdt::Clock same_until(const crdt::Doc& doc, const std::vector<crdt::Struct>& structs,
                        crdt::Clock end);
 
-}  // namespace syncline::room
+}  // namespace syncline::access

@@ -8,7 +8,7 @@
 
 #include "encoding/lib0.hpp"
 
-namespace syncline::room {
+namespace syncline::access {
 
 /// Numbers identities in order of first mention. Value type.
 class IdentityTable {
@@ -52,4 +52,4 @@ class IdentityTable {
   std::unordered_map<std::string, Number> numbers_;
 };
 
-}  // namespace syncline::room
+}  // namespace syncline::access

@@ -1,10 +1,10 @@
-#include "room/authorship.hpp"
+#include "access/authorship.hpp"
 
 #include <algorithm>
 
 #include "crdt/inspect.hpp"
 
-namespace syncline::room {
+namespace syncline::access {
 
 void Authorship::record(const crdt::Update& update, const crdt::StateVector& before,
                         std::string_view identity) {
@@ -110,4 +110,4 @@ bool operator==(const Authorship& a, const Authorship& b) {
   });
 }
 
-}  // namespace syncline::room
+}  // namespace syncline::access
