@@ -21,7 +21,6 @@ endif()
 
 # Included by path, so that a parent project's modules of the same names are not picked up.
 include(cmake/options.cmake)
-include(cmake/optimization.cmake)
 include(cmake/layers.cmake)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
@@ -34,6 +33,8 @@ if(SYNCLINE_COMMAND)
   include(cmake/embed.cmake)
   add_subdirectory(apps/syncline)
 endif()
+include(cmake/optimization.cmake)
+
 if(SYNCLINE_TESTS)
   enable_testing()
   add_subdirectory(tests)

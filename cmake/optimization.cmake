@@ -1,0 +1,99 @@
+# How much each part of a Release build is optimized.
+#
+# Compile time and code size follow the amount of inlining, so only code that runs for every update gets much of it.
+# After changing this table, compare `make instructions`, `syncline bench hub` and `make build-time`.
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+  return()
+endif()
+
+# engine   the jobs of bench/instructions.json
+# hot      the rest of an update's path through a hub
+# warm     requests other than updates, and code that mostly waits for another library
+# cold     code that runs once per process
+set(SYNCLINE_LEVEL_engine -O3)
+set(SYNCLINE_LEVEL_hot -O2)
+set(SYNCLINE_LEVEL_warm -Os)
+set(SYNCLINE_LEVEL_cold -O0)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # g++ stops inlining in a unit that has grown too far, which costs a keystroke a fifth more instructions.
+  list(APPEND SYNCLINE_LEVEL_engine --param=large-unit-insns=1000000)
+  # Below -O2, g++ 12 takes the inactive members of std::variant and std::optional for uninitialized.
+  list(APPEND SYNCLINE_LEVEL_warm -Wno-maybe-uninitialized)
+endif()
+
+# Compiles the given targets at `level`, unless an earlier call chose one. Targets that do not exist are skipped.
+function(syncline_optimize level)
+  foreach(target IN LISTS ARGN)
+    if(NOT TARGET ${target})
+      continue()
+    endif()
+    get_property(chosen TARGET ${target} PROPERTY SYNCLINE_LEVEL SET)
+    if(NOT chosen)
+      target_compile_options(${target} PRIVATE ${SYNCLINE_LEVEL_${level}} -ffunction-sections -fdata-sections)
+      # Larger units instantiate the standard library's templates fewer times.
+      set_target_properties(${target} PROPERTIES SYNCLINE_LEVEL ${level} UNITY_BUILD_BATCH_SIZE 18)
+    endif()
+  endforeach()
+endfunction()
+
+# Compiles the sources of `target` whose names match `pattern`, if any, at `level`. CMake would compile each source that
+# has its own options alone, so a unity build gets one generated unit for them. Call it once per target and level.
+function(syncline_optimize_sources level target pattern)
+  if(NOT TARGET ${target})
+    return()
+  endif()
+  get_target_property(sources ${target} SOURCES)
+  get_target_property(directory ${target} SOURCE_DIR)
+  list(FILTER sources INCLUDE REGEX "^(${pattern})\\.cpp$")
+  if(NOT sources)
+    return()
+  endif()
+  list(TRANSFORM sources PREPEND ${directory}/)
+  if(CMAKE_UNITY_BUILD)
+    set_source_files_properties(${sources} TARGET_DIRECTORY ${target} PROPERTIES HEADER_FILE_ONLY ON)
+    list(TRANSFORM sources REPLACE "^(.+)$" "#include \"\\1\"\n" OUTPUT_VARIABLE includes)
+    list(JOIN includes "" includes)
+    set(unit ${PROJECT_BINARY_DIR}/units/${target}_${level}.cpp)
+    file(CONFIGURE OUTPUT ${unit} CONTENT "@includes@" @ONLY)
+    target_sources(${target} PRIVATE ${unit})
+    foreach(source IN LISTS sources)
+      foreach(property COMPILE_DEFINITIONS COMPILE_OPTIONS)
+        get_property(values SOURCE ${source} TARGET_DIRECTORY ${target} PROPERTY ${property})
+        set_property(SOURCE ${unit} TARGET_DIRECTORY ${target} APPEND PROPERTY ${property} ${values})
+      endforeach()
+    endforeach()
+    set(sources ${unit})
+  endif()
+  set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${SYNCLINE_LEVEL_${level}})
+endfunction()
+
+# The level of each target. A layer that is not named here is hot.
+syncline_optimize(engine syncline_encoding syncline_crdt)
+syncline_optimize(warm syncline_hub syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
+                  syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines)
+syncline_optimize(hot ${SYNCLINE_ARCHIVES} syncline_bench)
+# Units at -O3 take longest, and smaller ones keep all cores busy.
+set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
+
+# Sources that differ from their target.
+syncline_optimize_sources(hot syncline_crdt "obfuscate|redo|relative_position|snapshot|undo_manager|xml")
+syncline_optimize_sources(warm syncline_room
+                          "creation|edits|invitations|room_(people|questions|rights)|subdocuments|table_.*")
+syncline_optimize_sources(warm syncline_sync
+                          "claims|kept|loopback_connector|replica_(kept|rebuild)|requests|syncer_.*|talk")
+syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
+
+# Sources that need a unit of their own, because their private names clash with those of a neighbour.
+syncline_optimize_sources(hot syncline_room head)
+syncline_optimize_sources(hot syncline_bench bench/yjs_load)
+
+if(SYNCLINE_COMMAND)
+  # Of several copies of an inline function, the linker keeps the first. So the best optimized come first.
+  set(archives "")
+  foreach(layer crdt encoding room host sync transport bus)
+    if(TARGET syncline_${layer})
+      string(APPEND archives "$<TARGET_FILE:syncline_${layer}>,")
+    endif()
+  endforeach()
+  target_link_options(syncline_command PRIVATE LINKER:--whole-archive,${archives}--no-whole-archive LINKER:--gc-sections)
+endif()

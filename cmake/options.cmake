@@ -16,9 +16,8 @@ target_compile_options(syncline_flags INTERFACE
   -Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Wswitch-enum
   # Nobody puts functions in the place of ours, so that one may become part of another.
   $<$<CONFIG:Release>:-fno-semantic-interposition>
-  # Several sources are compiled as one: g++ stops inlining in a unit that has grown too far (a fifth more instructions
-  # for a keystroke), and takes the sources for headers.
-  $<$<CXX_COMPILER_ID:GNU>:--param=large-unit-insns=1000000 -Wno-subobject-linkage>
+  # g++ takes the sources of a unity build for headers.
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
   -Wno-missing-field-initializers  # g++ 12 warns of members that a designated initializer leaves out on purpose
   # clang reports libstdc++ 12's own use of std::get_temporary_buffer (in std::stable_sort) at our call.
   $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
