@@ -50,9 +50,6 @@ inline constexpr Duration kUploadPause = seconds(120);
 
 /// Requests of one session without an answer. Past it: 429 "too_fast".
 inline constexpr std::size_t kRequestsMax = 1024;
-/// Requests that a syncer has on their way at a time: half of that, since it stops waiting for some
-/// that the host still works on. More wait for their turn.
-inline constexpr std::size_t kRequestsAtOnce = 512;
 /// Objects one session may follow at once. Past it: 429 "too_fast".
 inline constexpr std::size_t kChannelsMax = 100'000;
 

@@ -27,6 +27,9 @@ inline constexpr Duration kRequestTimeout = seconds(15);
 /// The same once the host said that it is worked on: whoever is asked has 30 s
 /// (room/tuning.hpp, kAskedFor), so that the room's word comes first.
 inline constexpr Duration kProlongedTimeout = seconds(40);
+/// Requests that a syncer has on their way at a time: half of a host's limit, since it stops
+/// waiting for some that the host still works on. More wait for their turn.
+inline constexpr std::size_t kRequestsAtOnce = 512;
 /// From an open connection to the host's welcome. Past it: the connection is given up.
 inline constexpr Duration kWelcomeTimeout = seconds(10);
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "names.hpp"
 #include "slow_reads.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/tuning.hpp"
@@ -11,7 +12,6 @@ namespace syncline::sync {
 namespace {
 
 constexpr const char* kUrl = "comm://example.org/o";
-constexpr const char* kAlice = "hyperty://example.org/alice";
 
 SharedBytes some_update() {
   crdt::Doc doc({.client = 7});
