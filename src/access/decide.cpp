@@ -123,7 +123,7 @@ std::string explain(const Decision& decision, const Subject& subject, std::strin
   if (decision.rule == "default") return out + ": no rule of the object allows it";
   if (decision.rule == "grant")
     return out + ": its token grants " + std::string(name(subject.grant)) + " there";
-  return out + ": " + decision.rule + " says so";
+  return out + (decision.allow ? ": allowed by " : ": denied by ") + decision.rule;
 }
 
 }  // namespace syncline::access

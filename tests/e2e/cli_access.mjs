@@ -154,9 +154,9 @@ test("a hub's configuration says who is in which group, for the rules of its obj
   const url = unique();
   await ok(["create", url, "--access", file("rules.json", rules), ...as("alice")]);
   await ok(["set", url, "/by", '"eve"', ...as("eve")]);
-  await fails(["set", url, "/by", '"ida"', ...as("ida")], /may not write .*: interns look says so/);
+  await fails(["set", url, "/by", '"ida"', ...as("ida")], /may not write .*: denied by interns look/);
   await fails(["set", url, "/by", '"bob"', ...as("bob")], /may not write/);
-  await fails(["delete", url, ...as("ida")], /hub: nothing is lost says so/);
+  await fails(["delete", url, ...as("ida")], /denied by hub: nothing is lost/);
   assert.equal(await ok(["get", url, "/by", ...as("ida")]), '"eve"');
   await ok(["delete", url, ...as("eve")]);
   await own.stop();

@@ -371,10 +371,10 @@ test("what the rules forbid by path is taken out of its field, and the rule is n
   const page = await tab(hub);
   await valueIs(title(page), "Mine");
   await title(page).fill("Yours");
-  await page.locator("#board .facts", { hasText: /change \/title .* the seal says so/ }).waitFor();
+  await page.locator("#board .facts", { hasText: /change \/title .* denied by the seal/ }).waitFor();
   await valueIs(title(page), "Mine");
   await notes(page).press("x");
-  await page.locator("#board .facts", { hasText: /change \/notes .* the seal says so/ }).waitFor();
+  await page.locator("#board .facts", { hasText: /change \/notes .* denied by the seal/ }).waitFor();
   assert.equal(await notes(page).textContent(), "read me");
   await page.getByLabel("New step").fill("allowed");
   await page.getByLabel("New step").press("Enter");

@@ -56,7 +56,7 @@ export class Foresight {
       const rule = touch && this.rules?.forbidding(touch.place, touch.action, touch.removed);
       if (!rule) continue;
       const who = this.identity === ANONYMOUS ? "an anonymous session" : this.identity;
-      const why = rule === "default" ? "no rule of the object allows it" : `${rule} says so`;
+      const why = rule === "default" ? "no rule of the object allows it" : `denied by ${rule}`;
       return new SynclineError(403, "denied", `${who} may not ${touch.action} ${print(touch.place)} of ${url}: ${why}`, rule);
     }
     return null;

@@ -21,7 +21,7 @@ function under(rules, name, body) {
 }
 
 under(SEALED, "a forbidden write throws with place and rule, also for who has just created the object", ({ alice, bob }) => {
-  assert.throws(() => bob.transact(retitle), { message: `${BOB} may not change /title of ${BOARD}: the seal says so` });
+  assert.throws(() => bob.transact(retitle), { message: `${BOB} may not change /title of ${BOARD}: denied by the seal` });
   denied(alice, retitle, "the seal");
 });
 

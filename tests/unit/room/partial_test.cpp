@@ -57,7 +57,7 @@ TEST_F(PartialTest, WhatRulesProtectDoesNotGoAlongWithWhatHoldsIt) {
     return told;
   };
   EXPECT_TRUE(refused([](Map data) { data.remove("settings"); }, "remove /settings/billing of"));
-  EXPECT_TRUE(refused([](Map data) { data.set("settings", Value(1)); }, "billing says so"));
+  EXPECT_TRUE(refused([](Map data) { data.set("settings", Value(1)); }, "denied by billing"));
   EXPECT_TRUE(refused([](Map data) { (void)Array(child(data, "rows")).remove(0, 2); },
                       "remove /rows/*/kept of"));
   EXPECT_EQ(at("/settings"), R"({"colour":"red","billing":{"iban":"DE1"}})");
