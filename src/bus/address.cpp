@@ -39,15 +39,18 @@ std::optional<std::string_view> scheme_of(std::string_view text) {
 std::string quoted(std::string_view text) {
   std::string out = "\"";
   for (const char c : text.substr(0, 80)) out += c < ' ' || c == 127 ? '?' : c;
-  if (!encoding::is_utf8(out)) return "the given bytes";
+  if (!encoding::is_utf8(out)) return "(binary data)";
   return out + (text.size() > 80 ? "…\"" : "\"");
 }
 
+Error invalid_url(const char* what, std::string_view text, const std::string& why,
+                  const char* form) {
+  return {Code::kMalformed,
+          std::string("invalid ") + what + " " + quoted(text) + ": " + why + "; expected " + form};
+}
+
 Result<std::string> canonical(std::string_view text, const char* what, const char* form) {
-  const auto wrong = [&](const std::string& why) {
-    return Error(Code::kMalformed,
-                 quoted(text) + " is not " + what + ": " + why + "; write " + form);
-  };
+  const auto wrong = [&](const std::string& why) { return invalid_url(what, text, why, form); };
   const std::optional<std::string_view> scheme = scheme_of(text);
   if (!scheme)
     return wrong(text.find(":/") < text.find("://") ? "no \"://\" follows its scheme"
@@ -106,20 +109,17 @@ bool has_odd_step(std::string_view path) {
 }  // namespace
 
 Result<std::string> object_url(std::string_view text) {
-  return canonical(text, "an object's URL", "SCHEME://DOMAIN/PATH");
+  return canonical(text, "object URL", "SCHEME://DOMAIN/PATH");
 }
 
 Result<std::string> identity_url(std::string_view text) {
-  Result<std::string> out = canonical(text, "an identity", "hyperty://DOMAIN/NAME");
+  const char* const form = "hyperty://DOMAIN/NAME";
+  Result<std::string> out = canonical(text, "identity", form);
   if (out.ok() && !out->starts_with("hyperty://"))
-    return Error(Code::kMalformed,
-                 quoted(text) +
-                     " is not an identity: its scheme is not hyperty; write hyperty://DOMAIN/NAME");
+    return invalid_url("identity", text, "its scheme is not hyperty", form);
   if (out.ok() &&
       has_odd_step(std::string_view(*out).substr(std::string_view("hyperty://").size())))
-    return Error(Code::kMalformed, quoted(text) +
-                                       " is not an identity: a path segment is empty, \".\" or "
-                                       "\"..\"; write hyperty://DOMAIN/NAME");
+    return invalid_url("identity", text, R"(a path segment is empty, "." or "..")", form);
   return out;
 }
 

@@ -83,7 +83,7 @@ test("malformed pointers, roots, URLs, identities and hubs", async () => {
   await refused(["delete", "comm://a/b", "x"], /must start with/);
   await refused(["get", "comm://a/b", "--root", "notes:txt"], /map, array, text or xml, not txt/);
   await refused(["get", "comm://"], /SCHEME:\/\/DOMAIN\/PATH/);
-  await refused(["create", "comm:/x"], /"comm:\/x" is not an object's URL/);
+  await refused(["create", "comm:/x"], /invalid object URL "comm:\/x"/);
   await refused(["get", ""], /empty|URL/);
   await refused(["create", "comm://a/b?query"], /"comm:\/\/a\/b\?query"/);
   await refused(["ls", "--identity", "bob"], /hyperty:\/\/DOMAIN\/NAME/);

@@ -112,7 +112,7 @@ void ExecutorCore::drain() {
 }
 
 void ExecutorCore::close() {
-  SYNCLINE_CHECK(!inside(), "an executor closed inside one of its own tasks");
+  SYNCLINE_CHECK(!inside(), "an executor cannot be closed from one of its own tasks");
   std::deque<std::function<void()>> dropped;
   std::vector<std::shared_ptr<Flushable>> unsent;
   const Turn turn(*this);
@@ -164,7 +164,7 @@ Executor::Guard AsioExecutor::enter() {
 }
 
 bool AsioExecutor::run_until(const std::function<bool()>& done, Duration timeout) {
-  SYNCLINE_CHECK(!core_->inside(), "waiting inside a task or an observer would wait forever");
+  SYNCLINE_CHECK(!core_->inside(), "deadlock: waiting inside a task or an observer");
   const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, kForever);
   if (core_->polled) {
     for (;;) {

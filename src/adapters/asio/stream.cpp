@@ -208,7 +208,7 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
     transport::StreamEvents* events = events_;
     close();
     if (!events) return;
-    events->on_closed(error == asio::error::eof ? "the other side ended the connection"
+    events->on_closed(error == asio::error::eof ? "connection closed by the remote end"
                                                 : error.message());
   }
 

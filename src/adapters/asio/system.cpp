@@ -19,7 +19,7 @@ std::uint64_t SystemRandom::next() {
     do {
       got = getrandom(block_.data(), sizeof(block_), 0);
     } while (got < 0 && errno == EINTR);
-    SYNCLINE_CHECK(got == ssize_t{sizeof(block_)}, "the kernel gives no random numbers");
+    SYNCLINE_CHECK(got == ssize_t{sizeof(block_)}, "getrandom() failed");
     left_ = block_.size();
   }
   return block_[--left_];

@@ -235,7 +235,7 @@ class TlsCore final : public transport::StreamEvents, public std::enable_shared_
         write_held();
         if (ended_) report(*ended_);
       } else {
-        report(error == SSL_ERROR_ZERO_RETURN ? "the other side ended the connection"
+        report(error == SSL_ERROR_ZERO_RETURN ? "connection closed by the remote end"
                                               : "TLS failed: " + last_reason());
       }
       return;

@@ -362,7 +362,7 @@ TEST_F(TlsTest, FinishSendsEverythingThenTheEndAndStillHears) {
   EXPECT_FALSE(client_.closed);
   server_->finish();
   executor_.run();
-  EXPECT_EQ(client_.closed, "the other side ended the connection");
+  EXPECT_EQ(client_.closed, "connection closed by the remote end");
 }
 
 TEST_F(TlsTest, AStreamThatBreaksInTheMiddleIsClosed) {
