@@ -3,7 +3,7 @@
 # This file names the parts; cmake/layers.cmake holds the table of which layer may use which.
 # As a subproject (add_subdirectory, FetchContent) it defines only the library, syncline::syncline.
 cmake_minimum_required(VERSION 3.25)
-project(Syncline VERSION 0.1.0 LANGUAGES CXX
+project(Syncline VERSION 0.2.0 LANGUAGES CXX
         DESCRIPTION "Live data objects, identical in every program that shares them")
 
 option(SYNCLINE_COMMAND "Build the syncline command (needs CLI11 and zlib)" ${PROJECT_IS_TOP_LEVEL})

@@ -26,7 +26,8 @@ set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/Syncline)
 install(EXPORT SynclineTargets NAMESPACE syncline:: DESTINATION ${package_dir} COMPONENT library)
 configure_package_config_file(cmake/SynclineConfig.cmake.in ${PROJECT_BINARY_DIR}/SynclineConfig.cmake
                               INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+# A program that asks for an earlier 0.x version gets this one.
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/SynclineConfig.cmake ${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake
         DESTINATION ${package_dir} COMPONENT library)
 
