@@ -22,11 +22,10 @@ Room::Room(Ports ports, RoomEvents& events, ObjectState state)
     : ports_(ports),
       events_(events),
       state_(std::move(state)),
-      gate_(state_.head, outputs_, ports.clock, ports.counters, ports.policy),
-      public_(state_.head.is_public()),
-      released_(state_.seq),
-      released_epoch_(state_.head.epoch),
-      known_durably_(state_.stored) {}
+      log_(ports_, state_, *this),
+      subscribers_(state_),
+      gate_(state_.head, log_.outputs(), ports.clock, ports.counters, ports.policy),
+      public_(state_.head.is_public()) {}
 
 Room::~Room() = default;
 
@@ -34,12 +33,12 @@ void Room::receive(bus::Message message) {
   const Turn turn(*this);
   // It is for whatever takes this object's place once its end is stored.
   if (life_ == Life::kDeleted && std::holds_alternative<bus::Create>(message.body))
-    return outputs_.push(std::move(message));
+    return log_.outputs().push(std::move(message));
   if (state_.placeholder && !state_.stored) {
     if (!message.plain) return answer_as_missing(std::move(message));
     state_.placeholder = access::role_on(message.token.get(), url()) < access::Role::kWriter;
   }
-  if (!outputs_.stored())
+  if (!log_.outputs().stored())
     if (const Result<void> passed = gate_.ask(message); !passed.ok())
       return refuse(message, passed.error(), gate_.rule(message));
   if (life_ == Life::kOpen || std::holds_alternative<bus::Unsubscribe>(message.body))
@@ -59,7 +58,7 @@ void Room::answer_as_missing(bus::Message message) {
   // The readers reconnect, and are then judged by the new object's rules.
   end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "created"});
   events_.on_replaced(*this);
-  outbox_.push_back(std::move(message));
+  subscribers_.send(std::move(message));
 }
 
 void Room::dispatch(const bus::Message& message) {
@@ -141,7 +140,7 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
                  {author, message.token});
     state_.authorship.record(*initial, {}, author);
     log_update(std::move(first), author, 0);
-    outputs_.push(ChangeOutput{.seq = state_.seq});
+    log_.outputs().push(ChangeOutput{.seq = state_.seq});
   } else {
     log_head(author);
   }
@@ -168,7 +167,7 @@ void Room::answer_created(const bus::Message& message) {
                                  .access = state_.head.rules.print(),
                                  .owner = state_.head.owner,
                                  .position = position()});
-  activate(message.from, id, state_.seq);
+  activate(id);
 }
 
 void Room::subscribe(const bus::Message& message, const bus::Subscribe& request) {
@@ -214,7 +213,7 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   Member& member = join(message);
   member.had_content = !theirs.empty();
   say(message.from, std::move(answer));
-  activate(message.from, member.id, state_.seq);
+  activate(member.id);
 }
 
 void Room::unsubscribe(const bus::Message& message, const bus::Unsubscribe& request) {
@@ -224,49 +223,26 @@ void Room::unsubscribe(const bus::Message& message, const bus::Unsubscribe& requ
 
 Member& Room::join(const bus::Message& message) {
   leave(message.from);
-  Member& member = members_[message.from];
-  member.id = ++last_member_;
-  member.session = message.from;
-  member.identity = message.identity;
-  member.token = message.token;
-  member.plain = message.plain;
+  Member& member = subscribers_.add(message);
   member.verdict = write_verdict(message.identity, message.token.get());
-  member.epoch = state_.head.epoch;
-  sessions_.emplace(member.id, member.session);
   watch_the_clock();
   return member;
 }
 
 void Room::leave(const bus::Address& session) {
-  const auto found = members_.find(session);
-  if (found == members_.end()) return;
-  parked_ -= found->second.parked.size();
-  const MemberId id = found->second.id;
-  sessions_.erase(id);
-  members_.erase(found);
+  const Member* const member = subscribers_.find(session);
+  if (member == nullptr) return;
+  parked_ -= member->parked.size();
+  const MemberId id = member->id;
+  subscribers_.remove(*member);
   if (handlers_.erase(id) != 0) give_up_questions(id);
   const std::vector<crdt::PresenceState> gone = presence_.leave(session, ports_.clock.now());
   if (gone.empty()) return;
-  relay(session, bus::Presence{.awareness = share(crdt::encode_presence(gone))});
-}
-
-void Room::relay(const bus::Address& except, const bus::Body& body) {
-  for (const auto& [session, member] : members_)
-    if (session != except && member.active && !member.congested) send(session, body);
-}
-
-Member* Room::find(const bus::Address& session) {
-  const auto found = members_.find(session);
-  return found == members_.end() ? nullptr : &found->second;
-}
-
-Member* Room::find(const bus::Address& session, MemberId id) {
-  Member* member = find(session);
-  return member != nullptr && member->id == id ? member : nullptr;
+  subscribers_.relay(session, bus::Presence{.awareness = share(crdt::encode_presence(gone))});
 }
 
 void Room::flow(const bus::Message& message, const bus::Flow& request) {
-  Member* member = find(message.from);
+  Member* member = subscribers_.find(message.from);
   if (member == nullptr) return;
   if (request.congested) {
     member->congested = true;
@@ -279,7 +255,7 @@ void Room::flow(const bus::Message& message, const bus::Flow& request) {
 // ---- what is relayed and never stored -----------------------------------------------------------
 
 void Room::presence(const bus::Message& message, const bus::Presence& frame) {
-  const Member* const member = find(message.from);
+  const Member* const member = subscribers_.find(message.from);
   if (member == nullptr) return;
   // A frame without content is a Yjs client's query.
   if (!frame.awareness) return member->congested ? void() : send_presence(*member);
@@ -292,8 +268,8 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
   const Presence::Received received =
       presence_.receive(message.from, message.identity, *states, ports_.clock.now(), returning);
   if (!received.changed.empty())
-    relay(received.raised ? bus::Address() : message.from,
-          bus::Presence{.awareness = share(crdt::encode_presence(received.changed))});
+    subscribers_.relay(received.raised ? bus::Address() : message.from,
+                       bus::Presence{.awareness = share(crdt::encode_presence(received.changed))});
   if (received.over_limit)
     refuse(message,
            Error(Code::kTooLarge, "presence: a state was left out because this connection or " +
@@ -301,13 +277,13 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
 }
 
 void Room::event(const bus::Message& message, const bus::Event& event) {
-  const bool subscribed = find(message.from) != nullptr;
+  const bool subscribed = subscribers_.find(message.from) != nullptr;
   if (subscribed) {
     // Behind what its sender wrote before: "I changed it, look".
-    outputs_.push(ActionOutput{
+    log_.outputs().push(ActionOutput{
         [this, sender = message.from,
          heard = bus::Event{.name = event.name, .value = event.value, .by = message.identity}] {
-          relay(sender, heard);
+          subscribers_.relay(sender, heard);
         }});
   }
   if (event.request == 0) return;
@@ -361,7 +337,7 @@ Value Room::description(const std::string& identity) {
                              {"invited", std::move(invited)},
                              {"offered_to", offered ? Value(head.offered->to) : Value()},
                              {"declined", std::move(declined)},
-                             {"subscribers", members_.size()},
+                             {"subscribers", subscribers_.size()},
                              {"bytes", measured_bytes_},
                              {"state_vector", std::move(clocks)},
                              {"roots", describe_roots(*state_.doc)}});
@@ -380,28 +356,18 @@ void Room::remove(const bus::Message& message, const bus::Delete& request) {
     if (state_.head.buried.size() < kBuriedClients) state_.head.buried.set(client, clock);
   log_head(message.identity);
   say(message.from, bus::Done{.request = request.request});
-  outputs_.push(ActionOutput{[this] {
+  log_.outputs().push(ActionOutput{[this] {
     end_members(bus::Deleted{.url = url()});
-    if (state_.head.durable) drop_content();
+    if (state_.head.durable) log_.drop_content();
     events_.on_deleted(*this);
   }});
-}
-
-void Room::drop_content() {
-  // The head stays, so that the URL stays gone. Should this fail, nothing of it comes back: the
-  // next incarnation ignores what is older (Head::base_seq).
-  ports_.storage.fold(
-      url(), state_.seq, {}, state_.seq, false, [url = url()](const Result<void>& done) {
-        if (!done.ok())
-          log::warning(
-              "room", url + ": the content of the deleted object stays: " + done.error().message());
-      });
 }
 
 // ---- unloading ----------------------------------------------------------------------------------
 
 bool Room::idle() const {
-  return members_.empty() && outputs_.settled() && !folding_ && life_ == Life::kOpen;
+  return subscribers_.empty() && log_.outputs().settled() && !log_.folding() &&
+         life_ == Life::kOpen;
 }
 
 void Room::close(std::function<void()> done) {
@@ -409,7 +375,7 @@ void Room::close(std::function<void()> done) {
   const Turn turn(*this);
   if (life_ == Life::kOpen) life_ = Life::kClosing;
   on_closed_ = std::move(done);
-  outputs_.push(ActionOutput{[this] {
+  log_.outputs().push(ActionOutput{[this] {
     end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "shutdown"});
     if (auto closed = std::exchange(on_closed_, nullptr)) closed();
   }});

@@ -4,10 +4,9 @@
 // A message comes from the bus, through the gate. What it changes is integrated at once, in memory,
 // and appended to the log; what it says goes to the outputs and leaves when the log is durable up
 // to there (output commit). One change on its way: receive, update, judge, integrate, log_update;
-// then on_durable, flush, deliver.
+// then on_durable, flush, deliver. RoomLog writes the log; Subscribers fans out.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,39 +15,21 @@
 #include <string>
 #include <vector>
 
-#include "bus/bus.hpp"
-#include "room/backlog.hpp"
 #include "room/capacity.hpp"
-#include "room/counters.hpp"
 #include "room/gate.hpp"
 #include "room/invitations.hpp"
 #include "room/judgement.hpp"
-#include "room/member.hpp"
 #include "room/object_state.hpp"
-#include "room/outputs.hpp"
+#include "room/ports.hpp"
 #include "room/presence.hpp"
+#include "room/room_log.hpp"
 #include "room/subdocuments.hpp"
+#include "room/subscribers.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
 
 class Room;
-
-/// What rooms are built on. All outlive them.
-struct Ports {
-  Executor& executor;
-  Clock& clock;
-  Random& random;
-  storage::Storage& storage;
-  bus::Bus& bus;
-  Counters& counters;
-  /// What the hub says for all its objects; null for nothing.
-  const access::Policy* policy = nullptr;
-  /// What an object may take in memory. Past it what adds to it is refused with 413 "object_full".
-  std::size_t object_bytes = kObjectBytesMost;
-  /// Shared, because the storage may call back after the rooms are gone.
-  std::shared_ptr<Backlog> backlog = std::make_shared<Backlog>();
-};
 
 /// Hears of a room's life. None of these may destroy the room before it returns.
 class RoomEvents {
@@ -78,7 +59,7 @@ class RoomEvents {
 Error unsubscribed(const std::string& url);
 
 /// Identity; owned by shared_ptr, since storage and timers call back. Thread: the executor.
-class Room : public std::enable_shared_from_this<Room> {
+class Room final : public std::enable_shared_from_this<Room>, private RoomLog::Events {
  public:
   Room(Ports ports, RoomEvents& events, ObjectState state);
   ~Room();
@@ -112,7 +93,7 @@ class Room : public std::enable_shared_from_this<Room> {
   /// May be forgotten when idle: the storage has it, or nothing was ever written.
   bool unloadable() const { return state_.head.durable; }
   /// The storage has its head, durably.
-  bool known_durably() const { return known_durably_; }
+  bool known_durably() const { return log_.known_durably(); }
 
   /// Stores a snapshot, if anything was logged since the last one, then calls `done`.
   void fold(std::function<void()> done);
@@ -120,7 +101,7 @@ class Room : public std::enable_shared_from_this<Room> {
   /// decided is durable.
   void close(std::function<void()> done);
 
-  std::size_t members() const { return members_.size(); }
+  std::size_t members() const { return subscribers_.size(); }
 
  private:
   /// Whatever enters the room opens a turn. What it says leaves when the outermost one ends, so
@@ -150,7 +131,6 @@ class Room : public std::enable_shared_from_this<Room> {
   void create_again(const bus::Message& message, const bus::Create& request);
   void flow(const bus::Message& message, const bus::Flow& flow);
   void answer_created(const bus::Message& message);
-  void drop_content();
   /// As `identity` sees it.
   Value description(const std::string& identity);
 
@@ -225,10 +205,6 @@ class Room : public std::enable_shared_from_this<Room> {
 
   Member& join(const bus::Message& message);
   void leave(const bus::Address& session);
-  Member* find(const bus::Address& session);
-  /// `id` tells a member from an earlier or later one of the same session.
-  Member* find(const bus::Address& session, MemberId id);
-  void relay(const bus::Address& except, const bus::Body& body);
   bus::Position position() const { return {state_.head.incarnation, state_.seq}; }
 
   // Writes (room_writes.cpp).
@@ -255,52 +231,40 @@ class Room : public std::enable_shared_from_this<Room> {
   void tell_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void refuse(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void park(Member& member, Parked parked);
-  void give_up_parked(const bus::Address& session, MemberId id, std::uint64_t sequence);
+  void give_up_parked(MemberId id, std::uint64_t sequence);
   void retry_parked();
   void log_update(Bytes update, const std::string& author, MemberId from);
   void log_head(const std::string& author);
-  void append(std::vector<storage::Record> records, std::size_t update_bytes);
-  storage::Record head_record(const std::string& author) const;
 
   // Outputs (room_outputs.cpp).
   /// Leaves once everything decided so far is durable.
   void say(const bus::Address& to, bus::Body body);
-  /// Leaves at the end of the turn.
-  void send(const bus::Address& to, bus::Body body);
   void refuse(const bus::Message& message, const Error& error, std::string rule = {});
   /// What rules or schemas forbid.
   void refuse_edit(const bus::Message& message, const Error& error, std::string rule = {});
   void finish_turn();
-  void on_durable(const Result<storage::Ticket>& result);
   void flush();
-  void acknowledge(const ChangeOutput& change);
-  void deliver();
-  void deliver(Member& member);
-  void activate(const bus::Address& session, MemberId id, std::uint64_t position);
+  void activate(MemberId id);
   void send_presence(const Member& member);
   void catch_up(Member& member);
   void fail(const Error& error);
   void end_members(const bus::Body& farewell);
   void start_fold();
-  /// What a snapshot covers.
-  struct Folding {
-    std::uint64_t upto = 0;
-    std::size_t bytes = 0;
-    std::uint64_t updates = 0;
-    std::size_t holders = 0;
-  };
-  void folded(const Result<void>& result, const Folding& covered, std::size_t snapshot_bytes);
+
+  // RoomLog::Events
+  void on_durable() override;
+  void on_append_failed(const Error& error) override;
+  void on_snapshot_stored(const Result<void>& result) override;
 
   const Ports ports_;
   RoomEvents& events_;
   ObjectState state_;
+  RoomLog log_;
+  Subscribers subscribers_;
   RoomGate gate_;
   bool public_;  ///< Head::is_public() when rights changed last
   mutable std::shared_ptr<const Heritage> heritage_;  ///< null: not asked for since it changed
   Presence presence_;
-  std::map<bus::Address, Member> members_;
-  std::map<MemberId, bus::Address> sessions_;
-  MemberId last_member_ = 0;
   std::size_t parked_ = 0;       ///< of all members
   std::set<MemberId> handlers_;  ///< those who handle something
   std::map<std::uint64_t, Question> questions_;
@@ -308,15 +272,7 @@ class Room : public std::enable_shared_from_this<Room> {
   /// Runs while there are members and rules that depend on time.
   Handle clock_watch_;
 
-  Outputs outputs_;
-  std::deque<bus::Message> outbox_;
   int turns_ = 0;
-  /// The newest number that everybody may see.
-  std::uint64_t released_ = 0;
-  /// The newest epoch that everybody may see.
-  std::uint64_t released_epoch_ = 0;
-  bool deliver_due_ = false;
-  bool flush_posted_ = false;
   Capacity capacity_{ports_.object_bytes};
   /// The size of the state as an update, and where that was.
   std::size_t measured_bytes_ = 0;
@@ -324,11 +280,6 @@ class Room : public std::enable_shared_from_this<Room> {
 
   enum class Life { kOpen, kClosing, kDeleted, kFailed };
   Life life_ = Life::kOpen;
-  bool head_changed_ = false;
-  bool known_durably_ = false;
-  bool folding_ = false;
-  std::uint64_t fold_again_at_ = 0;
-  std::vector<std::function<void()>> on_folded_;
   std::function<void()> on_closed_;
 };
 

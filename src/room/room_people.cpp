@@ -20,12 +20,12 @@ Result<std::string> somebody(const std::string& text, const char* what) {
 }  // namespace
 
 void Room::announce(const std::string& identity, Notice notice) {
-  outputs_.push(ActionOutput{
+  log_.outputs().push(ActionOutput{
       [this, identity, notice = std::move(notice)] { events_.on_notice(identity, notice); }});
 }
 
 void Room::announce_over(const std::string& identity, Notice notice) {
-  outputs_.push(ActionOutput{
+  log_.outputs().push(ActionOutput{
       [this, identity, notice = std::move(notice)] { events_.on_notice_over(identity, notice); }});
 }
 

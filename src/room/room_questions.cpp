@@ -16,7 +16,7 @@ constexpr const char* kSubscribe = "subscribe";
 }  // namespace
 
 void Room::handle(const bus::Message& message, const bus::HandleActions& request) {
-  Member* member = find(message.from);
+  Member* member = subscribers_.find(message.from);
   if (member == nullptr) return refuse(message, unsubscribed(url()));
   if (request.actions.size() > kHandled)
     return refuse(message, Error(Code::kTooLarge, "a session can handle at most " +
@@ -30,7 +30,7 @@ void Room::handle(const bus::Message& message, const bus::HandleActions& request
 const Member* Room::handler_of(const std::string& action) const {
   // The newest has the largest id.
   for (auto each = handlers_.rbegin(); each != handlers_.rend(); ++each) {
-    const Member& member = members_.at(sessions_.at(*each));
+    const Member& member = *subscribers_.find(*each);
     if (member.handles.contains(action) &&
         state_.head.subject(member.identity, member.token.get()).acts_as_owner())
       return &member;
@@ -82,7 +82,7 @@ std::optional<Room::Question> Room::close_question(std::uint64_t id) {
 }
 
 void Room::answer(const bus::Message& message, const bus::Answer& answer) {
-  const Member* member = find(message.from);
+  const Member* member = subscribers_.find(message.from);
   const auto found = questions_.find(answer.question);
   // Too late, or asked of somebody else.
   if (member == nullptr || found == questions_.end() || found->second.handler != member->id) return;

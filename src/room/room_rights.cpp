@@ -60,7 +60,7 @@ void Room::policy_changed() {
 }
 
 void Room::renew_token(const bus::Message& message) {
-  Member* const member = find(message.from);
+  Member* const member = subscribers_.find(message.from);
   if (member == nullptr || !member->token || !message.token) return;
   const bool same_grants = *member->token == *message.token;
   member->token = message.token;
@@ -77,7 +77,7 @@ void Room::rights_changed(const bus::Message& message) {
 
 void Room::renew_rights() {
   const Head& head = state_.head;
-  for (auto& [session, member] : members_) {
+  for (auto& [session, member] : subscribers_) {
     const access::Verdict before = member.verdict.verdict;
     member.verdict = write_verdict(member.identity, member.token.get());
     const access::Verdict now = member.verdict.verdict;
@@ -99,7 +99,7 @@ void Room::renew_rights() {
   }
   // What an old owner was asked is not theirs to answer any more.
   for (const MemberId handler : handlers_) {
-    const Member& member = members_.at(sessions_.at(handler));
+    const Member& member = *subscribers_.find(handler);
     if (!head.subject(member.identity, member.token.get()).acts_as_owner())
       give_up_questions(handler);
   }
@@ -113,10 +113,10 @@ void Room::shut_out(const Member& member) {
   std::string reason = kicked == nullptr ? "denied"
                        : kicked->empty() ? "kicked"
                                          : "kicked: " + *kicked;
-  outputs_.push(
+  log_.outputs().push(
       ActionOutput{[this, session = member.session, id = member.id, reason = std::move(reason)] {
-        if (find(session, id) == nullptr) return;
-        send(session, bus::Unsubscribed{.code = Code::kDenied, .reason = reason});
+        if (subscribers_.find(id) == nullptr) return;
+        subscribers_.send(session, bus::Unsubscribed{.code = Code::kDenied, .reason = reason});
         leave(session);
       }});
 }
@@ -124,7 +124,7 @@ void Room::shut_out(const Member& member) {
 void Room::watch_the_clock() {
   const bool timed = state_.head.rules.depends_on_time() ||
                      (ports_.policy != nullptr && ports_.policy->rules().depends_on_time());
-  if (!timed || members_.empty()) return clock_watch_.reset();
+  if (!timed || subscribers_.empty()) return clock_watch_.reset();
   if (clock_watch_) return;
   const std::int64_t now = ports_.clock.wall_ms();
   clock_watch_ = ports_.executor.after(std::chrono::milliseconds(access::next_minute(now) - now),

@@ -44,7 +44,7 @@ crdt::IdSet collected(const crdt::Update& update, const crdt::StateVector& befor
 }  // namespace
 
 void Room::update(const bus::Message& message, const bus::Update& update) {
-  Member* member = find(message.from);
+  Member* member = subscribers_.find(message.from);
   if (member == nullptr)
     return refuse(message, Error(Code::kUnavailable, "unsubscribed",
                                  "this session is not subscribed to " + url()));
@@ -115,7 +115,7 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
         log_head(member.identity);
       return refuse(member, sequence, std::move(*judgement.refusal));
     case Judgement::Outcome::kNothingNew:
-      outputs_.push(ChangeOutput{.author = member.id, .sequence = sequence});
+      log_.outputs().push(ChangeOutput{.author = member.id, .sequence = sequence});
       return;
     case Judgement::Outcome::kTaken:
       break;
@@ -144,9 +144,9 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
   }
   const bool changed = !relay.empty();
   log_taken(member, judgement, std::move(brought), std::move(relay));
-  if (head_changed_) log_head(member.identity);
+  if (log_.head_changed()) log_head(member.identity);
   if (judgement.refusal) tell_refusal(member, sequence, std::move(*judgement.refusal));
-  outputs_.push(ChangeOutput{changed ? state_.seq : 0, member.id, sequence});
+  log_.outputs().push(ChangeOutput{changed ? state_.seq : 0, member.id, sequence});
 }
 
 Room::Brought Room::brought_by(const Member& member, bool relayed,
@@ -167,7 +167,7 @@ void Room::log_taken(const Member& member, const Judgement& judgement, Brought b
     for (auto& [identity, values] : state_.head.kept) values = living_of(values, *state_.doc);
     std::erase_if(state_.head.kept, [](const auto& of) { return of.second.empty(); });
   }
-  head_changed_ = head_changed_ || !judgement.held.empty() || !judgement.refused.empty();
+  if (!judgement.held.empty() || !judgement.refused.empty()) log_.mark_head_changed();
   if (relay.empty()) return;
   share_rights(brought.rooms, {member.identity, member.token});
   state_.authorship.record_since(brought.before, *state_.doc, member.identity);
@@ -197,7 +197,7 @@ bool Room::take_ahead(Member& member, crdt::Update ready) {
   Bytes relay;
   if (apply(std::move(judgement.update), relay) || relay.empty()) return false;
   log_taken(member, judgement, std::move(brought), std::move(relay));
-  outputs_.push(ChangeOutput{.seq = state_.seq});
+  log_.outputs().push(ChangeOutput{.seq = state_.seq});
   return true;
 }
 
@@ -209,7 +209,7 @@ void Room::take_deletions(const Member& member, const crdt::Update& update) {
   deletions.deletes = deletions_of(update, *state_.doc);
   if (apply(std::move(deletions), relay) || relay.empty()) return;
   log_update(std::move(relay), member.identity, member.id);
-  outputs_.push(ChangeOutput{.seq = state_.seq});
+  log_.outputs().push(ChangeOutput{.seq = state_.seq});
 }
 
 std::optional<schema::Violation> Room::apply(crdt::Update update, Bytes& relay) {
@@ -274,7 +274,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
     // Made here, under the room's own client id, and recorded under the caller.
     state_.authorship.record(client, before, crdt::clock_of(*state_.doc, client), message.identity);
     log_update(std::move(*update), message.identity, 0);
-    outputs_.push(ChangeOutput{.seq = state_.seq});
+    log_.outputs().push(ChangeOutput{.seq = state_.seq});
   }
   done();
   if (parked_ > 0) retry_parked();
@@ -294,12 +294,8 @@ void Room::tell_refusal(const Member& member, std::uint64_t sequence, bus::Updat
 void Room::refuse(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) {
   tell_refusal(member, sequence, std::move(refusal));
   // A refusal is an answer too: later updates may have waited for it to be acknowledged.
-  outputs_.push(ActionOutput{[this, session = member.session, id = member.id, sequence] {
-    Member* author = find(session, id);
-    if (author == nullptr) return;
-    author->acks.done(sequence);
-    if (author->acks.upto() > sequence) author->ack_due = deliver_due_ = true;
-  }});
+  log_.outputs().push(
+      ActionOutput{[this, id = member.id, sequence] { subscribers_.skip_rejected(id, sequence); }});
 }
 
 // ---- updates that came too early ----------------------------------------------------------------
@@ -309,12 +305,12 @@ void Room::park(Member& member, Parked parked) {
   if (member.parked_bytes + parked.update->size() > kParkedBytes ||
       member.parked.size() >= kParkedUpdates)
     return refuse(member, sequence, gap(", and too much waits for them already"));
-  parked.timeout = ports_.executor.after(
-      kParkedFor, [weak = weak_from_this(), session = member.session, id = member.id, sequence] {
+  parked.timeout =
+      ports_.executor.after(kParkedFor, [weak = weak_from_this(), id = member.id, sequence] {
         const auto self = weak.lock();
         if (!self) return;
         const Turn turn(*self);
-        self->give_up_parked(session, id, sequence);
+        self->give_up_parked(id, sequence);
       });
   // A plain client answers sync step 1 with what is missing, if it has it, and if that may fit.
   const bool may_fit =
@@ -327,8 +323,8 @@ void Room::park(Member& member, Parked parked) {
   if (asks) say(member.session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
 }
 
-void Room::give_up_parked(const bus::Address& session, MemberId id, std::uint64_t sequence) {
-  Member* member = find(session, id);
+void Room::give_up_parked(MemberId id, std::uint64_t sequence) {
+  Member* member = subscribers_.find(id);
   if (member == nullptr) return;
   const auto found = std::find_if(member->parked.begin(), member->parked.end(),
                                   [&](const Parked& one) { return one.sequence == sequence; });
@@ -343,7 +339,7 @@ void Room::retry_parked() {
   // Each that is taken may be what another waits for.
   for (bool progress = true; progress && parked_ > 0;) {
     progress = false;
-    for (auto& [session, member] : members_) {
+    for (auto& [session, member] : subscribers_) {
       for (std::size_t i = 0; i < member.parked.size();) {
         Parked& parked = member.parked[i];
         if (crdt::clock_of(*state_.doc, parked.awaits.client) <= parked.awaits.clock) {
@@ -383,69 +379,14 @@ void Room::retry_parked() {
 // ---- the log ------------------------------------------------------------------------------------
 
 void Room::log_update(Bytes update, const std::string& author, MemberId from) {
-  state_.next_seq(ports_.random);
-  ++state_.unfolded_updates;
-  const std::size_t bytes = update.size();
-  std::vector<storage::Record> records;
-  if (state_.head.durable) {
-    records.push_back({.object = url(),
-                       .seq = state_.seq,
-                       .kind = storage::RecordKind::kUpdate,
-                       .author = author,
-                       .time_ms = ports_.clock.wall_ms(),
-                       .bytes = update});
-    state_.unfolded_bytes += bytes;
-  }
-  const SharedBytes shared = share(std::move(update));
-  if (state_.guard) state_.guard->keep(shared);
-  state_.tail.push({state_.seq, author, shared, from});
-  state_.tail.trim(released_);
-  if (head_changed_ || state_.owner_changed || !state_.stored)
-    records.push_back(head_record(author));
-  head_changed_ = state_.owner_changed = false;
-  append(std::move(records), bytes);
+  log_.append_update(std::move(update), author, from);
+  state_.tail.trim(subscribers_.released());
 }
 
 void Room::log_head(const std::string& author) {
-  head_changed_ = state_.owner_changed = false;
-  append({head_record(author)}, 0);
-  if (const std::uint64_t epoch = state_.head.epoch; epoch != released_epoch_)
-    outputs_.push(ActionOutput{[this, epoch] { released_epoch_ = epoch; }});
-}
-
-storage::Record Room::head_record(const std::string& author) const {
-  return {.object = url(),
-          .seq = state_.seq,
-          .kind = storage::RecordKind::kHead,
-          .author = author,
-          .time_ms = ports_.clock.wall_ms(),
-          .bytes = state_.head.encode()};
-}
-
-/// `update_bytes`: of the update among the records, or 0.
-void Room::append(std::vector<storage::Record> records, std::size_t update_bytes) {
-  if (!state_.head.durable) return ports_.counters.took(update_bytes);
-  state_.stored = true;
-  outputs_.decided();
-  std::size_t bytes = 0;
-  for (const storage::Record& record : records) bytes += record.bytes.size();
-  ports_.backlog->add(bytes);
-  ports_.storage.append(std::move(records),
-                        [weak = weak_from_this(), backlog = ports_.backlog, bytes, update_bytes,
-                         decided = ports_.clock.now()](const Result<storage::Ticket>& result) {
-                          backlog->remove(bytes);
-                          const auto self = weak.lock();
-                          if (!self) return;
-                          Counters& counters = self->ports_.counters;
-                          if (result.ok()) {
-                            counters.took(update_bytes);
-                            counters.stored.add(self->ports_.clock.now() - decided);
-                          } else {
-                            ++counters.not_stored;
-                          }
-                          self->on_durable(result);
-                        });
-  if (state_.unfolded_updates >= fold_again_at_ && state_.fold_due()) start_fold();
+  log_.append_head(author);
+  if (const std::uint64_t epoch = state_.head.epoch; epoch != subscribers_.released_epoch())
+    log_.outputs().push(ActionOutput{[this, epoch] { subscribers_.release_epoch(epoch); }});
 }
 
 }  // namespace syncline::room

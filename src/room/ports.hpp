@@ -1,0 +1,33 @@
+// Ports: the services and settings that a host gives to its rooms.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+
+#include "access/rules.hpp"
+#include "base/executor.hpp"
+#include "bus/bus.hpp"
+#include "room/backlog.hpp"
+#include "room/counters.hpp"
+#include "room/tuning.hpp"
+#include "storage/storage.hpp"
+
+namespace syncline::room {
+
+/// What rooms are built on. All outlive them.
+struct Ports {
+  Executor& executor;
+  Clock& clock;
+  Random& random;
+  storage::Storage& storage;
+  bus::Bus& bus;
+  Counters& counters;
+  /// What the hub says for all its objects; null for nothing.
+  const access::Policy* policy = nullptr;
+  /// What an object may take in memory. Past it what adds to it is refused with 413 "object_full".
+  std::size_t object_bytes = kObjectBytesMost;
+  /// Shared, because the storage may call back after the rooms are gone.
+  std::shared_ptr<Backlog> backlog = std::make_shared<Backlog>();
+};
+
+}  // namespace syncline::room

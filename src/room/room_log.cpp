@@ -1,0 +1,154 @@
+#include "room/room_log.hpp"
+
+#include <utility>
+
+#include "base/log.hpp"
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+
+RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
+    : ports_(ports), state_(state), events_(events), known_durably_(state.stored) {}
+
+void RoomLog::append_update(Bytes update, const std::string& author, MemberId from) {
+  state_.next_seq(ports_.random);
+  ++state_.unfolded_updates;
+  const std::size_t bytes = update.size();
+  std::vector<storage::Record> records;
+  if (state_.head.durable) {
+    records.push_back({.object = state_.head.url,
+                       .seq = state_.seq,
+                       .kind = storage::RecordKind::kUpdate,
+                       .author = author,
+                       .time_ms = ports_.clock.wall_ms(),
+                       .bytes = update});
+    state_.unfolded_bytes += bytes;
+    if (head_changed_ || state_.owner_changed || !state_.stored)
+      records.push_back(head_record(author));
+  }
+  SharedBytes shared = share(std::move(update));
+  if (state_.guard) state_.guard->keep(shared);
+  state_.tail.push({state_.seq, author, std::move(shared), from});
+  head_changed_ = state_.owner_changed = false;
+  append(std::move(records), bytes);
+}
+
+void RoomLog::append_head(const std::string& author) {
+  head_changed_ = state_.owner_changed = false;
+  if (state_.head.durable) append({head_record(author)}, 0);
+}
+
+storage::Record RoomLog::head_record(const std::string& author) const {
+  return {.object = state_.head.url,
+          .seq = state_.seq,
+          .kind = storage::RecordKind::kHead,
+          .author = author,
+          .time_ms = ports_.clock.wall_ms(),
+          .bytes = state_.head.encode()};
+}
+
+void RoomLog::append(std::vector<storage::Record> records, std::size_t update_bytes) {
+  if (!state_.head.durable) return ports_.counters.took(update_bytes);
+  state_.stored = true;
+  outputs_.decided();
+  std::size_t bytes = 0;
+  for (const storage::Record& record : records) bytes += record.bytes.size();
+  ports_.backlog->add(bytes);
+  ports_.storage.append(std::move(records), [weak = std::weak_ptr(alive_), backlog = ports_.backlog,
+                                             bytes, update_bytes, decided = ports_.clock.now()](
+                                                const Result<storage::Ticket>& result) {
+    backlog->remove(bytes);
+    const auto alive = weak.lock();
+    if (!alive) return;
+    const Ports& ports = (*alive)->ports_;
+    if (result.ok()) {
+      ports.counters.took(update_bytes);
+      ports.counters.stored.add(ports.clock.now() - decided);
+    } else {
+      ++ports.counters.not_stored;
+    }
+    (*alive)->on_appended(result);
+  });
+}
+
+void RoomLog::on_appended(const Result<storage::Ticket>& result) {
+  if (failed_) return;
+  if (!result.ok()) {
+    failed_ = true;
+    return events_.on_append_failed(result.error());
+  }
+  outputs_.durable();
+  known_durably_ = true;
+  // The storage reports the appends of one commit in a row, so the task runs after the last.
+  if (std::exchange(durable_posted_, true)) return;
+  ports_.executor.post([weak = std::weak_ptr(alive_)] {
+    const auto alive = weak.lock();
+    if (!alive) return;
+    (*alive)->durable_posted_ = false;
+    (*alive)->events_.on_durable();
+  });
+}
+
+bool RoomLog::fold_due() const {
+  return !folding_ && can_fold() && state_.unfolded_updates >= fold_again_at_ && state_.fold_due();
+}
+
+bool RoomLog::can_fold() const {
+  return state_.head.durable && state_.stored && !state_.head.deleted_ms &&
+         state_.seq != state_.folded_upto && !failed_;
+}
+
+void RoomLog::begin_fold() {
+  SYNCLINE_CHECK(!folding_, "one fold at a time");
+  folding_ = true;
+  fold_ = {.upto = state_.seq,
+           .log_bytes = state_.unfolded_bytes,
+           .updates = state_.unfolded_updates,
+           .holders = state_.head.holders.fresh()};
+}
+
+void RoomLog::store_snapshot(Bytes snapshot) {
+  fold_.snapshot_bytes = snapshot.size();
+  outputs_.push(ActionOutput{[this, bytes = std::move(snapshot)]() mutable {
+    ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), state_.tail.after(), false,
+                        [weak = std::weak_ptr(alive_)](const Result<void>& result) {
+                          if (const auto alive = weak.lock())
+                            (*alive)->events_.on_snapshot_stored(result);
+                        });
+  }});
+}
+
+void RoomLog::finish_fold(const Result<void>& result) {
+  folding_ = false;
+  if (result.ok()) {
+    state_.folded_upto = fold_.upto;
+    state_.snapshot_bytes = fold_.snapshot_bytes;
+    state_.unfolded_bytes -= fold_.log_bytes;
+    state_.unfolded_updates -= fold_.updates;
+    state_.head.holders.stored(fold_.holders);
+    fold_again_at_ = 0;
+  } else {
+    // No data is lost: the log only stays long.
+    log::warning("room",
+                 state_.head.url + ": cannot store a snapshot: " + result.error().message());
+    fold_again_at_ = state_.unfolded_updates + kFoldUpdates;
+  }
+  end_fold_waits();
+}
+
+void RoomLog::end_fold_waits() {
+  for (auto& done : std::exchange(on_folded_, {})) done();
+}
+
+void RoomLog::drop_content() {
+  // The head stays, so that the URL stays gone. If this fails, the content still does not come
+  // back: the next incarnation ignores older records (Head::base_seq).
+  const std::string& url = state_.head.url;
+  ports_.storage.fold(url, state_.seq, {}, state_.seq, false, [url](const Result<void>& done) {
+    if (!done.ok())
+      log::warning("room", url + ": cannot remove the content of the deleted object: " +
+                               done.error().message());
+  });
+}
+
+}  // namespace syncline::room
