@@ -43,10 +43,10 @@ Error nobody_at(const Message& message) {
 
 }  // namespace
 
-Handle Bus::attach(Address address, const Gate& gate, Receiver receiver) {
-  const bool added =
-      attached_.emplace(address, Attached{&gate, std::make_shared<Receiver>(std::move(receiver))})
-          .second;
+Handle Bus::attach(Address address, const Gate& gate, Receiver receiver, SharedReceiver shared) {
+  auto attached =
+      std::make_shared<const Attached>(Attached{&gate, std::move(receiver), std::move(shared)});
+  const bool added = attached_.emplace(address, std::move(attached)).second;
   SYNCLINE_CHECK(added, "an address is attached to the bus twice");
   return Handle([this, address = std::move(address)] { attached_.erase(address); });
 }
@@ -70,6 +70,7 @@ void Bus::send(Message message) {
 }
 
 void Bus::deliver(Message message) {
+  if (!message.recipients.empty()) return deliver_to_each(std::move(message));
   const auto found = attached_.find(message.to);
   if (found == attached_.end()) {
     // The copy keeps the resolver alive when it replaces itself.
@@ -80,13 +81,24 @@ void Bus::deliver(Message message) {
     }
     return;
   }
-  if (Result<void> passed = found->second.gate->pass(message); !passed.ok()) {
-    refuse(message, passed.error(), found->second.gate->rule(message));
+  if (Result<void> passed = found->second->gate->pass(message); !passed.ok()) {
+    refuse(message, passed.error(), found->second->gate->rule(message));
     return;
   }
   // The copy keeps the receiver alive when it detaches itself.
-  const std::shared_ptr<Receiver> receiver = found->second.receiver;
-  (*receiver)(std::move(message));
+  const std::shared_ptr<const Attached> attached = found->second;
+  attached->receiver(std::move(message));
+}
+
+void Bus::deliver_to_each(Message message) {
+  for (const Address& recipient : std::exchange(message.recipients, {})) {
+    const auto found = attached_.find(recipient);
+    if (found == attached_.end()) continue;
+    message.to = recipient;
+    const std::shared_ptr<const Attached> attached = found->second;
+    if (!attached->gate->pass(message).ok()) continue;
+    attached->shared ? attached->shared(message) : attached->receiver(message);
+  }
 }
 
 void Bus::refuse(const Message& message, const Error& error, std::string rule) {

@@ -26,6 +26,8 @@ class Gate {
 };
 
 using Receiver = std::function<void(Message)>;
+/// Takes a message that has several recipients, without copying it.
+using SharedReceiver = std::function<void(const Message&)>;
 
 /// Identity. REQUIRES: outlives its handles. Thread: one executor. Delivery is run-to-completion:
 /// messages sent while one is being delivered wait their turn, so order per sender and address is
@@ -33,8 +35,9 @@ using Receiver = std::function<void(Message)>;
 class Bus {
  public:
   /// Takes messages for `address` through `gate` until the handle ends. REQUIRES: the address is
-  /// free; the gate outlives the handle.
-  Handle attach(Address address, const Gate& gate, Receiver receiver);
+  /// free; the gate outlives the handle. Messages with `recipients` go to `shared`; without one,
+  /// `receiver` gets a copy that is addressed to it alone.
+  Handle attach(Address address, const Gate& gate, Receiver receiver, SharedReceiver shared = {});
 
   bool attached(const Address& address) const;
 
@@ -50,13 +53,15 @@ class Bus {
 
  private:
   void deliver(Message message);
+  void deliver_to_each(Message message);
   void refuse(const Message& message, const Error& error, std::string rule);
 
   struct Attached {
     const Gate* gate;
-    std::shared_ptr<Receiver> receiver;
+    Receiver receiver;
+    SharedReceiver shared;
   };
-  std::unordered_map<Address, Attached> attached_;
+  std::unordered_map<Address, std::shared_ptr<const Attached>> attached_;
   std::shared_ptr<Receiver> resolver_;
   std::deque<Message> queue_;
   bool delivering_ = false;

@@ -423,6 +423,9 @@ struct Message {
   Body body;
   /// The room rejects the request unless this holds (precondition.hpp); null: unconditional.
   std::shared_ptr<const Precondition> precondition = {};
+  /// If not empty, the message is for each of these sessions, and `to` is empty. A room sends a
+  /// batch of updates, awareness changes or an event to its subscribers in this way.
+  std::vector<Address> recipients = {};
 };
 
 /// The request id of a body, 0 where it has none.

@@ -33,6 +33,8 @@ struct HostOptions {
   Duration stalled = tuning::kStalledTimeout;
   /// What an object may take in memory. Past it: 413 "object_full".
   std::size_t object_bytes = room::kObjectBytesMost;
+  /// Runs long jobs of rooms; null: they run as tasks of the executor.
+  Workers* workers = nullptr;
 };
 
 /// Identity. Thread: its executor.

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "access/verdict.hpp"
 #include "bus/message.hpp"
@@ -22,7 +22,8 @@ class AckCounter {
   /// `sequence` is done, however it ended.
   void done(std::uint64_t sequence) {
     if (sequence <= upto_) return;
-    ahead_.insert(sequence);
+    if (sequence > upto_ + 1) return void(ahead_.insert(sequence));
+    ++upto_;
     while (!ahead_.empty() && *ahead_.begin() == upto_ + 1) {
       ++upto_;
       ahead_.erase(ahead_.begin());
@@ -70,6 +71,8 @@ struct Member {
   std::uint64_t position = 0;
   /// What it knows of that: the last position that a message named.
   std::uint64_t told = 0;
+  /// During a fan-out: the size of its own updates in the batch.
+  std::size_t batch_bytes = 0;
 
   /// What it answers in the object's name, while its identity owns that.
   std::set<std::string> handles;
@@ -77,7 +80,7 @@ struct Member {
   AckCounter acks;
   std::uint64_t acknowledged = 0;
   bool ack_due = false;
-  std::deque<Parked> parked;
+  std::vector<Parked> parked;
   std::size_t parked_bytes = 0;
   /// A plain client was asked for what these lack. All that came before its answer is in that.
   bool asked = false;

@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <variant>
 
+#include "base/boxed.hpp"
+#include "base/fifo.hpp"
 #include "bus/message.hpp"
 #include "room/tail.hpp"
 
@@ -24,7 +25,7 @@ struct ActionOutput {
   std::function<void()> run;
 };
 
-using Output = std::variant<ChangeOutput, bus::Message, ActionOutput>;
+using Output = std::variant<ChangeOutput, Boxed<bus::Message>, ActionOutput>;
 
 /// Decisions are counted in the order of their appends; an output depends on all that were made
 /// before it. Value type.
@@ -37,6 +38,8 @@ class Outputs {
 
   void push(Output output) { queue_.push_back({decided_, std::move(output)}); }
 
+  void push(bus::Message message) { push(Output(Boxed(std::move(message)))); }
+
   /// Whether the first output may leave.
   bool ready() const { return !queue_.empty() && queue_.front().after <= durable_; }
   /// Whether everything decided is durable.
@@ -44,11 +47,8 @@ class Outputs {
   /// Whether everything decided is durable and everything said.
   bool settled() const { return queue_.empty() && stored(); }
   /// REQUIRES: not empty.
-  Output pop() {
-    Output out = std::move(queue_.front().output);
-    queue_.pop_front();
-    return out;
-  }
+  const Output& front() const { return queue_.front().output; }
+  Output pop() { return queue_.pop_front().output; }
   bool empty() const { return queue_.empty(); }
 
  private:
@@ -56,7 +56,7 @@ class Outputs {
     std::uint64_t after;
     Output output;
   };
-  std::deque<Waiting> queue_;
+  Fifo<Waiting> queue_;
   std::uint64_t decided_ = 0;
   std::uint64_t durable_ = 0;
 };

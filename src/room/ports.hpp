@@ -6,6 +6,7 @@
 
 #include "access/rules.hpp"
 #include "base/executor.hpp"
+#include "base/workers.hpp"
 #include "bus/bus.hpp"
 #include "room/backlog.hpp"
 #include "room/counters.hpp"
@@ -28,6 +29,10 @@ struct Ports {
   std::size_t object_bytes = kObjectBytesMost;
   /// Shared, because the storage may call back after the rooms are gone.
   std::shared_ptr<Backlog> backlog = std::make_shared<Backlog>();
+  /// Runs long jobs. If null, they run as tasks of the executor.
+  Workers* workers = nullptr;
+  /// Work on a document or update of at least this size is such a job.
+  std::size_t offload_bytes = kOffloadBytes;
 };
 
 }  // namespace syncline::room

@@ -12,10 +12,33 @@
 #include "room/tuning.hpp"
 
 namespace syncline::room {
+namespace {
+
+/// Whether handling `message` may read the document's structs outside of with_document().
+bool needs_structs(const bus::Message& message) {
+  if (message.precondition) return true;
+  // A Yjs client that has nothing answers sync step 1 with an empty update.
+  if (const auto* update = std::get_if<bus::Update>(&message.body))
+    return update->update && update->update->size() > 2;
+  return std::holds_alternative<bus::SetAccess>(message.body) ||
+         std::holds_alternative<bus::Invite>(message.body) ||
+         std::holds_alternative<bus::Kick>(message.body) ||
+         std::holds_alternative<bus::Transfer>(message.body);
+}
+
+std::size_t payload_bytes(const bus::Body& body) {
+  if (const auto* update = std::get_if<bus::Update>(&body); update != nullptr && update->update)
+    return update->update->size();
+  if (const auto* frame = std::get_if<bus::Presence>(&body); frame != nullptr && frame->awareness)
+    return frame->awareness->size();
+  return 0;
+}
+
+}  // namespace
 
 Error unsubscribed(const std::string& url) {
   return {Code::kUnavailable, "unsubscribed",
-          "this session is not subscribed to " + url + " (any more): subscribe again"};
+          "this session is not subscribed to " + url + ": subscribe again"};
 }
 
 Room::Room(Ports ports, RoomEvents& events, ObjectState state)
@@ -25,12 +48,31 @@ Room::Room(Ports ports, RoomEvents& events, ObjectState state)
       log_(ports_, state_, *this),
       subscribers_(state_),
       gate_(state_.head, log_.outputs(), ports.clock, ports.counters, ports.policy),
-      public_(state_.head.is_public()) {}
+      public_(state_.head.is_public()) {
+  if (state_.snapshot_bytes == 0) return;
+  const crdt::StateVector stored = state_.doc->state_vector();
+  for (const auto& [client, clock] : stored.clocks())
+    unread_units_ = std::min<std::uint64_t>(unread_units_ + clock, encoding::kMaxSafeInteger);
+}
 
-Room::~Room() = default;
+Room::~Room() {
+  if (ports_.workers == nullptr || jobs_.running() || !is_large()) return;
+  // Freeing a large document takes long too.
+  state_.guard.reset();
+  ports_.workers->run(ports_.executor, [doc = std::shared_ptr(std::move(state_.doc))] {}, {})
+      .release();
+}
 
 void Room::receive(bus::Message message) {
   const Turn turn(*this);
+  if (jobs_.free()) return process(std::move(message), false);
+  const std::size_t bytes = payload_bytes(message.body);
+  jobs_.defer([this, waiting = std::move(message)]() mutable { process(std::move(waiting), true); },
+              bytes);
+}
+
+void Room::process(bus::Message message, bool deferred) {
+  if (life_ == Life::kReplaced) return subscribers_.send(std::move(message));
   // It is for whatever takes this object's place once its end is stored.
   if (life_ == Life::kDeleted && std::holds_alternative<bus::Create>(message.body))
     return log_.outputs().push(std::move(message));
@@ -38,7 +80,7 @@ void Room::receive(bus::Message message) {
     if (!message.plain) return answer_as_missing(std::move(message));
     state_.placeholder = access::role_on(message.token.get(), url()) < access::Role::kWriter;
   }
-  if (!log_.outputs().stored())
+  if (deferred || !log_.outputs().stored())
     if (const Result<void> passed = gate_.ask(message); !passed.ok())
       return refuse(message, passed.error(), gate_.rule(message));
   if (life_ == Life::kOpen || std::holds_alternative<bus::Unsubscribe>(message.body))
@@ -57,11 +99,13 @@ void Room::answer_as_missing(bus::Message message) {
   }
   // The readers reconnect, and are then judged by the new object's rules.
   end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "created"});
+  life_ = Life::kReplaced;
   events_.on_replaced(*this);
   subscribers_.send(std::move(message));
 }
 
 void Room::dispatch(const bus::Message& message) {
+  if (unread_units_ > 0 && needs_structs(message)) return materialize(message);
   if (message.precondition) {
     const bool reads = may(access::Action::kRead, message.identity, message.token.get());
     if (const Result<void> held = check_precondition(message, state_, reads); !held.ok())
@@ -126,27 +170,37 @@ void Room::dispatch(const bus::Message& message) {
 
 void Room::create(const bus::Message& message, std::optional<crdt::Update> initial) {
   const Turn turn(*this);
-  const std::string& author = message.identity;
   access::log_warnings(url(), state_.head.rules, ports_.policy);
-  // Whose client ids a first state has is open: an imported one was written by others, who go on.
-  Bytes first;
-  if (initial) {
-    first = state_.doc->apply(*initial, {}, crdt::Relay::kYes).update;
+  struct FirstState {
+    Bytes update;
+    std::vector<std::string> subdocuments;
+  };
+  const auto apply_initial = [this, decoded = std::make_shared<std::optional<crdt::Update>>(
+                                        std::move(initial))](const bus::Message& request) {
+    FirstState first;
+    if (!*decoded) return first;
+    first.subdocuments = rooms_of_subdocuments(**decoded, url(), request.token.get());
+    // No client id gets a holder: an imported state was written by others, who may go on.
+    state_.authorship.record(**decoded, {}, request.identity);
+    first.update = state_.doc->apply(std::move(**decoded), {}, crdt::Relay::kYes).update;
     // judge_creation() has checked it against the schema.
     if (state_.guard) state_.guard->watch(*state_.doc);
-  }
-  if (!first.empty()) {
-    share_rights(rooms_of_subdocuments(*initial, url(), message.token.get()),
-                 {author, message.token});
-    state_.authorship.record(*initial, {}, author);
-    log_update(std::move(first), author, 0);
-    log_.outputs().push(ChangeOutput{.seq = state_.seq});
-  } else {
-    log_head(author);
-  }
-  answer_created(message);
-  for (const Invited& invited : state_.head.invited)
-    announce(invited.identity, bus::Invitation{.url = url(), .from = invited.from});
+    return first;
+  };
+  const bool large = std::get<bus::Create>(message.body).state.size() >= ports_.offload_bytes;
+  with_document(large, message, apply_initial,
+                [this](const bus::Message& request, FirstState first) {
+                  if (first.update.empty()) {
+                    log_head(request.identity);
+                  } else {
+                    share_rights(first.subdocuments, {request.identity, request.token});
+                    log_update(std::move(first.update), request.identity, 0);
+                    log_.outputs().push(ChangeOutput{.seq = state_.seq});
+                  }
+                  answer_created(request);
+                  for (const Invited& invited : state_.head.invited)
+                    announce(invited.identity, bus::Invitation{.url = url(), .from = invited.from});
+                });
 }
 
 void Room::create_again(const bus::Message& message, const bus::Create& request) {
@@ -195,14 +249,33 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   const bool resumes = since && since->incarnation == head.incarnation &&
                        since->seq <= state_.seq && state_.tail.covers(since->seq);
   answer.complete = current || resumes;
-  if (resumes) {
-    answer.missing = state_.tail.parts(since->seq, state_.seq);
-    for (bus::Part& part : answer.missing)
-      part.update = without_deleted(std::move(part.update), *state_.doc);
-  } else if (!current) {
-    answer.missing.push_back({{}, share(state_.doc->encode_state_as_update_v1(theirs))});
-  }
+  const bool had_content = !theirs.empty();
+  if (current) return answer_subscribed(message, std::move(answer), had_content);
+  const bool encoded = !resumes && !had_content && encoded_.is_current(state_);
+  with_document(
+      !encoded && is_large(), message,
+      [this, theirs = std::move(theirs),
+       after = resumes ? std::optional(since->seq)
+                       : std::nullopt](const bus::Message&) -> std::vector<bus::Part> {
+        if (!after && theirs.empty()) return {{{}, encoded_.get(state_)}};
+        if (!after) return {{{}, share(state_.doc->encode_state_as_update_v1(theirs))}};
+        std::vector<bus::Part> parts = state_.tail.parts(*after, state_.seq);
+        for (bus::Part& part : parts)
+          part.update = without_deleted(std::move(part.update), *state_.doc);
+        return parts;
+      },
+      [this, answer = std::move(answer), had_content](const bus::Message& asked,
+                                                      std::vector<bus::Part> parts) mutable {
+        keep_encoded_state();
+        answer.missing = std::move(parts);
+        answer_subscribed(asked, std::move(answer), had_content);
+      });
+}
 
+void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer,
+                             bool had_content) {
+  const Head& head = state_.head;
+  const auto& request = std::get<bus::Subscribe>(message.body);
   if (const Invited* invited = head.find_invited(message.identity);
       invited != nullptr && invited->pending && request.live) {
     std::ranges::find(state_.head.invited, message.identity, &Invited::identity)->pending = false;
@@ -211,7 +284,7 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   }
   if (!request.live) return say(message.from, std::move(answer));
   Member& member = join(message);
-  member.had_content = !theirs.empty();
+  member.had_content = had_content;
   say(message.from, std::move(answer));
   activate(member.id);
 }
@@ -236,9 +309,7 @@ void Room::leave(const bus::Address& session) {
   const MemberId id = member->id;
   subscribers_.remove(*member);
   if (handlers_.erase(id) != 0) give_up_questions(id);
-  const std::vector<crdt::PresenceState> gone = presence_.leave(session, ports_.clock.now());
-  if (gone.empty()) return;
-  subscribers_.relay(session, bus::Presence{.awareness = share(crdt::encode_presence(gone))});
+  relay_presence(session, presence_.leave(session, ports_.clock.now()));
 }
 
 void Room::flow(const bus::Message& message, const bus::Flow& request) {
@@ -265,15 +336,35 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
   const Returning returning = !member->plain        ? Returning::kNo
                               : member->had_content ? Returning::kLikely
                                                     : Returning::kIfKnown;
-  const Presence::Received received =
+  Presence::Received received =
       presence_.receive(message.from, message.identity, *states, ports_.clock.now(), returning);
-  if (!received.changed.empty())
-    subscribers_.relay(received.raised ? bus::Address() : message.from,
-                       bus::Presence{.awareness = share(crdt::encode_presence(received.changed))});
+  relay_presence(received.raised ? bus::Address() : message.from, std::move(received.changed));
   if (received.over_limit)
     refuse(message,
            Error(Code::kTooLarge, "presence: a state was left out because this connection or " +
                                       url() + " holds too many, or too large ones"));
+}
+
+void Room::relay_presence(const bus::Address& sender, std::vector<crdt::PresenceState> changed) {
+  if (changed.empty()) return;
+  if (!presence_batch_) {
+    presence_batch_ = std::make_unique<PresenceBatch>();
+    // The task runs after the input that is ready now, so an idle hub adds no delay.
+    ports_.executor.post([weak = weak_from_this()] {
+      const auto self = weak.lock();
+      if (!self) return;
+      const Turn turn(*self);
+      self->flush_presence();
+    });
+  }
+  presence_batch_->add(sender, std::move(changed));
+  if (presence_batch_->full()) flush_presence();
+}
+
+void Room::flush_presence() {
+  if (const auto batch = std::move(presence_batch_))
+    subscribers_.relay(batch->sender(),
+                       bus::Presence{.awareness = share(crdt::encode_presence(batch->states()))});
 }
 
 void Room::event(const bus::Message& message, const bus::Event& event) {
@@ -283,6 +374,7 @@ void Room::event(const bus::Message& message, const bus::Event& event) {
     log_.outputs().push(ActionOutput{
         [this, sender = message.from,
          heard = bus::Event{.name = event.name, .value = event.value, .by = message.identity}] {
+          flush_presence();
           subscribers_.relay(sender, heard);
         }});
   }
@@ -294,24 +386,37 @@ void Room::event(const bus::Message& message, const bus::Event& event) {
 // ---- questions ----------------------------------------------------------------------------------
 
 void Room::read(const bus::Message& message, const bus::Read& request) {
-  Result<Value> value = read_value(*state_.doc, request);
-  if (!value.ok()) return refuse(message, value.error());
-  say(message.from,
-      bus::ValueReply{
-          .request = request.request, .value = std::move(*value), .version = version_of(state_)});
+  with_document(
+      is_large(), message,
+      [this](const bus::Message& asked) {
+        return read_value(*state_.doc, std::get<bus::Read>(asked.body));
+      },
+      [this, id = request.request](const bus::Message& asked, Result<Value> value) {
+        if (!value.ok()) return refuse(asked, value.error());
+        say(asked.from,
+            bus::ValueReply{
+                .request = id, .value = std::move(*value), .version = version_of(state_)});
+      });
 }
 
 void Room::describe(const bus::Message& message, const bus::Describe& request) {
-  say(message.from, bus::ValueReply{.request = request.request,
-                                    .value = description(message.identity),
-                                    .version = version_of(state_)});
+  with_document(
+      is_large(), message,
+      [this](const bus::Message&) {
+        return std::pair(encoded_.get(state_)->size(), describe_roots(*state_.doc));
+      },
+      [this, id = request.request](const bus::Message& asked,
+                                   std::pair<std::size_t, Value> content) {
+        keep_encoded_state();
+        say(asked.from, bus::ValueReply{.request = id,
+                                        .value = description(asked.identity, content.first,
+                                                             std::move(content.second)),
+                                        .version = version_of(state_)});
+      });
 }
 
-Value Room::description(const std::string& identity) {
+Value Room::description(const std::string& identity, std::size_t bytes, Value roots) const {
   const Head& head = state_.head;
-  // Encoding takes long for a large object, and who asks again and again must not hold up others.
-  if (measured_at_ != position()) measured_bytes_ = state_.doc->encode_state_as_update_v1().size();
-  measured_at_ = position();
   Value::Object clocks;
   const crdt::StateVector state_vector = state_.doc->state_vector();
   for (const auto& [client, clock] : state_vector.clocks())
@@ -338,9 +443,9 @@ Value Room::description(const std::string& identity) {
                              {"offered_to", offered ? Value(head.offered->to) : Value()},
                              {"declined", std::move(declined)},
                              {"subscribers", subscribers_.size()},
-                             {"bytes", measured_bytes_},
+                             {"bytes", bytes},
                              {"state_vector", std::move(clocks)},
-                             {"roots", describe_roots(*state_.doc)}});
+                             {"roots", std::move(roots)}});
   const access::Warnings warnings = access::warnings_of(head.rules, ports_.policy);
   if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
   return out;
@@ -366,19 +471,20 @@ void Room::remove(const bus::Message& message, const bus::Delete& request) {
 // ---- unloading ----------------------------------------------------------------------------------
 
 bool Room::idle() const {
-  return subscribers_.empty() && log_.outputs().settled() && !log_.folding() &&
+  return subscribers_.empty() && log_.outputs().settled() && !log_.folding() && jobs_.free() &&
          life_ == Life::kOpen;
 }
 
 void Room::close(std::function<void()> done) {
-  SYNCLINE_CHECK(!on_closed_, "a room is closed once");
-  const Turn turn(*this);
-  if (life_ == Life::kOpen) life_ = Life::kClosing;
-  on_closed_ = std::move(done);
-  log_.outputs().push(ActionOutput{[this] {
-    end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "shutdown"});
-    if (auto closed = std::exchange(on_closed_, nullptr)) closed();
-  }});
+  when_free([this, done = std::move(done)] {
+    SYNCLINE_CHECK(!on_closed_, "a room is closed once");
+    if (life_ == Life::kOpen) life_ = Life::kClosing;
+    on_closed_ = done;
+    log_.outputs().push(ActionOutput{[this] {
+      end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "shutdown"});
+      if (auto closed = std::exchange(on_closed_, nullptr)) closed();
+    }});
+  });
 }
 
 }  // namespace syncline::room

@@ -5,6 +5,9 @@
 // and appended to the log; what it says goes to the outputs and leaves when the log is durable up
 // to there (output commit). One change on its way: receive, update, judge, integrate, log_update;
 // then on_durable, flush, deliver. RoomLog writes the log; Subscribers fans out.
+//
+// Work on a large document or update runs on a worker (with_document), while JobQueue holds back
+// the messages that arrive.
 #pragma once
 
 #include <functional>
@@ -16,12 +19,15 @@
 #include <vector>
 
 #include "room/capacity.hpp"
+#include "room/encoded_state.hpp"
 #include "room/gate.hpp"
 #include "room/invitations.hpp"
+#include "room/job_queue.hpp"
 #include "room/judgement.hpp"
 #include "room/object_state.hpp"
 #include "room/ports.hpp"
 #include "room/presence.hpp"
+#include "room/presence_batch.hpp"
 #include "room/room_log.hpp"
 #include "room/subdocuments.hpp"
 #include "room/subscribers.hpp"
@@ -73,6 +79,10 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   /// A message that passed the gate.
   void receive(bus::Message message);
 
+  /// Runs `task` in a turn of this room: now, or after the running job and the messages that wait
+  /// for it. The task is dropped if the room is destroyed first.
+  void when_free(std::function<void()> task);
+
   /// The request that made this room: stores `state_`'s head, with the first state as update
   /// `initial` if there is one, and answers. REQUIRES: nothing was received yet.
   void create(const bus::Message& message, std::optional<crdt::Update> initial);
@@ -83,7 +93,7 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   /// What its subdocuments have from it. One copy for all of them, until it changes.
   std::shared_ptr<const Heritage> heritage() const;
   /// Somebody named it as a subdocument of `parent`: it has the rights that hold there from here
-  /// on. False: it is somebody's own.
+  /// on. False: it is somebody's own. REQUIRES: called inside when_free().
   bool follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by);
   /// These rights hold in `parent` now, and here, if it has them from there.
   void inherit(const Origin& parent, std::shared_ptr<const Heritage> rights);
@@ -117,13 +127,41 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
     std::shared_ptr<Room> room_;
   };
 
+  // Jobs (room_jobs.cpp).
+  /// Calls `done(message, work(message))`: at once, or, if `large`, with `work` on a worker and a
+  /// copy of `message`. Until `done`, the room changes nothing that `work` can see, so references
+  /// to members stay valid. `work` may change the document, its guard, the authorship, the holders
+  /// of client ids, `capacity_` and `encoded_`. It may read the rest of `state_` and `presence_`.
+  /// It must not use the ports, the log or the subscribers. REQUIRES: inside a turn, as its last
+  /// step.
+  template <typename Work, typename Done>
+  void with_document(bool large, const bus::Message& message, Work work, Done done);
+  /// The same without a message: calls `done(work())`.
+  template <typename Work, typename Done>
+  void with_document(bool large, Work work, Done done);
+  void start_job(std::function<void()> job, std::function<void()> done);
+  /// Whether reading or encoding the whole document is a job for a worker.
+  bool is_large();
+  /// Reads the structs of a lazily loaded document, then dispatches `message`.
+  void materialize(const bus::Message& message);
+  /// Keeps `encoded_` for another kKeptStateFor.
+  void keep_encoded_state();
+  /// Calls when_free(task) after `delay`. A task that has been deferred is no longer cancelled.
+  Handle after(Duration delay, std::function<void()> task);
+
   // Requests and fan-in (room.cpp).
+  /// `deferred`: the message has waited since it passed the gate.
+  void process(bus::Message message, bool deferred);
   void dispatch(const bus::Message& message);
   /// Handles a sync-api request to a placeholder, which for its sender is no object.
   void answer_as_missing(bus::Message message);
   void subscribe(const bus::Message& message, const bus::Subscribe& subscribe);
+  void answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content);
   void unsubscribe(const bus::Message& message, const bus::Unsubscribe& unsubscribe);
   void presence(const bus::Message& message, const bus::Presence& frame);
+  /// Adds awareness changes to the batch that is relayed at the end of the executor's turn.
+  void relay_presence(const bus::Address& sender, std::vector<crdt::PresenceState> changed);
+  void flush_presence();
   void event(const bus::Message& message, const bus::Event& event);
   void read(const bus::Message& message, const bus::Read& read);
   void describe(const bus::Message& message, const bus::Describe& describe);
@@ -132,7 +170,7 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   void flow(const bus::Message& message, const bus::Flow& flow);
   void answer_created(const bus::Message& message);
   /// As `identity` sees it.
-  Value description(const std::string& identity);
+  Value description(const std::string& identity, std::size_t bytes, Value roots) const;
 
   // Who is asked to come, and who owns it (room_people.cpp).
   void invite(const bus::Message& message, const bus::Invite& invite);
@@ -210,9 +248,8 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   // Writes (room_writes.cpp).
   void update(const bus::Message& message, const bus::Update& update);
   void edit(const bus::Message& message, const bus::Edit& edit);
-  void take(Member& member, std::uint64_t sequence, bool relayed, Judgement judgement);
   std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, const Member& member);
-  Judgement judge_from(Member& member, bool relayed, crdt::Update update);
+  Judgement judge_from(const Member& member, bool relayed, crdt::Update update);
   /// What has to be known of an update once the document has taken its contents over.
   struct Brought {
     crdt::StateVector before;        ///< where its clients stood
@@ -220,14 +257,38 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
     crdt::IdSet collected;           ///< what others may hold, and is nothing here
   };
   Brought brought_by(const Member& member, bool relayed, const crdt::Update& update) const;
+  /// What became of an update in the document.
+  struct Integration {
+    Judgement judgement;
+    Brought brought;
+    /// What the other subscribers are sent; empty if nothing changed.
+    Bytes relay;
+    /// Nothing was applied if one of these is set: the bytes that do not fit, or the violation.
+    std::optional<std::size_t> excess;
+    std::optional<schema::Violation> violation;
+  };
+  /// Applies what `judgement` accepts. Safe on a worker.
+  Integration integrate(const Member& member, bool relayed, Judgement judgement, Random& random);
+  /// Logs and answers an update that was integrated or rejected.
+  void take(Member& member, std::uint64_t sequence, bool relayed, Integration integration);
+  void finish_update(const bus::Message& message, Member& member, Result<Integration> result);
+  /// What became of an edit in the document.
+  struct EditResult {
+    Result<Bytes> update;
+    /// Set if rules, the schema or the size limit forbid it: the deciding rule, or "".
+    std::optional<std::string> forbidden_by = {};
+  };
+  /// Checks and applies an edit. `reads`: the caller may read the object. Safe on a worker.
+  EditResult integrate_edit(const bus::Message& message, const access::WriteVerdict& verdict,
+                            bool reads, Random& random);
   /// Notes and logs what was applied: `relay` is what others are sent of it.
   void log_taken(const Member& member, const Judgement& judgement, Brought brought, Bytes relay);
   void log_gone(const crdt::IdSet& gone, const std::string& author);
-  void take_deletions(const Member& member, const crdt::Update& update);
+  void take_deletions(const Member& member, crdt::Update deletions);
   bool take_ahead(Member& member, crdt::Update ready);
   /// Applies; `relay` is what others are sent. A violation of the schema: nothing was applied.
-  std::optional<schema::Violation> apply(crdt::Update update, Bytes& relay);
-  std::optional<schema::Violation> take_back_violation();
+  std::optional<schema::Violation> apply(crdt::Update update, Bytes& relay, Random& random);
+  std::optional<schema::Violation> take_back_violation(Random& random);
   void tell_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void refuse(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal);
   void park(Member& member, Parked parked);
@@ -240,8 +301,6 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   /// Leaves once everything decided so far is durable.
   void say(const bus::Address& to, bus::Body body);
   void refuse(const bus::Message& message, const Error& error, std::string rule = {});
-  /// What rules or schemas forbid.
-  void refuse_edit(const bus::Message& message, const Error& error, std::string rule = {});
   void finish_turn();
   void flush();
   void activate(MemberId id);
@@ -265,8 +324,9 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   bool public_;  ///< Head::is_public() when rights changed last
   mutable std::shared_ptr<const Heritage> heritage_;  ///< null: not asked for since it changed
   Presence presence_;
-  std::size_t parked_ = 0;       ///< of all members
-  std::set<MemberId> handlers_;  ///< those who handle something
+  std::unique_ptr<PresenceBatch> presence_batch_;  ///< null: nothing to relay
+  std::size_t parked_ = 0;                         ///< of all members
+  std::set<MemberId> handlers_;                    ///< those who handle something
   std::map<std::uint64_t, Question> questions_;
   std::uint64_t last_question_ = 0;
   /// Runs while there are members and rules that depend on time.
@@ -274,13 +334,34 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
 
   int turns_ = 0;
   Capacity capacity_{ports_.object_bytes};
-  /// The size of the state as an update, and where that was.
-  std::size_t measured_bytes_ = 0;
-  std::optional<bus::Position> measured_at_;
+  EncodedState encoded_;
+  Handle encoded_timer_;
+  /// The units of a loaded document whose structs may not have been read yet; 0 once they have.
+  std::uint64_t unread_units_ = 0;
+  bool large_ = false;
 
-  enum class Life { kOpen, kClosing, kDeleted, kFailed };
+  enum class Life { kOpen, kClosing, kDeleted, kReplaced, kFailed };
   Life life_ = Life::kOpen;
   std::function<void()> on_closed_;
+  /// Last, so that a running job ends before the other fields are destroyed.
+  JobQueue jobs_{ports_};
 };
+
+template <typename Work, typename Done>
+void Room::with_document(bool large, Work work, Done done) {
+  if (!large) return done(work());
+  const auto result = std::make_shared<std::optional<decltype(work())>>();
+  start_job([result, work = std::move(work)]() mutable { result->emplace(work()); },
+            [result, done = std::move(done)]() mutable { done(std::move(**result)); });
+}
+
+template <typename Work, typename Done>
+void Room::with_document(bool large, const bus::Message& message, Work work, Done done) {
+  if (!large) return done(message, work(message));
+  const auto copy = std::make_shared<const bus::Message>(message);
+  with_document(
+      true, [copy, work = std::move(work)]() mutable { return work(*copy); },
+      [copy, done = std::move(done)](auto result) mutable { done(*copy, std::move(result)); });
+}
 
 }  // namespace syncline::room

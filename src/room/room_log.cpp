@@ -51,6 +51,8 @@ void RoomLog::append(std::vector<storage::Record> records, std::size_t update_by
   if (!state_.head.durable) return ports_.counters.took(update_bytes);
   state_.stored = true;
   outputs_.decided();
+  // The failed record would be missing before this one.
+  if (failed_) return;
   std::size_t bytes = 0;
   for (const storage::Record& record : records) bytes += record.bytes.size();
   ports_.backlog->add(bytes);

@@ -19,11 +19,15 @@ Room::Turn::~Turn() {
 
 void Room::finish_turn() {
   // A recipient may answer at once. The answer joins this turn, and its outputs come behind.
-  for (bool sent = true; sent;) {
-    if (life_ == Life::kOpen && log_.fold_due()) start_fold();
+  for (bool more = true; more;) {
+    jobs_.run_deferred();
     flush();
+    if (life_ == Life::kOpen && jobs_.free() && log_.fold_due()) {
+      start_fold();
+      flush();
+    }
     std::vector<bus::Message> outbox = subscribers_.take_outbox();
-    sent = !outbox.empty();
+    more = !outbox.empty() || (!jobs_.running() && !jobs_.free());
     for (bus::Message& message : outbox) ports_.bus.send(std::move(message));
   }
   if (idle()) events_.on_idle(*this);
@@ -55,21 +59,24 @@ void Room::refuse(const bus::Message& message, const Error& error, std::string r
 void Room::on_durable() { const Turn turn(*this); }
 
 void Room::on_append_failed(const Error& error) {
-  const Turn turn(*this);
-  flush();
-  fail(error);
+  when_free([this, error] {
+    flush();
+    fail(error);
+  });
 }
 
 void Room::flush() {
   while (log_.outputs().ready()) {
+    // An action may change what a running job reads.
+    if (jobs_.running() && std::holds_alternative<ActionOutput>(log_.outputs().front())) break;
     Output output = log_.outputs().pop();
     if (const ChangeOutput* change = std::get_if<ChangeOutput>(&output)) {
       subscribers_.acknowledge(*change);
       continue;
     }
     subscribers_.deliver();
-    if (bus::Message* message = std::get_if<bus::Message>(&output)) {
-      subscribers_.send(std::move(*message));
+    if (auto* message = std::get_if<Boxed<bus::Message>>(&output)) {
+      subscribers_.send(std::move(**message));
     } else {
       std::get<ActionOutput>(output).run();
     }
@@ -99,13 +106,17 @@ void Room::catch_up(Member& member) {
   if (subscribers_.catch_up(member)) return send_presence(member);
   // The tail no longer reaches back to it: it gets everything, as of now, once that is durable.
   member.catching_up = true;
-  log_.outputs().push(ActionOutput{[this, id = member.id, seq = state_.seq,
-                                    state = share(state_.doc->encode_state_as_update_v1())] {
-    Member* const slow = subscribers_.find(id);
-    if (slow == nullptr || !std::exchange(slow->catching_up, false)) return;
-    subscribers_.catch_up(*slow, seq, state);
-    send_presence(*slow);
-  }});
+  with_document(
+      !encoded_.is_current(state_) && is_large(), [this] { return encoded_.get(state_); },
+      [this, id = member.id](const SharedBytes& state) {
+        keep_encoded_state();
+        log_.outputs().push(ActionOutput{[this, id, seq = state_.seq, state] {
+          Member* const slow = subscribers_.find(id);
+          if (slow == nullptr || !std::exchange(slow->catching_up, false)) return;
+          subscribers_.catch_up(*slow, seq, state);
+          send_presence(*slow);
+        }});
+      });
 }
 
 // ---- the log failed -----------------------------------------------------------------------------
@@ -126,7 +137,8 @@ void Room::fail(const Error& error) {
       if (author == nullptr || change->sequence == 0) continue;
       refusal.sequence = change->sequence;
       subscribers_.send(author->session, std::move(refusal));
-    } else if (const bus::Message* message = std::get_if<bus::Message>(&output)) {
+    } else if (const auto* boxed = std::get_if<Boxed<bus::Message>>(&output)) {
+      const bus::Message* const message = &**boxed;
       if (const auto* refused = std::get_if<bus::UpdateRefused>(&message->body)) {
         refusal.sequence = refused->sequence;
         subscribers_.send(message->to, std::move(refusal));
@@ -141,6 +153,8 @@ void Room::fail(const Error& error) {
       }
     }
   }
+  // Messages that still wait for their turn are rejected without delay.
+  log_.outputs() = {};
   end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "storage"});
   events_.on_failed(*this, error);
   log_.end_fold_waits();
@@ -165,20 +179,22 @@ void Room::end_members(const bus::Body& farewell) {
 // ---- folding ------------------------------------------------------------------------------------
 
 void Room::fold(std::function<void()> done) {
-  if (!log_.can_fold()) return done();
-  const Turn turn(*this);
-  log_.when_folded(std::move(done));
-  if (!log_.folding()) start_fold();
+  when_free([this, done = std::move(done)] {
+    if (!log_.can_fold()) return done();
+    log_.when_folded(done);
+    if (!log_.folding()) start_fold();
+  });
 }
 
 void Room::start_fold() {
   log_.begin_fold();
-  log_.store_snapshot(encode_snapshot(state_));
+  with_document(
+      is_large(), [this] { return encode_snapshot(state_); },
+      [this](Bytes snapshot) { log_.store_snapshot(std::move(snapshot)); });
 }
 
 void Room::on_snapshot_stored(const Result<void>& result) {
-  const Turn turn(*this);
-  log_.finish_fold(result);
+  when_free([this, result] { log_.finish_fold(result); });
 }
 
 }  // namespace syncline::room

@@ -64,13 +64,10 @@ void Room::ask(const Member& handler, const bus::Message& message, std::string a
   say(handler.session,
       bus::Asked{
           .question = id, .action = action, .by = message.identity, .value = std::move(value)});
-  Handle timeout = ports_.executor.after(kAskedFor, [weak = weak_from_this(), id] {
-    const auto self = weak.lock();
-    if (!self) return;
-    const Turn turn(*self);
-    if (const auto question = self->close_question(id))
-      self->refuse(question->request, Error(Code::kTimeout, "the owner of " + self->url() +
-                                                                " did not answer in time"));
+  Handle timeout = after(kAskedFor, [this, id] {
+    if (const auto question = close_question(id))
+      refuse(question->request,
+             Error(Code::kTimeout, "the owner of " + url() + " did not answer in time"));
   });
   questions_.emplace(id, Question{message, std::move(action), handler.id, std::move(timeout)});
 }

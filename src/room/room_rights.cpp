@@ -55,8 +55,9 @@ void Room::set_access(const bus::Message& message, const bus::SetAccess& request
 }
 
 void Room::policy_changed() {
-  const Turn turn(*this);
-  if (life_ == Life::kOpen) renew_rights();
+  when_free([this] {
+    if (life_ == Life::kOpen) renew_rights();
+  });
 }
 
 void Room::renew_token(const bus::Message& message) {
@@ -127,14 +128,10 @@ void Room::watch_the_clock() {
   if (!timed || subscribers_.empty()) return clock_watch_.reset();
   if (clock_watch_) return;
   const std::int64_t now = ports_.clock.wall_ms();
-  clock_watch_ = ports_.executor.after(std::chrono::milliseconds(access::next_minute(now) - now),
-                                       [weak = weak_from_this()] {
-                                         const auto self = weak.lock();
-                                         if (!self) return;
-                                         const Turn turn(*self);
-                                         self->clock_watch_.reset();
-                                         if (self->life_ == Life::kOpen) self->renew_rights();
-                                       });
+  clock_watch_ = after(std::chrono::milliseconds(access::next_minute(now) - now), [this] {
+    clock_watch_.reset();
+    if (life_ == Life::kOpen) renew_rights();
+  });
 }
 
 }  // namespace syncline::room

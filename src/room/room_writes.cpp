@@ -3,6 +3,7 @@
 
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/memory_estimate.hpp"
 #include "room/deletions.hpp"
 #include "room/edits.hpp"
 #include "room/precondition.hpp"
@@ -41,35 +42,63 @@ crdt::IdSet collected(const crdt::Update& update, const crdt::StateVector& befor
   return units;
 }
 
+/// Supplies the one number that ObjectState::take_back() needs. It is drawn in advance, because a
+/// worker must not use the executor's Random.
+class DrawnRandom final : public Random {
+ public:
+  DrawnRandom(const ObjectState& state, Random& source) : value_(state.guard ? source.next() : 0) {}
+  std::uint64_t next() override { return value_; }
+
+ private:
+  std::uint64_t value_;
+};
+
 }  // namespace
 
 void Room::update(const bus::Message& message, const bus::Update& update) {
-  Member* member = subscribers_.find(message.from);
-  if (member == nullptr)
-    return refuse(message, Error(Code::kUnavailable, "unsubscribed",
-                                 "this session is not subscribed to " + url()));
+  Member* const member = subscribers_.find(message.from);
+  if (member == nullptr) return refuse(message, unsubscribed(url()));
+  renew_verdict(*member);
+  // The view stays valid on a worker: the copy of the message shares the buffer.
   const ByteView bytes = update.update ? ByteView(*update.update) : ByteView();
-  Result<crdt::Update> decoded = crdt::decode_update_v1(bytes);
-  if (!decoded.ok()) {
-    bus::UpdateRefused refusal = refusal_for(decoded.error());
+  with_document(
+      bytes.size() >= ports_.offload_bytes, message,
+      [this, member, bytes, relayed = update.relayed, random = DrawnRandom(state_, ports_.random)](
+          const bus::Message&) mutable -> Result<Integration> {
+        SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
+        // This leaves a lazily loaded document unread.
+        if (decoded.empty() && state_.head.refused.empty())
+          return Integration{.judgement = {.outcome = Judgement::Outcome::kNothingNew}};
+        return integrate(*member, relayed, judge_from(*member, relayed, std::move(decoded)),
+                         random);
+      },
+      [this, member](const bus::Message& sent, Result<Integration> result) {
+        finish_update(sent, *member, std::move(result));
+      });
+}
+
+void Room::finish_update(const bus::Message& message, Member& member, Result<Integration> result) {
+  const auto& update = std::get<bus::Update>(message.body);
+  if (!result.ok()) {
+    bus::UpdateRefused refusal = refusal_for(result.error());
     refusal.message = "the update cannot be read: " + refusal.message;
-    return refuse(*member, update.sequence, std::move(refusal));
+    return refuse(member, update.sequence, std::move(refusal));
   }
-  if (update.relayed) member->asked = false;
-  Judgement judgement = judge_from(*member, update.relayed, std::move(*decoded));
+  if (update.relayed) member.asked = false;
+  Judgement& judgement = result->judgement;
   if (judgement.outcome == Judgement::Outcome::kWaits) {
     // Its precondition might no longer hold when the missing changes arrive.
-    if (message.precondition) return refuse(*member, update.sequence, gap());
-    const bool ahead = take_ahead(*member, std::move(judgement.update));
-    park(*member, {.sequence = update.sequence,
-                   .relayed = update.relayed,
-                   .update = update.update,
-                   .awaits = judgement.awaits});
+    if (message.precondition) return refuse(member, update.sequence, gap());
+    const bool ahead = take_ahead(member, std::move(judgement.update));
+    park(member, {.sequence = update.sequence,
+                  .relayed = update.relayed,
+                  .update = update.update,
+                  .awaits = judgement.awaits});
     if (ahead) retry_parked();
     return;
   }
   const bool taken = judgement.outcome == Judgement::Outcome::kTaken;
-  take(*member, update.sequence, update.relayed, std::move(judgement));
+  take(member, update.sequence, update.relayed, std::move(*result));
   if (taken && parked_ > 0) retry_parked();
 }
 
@@ -89,8 +118,7 @@ std::set<crdt::ClientId> Room::reserve_shown_ids(const crdt::Update& update, con
   return others;
 }
 
-Judgement Room::judge_from(Member& member, bool relayed, crdt::Update update) {
-  renew_verdict(member);
+Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update update) {
   const std::set<crdt::ClientId> others = reserve_shown_ids(update, member);
   return judge(
       std::move(update), *state_.doc, state_.head, state_.authorship,
@@ -103,7 +131,23 @@ Judgement Room::judge_from(Member& member, bool relayed, crdt::Update update) {
        .own_id = member.plain && !relayed ? presence_.own_id(member.session) : std::nullopt});
 }
 
-void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement judgement) {
+Room::Integration Room::integrate(const Member& member, bool relayed, Judgement judgement,
+                                  Random& random) {
+  Integration out{.judgement = std::move(judgement)};
+  if (out.judgement.outcome != Judgement::Outcome::kTaken) return out;
+  crdt::Update update = std::exchange(out.judgement.update, {});
+  out.brought = brought_by(member, relayed, update);
+  out.excess = capacity_.reserve(*state_.doc, update);
+  if (!out.excess) {
+    out.violation = apply(std::move(update), out.relay, random);
+  } else if (member.plain && relayed) {
+    out.judgement.update.deletes = deletions_of(update, *state_.doc);
+  }
+  return out;
+}
+
+void Room::take(Member& member, std::uint64_t sequence, bool relayed, Integration integration) {
+  auto& [judgement, brought, relay, excess, violation] = integration;
   std::uint64_t& not_taken = judgement.left_out || (member.plain && relayed)
                                  ? ports_.counters.updates_left_out
                                  : ports_.counters.updates_refused;
@@ -122,17 +166,14 @@ void Room::take(Member& member, std::uint64_t sequence, bool relayed, Judgement 
     case Judgement::Outcome::kWaits:
       SYNCLINE_CHECK(false, "what waits is parked");
   }
-  Brought brought = brought_by(member, relayed, judgement.update);
-  Bytes relay;
   std::optional<bus::UpdateRefused> whole;
-  std::optional<std::size_t> excess = capacity_.reserve(*state_.doc, judgement.update);
   if (member.plain && relayed) {
-    if (excess) take_deletions(member, judgement.update);
+    if (excess) take_deletions(member, std::move(judgement.update));
     member.left_out_bytes = excess;
   }
   if (excess) {
     whole = refusal_for(object_full(url(), ports_.object_bytes));
-  } else if (const auto violation = apply(std::move(judgement.update), relay)) {
+  } else if (violation) {
     whole = refusal_for(violation->error(url()));
     whole->paths = {to_pointer(violation->path)};
   }
@@ -195,7 +236,7 @@ bool Room::take_ahead(Member& member, crdt::Update ready) {
   if (capacity_.reserve(*state_.doc, judgement.update)) return false;
   Brought brought = brought_by(member, true, judgement.update);
   Bytes relay;
-  if (apply(std::move(judgement.update), relay) || relay.empty()) return false;
+  if (apply(std::move(judgement.update), relay, ports_.random) || relay.empty()) return false;
   log_taken(member, judgement, std::move(brought), std::move(relay));
   log_.outputs().push(ChangeOutput{.seq = state_.seq});
   return true;
@@ -203,86 +244,90 @@ bool Room::take_ahead(Member& member, crdt::Update ready) {
 
 /// A plain client keeps what does not fit and sends it again with each step 2: what it deletes of
 /// the object counts all the same.
-void Room::take_deletions(const Member& member, const crdt::Update& update) {
+void Room::take_deletions(const Member& member, crdt::Update deletions) {
   Bytes relay;
-  crdt::Update deletions;
-  deletions.deletes = deletions_of(update, *state_.doc);
-  if (apply(std::move(deletions), relay) || relay.empty()) return;
+  if (apply(std::move(deletions), relay, ports_.random) || relay.empty()) return;
   log_update(std::move(relay), member.identity, member.id);
   log_.outputs().push(ChangeOutput{.seq = state_.seq});
 }
 
-std::optional<schema::Violation> Room::apply(crdt::Update update, Bytes& relay) {
+std::optional<schema::Violation> Room::apply(crdt::Update update, Bytes& relay, Random& random) {
   crdt::Applied applied = state_.doc->apply(std::move(update), {}, crdt::Relay::kYes);
   SYNCLINE_CHECK(!applied.pending, "a room never holds pending structs");
   relay = std::move(applied.update);
-  return take_back_violation();
+  return take_back_violation(random);
 }
 
 /// Nobody has heard yet of what was just done to the document.
-std::optional<schema::Violation> Room::take_back_violation() {
+std::optional<schema::Violation> Room::take_back_violation(Random& random) {
   if (!state_.guard) return std::nullopt;
   std::optional<schema::Violation> violation = state_.guard->violation();
-  if (violation) state_.take_back(ports_.random);
+  if (violation) state_.take_back(random);
   return violation;
 }
 
 void Room::edit(const bus::Message& message, const bus::Edit& request) {
-  if (capacity_.reserve(*state_.doc, request))
-    return refuse_edit(message, object_full(url(), ports_.object_bytes));
-  const access::WriteVerdict verdict = write_verdict(message.identity, message.token.get());
-  // Only who reads is told what is there.
-  const auto reads = [&] {
-    return may(access::Action::kRead, message.identity, message.token.get());
-  };
-  const auto done = [&] {
-    say(message.from,
-        bus::Done{.request = request.request, .version = reads() ? version_of(state_) : ""});
-  };
+  // Only a caller that may read is told what is there.
+  const bool reads = may(access::Action::kRead, message.identity, message.token.get());
+  std::size_t bytes = 0;
+  for (const bus::EditOp& op : request.ops) bytes += crdt::bytes_added(op.value);
+  with_document(
+      bytes >= ports_.offload_bytes || is_large(), message,
+      [this, reads, verdict = write_verdict(message.identity, message.token.get()),
+       random = DrawnRandom(state_, ports_.random)](const bus::Message& asked) mutable {
+        return integrate_edit(asked, verdict, reads, random);
+      },
+      [this, reads, id = request.request](const bus::Message& asked, EditResult result) {
+        if (result.forbidden_by) ++ports_.counters.updates_refused;
+        if (!result.update.ok())
+          return refuse(asked, result.update.error(), result.forbidden_by.value_or(""));
+        if (!result.update->empty()) {
+          log_update(std::move(*result.update), asked.identity, 0);
+          log_.outputs().push(ChangeOutput{.seq = state_.seq});
+        }
+        say(asked.from, bus::Done{.request = id, .version = reads ? version_of(state_) : ""});
+        if (parked_ > 0) retry_parked();
+      });
+}
+
+Room::EditResult Room::integrate_edit(const bus::Message& message,
+                                      const access::WriteVerdict& verdict, bool reads,
+                                      Random& random) {
+  const auto& request = std::get<bus::Edit>(message.body);
+  if (capacity_.reserve(*state_.doc, request)) return {object_full(url(), ports_.object_bytes), ""};
   if (verdict.verdict == access::Verdict::kByPath) {
-    // One answer for all that does not go: others would tell what is there.
+    // One answer for every failure: different ones would reveal the content.
     const Error unseen(Code::kDenied, "denied",
                        message.identity + " may not write this to " + url() +
-                           ", or it is there already; who may not read is not told which");
+                           ", or the value is already there; details require read access");
     // What it would do is judged before it is done.
     Result<Bytes> rehearsed = rehearse_edit(*state_.doc, request);
-    if ((!rehearsed.ok() || rehearsed->empty()) && !reads()) return refuse_edit(message, unseen);
-    if (!rehearsed.ok()) return refuse(message, rehearsed.error());
+    if ((!rehearsed.ok() || rehearsed->empty()) && !reads) return {unseen, ""};
     // To open a root decides its kind for everybody, whatever else is done.
-    if (rehearsed->empty()) return done();
+    if (!rehearsed.ok() || rehearsed->empty()) return {std::move(rehearsed)};
     Result<crdt::Update> made = crdt::decode_update_v1(*rehearsed);
-    if (!made.ok()) return refuse(message, made.error());
+    if (!made.ok()) return {made.error()};
     const auto refusal = judge_edit(
         *made, *state_.doc, state_.head, state_.authorship,
         {.identity = message.identity, .verdict = verdict, .token = message.token.get()});
-    if (refusal && !reads()) return refuse_edit(message, unseen);
-    if (refusal)
-      return refuse_edit(message, {refusal->code, refusal->reason, refusal->message},
-                         refusal->rule);
+    if (refusal && !reads) return {unseen, ""};
+    if (refusal) return {Error(refusal->code, refusal->reason, refusal->message), refusal->rule};
   }
   const crdt::ClientId client = state_.doc->client();
   const crdt::Clock before = crdt::clock_of(*state_.doc, client);
   Result<Bytes> update = apply_edit(*state_.doc, request);
   const auto unfit = [&] {
     return Error(Code::kSchema, "schema",
-                 "this does not fit into " + url() + "; who may not read is not told why");
+                 "the edit does not fit the structure or schema of " + url() +
+                     "; details require read access");
   };
-  if (!update.ok()) return refuse(message, reads() ? update.error() : unfit());
-  if (const auto violation = take_back_violation())
-    return refuse_edit(message, reads() ? violation->error(url()) : unfit());
-  if (!update->empty()) {
-    // Made here, under the room's own client id, and recorded under the caller.
+  if (!update.ok()) return {reads ? update.error() : unfit()};
+  if (const auto violation = take_back_violation(random))
+    return {reads ? violation->error(url()) : unfit(), ""};
+  // Made here, under the room's own client id, and recorded under the caller.
+  if (!update->empty())
     state_.authorship.record(client, before, crdt::clock_of(*state_.doc, client), message.identity);
-    log_update(std::move(*update), message.identity, 0);
-    log_.outputs().push(ChangeOutput{.seq = state_.seq});
-  }
-  done();
-  if (parked_ > 0) retry_parked();
-}
-
-void Room::refuse_edit(const bus::Message& message, const Error& error, std::string rule) {
-  ++ports_.counters.updates_refused;
-  refuse(message, error, std::move(rule));
+  return {std::move(update)};
 }
 
 void Room::tell_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) {
@@ -306,12 +351,7 @@ void Room::park(Member& member, Parked parked) {
       member.parked.size() >= kParkedUpdates)
     return refuse(member, sequence, gap(", and too much waits for them already"));
   parked.timeout =
-      ports_.executor.after(kParkedFor, [weak = weak_from_this(), id = member.id, sequence] {
-        const auto self = weak.lock();
-        if (!self) return;
-        const Turn turn(*self);
-        self->give_up_parked(id, sequence);
-      });
+      after(kParkedFor, [this, id = member.id, sequence] { give_up_parked(id, sequence); });
   // A plain client answers sync step 1 with what is missing, if it has it, and if that may fit.
   const bool may_fit =
       !member.left_out_bytes || capacity_.has_room(*state_.doc, *member.left_out_bytes);
@@ -348,6 +388,7 @@ void Room::retry_parked() {
         }
         Result<crdt::Update> update = crdt::decode_update_v1(*parked.update);
         SYNCLINE_CHECK(update.ok(), "what waits was read before");
+        renew_verdict(member);
         Judgement judgement = judge_from(member, parked.relayed, std::move(*update));
         const bool waits = judgement.outcome == Judgement::Outcome::kWaits;
         const bool ahead = waits && take_ahead(member, std::move(judgement.update));
@@ -369,7 +410,8 @@ void Room::retry_parked() {
           refuse(member, sequence, gap());
           continue;
         }
-        take(member, sequence, relayed, std::move(judgement));
+        take(member, sequence, relayed,
+             integrate(member, relayed, std::move(judgement), ports_.random));
         progress = true;
       }
     }

@@ -81,7 +81,7 @@ std::shared_ptr<const Heritage> Room::heritage() const {
 }
 
 bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by) {
-  const Turn turn(*this);
+  SYNCLINE_CHECK(turns_ > 0 && !jobs_.running(), "follow() is called inside when_free()");
   // Nobody gave it rights, and nobody else's work is in it. Clients connect with the outer and the
   // inner document at once, and the inner one may be faster.
   if (life_ != Life::kOpen || !state_.head.is_public() || !state_.authorship.is_all_of(by.identity))
@@ -93,17 +93,21 @@ bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, 
   // them.
   ports_.executor.post([weak = weak_from_this(), token = by.token] {
     const auto self = weak.lock();
-    if (self && self->life_ == Life::kOpen) self->share_rights_with_all(token);
+    if (!self) return;
+    self->when_free([room = self.get(), token] {
+      if (room->life_ == Life::kOpen) room->share_rights_with_all(token);
+    });
   });
   return true;
 }
 
 void Room::inherit(const Origin& parent, std::shared_ptr<const Heritage> rights) {
-  const Turn turn(*this);
-  Head& head = state_.head;
-  if (life_ != Life::kOpen || head.parent != parent) return;
-  const bool same = head.heritage && *head.heritage == *rights;
-  same ? head.inherit(std::move(rights)) : take_rights(std::move(rights));
+  when_free([this, parent, rights = std::move(rights)] {
+    Head& head = state_.head;
+    if (life_ != Life::kOpen || head.parent != parent) return;
+    const bool same = head.heritage && *head.heritage == *rights;
+    same ? head.inherit(rights) : take_rights(rights);
+  });
 }
 
 void Room::take_rights(std::shared_ptr<const Heritage> rights) {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "room/tuning.hpp"
+
 namespace syncline::room {
 
 Subscribers::Subscribers(const ObjectState& state)
@@ -63,10 +65,35 @@ void Subscribers::schedule_ack(Member& member) {
 }
 
 void Subscribers::deliver() {
-  if (std::exchange(delivered_, released_) != released_)
-    for (auto& [session, member] : members_)
-      if (member.active && !member.congested) deliver_to(member);
+  if (delivered_ != released_) fan_out(std::exchange(delivered_, released_));
   send_acks();
+}
+
+void Subscribers::fan_out(std::uint64_t base) {
+  std::size_t batch_bytes = 0;
+  for (const TailEntry& entry : state_.tail.since(base)) {
+    if (entry.seq > released_) break;
+    batch_bytes += entry.update->size();
+    if (Member* const author = find(entry.member)) author->batch_bytes += entry.update->size();
+  }
+  std::vector<bus::Address> recipients;
+  for (auto& [session, member] : members_) {
+    const std::size_t own_bytes = std::exchange(member.batch_bytes, 0);
+    if (!member.active || member.congested) continue;
+    const bool takes_echo = member.plain && own_bytes < batch_bytes && own_bytes <= kEchoBytes;
+    if (member.position == base && member.told == base && (own_bytes == 0 || takes_echo)) {
+      if (recipients.empty()) recipients.reserve(members_.size());
+      recipients.push_back(session);
+      member.position = member.told = released_;
+    } else {
+      deliver_to(member);
+    }
+  }
+  if (recipients.empty()) return;
+  multicast(std::move(recipients), bus::Updated{.seq = released_,
+                                                .first = base + 1,
+                                                .epoch = released_epoch_,
+                                                .parts = state_.tail.parts(base, released_)});
 }
 
 void Subscribers::deliver_to(Member& member) {
@@ -118,8 +145,15 @@ void Subscribers::catch_up(Member& member, std::uint64_t seq, SharedBytes state)
 }
 
 void Subscribers::relay(const bus::Address& except, bus::Body body) {
+  std::vector<bus::Address> recipients;
   for (const auto& [session, member] : members_)
-    if (session != except && member.active && !member.congested) send(session, body);
+    if (session != except && member.active && !member.congested) recipients.push_back(session);
+  if (!recipients.empty()) multicast(std::move(recipients), std::move(body));
+}
+
+void Subscribers::multicast(std::vector<bus::Address> recipients, bus::Body body) {
+  outbox_.push_back(
+      {.from = state_.head.url, .body = std::move(body), .recipients = std::move(recipients)});
 }
 
 void Subscribers::send(const bus::Address& to, bus::Body body) {

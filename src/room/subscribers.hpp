@@ -69,7 +69,10 @@ class Subscribers {
   std::vector<bus::Message> take_outbox() { return std::exchange(outbox_, {}); }
 
  private:
+  /// Sends the changes after `base` in one message to all members that stand there.
+  void fan_out(std::uint64_t base);
   void deliver_to(Member& member);
+  void multicast(std::vector<bus::Address> recipients, bus::Body body);
   void schedule_ack(Member& member);
   void send_acks();
 

@@ -59,8 +59,10 @@ void RoomTable::store_subdocument(const std::string& url, const Named& named) {
 }
 
 void RoomTable::join_family(Room& room, const Named& named) {
-  const auto now = known_rights(named.parent);
-  if (room.follow(named.parent, now ? now : named.rights, named.by)) list_in_family(room);
+  room.when_free([this, &room, named] {
+    const auto now = known_rights(named.parent);
+    if (room.follow(named.parent, now ? now : named.rights, named.by)) list_in_family(room);
+  });
 }
 
 void RoomTable::list_in_family(const Room& room) {

@@ -31,15 +31,19 @@ bool Tail::covers(std::uint64_t seq) const {
   return seq == after_ || std::ranges::binary_search(entries_, seq, {}, &TailEntry::seq);
 }
 
-std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, MemberId except) const {
-  std::vector<bus::Part> out;
+std::span<const TailEntry> Tail::since(std::uint64_t after) const {
   SYNCLINE_CHECK(after >= after_, "the tail reaches back far enough");
-  // Mostly the last few are asked for.
-  std::size_t first = entries_.size();
-  while (first > 0 && entries_[first - 1].seq > after) --first;
-  for (std::size_t i = first; i < entries_.size() && entries_[i].seq <= upto; ++i) {
-    const TailEntry& entry = entries_[i];
-    if (except == 0 || entry.member != except) out.push_back({entry.by, entry.update});
+  return {std::ranges::upper_bound(entries_, after, {}, &TailEntry::seq), entries_.end()};
+}
+
+std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, MemberId except) const {
+  const std::span<const TailEntry> entries = since(after);
+  std::vector<bus::Part> out;
+  for (const TailEntry& entry : entries) {
+    if (entry.seq > upto) break;
+    if (except != 0 && entry.member == except) continue;
+    if (out.empty()) out.reserve(entries.size());
+    out.push_back({entry.by, entry.update});
   }
   return out;
 }

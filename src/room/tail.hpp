@@ -3,10 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "base/fifo.hpp"
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
 
@@ -23,7 +24,7 @@ struct TailEntry {
   MemberId member = 0;  ///< who sent it, and has it
 };
 
-/// Sequence numbers in it are without gaps. Value type.
+/// Sequence numbers ascend; they jump after each load. Value type.
 class Tail {
  public:
   /// `after`: the number that the object stands at when nothing of the tail is there yet.
@@ -41,6 +42,9 @@ class Tail {
   /// covers(after).
   std::vector<bus::Part> parts(std::uint64_t after, std::uint64_t upto, MemberId except = 0) const;
 
+  /// The entries after number `after`, oldest first. REQUIRES: covers(after).
+  std::span<const TailEntry> since(std::uint64_t after) const;
+
   /// Drops the oldest beyond kTailUpdates and kTailBytes, but nothing after `keep_after`.
   void trim(std::uint64_t keep_after);
 
@@ -48,7 +52,7 @@ class Tail {
   std::size_t size() const { return entries_.size(); }
 
  private:
-  std::deque<TailEntry> entries_;
+  Fifo<TailEntry> entries_;
   std::uint64_t after_ = 0;
   std::size_t bytes_ = 0;
 };

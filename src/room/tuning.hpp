@@ -23,6 +23,29 @@ inline constexpr std::size_t kTailBytes = std::size_t{8} << 20;
 /// lacks; and 2^53 numbers last for 60 million loads.
 inline constexpr std::uint64_t kSeqLeap = std::uint64_t{1} << 28;
 
+/// An encoded state of at least this size is kept for the next joiner. Smaller ones are encoded
+/// again, so that small objects take no extra memory.
+inline constexpr std::size_t kKeptStateBytesMin = std::size_t{16} << 10;
+/// How long it is kept after its last use.
+inline constexpr Duration kKeptStateFor = std::chrono::minutes(1);
+
+// ---- workers
+
+/// Documents and updates of this size take milliseconds to decode or encode. From here on a worker
+/// does that, so that other objects do not wait.
+inline constexpr std::size_t kOffloadBytes = std::size_t{256} << 10;
+/// What one struct of a document counts towards that size.
+inline constexpr std::size_t kStructBytes = 16;
+
+// ---- fan-out
+
+/// A Yjs client whose own updates in a batch are at most this size gets them back with the others,
+/// so that all clients share one frame. Past it: it gets a frame of its own.
+inline constexpr std::size_t kEchoBytes = std::size_t{4} << 10;
+/// Awareness changes that are relayed in one message. Past either: the batch is sent at once.
+inline constexpr std::size_t kPresenceBatchStates = 1000;
+inline constexpr std::size_t kPresenceBatchBytes = std::size_t{256} << 10;
+
 // ---- folding
 
 /// A fold is due when this much was logged since the last one: it bounds the time of a load.

@@ -66,7 +66,8 @@ void HubProcess::open(HubProcessOptions options) {
                         .policy = &policy_,
                         .handshake = options.hub.limits.handshake,
                         .stalled = options.hub.limits.stalled,
-                        .object_bytes = options.hub.limits.object_bytes});
+                        .object_bytes = options.hub.limits.object_bytes,
+                        .workers = &workers_});
   hub_ = std::make_unique<hub::Hub>(executor, runtime_->executor(), runtime_->random(),
                                     runtime_->network(), *host_, std::move(options.hub));
   hub_->start().or_throw();

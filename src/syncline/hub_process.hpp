@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "adapters/asio/worker_pool.hpp"
 #include "adapters/openssl/token_verifier.hpp"
 #include "hub/hub.hpp"
 #include "syncline/runtime.hpp"
@@ -60,6 +61,7 @@ class HubProcess {
   void tear_down();
 
   std::shared_ptr<Runtime> runtime_;
+  adapters::WorkerPool workers_;
   access::Policy policy_;
   std::unique_ptr<adapters::TokenVerifier> verifier_;
   std::deque<int> signalled_;

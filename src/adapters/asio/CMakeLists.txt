@@ -3,7 +3,8 @@ syncline_layer(adapters_asio SOURCES
   executor.cpp
   network.cpp
   stream.cpp
-  system.cpp)
+  system.cpp
+  worker_pool.cpp)
 
 # Only headers, and no header of ours shows them: includes are all that is needed, and nothing passes on to users.
 find_package(Boost 1.81 REQUIRED)

@@ -1,0 +1,22 @@
+// EncodedState: an object's state as one update, kept so that joiners share one buffer.
+#pragma once
+
+#include "room/object_state.hpp"
+
+namespace syncline::room {
+
+/// Thread: whichever has the document.
+class EncodedState {
+ public:
+  /// Returns the whole state of `state.doc` as a v1 update, without deleted content.
+  SharedBytes get(const ObjectState& state);
+  /// Whether get() would return at once.
+  bool is_current(const ObjectState& state) const;
+  bool empty() const { return bytes_ == nullptr; }
+
+ private:
+  SharedBytes bytes_;
+  bus::Position position_;
+};
+
+}  // namespace syncline::room
