@@ -9,6 +9,7 @@ import { Syncer } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
+import { NoNetwork, offlineSyncer } from "./js_support.mjs";
 import { holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const hub = await startHub();
@@ -21,28 +22,10 @@ test.after(async () => {
 
 const newFile = () => join(temporaryDirectory(), "client.db");
 
-/** A socket that fails to connect. */
-class NoNetwork {
-  constructor() {
-    setTimeout(() => this.onclose({ code: 1006 }));
-  }
-  close() {}
-}
-
 /** Starts a syncer on `file`. It has no network until its `goOnline()` is called. */
 function session(file, name = "alice") {
-  let online = false;
-  function Socket(...all) {
-    return online ? new WebSocket(...all) : new NoNetwork();
-  }
-  const started = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage: fileStorage(file) });
-  sessions.push(started);
-  started.goOnline = async () => {
-    online = true;
-    started.reconnect();
-    await within(started.flush(), "the upload");
-  };
-  return started;
+  sessions.push(offlineSyncer(hub, name, fileStorage(file)));
+  return sessions.at(-1);
 }
 
 const SCHEMA = { properties: { name: { maxLength: 5 }, list: { items: { maxLength: 5 } } } };

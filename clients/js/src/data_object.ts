@@ -83,9 +83,9 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get value(): T {
     this.tree ??= new ViewTree(this.document, {
       write: (change, commit) => this.write(change, commit),
-      setScalar: (map, key, value) => {
+      writeQuietly: (type, change) => {
         this.requireWriter();
-        return !this.replica.rights.foresight.judges && this.updates.setQuietly(map, key, value);
+        return !this.replica.rights.foresight.judges && this.updates.writeQuietly(type, change);
       },
     });
     this.tree.catchUp();
@@ -272,7 +272,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.updates = new LocalUpdates(doc, {
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
-      captured: (update, viaView) => this.replica.captured(update, viaView),
+      captured: (...all) => this.replica.captured(...all),
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {

@@ -1,7 +1,7 @@
 // What a room refused as a whole, though it may be one edit of many that breaks the schema: it goes
 // again in halves, until what is refused is one edit.
 import * as Y from "yjs";
-import { contains, cutInHalf, idsOf, inOrder, updateOf } from "./updates.js";
+import { cutInHalf, inOrder, updateOf } from "./updates.js";
 import type { Struct } from "./updates.js";
 
 /** What stands or falls together: a new list or map with what is in it, a value with the deletion of the one before. */
@@ -62,8 +62,8 @@ function withoutOverwritten(update: Uint8Array, doc: Y.Doc): Uint8Array {
 
 /** Tells of an id whether the update brings it. */
 function isNewIn(update: Uint8Array): (id: Y.ID) => boolean {
-  const ids = idsOf(update);
-  return (id) => contains(ids, id);
+  const { from, to } = Y.parseUpdateMeta(update);
+  return ({ client, clock }) => from.has(client) && from.get(client)! <= clock && clock < to.get(client)!;
 }
 
 /** The second half of what somebody appended to a list bit by bit. A text is one value. */

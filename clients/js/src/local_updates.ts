@@ -4,8 +4,10 @@
 // of a view, although all writes of a turn leave as one update.
 import * as Y from "yjs";
 import { logError } from "./error.js";
+import { HotKeys } from "./hot_keys.js";
 import { updateSince } from "./updates.js";
 import type { Deletions } from "./updates.js";
+import type { Container } from "./view/node.js";
 
 /** The events that Yjs emits for a transaction. */
 const EVENTS = [
@@ -26,7 +28,8 @@ export interface UpdateSink {
   transacted(transaction: Y.Transaction): void;
   /** Whether a transaction stays local. Asked before its observers run. */
   ignores(transaction: Y.Transaction): boolean;
-  captured(update: Uint8Array, viaView: boolean): void;
+  /** `clients`: the client IDs of the update's structs. */
+  captured(update: Uint8Array, viaView: boolean, clients: number[]): void;
 }
 
 /** The view writes of one turn: the clocks before them, and their deletions. */
@@ -43,11 +46,13 @@ export class LocalUpdates {
   private readonly skipped = new Set<Y.Transaction>();
   private writing = false;
   private stopped = false;
+  private readonly hot: HotKeys;
 
   constructor(
     private readonly doc: Y.Doc,
     private readonly sink: UpdateSink,
   ) {
+    this.hot = HotKeys.of(doc);
     isolateListeners(doc);
     doc.on("beforeAllTransactions", this.onFirstTransaction);
     doc.on("beforeObserverCalls", this.onTransaction);
@@ -72,17 +77,23 @@ export class LocalUpdates {
   }
 
   /**
-   * Sets a member without a transaction of its own, which would cost most of the time. That is
-   * possible while nothing observes the map or the document. Returns false otherwise.
+   * Changes `type` without a transaction of its own, which would cost most of the time. That is
+   * possible while nothing observes the type or the document. Returns false otherwise.
    */
-  setQuietly(map: Y.Map<unknown>, key: string, value: string | number | boolean): boolean {
+  writeQuietly(type: Container, change: () => void): boolean {
     const { doc } = this;
-    if (!doc.gc || doc._transactionCleanups.length > 0 || this.isObserved(map)) return false;
-    this.quiet ??= new Y.Transaction(doc, null, true);
-    this.open(this.quiet);
-    doc._transaction = this.quiet;
-    map.set(key, value);
-    doc._transaction = null;
+    if (!doc.gc || doc._transactionCleanups.length > 0 || this.isObserved(type)) return false;
+    const quiet = (this.quiet ??= new Y.Transaction(doc, null, true));
+    this.open(quiet);
+    doc._transaction = quiet;
+    try {
+      change();
+    } finally {
+      doc._transaction = null;
+    }
+    // Yjs registers and destroys subdocuments at the end of a transaction.
+    const { subdocsAdded, subdocsLoaded, subdocsRemoved } = quiet;
+    if (subdocsAdded.size + subdocsRemoved.size > 0) doc.transact((next) => Object.assign(next, { subdocsAdded, subdocsLoaded, subdocsRemoved }));
     return true;
   }
 
@@ -93,8 +104,11 @@ export class LocalUpdates {
     this.batch = this.quiet = null;
     const overwritten = Y.mergeDeleteSets(quiet ? [quiet.deleteSet] : []);
     Y.tryGc(overwritten, doc.store, doc.gcFilter);
-    const update = updateSince(doc, batch.clocks, Y.mergeDeleteSets([batch.deletions, overwritten]));
-    if (update) this.sink.captured(update, true);
+    if (quiet) this.hot.adoptMaps(quiet.beforeState);
+    const deletions = batch.deletions.clients.size > 0 ? Y.mergeDeleteSets([batch.deletions, overwritten]) : overwritten;
+    const clients: number[] = [];
+    const update = updateSince(doc, batch.clocks, deletions, clients);
+    if (update) this.sink.captured(update, true, clients);
   };
 
   stop(): void {
@@ -106,9 +120,9 @@ export class LocalUpdates {
     this.doc.off("afterTransactionCleanup", this.onCleanup);
   }
 
-  private isObserved(map: Y.Map<unknown>): boolean {
-    let listeners = map._eH.l.length;
-    for (let type: Y.Map<unknown>["parent"] = map; type; type = type.parent) listeners += type._dEH.l.length;
+  private isObserved(container: Container): boolean {
+    let listeners = container._eH.l.length;
+    for (let type: Container["parent"] = container; type; type = type.parent) listeners += type._dEH.l.length;
     for (const event of EVENTS) listeners += this.doc._observers.get(event)?.size ?? 0;
     return listeners > OWN_LISTENERS;
   }
@@ -138,16 +152,18 @@ export class LocalUpdates {
 
   private readonly onTransaction = (transaction: Y.Transaction): void => {
     if (this.sink.ignores(transaction)) this.skipped.add(transaction);
+    this.hot.adoptMaps(transaction.beforeState);
     this.sink.transacted(transaction);
   };
 
   private readonly onCleanup = (transaction: Y.Transaction): void => {
     if (this.skipped.delete(transaction)) return;
-    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
+    const clients: number[] = [];
+    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet, clients);
     if (!update) return;
     // An observer started this transaction, possibly after a view write, which must leave first.
     if (transaction !== this.doc._transactionCleanups[0]) this.seal();
-    this.sink.captured(update, false);
+    this.sink.captured(update, false, clients);
   };
 }
 

@@ -1,12 +1,17 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
 import { hasRefused } from "./incarnation.js";
-import { lacking, merged, replacedIn } from "./queue.js";
+import { lacking, merged, replacedIn, runsOf } from "./queue.js";
 import type { Queued } from "./queue.js";
+import { squash } from "./squash.js";
 import { idsOf, pieces, without } from "./updates.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
+/** The bytes that are queued offline before they are merged. */
+const BACKLOG_BYTES = 4 * 1024;
+/** The same under a schema, where a merge costs precision if the hub rejects a write. */
+const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 
 /** An update, with how it was made. */
 export type Edit = Pick<Queued, "update" | "relayed" | "viaView" | "refused">;
@@ -18,6 +23,8 @@ export class Outbox {
   /** The client IDs of this session, and of the earlier ones whose edits it sends. */
   readonly own = new Set<number>();
   private sequence = 0;
+  /** The bytes that were queued offline since the last merge, and those that it left. */
+  private backlog = { added: 0, merged: 0 };
 
   /** `transmit` sends an update under a sequence number. It returns false if there is no channel. */
   constructor(private readonly transmit: (item: Queued, sequence: number) => boolean) {}
@@ -80,10 +87,28 @@ export class Outbox {
   /** Merges the unsent updates. Returns whether there are fewer now. */
   mergeUnsent(bytesMax: number): boolean {
     const { unsent } = this;
-    const fewer = unsent.length > 1 ? merged(unsent, Math.min(bytesMax, MERGE_BYTES)) : unsent;
-    if (fewer.length === unsent.length) return false;
-    this.items = [...this.items.slice(0, -unsent.length), ...fewer];
+    const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), () => true);
+    if (runs.length === unsent.length) return false;
+    // `mergeBacklog` has left few overwritten values. They stay, so that a rejected edit lists them.
+    this.items = [...this.items.slice(0, -unsent.length), ...runs.map((run) => merged(run, Y.mergeUpdates))];
     return true;
+  }
+
+  /**
+   * Called for each update that is queued offline. Merges this session's updates whenever they have
+   * grown by a quarter, and reports each merge. Under a schema, a transaction must stay by itself.
+   */
+  mergeBacklog(bytesMax: number, schema: boolean, report: (run: Queued[], item: Queued) => void): void {
+    const { backlog } = this;
+    backlog.added += this.items.at(-1)!.update.length;
+    if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
+    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ restored, viaView }) => !restored && (viaView || !schema));
+    this.items = runs.map((run) => {
+      const item = merged(run, squash);
+      if (run.length > 1) report(run, item);
+      return item;
+    });
+    this.backlog = { added: 0, merged: this.items.reduce((sum, { update }) => sum + update.length, 0) };
   }
 
   send(items: Queued[]): void {
@@ -98,10 +123,11 @@ export class Outbox {
   /** Marks everything as unsent, for the next channel. */
   rewind(): void {
     this.sequence = 0;
+    this.backlog = { added: 0, merged: 0 };
     for (const item of this.items) item.sequence = 0;
   }
 
   private queued({ update, relayed, viaView, refused }: Edit, number: number): Queued {
-    return { update, relayed, viaView, refused, number, sequence: 0, sent: false, own: this.own };
+    return { update, relayed, viaView, refused, number, sequence: 0, sent: false, restored: false, own: this.own };
   }
 }

@@ -16,6 +16,8 @@ export interface Queued {
   /** It went out once, perhaps on an earlier channel: the room may know it, so it stays as it is. */
   sent: boolean;
   relayed: boolean;
+  /** It came from the storage. Another tab or an earlier session may have sent it. */
+  restored: boolean;
   /** It holds the writes that views made in one turn. Each of them is an edit of its own. */
   viaView: boolean;
   /** Whose ids are used up where the content is refused. */
@@ -24,13 +26,13 @@ export interface Queued {
   refused: boolean;
 }
 
-/** Makes few updates of what was typed while offline, each of them `bytesMax` long at most. */
-export function merged(unsent: Queued[], bytesMax: number): Queued[] {
+/** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
+export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
   const runs: Queued[][] = [];
   let bytes = 0;
-  for (const item of unsent) {
+  for (const item of items) {
     const last = runs.at(-1)?.at(-1);
-    const joins = last && ![last, item].some(({ sent, relayed, refused }) => sent || relayed || refused);
+    const joins = last && [last, item].every((each) => !each.sent && !each.relayed && !each.refused && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -39,9 +41,12 @@ export function merged(unsent: Queued[], bytesMax: number): Queued[] {
       bytes = item.update.length;
     }
   }
-  return runs.map((run) =>
-    run.length === 1 ? run[0]! : { ...run[0]!, update: Y.mergeUpdates(run.map(({ update }) => update)) },
-  );
+  return runs;
+}
+
+/** One item that does what a run of them does. */
+export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Array): Queued {
+  return run.length === 1 ? run[0]! : { ...run[0]!, update: merge(run.map(({ update }) => update)) };
 }
 
 /** What is left of an item that was refused: its ids. Others' stay free: they may still bring what was there. */

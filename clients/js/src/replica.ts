@@ -10,6 +10,7 @@ import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { finerHalves } from "./halves.js";
+import { HotKeys } from "./hot_keys.js";
 import { clocksOf, hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./outbox.js";
 import { deletedAlone, hasMore, takesAway } from "./queue.js";
@@ -115,7 +116,7 @@ export class Replica {
     if (incarnation) this.markIncarnation(this.doc, incarnation);
     for (const update of base) this.applyQuietly(update);
     for (const { key, edit } of edits) {
-      this.journal!.adopted(key, this.outbox.add(edit));
+      this.journal!.adopted(key, Object.assign(this.outbox.add(edit), { restored: true }));
       this.applyQuietly(edit.update, this.wire.identity);
     }
     if (edits.length > 0) this.host.emit("pending", this.pending);
@@ -148,17 +149,20 @@ export class Replica {
     this.whole = false;
     this.creation = null;
     const clocks = Y.decodeStateVector(message.state_vector);
-    const foreign = creation && !(creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= (clocks.get(client) ?? 0)));
+    const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= (clocks.get(client) ?? 0));
+    const foreign = creation && !(creation.orOpen && hubHas(creation.state));
     const rebuilds = foreign || (whole && this.rebuilding);
     // Another tab, or a session that crashed, has sent it. The hub may have rejected it then.
-    const delivered = (item: Queued): boolean =>
+    const begun = (item: Queued): boolean =>
       this.journal !== null && !item.sent && !item.relayed && idsOf(item.update).some(({ client, from }) => from < (clocks.get(client) ?? 0));
+    // Of a merged update, the other tab may have known only the first part.
+    const delivered = (item: Queued): boolean => begun(item) && hubHas(item.update);
 
     if (!rebuilds && isOfAnother(this.doc.store.clients.keys(), this.url, position.incarnation)) {
       this.setChannel(channel);
       return this.recreated();
     }
-    if (!rebuilds && this.outbox.items.some(delivered)) {
+    if (!rebuilds && this.outbox.items.some(begun)) {
       this.setChannel(channel);
       this.recovery.begin(-1);
       return this.reopen(true);
@@ -220,17 +224,20 @@ export class Replica {
     return transaction.origin instanceof Remote || (this.applying && !this.mayWrite && tidiesUp(transaction));
   }
 
-  captured(update: Uint8Array, viaView: boolean): void {
+  captured(update: Uint8Array, viaView: boolean, clients: number[]): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
-    const clients = viaView ? [this.doc.clientID] : idsOf(update).map(({ client }) => client);
     // A persistence provider may apply its content at any time.
     if (this.position && isOfAnother(clients, this.url, this.position.incarnation)) return this.recreated();
-    const relayed = clients.some((client) => client !== this.doc.clientID);
+    const hot = HotKeys.of(this.doc);
+    const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     this.recovery.noteQueued(update);
     const item = this.outbox.add({ update: viaView ? update : unmarked(update), relayed, viaView, refused: false }, clients);
     this.journal?.queued(item);
+    if (this.channel === 0 && !this.rebuilding) {
+      this.outbox.mergeBacklog(this.bytesMax, this.rights.metadata.schema !== null, (run, merged) => this.journal?.merged(run, merged));
+    }
     this.host.emit("pending", this.pending);
     this.sendQueue();
   }

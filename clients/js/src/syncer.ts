@@ -310,10 +310,11 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
   close(): Promise<void> {
     const error = new SynclineError(503, "unavailable", "the syncer is closed");
-    for (const object of this.subscriptions.objects) object.end(error);
+    const { objects } = this.subscriptions;
+    for (const object of objects) object.end(error);
     this.requests.failAll(error);
     this.link.close();
-    return this.resumed.catch(() => {}).then(() => this.store?.close());
+    return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
   }
 
   private makeWire(trace: SyncerOptions["trace"]): Wire {

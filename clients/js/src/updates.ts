@@ -22,15 +22,26 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
   return struct instanceof Y.Item ? struct : null;
 }
 
-/** Encodes the structs that `doc` has beyond `clocks`, with `deletions`. Returns null if both are empty. */
-export function updateSince(doc: Y.Doc, clocks: Map<number, number>, deletions: Deletions): Uint8Array | null {
-  const runs = new Map<number, Run>();
-  for (const [client, structs] of doc.store.clients) {
+/** Calls `visit` with the structs of each client that `doc` has more of than `clocks`, and the index of the first new one. */
+export function structsSince(doc: Y.Doc, clocks: Map<number, number>, visit: (structs: (Y.Item | Y.GC)[], first: number, clock: number) => void): void {
+  doc.store.clients.forEach((structs, client) => {
     const clock = clocks.get(client) ?? 0;
-    if (Y.getState(doc.store, client) === clock) continue;
-    const added = structs.slice(Y.findIndexSS(structs, clock));
-    runs.set(client, { clock, structs: added, offset: clock - added[0]!.id.clock });
-  }
+    const last = structs[structs.length - 1]!;
+    if (last.id.clock + last.length > clock) visit(structs, last.id.clock <= clock ? structs.length - 1 : Y.findIndexSS(structs, clock), clock);
+  });
+}
+
+/**
+ * Encodes the structs that `doc` has beyond `clocks`, with `deletions`. Returns null if both are empty.
+ * Adds the client IDs of the structs to `clients`.
+ */
+export function updateSince(doc: Y.Doc, clocks: Map<number, number>, deletions: Deletions, clients: number[] = []): Uint8Array | null {
+  const runs = new Map<number, Run>();
+  structsSince(doc, clocks, (structs, first, clock) => {
+    const { id } = structs[first]!;
+    runs.set(id.client, { clock, structs: structs.slice(first), offset: clock - id.clock });
+    clients.push(id.client);
+  });
   return runs.size > 0 || deletions.clients.size > 0 ? write(runs, deletions) : null;
 }
 
@@ -118,28 +129,39 @@ export function pieces(update: Uint8Array, bytesMax: number): Uint8Array[] {
   return written;
 }
 
-/** The structs of an update, each after what it needs of them. */
+/**
+ * The structs of an update, each after what it needs of them. A new type is followed by its content,
+ * also where it is the value of a hot key and so has another client ID.
+ */
 export function* inOrder(structs: Struct[]): Generator<Struct> {
   const left = new Map<number, Struct[]>();
+  const fillers = new Set<number>();
   for (const struct of structs) {
     const { client } = struct.id;
     const own = left.get(client);
     if (own) own.push(struct);
     else left.set(client, [struct]);
+    const parent = needs(struct)[2];
+    if (parent && parent.client !== client) fillers.add(client);
   }
   for (const own of left.values()) own.reverse(); // the next one is the last: it is popped
-  const isThere = (id: Y.ID | null): boolean => {
+  const isMissing = (id: Y.ID | null): boolean => {
     const next = id && left.get(id.client)?.at(-1);
-    return !next || id.clock < next.id.clock;
+    return !!next && id.clock >= next.id.clock;
   };
-  for (let taken = true; taken; ) {
-    taken = false;
-    for (const own of left.values()) {
-      for (let next = own.at(-1); next && needs(next).every(isThere); next = own.at(-1)) {
-        own.pop();
-        yield next;
-        taken = true;
+  for (const client of new Set([...fillers, ...left.keys()])) {
+    // Each ID is needed by the next struct of the client before it.
+    const wanted = [Y.createID(client, Infinity)];
+    while (wanted.length > 0) {
+      const id = wanted.at(-1)!;
+      if (!isMissing(id)) {
+        wanted.pop();
+        continue;
       }
+      const own = left.get(id.client)!;
+      const missing = needs(own.at(-1)!).find(isMissing);
+      if (!missing) yield own.pop()!;
+      else if (wanted.push(missing) > left.size) break; // a cycle
     }
   }
 }
@@ -186,7 +208,7 @@ export function without(update: Uint8Array, ends: Map<number, number>, others: U
 }
 
 /** Binary search in sorted, disjoint ranges. */
-function firstEndingAfter(ranges: { clock: number; len: number }[], clock: number): number {
+export function firstEndingAfter(ranges: { clock: number; len: number }[], clock: number): number {
   let [low, high] = [0, ranges.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -261,16 +283,22 @@ function needs(struct: Struct): (Y.ID | null)[] {
 function write(runs: Map<number, Run>, deletions?: Deletions): Uint8Array {
   const structEncoder = new Y.UpdateEncoderV1();
   const encoder = structEncoder.restEncoder;
-  const numbers = (...all: number[]): void => all.forEach((each) => encoding.writeVarUint(encoder, each));
-  numbers(runs.size);
-  for (const [client, { clock, structs, offset }] of runs) {
-    numbers(structs.length, client, clock);
+  const pair = (first: number, second: number): void => {
+    encoding.writeVarUint(encoder, first);
+    encoding.writeVarUint(encoder, second);
+  };
+  encoding.writeVarUint(encoder, runs.size);
+  // Y.mergeUpdates relies on this order.
+  for (const client of Float64Array.from([...runs.keys()]).sort().reverse()) {
+    const { clock, structs, offset } = runs.get(client)!;
+    encoding.writeVarUint(encoder, structs.length);
+    pair(client, clock);
     structs.forEach((struct, at) => struct.write(structEncoder, at === 0 ? offset : 0));
   }
-  numbers(deletions?.clients.size ?? 0);
-  for (const [client, ranges] of deletions?.clients ?? []) {
-    numbers(client, ranges.length);
-    for (const { clock, len } of ranges) numbers(clock, len);
-  }
+  encoding.writeVarUint(encoder, deletions?.clients.size ?? 0);
+  deletions?.clients.forEach((ranges, client) => {
+    pair(client, ranges.length);
+    for (const { clock, len } of ranges) pair(clock, len);
+  });
   return encoding.toUint8Array(encoder);
 }

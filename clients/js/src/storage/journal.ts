@@ -28,6 +28,8 @@ const BASE = "base/";
 
 /** The base is compacted when it has this many records. */
 const BASE_RECORDS_MAX = 200;
+/** The same when the syncer closes. */
+const CLOSING_RECORDS_MAX = 8;
 /** The digits of an edit's order, padded so that keys sort by it. */
 const ORDER_DIGITS = 12;
 
@@ -49,9 +51,9 @@ export class Journal {
   /** The keys of the base records that this journal has read or written. */
   private readonly base = new Set<string>();
   /** The stored edits in the queue's order, by key. */
-  private readonly edits = new Map<string, Pick<Queued, "number" | "update">>();
+  private edits = new Map<string, Pick<Queued, "number" | "update">>();
   private order = 0;
-  private compacting = false;
+  private compacting: Promise<void> | null = null;
   private readonly writer = randomId().slice(0, 12);
 
   constructor(
@@ -90,6 +92,12 @@ export class Journal {
     return this.store.save();
   }
 
+  /** Leaves a small copy behind. */
+  async close(): Promise<void> {
+    await this.compacting;
+    if (this.base.size >= CLOSING_RECORDS_MAX) await this.compact();
+  }
+
   proposed(creation: Creation): void {
     this.put(CREATION, creation);
   }
@@ -105,14 +113,26 @@ export class Journal {
     const key = `${BASE}${this.incarnation}/${this.nextId()}`;
     this.base.add(key);
     this.put(key, update);
-    if (this.base.size >= BASE_RECORDS_MAX && !this.compacting) void this.compact();
+    if (this.base.size >= BASE_RECORDS_MAX) this.compacting ??= this.compact();
   }
 
-  queued(item: Queued): void {
+  queued(item: Queued, key = EDIT + this.nextId()): void {
     const { update, relayed, viaView, refused } = item;
-    const key = EDIT + this.nextId();
     this.adopted(key, item);
     this.put(key, { update, relayed, viaView, refused, incarnation: this.incarnation } satisfies EditRecord);
+  }
+
+  /** Replaces the records of `run` by one for `item`. Its key is new, since another tab may delete those that it has read. */
+  merged(run: Queued[], item: Queued): void {
+    const updates = new Set(run.map(({ update }) => update));
+    const keys = [...this.edits].filter(([, { update }]) => updates.has(update)).map(([key]) => key);
+    if (keys.length < run.length) return;
+    for (const key of keys) {
+      this.edits.delete(key);
+      this.delete(key);
+    }
+    this.queued(item, `${keys[0]!.slice(0, EDIT.length + ORDER_DIGITS)}-${this.nextId()}`);
+    this.edits = new Map([...this.edits].sort(([, a], [, b]) => a.number - b.number));
   }
 
   /** Notes the queue item of an edit that is already stored. */
@@ -187,7 +207,6 @@ export class Journal {
 
   /** Replaces the base records by one. They are read again, because only the storage has them without the edits. */
   private async compact(): Promise<void> {
-    this.compacting = true;
     const known = [...this.base];
     const records = await this.store.read(this.url).catch(() => null);
     if (records) {
@@ -202,7 +221,7 @@ export class Journal {
       }
       if (keys.length > 0) this.received(Y.encodeStateAsUpdate(doc));
     }
-    this.compacting = false;
+    this.compacting = null;
   }
 
   private nextId(): string {

@@ -18,6 +18,8 @@ const HEADER = Buffer.from("syncline-js 1\n");
 const FRAME_HEAD = 12;
 /** The file is rewritten when it is twice the size of its records, plus this much. */
 const SLACK_BYTES = 256 * 1024;
+/** On closing, it is rewritten when it exceeds its records by a quarter, plus this much. */
+const CLOSING_SLACK_BYTES = 4096;
 
 /** Calls must not overlap. */
 export class LogFile {
@@ -51,8 +53,10 @@ export class LogFile {
     changes.forEach((change) => this.apply(change));
   }
 
-  close(): Promise<void> {
-    return this.handle.close();
+  async close(): Promise<void> {
+    // If this fails, the file only stays larger.
+    if (this.size > 1.25 * this.recordBytes + CLOSING_SLACK_BYTES) await this.rewrite().catch(() => {});
+    await this.handle.close();
   }
 
   private replay(bytes: Buffer): void {

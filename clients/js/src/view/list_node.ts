@@ -135,8 +135,11 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     }
     const shared = this.converted((at, conversion) => splices.map(({ index, items }) => convertElements(items, at, index, conversion)));
     const ids: Y.ID[][] = [];
+    const assigns = splices.length === 1 && removed.length === 1 && shared[0]!.length === 1;
     const change = (): void => {
       for (const value of removed) nodeOf(value)?.preserve();
+      const hot = assigns && this.tree.hot.replaceElement(this.ids[splices[0]!.index]!, shared[0]![0]);
+      if (hot) return void ids.push([hot]);
       const type = this.type!;
       splices.forEach(({ index, count }, n) => {
         // Inserting first anchors the new elements to the ones that they replace.
@@ -144,7 +147,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
         type.delete(index, count);
       });
     };
-    this.tree.write(this, change, () => {
+    this.tree[assigns ? "replace" : "write"](this, change, () => {
       for (const value of removed) this.release(value);
       splices.forEach((splice, n) => {
         spliceSilently(this.ids, splice.index, splice.count, ids[n]!);

@@ -30,7 +30,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     const old = this.type?.get(key);
     if (isText(old) && typeof value === "string") return this.tree.write(this, () => rewrite(old, value), () => this.store(key, value));
     const simple = this.type && isScalar(value) && (isScalar(old) || old === undefined || old === null);
-    if (simple && this.tree.writer.setScalar(this.type!, key, value)) this.store(key, value);
+    if (simple && this.tree.writer.writeQuietly(this.type!, () => this.tree.hot.set(this.type!, key, value))) this.store(key, value);
     else this.overwrite(key, value);
   }
 
@@ -83,9 +83,9 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     const old = this.target[key];
     const change = (): void => {
       nodeOf(old)?.preserve();
-      this.type!.set(key, shared);
+      this.tree.hot.set(this.type!, key, shared);
     };
-    this.tree.write(this, change, () => {
+    this.tree.replace(this, change, () => {
       this.release(old);
       this.store(key, this.tree.mirror(shared, this, value));
     });

@@ -3,6 +3,7 @@
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import { units } from "../difference.js";
+import { HotKeys } from "../hot_keys.js";
 import { isPlain } from "../json.js";
 import { itemAt } from "../updates.js";
 import { ListNode } from "./list_node.js";
@@ -14,8 +15,8 @@ import type { Container, ViewNode } from "./node.js";
 export interface Writer {
   /** Runs `change` in a transaction and, unless the access rules forbid it, `commit` in the same one. */
   write(change: () => void, commit: (transaction: Y.Transaction) => void): void;
-  /** The fast path for a scalar member. Returns false, without writing, if it does not apply. */
-  setScalar(map: Y.Map<unknown>, key: string, value: string | number | boolean): boolean;
+  /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
+  writeQuietly(type: Container, change: () => void): boolean;
 }
 
 /** Whether a view shows `value` as a string. */
@@ -33,6 +34,7 @@ const copies = new Map<ViewNode, ViewNode>();
 
 export class ViewTree {
   readonly root: ViewNode;
+  hot: HotKeys;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
   readonly preserved = new WeakMap<object, unknown>();
 
@@ -47,6 +49,7 @@ export class ViewTree {
     private doc: Y.Doc,
     readonly writer: Writer,
   ) {
+    this.hot = HotKeys.of(doc);
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
@@ -60,6 +63,13 @@ export class ViewTree {
       if (copies.size > 0) this.completeMoves();
       if (!alone) this.caughtUp = progressOf(transaction);
     });
+  }
+
+  /** As `write`, for a change that replaces one value of `node`. */
+  replace(node: ViewNode, change: () => void, commit: () => void): void {
+    if (!node.type || !this.writer.writeQuietly(node.type, change)) return this.write(node, change, commit);
+    commit();
+    if (copies.size > 0) this.completeMoves();
   }
 
   /** Brings in the changes of a transaction that has ended. */
@@ -93,6 +103,7 @@ export class ViewTree {
       bound.push(node);
     };
     this.doc = doc;
+    this.hot = HotKeys.of(doc);
     rebind(this.root, doc.getMap("data"));
     for (const node of bound.reverse()) if (node.type) node.refresh();
   }
@@ -166,10 +177,24 @@ interface Progress {
   changes: number;
 }
 
+/**
+ * The ranges of a delete set. Yjs looks a client up for each deletion, so counting the lookups shows
+ * progress without a pass over all clients, of which hot keys make thousands.
+ */
+class CountedRanges<V> extends Map<number, V> {
+  lookups = 0;
+
+  override get(client: number): V | undefined {
+    ++this.lookups;
+    return super.get(client);
+  }
+}
+
 function progressOf(transaction: Y.Transaction): Progress {
-  let changes = Y.getState(transaction.doc.store, transaction.doc.clientID);
-  for (const ranges of transaction.deleteSet.clients.values()) changes += ranges.length;
-  return { transaction, changes };
+  const { doc, deleteSet } = transaction;
+  const ranges = deleteSet.clients instanceof CountedRanges ? deleteSet.clients : new CountedRanges(deleteSet.clients);
+  deleteSet.clients = ranges;
+  return { transaction, changes: Y.getState(doc.store, doc.clientID) + HotKeys.of(doc).writes + ranges.lookups };
 }
 
 function bind(node: ViewNode, type: Container): void {

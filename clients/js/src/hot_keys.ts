@@ -1,0 +1,158 @@
+// Writes each hot key under a client ID of its own, so that its tombstones merge into one struct.
+// docs/internals/decisions/0040-javascript-hot-keys-and-compaction.md has the reasons.
+import { uint32 } from "lib0/random";
+import * as Y from "yjs";
+import { itemAt, structsSince } from "./updates.js";
+
+/** A key is hot after this many consecutive overwrites under the document's main client ID. */
+const OVERWRITES = 3;
+/** How many of a key's last items are searched for its client ID. */
+const SEARCH_ITEMS = 8;
+/** The most hot-key IDs of one document. Further keys are written under the main ID. */
+const IDS_MAX = 16_384;
+/** The fewest requests for an ID between two searches for unused ones. */
+const SWEEP_PAUSE_MIN = 16;
+
+const instances = new WeakMap<Y.Doc, HotKeys>();
+
+export class HotKeys {
+  /** Counts the items that were written under hot-key IDs. */
+  writes = 0;
+
+  private readonly ids = new Set<number>();
+  private next = uint32();
+  private unused: number[] = [];
+  private requestsSinceSweep = 0;
+
+  private constructor(private readonly doc: Y.Doc) {
+    overrideSet(doc.getMap("data"));
+    this.adoptMaps(new Map());
+  }
+
+  /** The first call for a document overrides `set` on its "data" map and on every map below it. */
+  static of(doc: Y.Doc): HotKeys {
+    let hot = instances.get(doc);
+    if (!hot) instances.set(doc, (hot = new HotKeys(doc)));
+    return hot;
+  }
+
+  /** Whether this document writes under `client`. */
+  owns(client: number): boolean {
+    return client === this.doc.clientID || this.ids.has(client);
+  }
+
+  /** Overrides `set` on the maps below "data" that the document has beyond `clocks`. */
+  adoptMaps(clocks: Map<number, number>): void {
+    const data = this.doc.getMap("data");
+    structsSince(this.doc, clocks, (structs, first) => {
+      for (let at = first; at < structs.length; ++at) {
+        const item = structs[at];
+        if (!(item instanceof Y.Item) || !(item.content instanceof Y.ContentType)) continue;
+        if (item.content.type instanceof Y.Map && Y.isParentOf(data, item)) overrideSet(item.content.type);
+      }
+    });
+  }
+
+  /** As `Y.Map.set`, for a map of this document. */
+  set(map: Y.Map<unknown>, key: string, value: unknown): void {
+    const transaction = this.doc._transaction;
+    if (!transaction) return this.doc.transact(() => this.set(map, key, value));
+    const last = map._map.get(key);
+    const client = last ? this.clientAfter(last) : null;
+    const content = client === null ? null : contentOf(value);
+    if (content) this.append(transaction, last!, client!, content);
+    else Y.Map.prototype.set.call(map, key, value);
+  }
+
+  /**
+   * Replaces the list element `id` if it is hot, and returns the new element's ID. Otherwise returns
+   * null without writing. Needs an open transaction.
+   */
+  replaceElement(id: Y.ID, value: unknown): Y.ID | null {
+    const old = itemAt(this.doc, id);
+    const client = old?.length === 1 ? this.clientAfter(old) : null;
+    const content = client === null ? null : contentOf(value);
+    if (!content) return null;
+    // No index changes, so the list's search markers stay valid.
+    const item = this.append(this.doc._transaction!, old!, client!, content);
+    old!.delete(this.doc._transaction!);
+    return Y.createID(item.id.client, item.id.clock);
+  }
+
+  /** The content of a nested type goes under the main ID, where it becomes one GC run when it is replaced. */
+  private append(transaction: Y.Transaction, left: Y.Item, client: number, content: Y.Item["content"]): Y.Item {
+    const { right, parent, parentSub } = left;
+    const id = Y.createID(client, Y.getState(this.doc.store, client));
+    const item = new Y.Item(id, left, left.lastId, right, right?.id ?? null, parent, parentSub, content);
+    ++this.writes;
+    item.integrate(transaction, 0);
+    return item;
+  }
+
+  /** The hot-key ID for the item that overwrites `last`, or null for the main ID. */
+  private clientAfter(last: Y.Item): number | null {
+    let item: Y.Item | null = last;
+    for (let count = 0; item && count < SEARCH_ITEMS; ++count, item = overwrittenBy(item)) {
+      if (this.ids.has(item.id.client) && this.lastStruct(item.id.client) === item) return item.id.client;
+    }
+    // Consecutive writes of one key merge by themselves.
+    if (this.lastStruct(this.doc.clientID) === last) return null;
+    item = last;
+    for (let count = 0; count < OVERWRITES; ++count) {
+      if (item.id.client !== this.doc.clientID) return null;
+      item = overwrittenBy(item);
+      if (!item) return null;
+    }
+    return this.allocate();
+  }
+
+  private allocate(): number | null {
+    const { doc, ids } = this;
+    if (++this.requestsSinceSweep >= Math.max(SWEEP_PAUSE_MIN, ids.size / 4) && this.unused.length === 0) {
+      this.requestsSinceSweep = 0;
+      // An ID ends in a GC struct if its map was deleted, and has no struct if its write was rolled back.
+      this.unused = [...ids].filter((id) => !(this.lastStruct(id) instanceof Y.Item));
+    }
+    if (this.unused.length > 0) return this.unused.pop()!;
+    if (ids.size >= IDS_MAX) return null;
+    // Two runs of consecutive IDs are far less likely to overlap than as many random IDs.
+    while (doc.store.clients.has(this.next) || this.owns(this.next)) this.next = uint32();
+    const id = this.next;
+    this.next = (id + 1) >>> 0;
+    ids.add(id);
+    return id;
+  }
+
+  private lastStruct(client: number): Y.Item | Y.GC | undefined {
+    const structs = this.doc.store.clients.get(client);
+    return structs?.[structs.length - 1];
+  }
+}
+
+/** The item whose place `item` took: the key's previous value, or a deleted left neighbour in a list. */
+function overwrittenBy({ left }: Y.Item): Y.Item | null {
+  return left?.deleted ? left : null;
+}
+
+/** Returns null for the values that are left to Yjs: subdocuments, dates and those that it rejects. */
+function contentOf(value: unknown): Y.Item["content"] | null {
+  if (typeof value === "function" || typeof value === "symbol") return null;
+  if (typeof value !== "object" || value === null || value.constructor === Object || value.constructor === Array) return new Y.ContentAny([value]);
+  if (value.constructor === Uint8Array) return new Y.ContentBinary(value);
+  return value instanceof Y.AbstractType ? new Y.ContentType(value) : null;
+}
+
+const SET: PropertyDescriptor = {
+  configurable: true,
+  writable: true,
+  value: function set(this: Y.Map<unknown>, key: string, value: unknown): unknown {
+    const hot = this.doc && instances.get(this.doc);
+    if (hot) hot.set(this, key, value);
+    else Y.Map.prototype.set.call(this, key, value);
+    return value;
+  },
+};
+
+function overrideSet(map: Y.Map<unknown>): void {
+  if (!Object.hasOwn(map, "set")) Object.defineProperty(map, "set", SET);
+}

@@ -1,0 +1,37 @@
+// A JavaScript client whose network a test switches on and off.
+import { Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
+import { within } from "./support.mjs";
+
+/** A socket that fails to connect. */
+export class NoNetwork {
+  constructor() {
+    setTimeout(() => this.onclose?.({ code: 1006 }));
+  }
+  close() {}
+}
+
+/** Starts a syncer that has no network until its `goOnline()` is called. `socket` is its last connection. */
+export function offlineSyncer(hub, name, storage) {
+  let online = false;
+  function Socket(...all) {
+    return online ? (syncer.socket = new WebSocket(...all)) : new NoNetwork();
+  }
+  const syncer = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage });
+  const reach = async (state) => {
+    while (syncer.state !== state) await within(syncer.once("state"), `state "${state}"`);
+  };
+  syncer.goOnline = async () => {
+    online = true;
+    await reach("disconnected");
+    syncer.reconnect();
+    await within(syncer.flush(), "the upload");
+  };
+  syncer.goOffline = async () => {
+    online = false;
+    await reach("connected");
+    syncer.socket.terminate();
+    await reach("disconnected");
+  };
+  return syncer;
+}
