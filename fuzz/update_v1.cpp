@@ -55,7 +55,7 @@ ID make_id(Choices& choices, ID self) {
   return id;
 }
 
-Content make_content(Choices& choices, StructKind kind, std::uint64_t& length) {
+Content make_content(Choices& choices, StructKind kind, std::uint64_t& length, TypeKind& type) {
   Content content;
   length = 1;
   const auto json = [&] { return std::string(kJsons[choices.below(4)]); };
@@ -87,8 +87,8 @@ Content make_content(Choices& choices, StructKind kind, std::uint64_t& length) {
       content.json.push_back(json());
       break;
     case StructKind::kType:
-      content.type = static_cast<TypeKind>(choices.below(7));
-      if (content.type == TypeKind::kXmlElement || content.type == TypeKind::kXmlHook) {
+      type = static_cast<TypeKind>(choices.below(7));
+      if (type == TypeKind::kXmlElement || type == TypeKind::kXmlHook) {
         content.text = "p";
       }
       break;
@@ -119,7 +119,7 @@ Update make_update(Choices& choices) {
       Struct item;
       item.id = id;
       item.kind = kKinds[choices.below(13)];
-      item.content = make_content(choices, item.kind, item.length);
+      item.set_content(make_content(choices, item.kind, item.length, item.type));
       if (item.is_item()) {
         const unsigned form = choices.below(8);
         if ((form & 1) != 0) item.origin = make_id(choices, id);
@@ -127,11 +127,11 @@ Update make_update(Choices& choices) {
         item.has_key = (form & 4) != 0;
         if ((form & 3) == 0) {
           if (choices.below(2) == 0) {
-            item.parent = std::string(kRoots[choices.below(5)]);
+            item.set_root(kRoots[choices.below(5)]);
           } else {
-            item.parent = make_id(choices, id);
+            item.holder = make_id(choices, id);
           }
-          if (item.has_key) item.key = kKeys[choices.below(2)];
+          if (item.has_key) item.set_key(kKeys[choices.below(2)]);
         }
       }
       id.clock += item.length;

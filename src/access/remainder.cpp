@@ -151,7 +151,7 @@ class Sieve {
     const auto place = added.from - update_.structs.at(client).data();
     crdt::Struct& item = out.update.structs.at(client)[static_cast<std::size_t>(place)];
     if (fates_[index] == Fate::kDeleted) {
-      item.content = {};
+      item.set_text({});
       item.kind = StructKind::kDeleted;
       return;
     }

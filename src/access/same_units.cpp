@@ -25,6 +25,7 @@ std::optional<std::string> another_author(const Authors& authors, crdt::ID from,
 /// Some units of a struct, from its unit `at` on.
 struct Slice {
   const Struct& of;
+  const crdt::Content& content;
   std::uint64_t at;
 
   std::optional<crdt::ID> origin() const {
@@ -43,12 +44,13 @@ bool same_range(const Range& a, std::uint64_t from_a, const Range& b, std::uint6
 bool same(const Slice& a, const Slice& b, std::uint64_t count) {
   if (!a.of.is_item() || !b.of.is_item()) return true;
   if (a.origin() != b.origin() || a.of.right_origin != b.of.right_origin) return false;
-  if (!a.origin() && !a.of.right_origin && (a.of.parent != b.of.parent || a.of.key != b.of.key))
+  if (!a.origin() && !a.of.right_origin &&
+      (a.of.holder != b.of.holder || a.of.root() != b.of.root() || a.of.key() != b.of.key()))
     return false;
   if (a.of.kind == StructKind::kDeleted || b.of.kind == StructKind::kDeleted) return true;
   if (a.of.kind != b.of.kind) return false;
-  const crdt::Content& left = a.of.content;
-  const crdt::Content& right = b.of.content;
+  const crdt::Content& left = a.content;
+  const crdt::Content& right = b.content;
   if (a.of.kind == StructKind::kString)
     return same_range(encoding::to_utf16(left.text), a.at, encoding::to_utf16(right.text), b.at,
                       count);
@@ -56,7 +58,7 @@ bool same(const Slice& a, const Slice& b, std::uint64_t count) {
     return same_range(left.values, a.at, right.values, b.at, count);
   if (a.of.kind == StructKind::kJson) return same_range(left.json, a.at, right.json, b.at, count);
   return left.text == right.text && left.json == right.json && left.bytes == right.bytes &&
-         left.type == right.type && left.values == right.values;
+         a.of.type == b.of.type && left.values == right.values;
 }
 
 }  // namespace
@@ -78,12 +80,15 @@ Clock same_until(const crdt::Doc& doc, const std::vector<Struct>& structs, Clock
   const std::vector<Struct> here = crdt::structs_of(doc, from, end);
   auto mine = structs.begin();
   auto theirs = here.begin();
+  crdt::Content my_content = mine->content();
+  crdt::Content their_content = theirs->content();
   for (Clock clock = from.clock; clock < end;) {
-    while (mine->id.clock + mine->length <= clock) ++mine;
-    while (theirs->id.clock + theirs->length <= clock) ++theirs;
+    while (mine->id.clock + mine->length <= clock) my_content = (++mine)->content();
+    while (theirs->id.clock + theirs->length <= clock) their_content = (++theirs)->content();
     const Clock next =
         std::min({mine->id.clock + mine->length, theirs->id.clock + theirs->length, end});
-    if (!same({*mine, clock - mine->id.clock}, {*theirs, clock - theirs->id.clock}, next - clock))
+    if (!same({*mine, my_content, clock - mine->id.clock},
+              {*theirs, their_content, clock - theirs->id.clock}, next - clock))
       return clock;
     clock = next;
   }

@@ -133,16 +133,16 @@ class Tracer {
 
   Where stated(const crdt::Struct& from, NewStruct& added) const {
     Where where;
-    if (const auto* root = std::get_if<std::string>(&from.parent)) {
+    if (const auto root = from.root()) {
       where.type = crdt::root_at(doc_, *root);
       where.new_root = doc_.find_root(*root) == nullptr;
-    } else if (const auto* holder = std::get_if<ID>(&from.parent)) {
+    } else if (const auto holder = from.holder) {
       added.needs.push_back(*holder);
       where.type.holder = *holder;
       if (const auto fresh = find_fresh(*holder)) {
         const NewStruct& held = out_.structs[*fresh];
         if (held.gc || held.from->kind != StructKind::kType) return {};
-        where.type.kind = held.from->content.type;
+        where.type.kind = held.from->type;
         where.fresh_holder = *fresh;
       } else {
         const auto known = crdt::unit_at(doc_, *holder);
@@ -153,7 +153,7 @@ class Tracer {
       return {};
     }
     where.gc = false;
-    if (from.key) where.key = *from.key;
+    where.key = from.key();
     return where;
   }
 

@@ -49,6 +49,7 @@ syncline_layer(crdt SOURCES
   tree_texts.cpp
   memory_estimate.cpp
   pending_structs.cpp
+  struct.cpp
   LINK lz4 zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

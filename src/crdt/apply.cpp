@@ -14,7 +14,7 @@ namespace syncline::crdt {
 
 namespace {
 
-using StructsByClient = std::map<ClientId, std::vector<Struct>, std::greater<>>;
+using StructsByClient = ClientMap<std::vector<Struct>>;
 
 StructsByClient by_client(std::vector<Struct> structs) {
   StructsByClient result;
@@ -36,7 +36,7 @@ class Rehearsal {
 
  private:
   const StructStore& store_;
-  std::map<ClientId, Clock> clocks_;
+  ClientMap<Clock> clocks_;
 };
 
 /// Integrating cannot be taken back, so whether there is memory for it is found out before: about
@@ -108,8 +108,8 @@ Result<Applied> Engine::apply(ByteView bytes, UpdateFormat format, Origin&& orig
                           [&](RunningTransaction& transaction) { loader.link(transaction); });
     }
   }
-  SYNCLINE_TRY_ASSIGN(update, wire::read_update(bytes, format, bounds));
-  return apply(wire::by_client(std::move(update)), std::move(origin), relay);
+  SYNCLINE_TRY_ASSIGN(update, wire::read_by_client(bytes, format, bounds));
+  return apply(std::move(update), std::move(origin), relay);
 }
 
 std::size_t Engine::bytes() const {
@@ -120,7 +120,7 @@ void Engine::read_update(RunningTransaction& transaction, Update update) {
   // Naming a root makes it, even if the struct that names it must wait.
   for (const auto& [client_id, structs] : update.structs) {
     for (const Struct& item : structs) {
-      if (const auto* name = std::get_if<std::string>(&item.parent)) root(*name);
+      if (const auto name = item.root()) root(*name);
     }
   }
   PendingStructs waiting = integrate_structs(transaction, update);
@@ -144,9 +144,16 @@ void Engine::read_update(RunningTransaction& transaction, Update update) {
 class Engine::Integration {
  public:
   Integration(Engine& engine, RunningTransaction& transaction)
-      : engine_(engine), transaction_(transaction), conflicts_(engine.conflicts) {}
+      : engine_(engine),
+        transaction_(transaction),
+        conflicts_(engine.conflicts),
+        // Only the outermost transaction has `applied`, so no other body can add an observer.
+        in_place_(transaction.applied != nullptr && engine.options.gc &&
+                  engine.callbacks == nullptr && engine.undo_managers == 0 &&
+                  !engine.deep_observed()) {}
   Clock state(ClientId id) const { return engine_.store.state(id); }
   void apply(Struct& item, std::uint64_t offset) {
+    if (in_place_ && offset == 0 && engine_.overwrite_remotely(transaction_, item)) return;
     engine_.integrate_struct(transaction_, item, offset);
   }
 
@@ -154,6 +161,8 @@ class Engine::Integration {
   Engine& engine_;
   RunningTransaction& transaction_;
   Conflicts conflicts_;
+  /// Whether a replaced value may be collected at once, instead of after the observers.
+  const bool in_place_;
 };
 
 Engine::PendingStructs Engine::integrate_structs(RunningTransaction& transaction, Update& update) {
@@ -190,8 +199,8 @@ void Engine::add_pending(PendingStructs waiting) {
 }
 
 Engine::Resolved Engine::resolve(RunningTransaction& transaction, const Struct& item) {
-  if (!item.origin && !item.right_origin) return place_below(item.parent, item.key);
-  const auto holder_of = [&](const std::optional<ID>& id) {
+  if (!item.origin && !item.right_origin) return place_below(item);
+  const auto holder_of = [&](const OptionalId& id) {
     return id ? store.find(store.intern(id->client), id->clock) : kNone;
   };
   const Ref left = holder_of(item.origin);
@@ -226,18 +235,56 @@ Engine::Resolved Engine::place_between(RunningTransaction& transaction, Ref left
   return result;
 }
 
-Engine::Resolved Engine::place_below(const Struct::Parent& parent,
-                                     const std::optional<std::string>& key) {
+Engine::Resolved Engine::place_below(const Struct& item) {
   Resolved result;
-  if (const auto* name = std::get_if<std::string>(&parent)) {
-    result.parent = root(*name).index;
-  } else if (const auto* id = std::get_if<ID>(&parent)) {
-    // A parent that was collected, or never was a type, has no place for the item.
-    const Item& holder = store[store.find(store.intern(id->client), id->clock)];
-    if (holder.kind == StructKind::kType) result.parent = static_cast<TypeIndex>(holder.content());
+  const StructBytes names = item.payload.parts();
+  if (item.holder) {
+    result.parent = type_held_by(store.find(store.intern(item.holder->client), item.holder->clock));
+  } else if (names.root) {
+    result.parent = root(*names.root).index;
   }
-  if (result.parent != kNone && key) result.key = intern_key(*key);
+  if (result.parent != kNone && names.key) result.key = intern_key(*names.key);
   return result;
+}
+
+bool Engine::unobserved_upwards(const TypeState& of) const {
+  // Deeper types take the general path, so that the cost of a struct does not grow with depth.
+  constexpr int kDepthMax = 16;
+  const TypeState* at = &of;
+  for (int depth = 0; depth < kDepthMax && at->observers.empty(); ++depth) {
+    if (at->parent_type == kNone) return at->is_root();
+    at = &type(at->parent_type);
+  }
+  return false;
+}
+
+bool Engine::overwrite_remotely(RunningTransaction& transaction, const Struct& from) {
+  if (from.kind != StructKind::kAny || from.length != 1 || from.right_origin ||
+      from.origin != ID{from.id.client, from.id.clock - 1}) {
+    return false;
+  }
+  Client& owner = store.client(store.intern(from.id.client));
+  Item& now = store[owner.structs.back()];
+  if (now.kind != StructKind::kAny || now.length() != 1 || now.key() == kNone || now.deleted ||
+      now.keep || now.redone || now.left == kNone || now.right != kNone ||
+      now.right_origin() != kNowhere || now.content() + 1 != owner.values.size()) {
+    return false;
+  }
+  Item& tombstone = store[now.left];
+  if (tombstone.kind != StructKind::kDeleted || tombstone.keep || tombstone.redone ||
+      !now.continues(tombstone) || conflicts->has_indexes() || type(now.parent).is_text() ||
+      !unobserved_upwards(type(now.parent))) {
+    return false;
+  }
+  transaction.touch(now.client(), owner.end);
+  transaction.add_deleted(now.client(), now.clock(), 1);
+  owner.structs.moved(now.clock(), owner.end);
+  tombstone.set_length(tombstone.length() + 1);
+  now.set_origin(now.first());
+  now.set_clock(owner.end++);
+  owner.values.pop_back();
+  owner.values.append_encoded(view_of(from.text()), 1);
+  return true;
 }
 
 void Engine::integrate_struct(RunningTransaction& transaction, Struct& from, std::uint64_t offset) {
@@ -276,10 +323,9 @@ void Engine::integrate_struct(RunningTransaction& transaction, Struct& from, std
   if (from.right_origin) {
     item.set_right_origin({store.intern(from.right_origin->client), from.right_origin->clock});
   }
-  if (from.kind == StructKind::kType) {
-    item.set_content(make_type(from.content.type, std::move(from.content.text)).index);
-  }
-  store.set_content(item, from.kind, from.length, std::move(from.content));
+  if (from.kind == StructKind::kType)
+    item.set_content(make_type(from.type, std::string(from.text())).index);
+  store.set_content(item, from.view());
   integrate(transaction, ref);
 }
 
@@ -315,27 +361,30 @@ void Engine::delete_range(RunningTransaction& transaction, ClientIndex owner, Cl
 }
 
 bool Engine::follows(const Update& update) const {
-  if (update.structs.size() > 1) return false;
-  const auto is_here = [&](ClientId own, const ID* id) {
-    return id == nullptr || id->client == own || id->clock < store.state(id->client);
+  const auto is_here = [&](ClientId own, const OptionalId& id) {
+    return !id || id->client == own || id->clock < store.state(id->client);
   };
-  ID end;
   for (const auto& [own, structs] : update.structs) {
-    end = {own, store.state(own)};
+    Clock end = store.state(own);
     for (const Struct& item : structs) {
-      if (item.id.clock != end.clock || item.kind == StructKind::kSkip ||
-          !is_here(own, item.origin ? &*item.origin : nullptr) ||
-          !is_here(own, item.right_origin ? &*item.right_origin : nullptr) ||
-          !is_here(own, std::get_if<ID>(&item.parent))) {
+      if (item.id.clock != end || item.kind == StructKind::kSkip || !is_here(own, item.origin) ||
+          !is_here(own, item.right_origin) || !is_here(own, item.holder)) {
         return false;
       }
-      end.clock += item.length;
+      end += item.length;
     }
   }
-  return std::ranges::all_of(update.deletes.ranges(), [&](const auto& of) {
-    const Clock known = std::max(store.state(of.first), of.first == end.client ? end.clock : 0);
-    return of.second.empty() || of.second.back().end() <= known;
-  });
+  // Both are sorted by descending client.
+  auto added = update.structs.begin();
+  for (const auto& [own, ranges] : update.deletes.ranges()) {
+    while (added != update.structs.end() && added->first > own) ++added;
+    const bool adds =
+        added != update.structs.end() && added->first == own && !added->second.empty();
+    const Clock known =
+        adds ? added->second.back().id.clock + added->second.back().length : store.state(own);
+    if (!ranges.empty() && ranges.back().end() > known) return false;
+  }
+  return true;
 }
 
 StateVector Engine::unmet(const Update& update) const {

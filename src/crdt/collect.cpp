@@ -32,6 +32,10 @@ void Engine::collect(RunningTransaction& transaction) {
 }
 
 void Engine::collect_item(Ref top) {
+  if (Item& item = store[top]; item.kind != StructKind::kType) {
+    if (item.kind != StructKind::kDeleted) store.drop_content(item, StructKind::kDeleted);
+    return;
+  }
   // Types nest as deep as an update says, hence a stack.
   std::vector<std::pair<Ref, bool>> waiting{{top, false}};
   while (!waiting.empty()) {
@@ -57,7 +61,7 @@ void Engine::collect_item(Ref top) {
       gone_types_.make().collected.push_back(gone.index);
     }
     if (!parent_collected) {
-      if (item.kind != StructKind::kDeleted) store.drop_content(item, StructKind::kDeleted);
+      store.drop_content(item, StructKind::kDeleted);
       continue;
     }
     store.drop_content(item, StructKind::kGC);

@@ -100,6 +100,36 @@ void StructStore::set_content(Item& item, StructKind kind, std::uint64_t length,
   }
 }
 
+void StructStore::set_content(Item& item, const StructView& from) {
+  const std::string_view packed = from.bytes.content;
+  switch (from.kind) {
+    case StructKind::kString:
+      return set_string(item, packed);
+    case StructKind::kAny: {
+      encoding::PackedValues& values = clients_[item.client()].values;
+      item.set_content(values.size());
+      values.append_encoded(view_of(packed), from.length);
+      break;
+    }
+    case StructKind::kJson:
+    case StructKind::kBinary:
+    case StructKind::kEmbed:
+    case StructKind::kFormat:
+    case StructKind::kDoc:
+      return set_content(
+          item, from.kind, from.length,
+          from.unpacked != nullptr ? std::move(*from.unpacked) : unpack_content(from.kind, packed));
+    case StructKind::kGC:
+    case StructKind::kDeleted:
+    case StructKind::kType:
+    case StructKind::kSkip:
+      break;
+  }
+  item.kind = from.kind;
+  item.set_length(from.length);
+  item.countable = from.is_item() && countable(from.kind);
+}
+
 void StructStore::set_json(Item& item, StructKind kind, std::string key,
                            std::shared_ptr<const Value> value) {
   static const auto null = std::make_shared<const Value>();

@@ -111,6 +111,8 @@ Result<Applied> Doc::apply_update_v2(ByteView bytes, Origin origin, Relay relay)
 StateVector Doc::unmet(const Update& update) const { return engine_->unmet(update); }
 
 Bytes Doc::encode_state_as_update_v1(const StateVector& since) const {
+  if (const Engine& engine = engine_.as_it_is(); engine.asleep && since.empty())
+    return engine.encode_asleep_v1();
   return engine_->encode_state(since, UpdateFormat::kV1);
 }
 

@@ -14,6 +14,17 @@
 
 namespace syncline::crdt {
 
+namespace {
+
+template <typename Entry>
+void sort_by_descending_client(std::vector<std::pair<ClientId, Entry>>& entries) {
+  const auto before = [](const auto& a, const auto& b) { return a.first > b.first; };
+  if (!std::is_sorted(entries.begin(), entries.end(), before))
+    std::sort(entries.begin(), entries.end(), before);
+}
+
+}  // namespace
+
 template <typename Encoder>
 void Engine::write_content(Encoder& out, const Item& item, std::uint64_t offset) const {
   switch (item.kind) {
@@ -47,7 +58,7 @@ void Engine::write_content(Encoder& out, const Item& item, std::uint64_t offset)
     case StructKind::kEmbed:
     case StructKind::kFormat:
     case StructKind::kDoc:
-      wire::write_content(out, item.kind, store.box(item), item.length(), offset);
+      wire::write_boxed(out, item.kind, store.box(item));
       return;
     case StructKind::kDeleted:
       return out.length(item.length() - offset);
@@ -159,7 +170,7 @@ DeleteSet Engine::delete_set() const {
     for (std::size_t i = 0; i < ranges.size(); ++i) {
       ranges[i] = {edges[2 * i], edges[2 * i + 1] - edges[2 * i]};
     }
-    result.emplace_hint(result.end(), id, std::move(ranges));
+    result[id] = std::move(ranges);
   }
   return DeleteSet::of_sorted(std::move(result));
 }
@@ -233,14 +244,34 @@ Update Engine::extract(const Snapshot& snapshot) {
     }
   });
   out.deletes(snapshot.deletes.ranges());
-  auto flat = wire::read_update(out.finish(), UpdateFormat::kV2, wire::Bounds::kOwn);
-  SYNCLINE_CHECK(flat.ok(), "what the engine writes can be read");
-  return wire::by_client(std::move(*flat));
+  auto update = wire::read_by_client(out.finish(), UpdateFormat::kV2, wire::Bounds::kOwn);
+  SYNCLINE_CHECK(update.ok(), "what the engine writes can be read");
+  return *std::move(update);
 }
 
 Bytes Engine::encode_state(const StateVector& since, UpdateFormat format) const {
   if (format == UpdateFormat::kV2) return encode_state_in<wire::UpdateEncoderV2>(since);
   return encode_state_in<wire::UpdateEncoderV1>(since);
+}
+
+template <typename Encoder>
+void Engine::write_deleted(Encoder& out, const RunningTransaction& transaction) const {
+  using Ranges = std::span<const RunningTransaction::Deleted>;
+  std::vector<std::pair<ClientId, Ranges>> clients;
+  for (Ranges left = transaction.deleted_ranges(); !left.empty();) {
+    std::size_t count = 1;
+    while (count < left.size() && left[count].client == left[0].client) ++count;
+    clients.emplace_back(store.client_id(left[0].client), left.first(count));
+    left = left.subspan(count);
+  }
+  sort_by_descending_client(clients);
+  out.rest().var_uint(clients.size());
+  for (const auto& [id, ranges] : clients) {
+    out.rest().var_uint(id);
+    out.rest().var_uint(ranges.size());
+    Clock end = 0;
+    for (const auto& range : ranges) out.deleted({range.clock, range.length}, end);
+  }
 }
 
 template <typename Encoder>
@@ -257,19 +288,15 @@ Bytes Engine::encode_transaction_in(const RunningTransaction& transaction) const
   } else {
     // By descending client id.
     std::vector<std::pair<ClientId, RunningTransaction::Touched>> touched;
+    touched.reserve(clients.size());
     for (const auto& it : clients) {
-      if (advanced(it)) touched.emplace_back(store.client(it.client).id, it);
+      if (advanced(it)) touched.emplace_back(store.client_id(it.client), it);
     }
-    std::sort(touched.begin(), touched.end(),
-              [](const auto& a, const auto& b) { return a.first > b.first; });
+    sort_by_descending_client(touched);
     out.rest().var_uint(touched.size());
     for (const auto& [id, it] : touched) write_client(out, it.client, it.before);
   }
-  if (transaction.deleted_ranges().empty()) {
-    out.deletes({});
-  } else {
-    out.deletes(transaction.deletes().ranges());
-  }
+  write_deleted(out, transaction);
   return out.finish();
 }
 

@@ -244,6 +244,8 @@ class Engine {
 
   // sleep.cpp
   Bytes encode_stored() const;
+  /// The whole state in format 1, converted from the stored form. REQUIRES: asleep.
+  Bytes encode_asleep_v1() const;
   Result<void> load_stored(ByteView bytes);
   /// What the document was loaded from, for as long as it sleeps: only its texts and its state
   /// vector are known, and nothing but roots is in the engine. Whoever comes in by one of the doors
@@ -464,7 +466,7 @@ class Engine {
                             wire::Bounds bounds);
   /// One that cannot be made in place.
   void read_keystroke_by_struct(RunningTransaction& transaction, ByteView bytes);
-  /// Whether an update goes on where one client stands, and needs nothing that is not here, as
+  /// Whether an update goes on where its clients stand, and needs nothing that is not here, as
   /// nearly all do: that takes no Schedule to find out.
   bool follows(const Update& update) const;
   void read_update(RunningTransaction& transaction, Update update);
@@ -483,7 +485,17 @@ class Engine {
   Resolved place_between(RunningTransaction& transaction, Ref left, Clock origin, Ref right,
                          Clock right_origin);
   /// Alone in its list, or the first of its key.
-  Resolved place_below(const Struct::Parent& parent, const std::optional<std::string>& key);
+  Resolved place_below(const Struct& item);
+  /// The type that a struct holds; kNone if it was collected or never held one.
+  TypeIndex type_held_by(Ref holder) const {
+    const Item& item = store[holder];
+    return item.kind == StructKind::kType ? static_cast<TypeIndex>(item.content()) : kNone;
+  }
+  /// Integrates a value that replaces its own client's last one, by editing that item in place as
+  /// overwrite() does. False: the struct is of another shape, and nothing was done.
+  bool overwrite_remotely(RunningTransaction& transaction, const Struct& from);
+  /// Whether no observer of the type, or of one around it, can ask what it held before.
+  bool unobserved_upwards(const TypeState& of) const;
   /// Deletes what is here; returns the rest.
   DeleteSet apply_deletes(RunningTransaction& transaction, const DeleteSet& deletes);
   void delete_range(RunningTransaction& transaction, ClientIndex client, Clock clock, Clock end);
@@ -497,6 +509,8 @@ class Engine {
   Bytes encode_state_in(const StateVector& since) const;
   template <typename Encoder>
   Bytes encode_transaction_in(const RunningTransaction& transaction) const;
+  template <typename Encoder>
+  void write_deleted(Encoder& out, const RunningTransaction& transaction) const;
   template <typename Encoder>
   bool write_run(Encoder& out, const Item& item, std::string_view arena) const;
   template <typename Encoder>

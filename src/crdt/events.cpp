@@ -96,14 +96,24 @@ void Engine::call_observers(RunningTransaction& transaction) {
   for (auto& [index, slots] : deep) {
     TypeState& observed = type(index);
     std::vector<Event> events;
+    events.reserve(slots.size());
     for (const std::size_t slot : slots) {
       TypeState& target = type(changes[slot].type);
       if (is_deleted(target)) continue;
-      events.push_back(event(slot));
+      // The last deep observer can have the event itself.
+      event(slot);
+      if (index == deep.back().first) {
+        events.push_back(*std::move(made[slot]));
+      } else {
+        events.push_back(*made[slot]);
+      }
       events.back().path = path_of(target, &observed);
     }
-    std::stable_sort(events.begin(), events.end(),
-                     [](const Event& a, const Event& b) { return a.path.size() < b.path.size(); });
+    const auto higher = [](const Event& a, const Event& b) {
+      return a.path.size() < b.path.size();
+    };
+    if (!std::is_sorted(events.begin(), events.end(), higher))
+      std::stable_sort(events.begin(), events.end(), higher);
     // Gone where a callback ended the last one and somebody began to observe since.
     const auto observers = deep_observers_->find(index);
     if (observers == deep_observers_->end()) continue;

@@ -30,8 +30,6 @@ Clock StateVector::get(ClientId client) const {
   return found == clocks_.end() ? 0 : found->second;
 }
 
-void StateVector::set(ClientId client, Clock clock) { clocks_[client] = clock; }
-
 void StateVector::merge(const StateVector& other) {
   for (const auto& [client, clock] : other.clocks_) {
     Clock& mine = clocks_[client];
@@ -116,7 +114,8 @@ void IdSet::add(const IdSet& other) {
 IdSet IdSet::of(ByClient unsorted) {
   IdSet result;
   for (auto& [client, ranges] : unsorted) {
-    std::sort(ranges.begin(), ranges.end(), by_clock);
+    if (!std::is_sorted(ranges.begin(), ranges.end(), by_clock))
+      std::sort(ranges.begin(), ranges.end(), by_clock);
     std::size_t joined = 0;
     for (const Range& range : ranges) {
       if (range.length == 0) continue;
@@ -129,7 +128,7 @@ IdSet IdSet::of(ByClient unsorted) {
     }
     ranges.resize(joined);
   }
-  std::erase_if(unsorted, [](const auto& of) { return of.second.empty(); });
+  unsorted.erase_if([](const auto& of) { return of.second.empty(); });
   result.ranges_ = std::move(unsorted);
   return result;
 }

@@ -9,12 +9,11 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "crdt/client_map.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::crdt {
 
-/// A client id: drawn at random for each load of a document, below 2^53.
-using ClientId = std::uint64_t;
 /// Counts a client's units from 0, without gaps. Below 2^53.
 using Clock = std::uint64_t;
 
@@ -40,7 +39,8 @@ class StateVector {
  public:
   /// 0 for a client never heard of.
   Clock get(ClientId client) const;
-  void set(ClientId client, Clock clock);
+  /// Fastest in descending order of clients.
+  void set(ClientId client, Clock clock) { clocks_[client] = clock; }
   /// Keeps the larger clock of each client.
   void merge(const StateVector& other);
   /// Whether every clock here is at least that of `other`.
@@ -48,7 +48,7 @@ class StateVector {
   bool empty() const { return clocks_.empty(); }
   std::size_t size() const { return clocks_.size(); }
   /// Descending by client, as Yjs writes it.
-  const std::map<ClientId, Clock, std::greater<>>& clocks() const { return clocks_; }
+  const ClientMap<Clock>& clocks() const { return clocks_; }
 
   Bytes encode() const;
   /// Accepts any order. kMalformed otherwise.
@@ -59,7 +59,7 @@ class StateVector {
   friend bool operator==(const StateVector&, const StateVector&) = default;
 
  private:
-  std::map<ClientId, Clock, std::greater<>> clocks_;
+  ClientMap<Clock> clocks_;
 };
 
 /// A set of units, kept as sorted disjoint ranges per client: Yjs's DeleteSet, also used for
@@ -73,7 +73,7 @@ class IdSet {
     friend bool operator==(const Range&, const Range&) = default;
   };
 
-  using ByClient = std::map<ClientId, std::vector<Range>, std::greater<>>;
+  using ByClient = ClientMap<std::vector<Range>>;
 
   /// The set of ranges in any order, overlapping or not.
   static IdSet of(ByClient unsorted);

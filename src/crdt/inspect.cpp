@@ -12,7 +12,7 @@ namespace {
 /// The functions here change nothing; the engine's doors are for those who may.
 Engine& inside(const Doc& doc) { return engine_of(const_cast<Doc&>(doc)); }
 
-TypeView view_of(const TypeState& type) {
+TypeView describe(const TypeState& type) {
   TypeView view;
   view.kind = type.type_kind;
   if (type.is_root()) {
@@ -23,7 +23,7 @@ TypeView view_of(const TypeState& type) {
   return view;
 }
 
-UnitView view_of(Engine& engine, Ref ref) {
+UnitView describe(Engine& engine, Ref ref) {
   const Item& item = engine.store[ref];
   UnitView view;
   view.id = engine.store.id_of(item);
@@ -32,7 +32,7 @@ UnitView view_of(Engine& engine, Ref ref) {
   view.deleted = item.deleted;
   if (item.is_gc()) return view;
   if (item.key() != kNone) view.key = engine.key_text(item.key());
-  view.parent = view_of(engine.type(item.parent));
+  view.parent = describe(engine.type(item.parent));
   if (item.kind == StructKind::kType)
     view.type = engine.type(static_cast<TypeIndex>(item.content())).type_kind;
   return view;
@@ -54,7 +54,7 @@ TypeKind kind_of_sequence(Engine& engine, Ref first) {
   int nested = 0;
   for (Ref ref = first; ref != kNone && nested < kNestedTypesMax; ref = engine.store[ref].right) {
     if (engine.store[ref].deleted) continue;
-    const UnitView unit = view_of(engine, ref);
+    const UnitView unit = describe(engine, ref);
     if (in_text(TypeKind::kUntyped, unit.kind)) return TypeKind::kText;
     if (unit.kind != StructKind::kType) return TypeKind::kArray;
     if (root_kind_name(unit.type) == "xml") return TypeKind::kXmlFragment;
@@ -79,7 +79,7 @@ std::optional<UnitView> unit_at(const Doc& doc, ID id) {
   Engine& engine = inside(doc);
   const ClientIndex owner = engine.store.index_of(id.client);
   if (owner == kNone || id.clock >= engine.store.client(owner).end) return std::nullopt;
-  return view_of(engine, engine.store.find(owner, id.clock));
+  return describe(engine, engine.store.find(owner, id.clock));
 }
 
 bool all_parts(const Doc& doc, const IdRange& range,
@@ -130,7 +130,7 @@ std::optional<UnitView> value_at(const Doc& doc, const TypeView& type, std::stri
   if (found == nullptr || index == kNone) return std::nullopt;
   const Ref ref = found->map.get(index);
   if (ref == kNone) return std::nullopt;
-  return view_of(engine, ref);
+  return describe(engine, ref);
 }
 
 void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const UnitView&)> visit) {
@@ -138,14 +138,14 @@ void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const Uni
   const TypeState* found = find_type(engine, type);
   if (found == nullptr) return;
   for (const KeyMap::Entry& entry : found->map.entries())
-    if (!engine.store[entry.item].deleted) visit(view_of(engine, entry.item));
+    if (!engine.store[entry.item].deleted) visit(describe(engine, entry.item));
   for (Ref ref = found->first; ref != kNone; ref = engine.store[ref].right)
-    if (!engine.store[ref].deleted) visit(view_of(engine, ref));
+    if (!engine.store[ref].deleted) visit(describe(engine, ref));
 }
 
 TypeView root_at(const Doc& doc, std::string_view name) {
   const TypeState* found = inside(doc).find_root(name);
-  if (found != nullptr) return view_of(*found);
+  if (found != nullptr) return describe(*found);
   TypeView view;
   view.root = name;
   return view;
@@ -259,7 +259,7 @@ void drop_known(Update& update, const Doc& doc) {
     wire::drop_front(structs[0], known - structs[0].id.clock);
     wire::forget_implied(structs);
   }
-  std::erase_if(update.structs, [](const auto& of) { return of.second.empty(); });
+  update.structs.erase_if([](const auto& of) { return of.second.empty(); });
 }
 
 }  // namespace syncline::crdt

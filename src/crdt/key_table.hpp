@@ -3,23 +3,20 @@
 #pragma once
 
 #include <memory>
-#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "crdt/hash_index.hpp"
 #include "crdt/item.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::crdt {
 
-/// Identity. Few, as most documents have, cost little more than their texts: they lie one behind
+/// Move-only. Few, as most documents have, cost little more than their texts: they lie one behind
 /// the other, each after its length, and are searched one by one.
 class KeyTable {
  public:
-  KeyTable() = default;
-  KeyTable(const KeyTable&) = delete;
-  KeyTable& operator=(const KeyTable&) = delete;
-
   /// Valid until the next intern(). REQUIRES: it has that number.
   std::string_view operator[](std::uint32_t name) const {
     encoding::Reader reader = read(many_ ? many_->begins[name] : 0);
@@ -28,10 +25,7 @@ class KeyTable {
   }
   /// kNone where it was never met.
   std::uint32_t find(std::string_view text) const {
-    if (many_) {
-      const auto found = many_->sorted.find(text);
-      return found == many_->sorted.end() ? kNone : *found;
-    }
+    if (many_) return many_->index.find(text, [this](std::uint32_t at) { return (*this)[at]; });
     encoding::Reader reader = read(0);
     for (std::uint32_t i = 0; i < count_; ++i) {
       if (text_of(reader.var_bytes()) == text) return i;
@@ -40,50 +34,36 @@ class KeyTable {
   }
   std::uint32_t intern(std::string_view text) {
     const std::uint32_t known = find(text);
-    if (known != kNone) return known;
-    const std::size_t begin = names_.size();
-    names_.var_utf8(text);
-    if (many_) {
-      many_->begins.push_back(begin);
-      many_->sorted.insert(count_);
-    } else if (count_ == kScanned) {
-      list_all();
-    } else {
-      names_.shrink_to_fit();
-    }
-    return count_++;
+    return known != kNone ? known : add(text);
   }
 
  private:
   /// So many names are searched one by one.
   static constexpr std::uint32_t kScanned = 8;
 
-  struct ByText {
-    using is_transparent = void;
-    const KeyTable* table;
-    std::string_view text(std::uint32_t name) const { return (*table)[name]; }
-    static std::string_view text(std::string_view given) { return given; }
-    bool operator()(const auto& a, const auto& b) const { return text(a) < text(b); }
-  };
   struct Many {
     std::vector<std::size_t> begins;
-    // Ordered, not hashed: names come from the network, and a hash table could be flooded.
-    std::set<std::uint32_t, ByText> sorted;
+    HashIndex<std::string_view, std::string> index;
   };
 
   encoding::Reader read(std::size_t from) const {
     return encoding::Reader::of_own(names_.bytes().subspan(from));
   }
-  /// Makes the lists of those there are.
-  void list_all() {
-    auto many = std::make_unique<Many>(Many{{}, std::set<std::uint32_t, ByText>(ByText{this})});
-    encoding::Reader reader = read(0);
-    while (!reader.at_end()) {
-      many->begins.push_back(reader.position());
-      reader.var_bytes();
+  [[gnu::noinline]] std::uint32_t add(std::string_view text) {
+    if (count_ == kScanned) {
+      many_ = std::make_unique<Many>();
+      for (encoding::Reader reader = read(0); !reader.at_end(); reader.var_bytes())
+        many_->begins.push_back(reader.position());
     }
-    many_ = std::move(many);
-    for (std::uint32_t name = 0; name < many_->begins.size(); ++name) many_->sorted.insert(name);
+    const std::size_t begin = names_.size();
+    names_.var_utf8(text);
+    if (many_) {
+      many_->begins.push_back(begin);
+      many_->index.extend(many_->begins.size(), [this](std::uint32_t at) { return (*this)[at]; });
+    } else {
+      names_.shrink_to_fit();
+    }
+    return count_++;
   }
 
   encoding::Writer names_;

@@ -102,13 +102,13 @@ std::optional<Keystroke> keystroke_of(const Update& update) {
     const std::vector<Struct>& structs = update.structs.begin()->second;
     const Struct& made = structs[0];
     if (structs.size() != 1 || made.kind != StructKind::kString ||
-        (!made.origin && !made.right_origin) || made.content.text.empty() ||
-        !encoding::is_utf8(made.content.text)) {
+        (!made.origin && !made.right_origin) || made.text().empty() ||
+        !encoding::is_utf8(made.text())) {
       return std::nullopt;
     }
     return Keystroke{.id = made.id,
-                     .text = made.content.text,
-                     .ascii = encoding::is_ascii(made.content.text),
+                     .text = made.text(),
+                     .ascii = encoding::is_ascii(made.text()),
                      .origin = made.origin,
                      .right_origin = made.right_origin};
   }

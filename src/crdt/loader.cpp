@@ -35,10 +35,10 @@ void Engine::Loader::section(ClientId of, Clock first, std::uint64_t structs,
   sections_.push_back({.id = of,
                        .client = index,
                        .left = structs,
-                       .rests_from = static_cast<std::uint32_t>(rests_.size())});
+                       .parents_from = static_cast<std::uint32_t>(parents_.size())});
 }
 
-inline Ref Engine::Loader::take(Section& section) {
+inline Ref Engine::Loader::next_slot(Section& section) {
   const Ref ref = store_.items().take_in_row(section.left--);
   if (section.structs++ == 0) section.first = ref;
   return ref;
@@ -51,7 +51,7 @@ inline Ref Engine::Loader::take(Section& section) {
     return id.client == section.id ? Unit{section.client, id.clock} : refer(id);
   };
   const Unit origin = unit_of(it.has_origin, it.origin);
-  Item& item = store_[take(section)];
+  Item& item = store_[next_slot(section)];
   item.set_ids({section.client, it.id.clock}, origin,
                unit_of(it.has_right_origin, it.right_origin));
   std::uint64_t length = it.deleted;
@@ -65,46 +65,38 @@ inline Ref Engine::Loader::take(Section& section) {
   return length;
 }
 
-Struct& Engine::Loader::begin(ID id) {
-  item_.id = id;
-  ref_ = take(sections_.back());
-  store_[ref_].set_id({sections_.back().client, id.clock});
-  return item_;
-}
-
-std::uint64_t Engine::Loader::text(Struct& /*item*/, std::string_view text) {
-  store_.set_string(store_[ref_], text);
-  return store_[ref_].length();
-}
-
-void Engine::Loader::end(Struct& from) {
-  Item& item = store_[ref_];
+void Engine::Loader::take(const StructView& from) {
   Section& section = sections_.back();
+  const Unit origin = from.origin ? refer(*from.origin) : kNowhere;
+  const Unit right_origin = from.right_origin ? refer(*from.right_origin) : kNowhere;
+  Item& item = store_[next_slot(section)];
+  item.set_ids({section.client, from.id.clock}, origin, right_origin);
   section.end = from.id.clock + from.length;
-  bool plain = true;
-  if (from.kind == StructKind::kDeleted || from.kind == StructKind::kGC) {
-    item.kind = from.kind;
-    item.set_length(from.length);
-    item.deleted = item.is_gc();
-  } else if (from.kind != StructKind::kString) {
-    store_.set_content(item, from.kind, from.length, std::move(from.content));
-    plain = false;
+  store_.set_content(item, from);
+  if (!from.is_item()) {
+    item.deleted = true;
     if (from.kind == StructKind::kSkip) usual_ = false;
+    return;
   }
-  if (from.origin) item.set_origin(refer(*std::exchange(from.origin, std::nullopt)));
-  if (from.right_origin) {
-    item.set_right_origin(refer(*std::exchange(from.right_origin, std::nullopt)));
+  if (from.kind == StructKind::kType) {
+    const std::string_view name = from.bytes.content;
+    const std::uint64_t number = name.empty() ? 0 : type_names_.intern(name) + std::uint64_t{1};
+    item.set_content(number << 8 | static_cast<std::uint8_t>(from.type));
   }
-  const bool alone = from.is_item() && item.origin() == kNowhere && item.right_origin() == kNowhere;
-  if (alone || from.kind == StructKind::kType) {
-    if (const auto* id = std::get_if<ID>(&from.parent)) refer(*id);
-    item.left = static_cast<Ref>(rests_.size());
-    rests_.push_back({std::move(from.parent), std::move(from.key), from.content.type,
-                      std::move(from.content.text)});
-    ++section.rests;
-    plain = false;
-  }
-  if (!plain) from = {};
+  if (!from.origin && !from.right_origin) note_parent(item, from);
+}
+
+inline void Engine::Loader::note_parent(Item& item, const StructView& from) {
+  Section& section = sections_.back();
+  const Unit holder =
+      from.holder ? refer(*from.holder) : Unit{kNone, roots_.intern(*from.bytes.root)};
+  if (parents_.size() == section.parents_from || parents_.back().holder != holder)
+    parents_.push_back({.holder = holder});
+  section.parents_end = static_cast<std::uint32_t>(parents_.size());
+  item.left = section.parents_end - 1;
+  if (!from.bytes.key) return;
+  item.set_key(engine_.intern_key(*from.bytes.key));
+  ++parents_.back().keys;
 }
 
 Unit Engine::Loader::refer(ID id) {
@@ -166,15 +158,13 @@ bool Engine::Loader::find_order() {
 
 Engine::Loader::Section* Engine::Loader::needs(const Item& item) {
   const auto unknown = [&](Unit unit) -> Section* {
-    if (unit.client == item.client() || unit == kNowhere) return nullptr;
+    if (unit.client == item.client() || unit.client == kNone) return nullptr;
     Section& section = sections_[section_of_[unit.client]];
     return unit.clock >= section.known ? &section : nullptr;
   };
   if (Section* const section = unknown(item.origin())) return section;
   if (Section* const section = unknown(item.right_origin())) return section;
-  if (item.left == kNone) return nullptr;
-  const auto* id = std::get_if<ID>(&rests_[item.left].parent);
-  return id == nullptr ? nullptr : unknown({store_.index_of(id->client), id->clock});
+  return item.left == kNone ? nullptr : unknown(parents_[item.left].holder);
 }
 
 // ---- linking ------------------------------------------------------------------------------------
@@ -227,8 +217,10 @@ void Engine::Loader::link(RunningTransaction& transaction) {
   for (Section& section : sections_) {
     make_table(section);
     engine_.append_structs(transaction, section.client, section.first, section.structs);
-    for (std::uint32_t i = section.rests_from; i < section.rests_from + section.rests; ++i) {
-      if (const auto* name = std::get_if<std::string>(&rests_[i].parent)) engine_.root(*name);
+    for (std::uint32_t i = section.parents_from; i < section.parents_end; ++i) {
+      const Unit holder = parents_[i].holder;
+      if (holder.client != kNone) continue;
+      parents_[i].type = engine_.root(roots_[static_cast<std::uint32_t>(holder.clock)]).index;
     }
   }
   link_all(transaction);
@@ -324,18 +316,42 @@ void Engine::Loader::link_all(RunningTransaction& transaction) {
   return true;
 }
 
+TypeIndex Engine::Loader::type_of(Parent& parent) {
+  if (parent.type != kNone) return parent.type;
+  parent.type = engine_.type_held_by(find(parent.holder));
+  if (parent.type == kNone) return kNone;
+  KeyMap& map = engine_.type(parent.type).map;
+  if (map.entries().empty()) map.reserve(parent.keys);
+  return parent.type;
+}
+
+inline bool Engine::Loader::link_first_value(RunningTransaction& transaction, Ref ref,
+                                             TypeState& parent) {
+  Item& item = store_[ref];
+  if (item.kind != StructKind::kAny || item.key() == kNone || parent.map.get(item.key()) != kNone ||
+      engine_.conflicts->has_indexes() || engine_.is_deleted(parent)) {
+    return false;
+  }
+  item.parent = parent.index;
+  parent.map.add(item.key(), ref);
+  // A nested type is new in this transaction, so it has no event.
+  if (parent.is_root()) engine_.note_changed(transaction, parent, item.key());
+  return true;
+}
+
 void Engine::Loader::link(RunningTransaction& transaction, Ref ref) {
   Item& item = store_[ref];
   if (item.is_gc()) return;
   // What follows may delete it.
   parent_ = nullptr;
-  Rest* const rest = item.left == kNone ? nullptr : &rests_[item.left];
-  item.left = kNone;
   const Unit origin = item.origin();
   const Unit right_origin = item.right_origin();
   Resolved place;
   if (origin == kNowhere && right_origin == kNowhere) {
-    place = engine_.place_below(rest->parent, rest->key);
+    place.parent = type_of(parents_[std::exchange(item.left, kNone)]);
+    place.key = item.key();
+    if (place.parent != kNone && link_first_value(transaction, ref, engine_.type(place.parent)))
+      return;
   } else {
     place = engine_.place_between(
         transaction, origin == kNowhere ? kNone : find(origin), origin.clock,
@@ -343,6 +359,7 @@ void Engine::Loader::link(RunningTransaction& transaction, Ref ref) {
   }
   if (place.parent == kNone) {
     store_.drop_content(item, StructKind::kGC);
+    item.set_key(kNone);
     item.set_origin(kNowhere);
     item.set_right_origin(kNowhere);
     item.countable = false;
@@ -354,7 +371,10 @@ void Engine::Loader::link(RunningTransaction& transaction, Ref ref) {
   item.parent = place.parent;
   item.set_key(place.key);
   if (item.kind == StructKind::kType) {
-    item.set_content(engine_.make_type(rest->type, std::move(rest->name)).index);
+    const auto kind = static_cast<TypeKind>(item.content() & 0xff);
+    const auto name = static_cast<std::uint32_t>(item.content() >> 8);
+    item.set_content(
+        engine_.make_type(kind, std::string(name == 0 ? "" : type_names_[name - 1])).index);
   }
   engine_.place(transaction, ref);
 }

@@ -7,9 +7,7 @@
 // Skips, references to what they do not bring) are left to the general way.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "crdt/engine.hpp"
@@ -28,7 +26,9 @@ class Engine::Loader {
   explicit Loader(Engine& engine) : engine_(engine), store_(engine.store) {}
   /// Without link() the store is empty again.
   ~Loader() {
-    if (!linking_) store_.clear();
+    if (linking_) return;
+    store_.clear();
+    engine_.keys_ = {};
   }
   Loader(const Loader&) = delete;
   Loader& operator=(const Loader&) = delete;
@@ -50,8 +50,9 @@ class Engine::Loader {
     /// How many more it says it has.
     std::uint64_t left = 0;
     Clock end = 0;
-    std::uint32_t rests_from = 0;
-    std::uint32_t rests = 0;
+    /// Its part of `parents_`.
+    std::uint32_t parents_from = 0;
+    std::uint32_t parents_end = 0;
     /// While the order is found: how many structs have been taken, and the clock they reach.
     std::uint32_t taken = 0;
     Clock known = 0;
@@ -59,25 +60,26 @@ class Engine::Loader {
     int shift = 0;
     std::vector<std::uint32_t> begins;
   };
-  /// What an item says that has no field of its own before it is in its list. Until then such an
-  /// item's `left` is the number of its Rest.
-  struct Rest {
-    Struct::Parent parent;
-    std::optional<std::string> key;
-    TypeKind type = TypeKind::kUntyped;
-    std::string name;
+  /// The parent that items without origins name; a run of siblings shares one. Until such an item
+  /// is linked, its `left` is the number of its Parent.
+  struct Parent {
+    /// The item that holds it. A root has no client here, and its number in `roots_` as the clock.
+    Unit holder;
+    /// How many of the items have a key.
+    std::uint32_t keys = 0;
+    /// Known once the first of them is linked.
+    TypeIndex type = kNone;
   };
 
   // What UpdateReader calls.
   void section(ClientId of, Clock first, std::uint64_t structs, std::uint64_t likely);
   std::uint64_t beside(const wire::Beside& it);
-  Struct& begin(ID id);
-  std::uint64_t text(Struct& item, std::string_view text);
-  void end(Struct& item);
-  std::vector<IdSet::Range>& deletes(ClientId of) { return deletes_[of]; }
+  void take(const StructView& from);
+  DeleteSet::ByClient& deletes() { return deletes_; }
 
+  void note_parent(Item& item, const StructView& from);
   /// A slot for the next struct of the section.
-  Ref take(Section& section);
+  Ref next_slot(Section& section);
   Unit refer(ID id);
   bool is_whole() const;
   bool find_order();
@@ -98,6 +100,10 @@ class Engine::Loader {
   void fetch_origins(std::size_t from, std::size_t to) const;
   static constexpr std::size_t kBatch = 256;
   void link(RunningTransaction& transaction, Ref ref);
+  /// Links the first value of a key. False: the item is something else, and nothing was done.
+  bool link_first_value(RunningTransaction& transaction, Ref ref, TypeState& parent);
+  /// kNone if the holder was collected or is no type.
+  TypeIndex type_of(Parent& parent);
   /// Links an item whose neighbours are as it found them. False: nothing was done.
   bool link_beside(RunningTransaction& transaction, Ref ref);
 
@@ -105,11 +111,13 @@ class Engine::Loader {
   StructStore& store_;
   bool usual_ = true;
   bool linking_ = false;
-  Struct item_;
-  Ref ref_ = kNone;
   /// By descending client once all is read.
   std::vector<Section> sections_;
-  std::vector<Rest> rests_;
+  std::vector<Parent> parents_;
+  KeyTable roots_;
+  /// Until an item that holds a type is linked, its content is the type's kind, plus 256 times one
+  /// more than the number of its name here, if it has one.
+  KeyTable type_names_;
   DeleteSet::ByClient deletes_;
   /// By client number: the clock that references to it go up to, and its section (kNone: no such).
   std::vector<Clock> referred_;

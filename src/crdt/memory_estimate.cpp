@@ -17,25 +17,23 @@ std::size_t packed_bytes(const Value& value) {
 }
 
 /// Returns what a struct takes beyond its Item, which stays as a tombstone after a deletion.
-std::size_t content_bytes(const Struct& item) {
-  const Content& content = item.content;
-  std::size_t bytes = content.text.size() + content.bytes.size();
-  for (const std::string& json : content.json) bytes += json.size();
-  for (const Value& value : content.values) bytes += packed_bytes(value);
+std::size_t content_bytes(const StructView& item) {
   if (item.kind == StructKind::kType) return sizeof(TypeState);
   const bool boxed = item.kind == StructKind::kBinary || item.kind == StructKind::kEmbed ||
                      item.kind == StructKind::kFormat || item.kind == StructKind::kDoc;
-  return bytes + (boxed ? sizeof(Content) : 0);
+  return item.bytes.content.size() + (boxed ? sizeof(Content) : 0);
 }
 
 bool is_container(const Value& value) { return value.is_object() || value.is_array(); }
 
 }  // namespace
 
+std::size_t bytes_added(const StructView& item) { return sizeof(Item) + content_bytes(item); }
+
 std::size_t bytes_added(const Update& update) {
   std::size_t bytes = 0;
   for (const auto& [client, structs] : update.structs)
-    for (const Struct& item : structs) bytes += sizeof(Item) + content_bytes(item);
+    for (const Struct& item : structs) bytes += bytes_added(item.view());
   return bytes;
 }
 
@@ -61,7 +59,7 @@ std::size_t bytes_freed(const Doc& doc, const DeleteSet& deletes) {
   std::size_t bytes = 0;
   for (const IdRange& part : alive)
     for (const Struct& item : structs_of(doc, {part.client, part.clock}, part.clock + part.length))
-      bytes += content_bytes(item);
+      bytes += content_bytes(item.view());
   return bytes;
 }
 

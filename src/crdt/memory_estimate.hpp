@@ -8,6 +8,7 @@ namespace syncline::crdt {
 
 /// Returns the bytes that the structs of `update` take in a document.
 std::size_t bytes_added(const Update& update);
+std::size_t bytes_added(const StructView& item);
 
 /// Returns the bytes that `value` takes in a document when its objects and arrays are shared types.
 std::size_t bytes_added(const Value& value);

@@ -17,8 +17,11 @@ class Obfuscator {
 
   void replace(Struct& item) {
     if (!item.is_item()) return;
-    replace_content(item);
-    if (item.key && !item.key->empty()) item.key = renamed(keys_, *item.key, number());
+    Content content = item.content();
+    replace_content(item, content);
+    item.set_content(content);
+    const std::string key(item.key().value_or(""));
+    if (!key.empty()) item.set_key(renamed(keys_, key, number()));
     ++count_;
   }
 
@@ -32,14 +35,13 @@ class Obfuscator {
     return names.try_emplace(name, std::move(fresh)).first->second;
   }
 
-  void replace_content(Struct& item) {
-    Content& content = item.content;
+  void replace_content(const Struct& item, Content& content) {
     switch (item.kind) {
       case StructKind::kType:
         if (!what_.yxml) return;
-        if (content.type == TypeKind::kXmlElement) {
+        if (item.type == TypeKind::kXmlElement) {
           content.text = renamed(nodes_, content.text, "node-" + number());
-        } else if (content.type == TypeKind::kXmlHook) {
+        } else if (item.type == TypeKind::kXmlHook) {
           content.text = renamed(nodes_, content.text, "hook-" + number());
         }
         return;

@@ -1,7 +1,6 @@
 #include "crdt/pending_structs.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
@@ -24,7 +23,7 @@ class ReachedClocks {
 
  private:
   const Doc& doc_;
-  std::map<ClientId, Clock> clocks_;
+  ClientMap<Clock> clocks_;
 };
 
 }  // namespace
@@ -37,7 +36,7 @@ void drop_pending(Update& update, const Doc& doc) {
     std::erase_if(structs, [end](const Struct& item) { return item.id.clock + item.length > end; });
     while (!structs.empty() && structs.back().kind == StructKind::kSkip) structs.pop_back();
   }
-  std::erase_if(update.structs, [](const auto& section) { return section.second.empty(); });
+  update.structs.erase_if([](const auto& section) { return section.second.empty(); });
 
   DeleteSet deletes;
   for (const auto& [client, ranges] : update.deletes.ranges()) {

@@ -151,17 +151,22 @@ Value Engine::to_json(const TypeState& of, Lens lens, int depth) const {
     case TypeKind::kMap:
     case TypeKind::kXmlHook: {
       Value::Object members;
+      members.reserve(of.map.entries().size());
       for (const KeyMap::Entry& entry : of.map.entries()) {
         const Ref ref = value_of(of, entry.key, lens);
         if (ref == kNone) continue;
         const Item& item = store[ref];
+        const std::uint64_t last = item.length() - 1;
         members.emplace_back(key_text(entry.key),
-                             to_json(element(item, item.length() - 1), lens, depth + 1));
+                             item.kind == StructKind::kAny
+                                 ? store.value(item, last)
+                                 : to_json(element(item, last), lens, depth + 1));
       }
       return members;
     }
     case TypeKind::kArray: {
       Value::Array items;
+      if (lens.now()) items.reserve(of.length);
       std::vector<Element> found;
       const bool skips = lens.now() && of.positions;
       const auto next = [&](Ref ref) { return skips ? next_visible(of, ref) : ref; };

@@ -2,7 +2,6 @@
 #include "crdt/running_transaction.hpp"
 
 #include <algorithm>
-#include <unordered_set>
 
 #include "base/check.hpp"
 #include "crdt/engine.hpp"
@@ -101,15 +100,24 @@ bool RunningTransaction::deletes(const Item& item) const {
   return found != deleted_.end() && found->client == item.client() && found->clock <= item.clock();
 }
 
+void RunningTransaction::note_deletion_order() {
+  if (deleted_.size() < kTableFrom) {
+    for (const Deleted& range : deleted_) {
+      if (std::ranges::find(deletion_order_, range.client) == deletion_order_.end())
+        deletion_order_.push_back(range.client);
+    }
+    return;
+  }
+  std::vector<bool> seen(std::ranges::max(deleted_, {}, &Deleted::client).client + std::size_t{1});
+  for (const Deleted& range : deleted_) {
+    if (!seen[range.client]) deletion_order_.push_back(range.client);
+    seen[range.client] = true;
+  }
+}
+
 void RunningTransaction::finish(bool keep_order) {
   for (Touched& touched : touched_) touched.after = store_.client(touched.client).end;
-  if (keep_order) {
-    std::unordered_set<ClientIndex> seen;
-    for (const Deleted& range : deleted_) {
-      const bool again = !deletion_order_.empty() && deletion_order_.back() == range.client;
-      if (!again && seen.insert(range.client).second) deletion_order_.push_back(range.client);
-    }
-  }
+  if (keep_order) note_deletion_order();
   const auto by_id = [](const Deleted& a, const Deleted& b) {
     return a.client != b.client ? a.client < b.client : a.clock < b.clock;
   };

@@ -169,6 +169,7 @@ class RunningTransaction final : public Transaction {
 
  private:
   void touch_another(ClientIndex client, Clock before);
+  void note_deletion_order();
   void drop_views() {
     before_.reset();
     after_.reset();

@@ -29,9 +29,9 @@ template <typename Document, typename Structs>
 class Schedule {
  public:
   Schedule(Document& document, Structs& structs) : document_(document) {
+    sources_.reserve(structs.size());
     for (auto& [client, list] : structs) {
-      if (!list.empty())
-        sources_.emplace(client, Source{list.data(), list.size(), 0, list.size(), list.size()});
+      if (!list.empty()) sources_[client] = {list.data(), list.size(), 0, list.size(), list.size()};
     }
   }
 
@@ -102,9 +102,7 @@ class Schedule {
     };
     if (item.origin && lacks(*item.origin)) return item.origin->client;
     if (item.right_origin && lacks(*item.right_origin)) return item.right_origin->client;
-    if (const auto* parent = std::get_if<ID>(&item.parent); parent != nullptr && lacks(*parent)) {
-      return parent->client;
-    }
+    if (item.holder && lacks(*item.holder)) return item.holder->client;
     return std::nullopt;
   }
 
@@ -120,7 +118,7 @@ class Schedule {
   }
 
   Document& document_;
-  std::map<ClientId, Source, std::greater<>> sources_;
+  ClientMap<Source> sources_;
   std::vector<Place> stack_;
   std::map<ClientId, Clock> missing_;
 };

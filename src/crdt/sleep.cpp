@@ -4,6 +4,7 @@
 #include "base/check.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/stored_state.hpp"
+#include "crdt/update_stream.hpp"
 
 namespace syncline::crdt {
 
@@ -21,6 +22,12 @@ Bytes Engine::encode_stored() const {
   std::sort(roots.begin(), roots.end(),
             [](const RootText& a, const RootText& b) { return a.root < b.root; });
   return write_stored_state(store.state_vector(), roots, encode_state({}, UpdateFormat::kV2));
+}
+
+Bytes Engine::encode_asleep_v1() const {
+  const Result<Bytes> update = asleep->update();
+  SYNCLINE_CHECK(update.ok(), "a stored document whose checksums are right was written here");
+  return convert_own_state_v2_to_v1(*update);
 }
 
 Result<void> Engine::load_stored(ByteView bytes) {

@@ -102,6 +102,7 @@ void StructStore::clear() {
   clients_.clear();
   ids_.clear();
   by_id_.reset();
+  sorted_.reset();
   last_found_ = 0;
 }
 
@@ -110,22 +111,16 @@ ClientIndex StructStore::intern_another(ClientId id) {
   last_found_ = static_cast<ClientIndex>(clients_.size());
   clients_.emplace_back(id, items_);
   ids_.push_back(id);
-  if (ids_.size() > kScanned) {
-    // Past the limit all are in it, those from before it too.
-    auto& by_id = by_id_.make();
-    for (std::size_t i = by_id.size(); i < ids_.size(); ++i) {
-      by_id.emplace(ids_[i], static_cast<ClientIndex>(i));
-    }
-  }
+  if (ids_.size() > kScanned)
+    by_id_.make().extend(ids_.size(), [this](ClientIndex at) { return ids_[at]; });
   return last_found_;
 }
 
 ClientIndex StructStore::search(ClientId id) const {
   if (ids_.size() > kScanned) {
-    const auto found = by_id_->find(id);
-    if (found == by_id_->end()) return kNone;
-    last_found_ = found->second;
-    return last_found_;
+    const ClientIndex found = by_id_->find(id, [this](ClientIndex at) { return ids_[at]; });
+    if (found != kNone) last_found_ = found;
+    return found;
   }
   const auto found = std::find(ids_.begin(), ids_.end(), id);
   if (found == ids_.end()) return kNone;
@@ -134,11 +129,15 @@ ClientIndex StructStore::search(ClientId id) const {
 }
 
 std::vector<std::pair<ClientId, ClientIndex>> StructStore::clients() const {
-  if (by_id_.made()) return {by_id_->begin(), by_id_->end()};
-  std::vector<std::pair<ClientId, ClientIndex>> result;
-  for (const ClientId id : ids_) result.emplace_back(id, static_cast<ClientIndex>(result.size()));
-  std::sort(result.begin(), result.end(), std::greater<>());
-  return result;
+  std::vector<std::pair<ClientId, ClientIndex>> all = *sorted_;
+  const auto known = static_cast<std::ptrdiff_t>(all.size());
+  if (all.size() == ids_.size()) return all;
+  while (all.size() < ids_.size())
+    all.emplace_back(ids_[all.size()], static_cast<ClientIndex>(all.size()));
+  std::sort(all.begin() + known, all.end(), std::greater<>());
+  std::inplace_merge(all.begin(), all.begin() + known, all.end(), std::greater<>());
+  if (all.size() > kScanned) sorted_.make() = all;
+  return all;
 }
 
 Clock StructStore::state(ClientId id) const {
@@ -160,8 +159,8 @@ std::size_t StructStore::bytes() const {
 
 StateVector StructStore::state_vector() const {
   StateVector result;
-  for (const Client& client : clients_) {
-    if (client.end > 0) result.set(client.id, client.end);
+  for (const auto& [id, index] : clients()) {
+    if (clients_[index].end > 0) result.set(id, clients_[index].end);
   }
   return result;
 }

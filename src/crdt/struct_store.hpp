@@ -9,7 +9,6 @@
 // joins two adjacent slices and moves nothing, and so does splitting.
 #pragma once
 
-#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,6 +16,7 @@
 
 #include "base/check.hpp"
 #include "base/seldom.hpp"
+#include "crdt/hash_index.hpp"
 #include "crdt/item.hpp"
 #include "crdt/text_arena.hpp"
 #include "crdt/tuning.hpp"
@@ -69,7 +69,9 @@ class StructList {
     return count - from.slot;
   }
   /// How many there are at most, without counting them.
-  std::uint64_t room() const { return blocks_.size() * tuning::kStructBlock; }
+  std::uint64_t room() const {
+    return blocks_.size() == 1 ? blocks_[0].count : blocks_.size() * tuning::kStructBlock;
+  }
   /// Calls `visit(Ref)` for a place and those after it, until it returns false.
   template <typename Visit>
   void each(Position from, const Visit& visit) const {
@@ -193,14 +195,17 @@ struct Client {
   std::size_t text_wasted = 0;
   std::size_t values_wasted = 0;
 
-  bool wastes_text() const { return wastes(text_wasted, text.size()); }
-  bool wastes_values() const { return wastes(values_wasted, values.bytes()); }
+  bool wastes_text() const {
+    return text_wasted > tuning::kArenaWaste && wastes(text_wasted, text.size());
+  }
+  bool wastes_values() const {
+    return values_wasted > tuning::kValuesWaste && wastes(values_wasted, values.bytes());
+  }
 
  private:
   /// Whether so much of an arena is unused that it is worth rewriting, which visits every struct.
   bool wastes(std::size_t wasted, std::size_t bytes) const {
-    return wasted > tuning::kArenaWaste && wasted > bytes / 2 &&
-           wasted > tuning::kWastePerStruct * structs.room();
+    return wasted > bytes / 2 && wasted > tuning::kWastePerStruct * structs.room();
   }
 };
 
@@ -281,6 +286,7 @@ class StructStore {
     item.set_length(item.length() + 1);
   }
   void set_content(Item& item, StructKind kind, std::uint64_t length, Content&& content);
+  void set_content(Item& item, const StructView& from);
   /// A new embed, or a format of `key`, of a value that may be shared with others.
   void set_json(Item& item, StructKind kind, std::string key, std::shared_ptr<const Value> value);
   /// Cuts units off the end of a string, or off its front, so that it begins later. REQUIRES: it is
@@ -343,8 +349,9 @@ class StructStore {
   std::vector<ClientId> ids_;
   /// So many clients are searched one by one.
   static constexpr std::size_t kScanned = 8;
-  // Of more. Ordered, not hashed: ids come from the network, and a hash table could be flooded.
-  Seldom<std::map<ClientId, ClientIndex, std::greater<>>> by_id_;
+  Seldom<HashIndex<ClientId>> by_id_;
+  /// The result of clients(), without those that came since. Kept only if there are many.
+  mutable Seldom<std::vector<std::pair<ClientId, ClientIndex>>> sorted_;
   mutable ClientIndex last_found_ = 0;
 };
 

@@ -13,14 +13,14 @@ inline constexpr std::size_t kStructsMax = std::size_t{1} << 24;
 inline constexpr std::uint64_t kDecodedBytesMax = std::uint64_t{1} << 30;
 /// A long update may take this multiple of its own size instead. The v1 state of a real document
 /// stays below it, so a large object can be decoded while a few hostile bytes cannot fill memory.
-inline constexpr std::uint64_t kDecodedBytesPerByte = 80;
+inline constexpr std::uint64_t kDecodedBytesPerByte = 36;
 /// The upper bound of that allowance: kStructsMax structs and their contents.
-inline constexpr std::uint64_t kDecodedObjectBytesMax = std::uint64_t{6} << 30;
+inline constexpr std::uint64_t kDecodedObjectBytesMax = std::uint64_t{3} << 30;
 /// What is kept of text, or of deleted units, between others of a list where a whole state is
 /// loaded. kStructsMax of them are kDecodedBytesMax; other structs count for what they are.
 inline constexpr std::uint64_t kBesideBytes = 64;
 /// What a shared type takes in a document.
-inline constexpr std::uint64_t kTypeBytes = 512;
+inline constexpr std::uint64_t kTypeBytes = 256;
 /// How deep shared types are followed into a JSON form; what is nested deeper reads as null. The
 /// same depth as that of `any` values and JSON texts. Deep observers do not hear of deeper changes.
 inline constexpr int kJsonDepthMax = 1000;
@@ -48,6 +48,9 @@ inline constexpr std::uint32_t kStructBlock = 256;
 /// Unused bytes in a client's content arena below which it is never compacted; above it, once they
 /// are half of the arena and so many for each struct that the client has room for: all are visited.
 inline constexpr std::size_t kArenaWaste = 16384;
+/// The same threshold for an arena of values. It is lower because a document may have one client
+/// for each key that is overwritten.
+inline constexpr std::size_t kValuesWaste = 128;
 inline constexpr std::size_t kWastePerStruct = 8;
 
 }  // namespace syncline::crdt::tuning

@@ -4,12 +4,13 @@
 // Every kind has both (an XML element has children and attributes); the kind says how they read.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "crdt/event.hpp"
+#include "crdt/hash_index.hpp"
 #include "crdt/listeners.hpp"
 #include "crdt/search_markers.hpp"
 #include "crdt/sequence_index.hpp"
@@ -45,16 +46,19 @@ class KeyMap {
       entries_[at].item = item;
       return;
     }
-    if (at < kScanned) entries_.reserve(at + 1);
-    entries_.push_back({key, item, item});
-    if (entries_.size() > kScanned) {
-      if (by_key_ == nullptr) {
-        by_key_ = std::make_unique<std::unordered_map<KeyIndex, std::size_t>>();
-        for (std::size_t i = 0; i < at; ++i) by_key_->emplace(entries_[i].key, i);
-      }
-      by_key_->emplace(key, at);
-    }
+    add(key, item);
   }
+  /// REQUIRES: the key never had a value.
+  void add(KeyIndex key, Ref item) {
+    // Most maps are small, so they get little spare room.
+    if (const std::size_t size = entries_.size(); size == entries_.capacity())
+      entries_.reserve(size == 0 ? 2 : size + std::max<std::size_t>(4, size / 2));
+    entries_.push_back({key, item, item});
+    if (entries_.size() <= kScanned) return;
+    if (by_key_ == nullptr) by_key_ = std::make_unique<HashIndex<KeyIndex>>();
+    by_key_->extend(entries_.size(), [this](std::uint32_t at) { return entries_[at].key; });
+  }
+  void reserve(std::size_t keys) { entries_.reserve(keys); }
   void clear() {
     entries_.clear();
     by_key_.reset();
@@ -63,21 +67,19 @@ class KeyMap {
 
  private:
   /// So many entries are searched one by one.
-  static constexpr std::size_t kScanned = 8;
+  static constexpr std::size_t kScanned = 16;
 
+  /// Returns a position past the entries if there is none.
   std::size_t find(KeyIndex key) const {
-    if (entries_.size() > kScanned) {
-      const auto found = by_key_->find(key);
-      return found == by_key_->end() ? entries_.size() : found->second;
-    }
+    if (entries_.size() > kScanned)
+      return by_key_->find(key, [this](std::uint32_t at) { return entries_[at].key; });
     std::size_t at = 0;
     while (at < entries_.size() && entries_[at].key != key) ++at;
     return at;
   }
 
   std::vector<Entry> entries_;
-  // Key numbers are given out by us in order, so nobody can flood this table.
-  std::unique_ptr<std::unordered_map<KeyIndex, std::size_t>> by_key_;
+  std::unique_ptr<HashIndex<KeyIndex>> by_key_;
 };
 
 class TypeState final : public SharedType {

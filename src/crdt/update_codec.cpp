@@ -85,7 +85,7 @@ UpdateDecoderV2::UpdateDecoderV2(ByteView bytes)
 std::string UpdateDecoderV2::key() {
   const std::uint64_t number = from(key_clocks_);
   if (number < keys_.size()) return keys_[number];
-  std::string key = string();
+  std::string key(text().text);
   if (!rest_.failed()) keys_.push_back(key);
   return key;
 }

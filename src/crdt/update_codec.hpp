@@ -15,6 +15,7 @@
 #include "crdt/update.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/columns.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::crdt::wire {
 
@@ -40,7 +41,9 @@ class UpdateEncoderV1 {
   void left_id(ID id) { write_id(id); }
   void right_id(ID id) { write_id(id); }
   void parent_is_root(bool root) { rest_.var_uint(root ? 1 : 0); }
-  void string(std::string_view text) { rest_.var_string(text); }
+  void string(std::string_view text) {
+    encoding::is_ascii(text) ? rest_.var_utf8(text) : rest_.var_string(text);
+  }
   /// A string whose UTF-16 length is known.
   void string(std::string_view text, std::uint64_t units) {
     // As many bytes as units: ASCII.
@@ -72,6 +75,11 @@ class UpdateEncoderV1 {
   /// What an embed or a format says: its JSON text.
   void json(const Content& content);
   void deletes(const DeleteSet::ByClient& ranges) { DeleteSet::write_v1(rest_, ranges); }
+  /// One range of a delete set. `end` is 0 before a client's first range; the encoder advances it.
+  void deleted(DeleteSet::Range range, Clock& /*end*/) {
+    rest_.var_uint(range.clock);
+    rest_.var_uint(range.length);
+  }
   Bytes finish() { return rest_.take(); }
 
  private:
@@ -135,6 +143,10 @@ class UpdateEncoderV2 {
   void json(const Content& content);
   /// Sorted first where they are not: Yjs writes nonsense for these.
   void deletes(const DeleteSet::ByClient& ranges);
+  void deleted(DeleteSet::Range range, Clock& end) {
+    rest_.var_uint(range.clock - std::exchange(end, range.end()));
+    rest_.var_uint(range.length - 1);
+  }
   Bytes finish();
 
  private:
@@ -163,10 +175,9 @@ class UpdateDecoderV1 {
   ID left_id() { return read_id(); }
   ID right_id() { return read_id(); }
   bool parent_is_root() { return rest_.var_uint() == 1; }
-  std::string string() { return std::string(text().text); }
-  /// The same, until the next call.
+  /// Valid until the next call.
   encoding::TextView text() { return rest_.var_text(); }
-  std::string key() { return string(); }
+  std::string key() { return std::string(text().text); }
   std::uint64_t type_kind() { return rest_.var_uint(); }
   std::uint64_t length() { return rest_.var_uint(); }
   /// Fills `content.json` and `content.value`.
@@ -202,8 +213,7 @@ class UpdateDecoderV2 {
     return {client, from(right_clocks_)};
   }
   bool parent_is_root() { return from(parent_infos_) == 1; }
-  std::string string() { return std::string(text().text); }
-  /// The same, until the next call.
+  /// Valid until the next call.
   encoding::TextView text() { return from(strings_); }
   /// Also one that refers to an earlier one, though Yjs writes none.
   std::string key();

@@ -18,6 +18,7 @@
 #include "crdt/update_codec.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/json.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::crdt::wire {
 
@@ -47,11 +48,9 @@ struct Beside {
 /// `Taker` provides, called in written order:
 ///   // `structs`: as many as it says it has; `likely`: as there are bytes for
 ///   void section(ClientId, Clock first, std::uint64_t structs, std::uint64_t likely);
-///   Struct& begin(ID);                       // what is read into: empty but for the id
-///   std::uint64_t text(Struct&, std::string_view);  // the text of a string; returns its units
-///   void end(Struct&);                       // all of it is there but for such a text
-///   std::vector<IdSet::Range>& deletes(ClientId);  // takes more, in any order
-/// and may provide, to get these without a Struct:
+///   void take(const StructView&);            // the view is valid during the call
+///   DeleteSet::ByClient& deletes();          // gets the ranges as they are written
+/// and may provide, to get these without a StructView:
 ///   std::uint64_t beside(const Beside&);     // returns its units
 /// What it was given counts only if read() succeeds.
 template <typename Decoder, typename Taker>
@@ -62,9 +61,9 @@ class UpdateReader {
 
   Result<void> read() {
     for (std::uint64_t left = reader_.var_uint(); left > 0 && going(); --left) read_section();
-    for (std::uint64_t left = going() ? reader_.var_uint() : 0; left > 0 && going(); --left) {
-      read_deletes();
-    }
+    const std::uint64_t deleting = going() ? reader_.var_uint() : 0;
+    if (deleting > 1) taker_.deletes().reserve(deleting);
+    for (std::uint64_t left = deleting; left > 0 && going(); --left) read_deletes();
     if (too_large_) {
       return Error(Code::kTooLarge, "the update is too large: more than 2^24 structs or " +
                                         std::to_string(limit_ >> 20) + " MiB decoded, at byte " +
@@ -100,9 +99,9 @@ class UpdateReader {
     }
     const ClientId client = in_.client();
     Clock clock = reader_.var_uint();
-    // Few take less than sixteen bytes.
+    // Few take less than eight bytes.
     if (left > 0)
-      taker_.section(client, clock, left, std::min<std::uint64_t>(left, reader_.left() / 16));
+      taker_.section(client, clock, left, std::min<std::uint64_t>(left, reader_.left() / 8 + 1));
     structs_ += left;
     for (; left > 0 && going(); --left) {
       const std::uint64_t length = read_next({client, clock});
@@ -127,11 +126,10 @@ class UpdateReader {
   [[gnu::noinline]] std::uint64_t read_other(ID id, std::uint8_t info) {
     spend(sizeof(Struct));
     if (!going()) return 0;
-    Struct& item = taker_.begin(id);
+    StructView item{.id = id};
     read_struct(item, info);
-    const std::uint64_t length = item.length;
-    if (going() && fits(id, length)) taker_.end(item);
-    return length;
+    if (going() && fits(id, item.length)) taker_.take(item);
+    return item.length;
   }
 
   [[gnu::always_inline]] std::uint64_t read_beside(ID id, std::uint8_t info, bool text) {
@@ -161,7 +159,7 @@ class UpdateReader {
     return going();
   }
 
-  void read_struct(Struct& item, std::uint8_t info) {
+  void read_struct(StructView& item, std::uint8_t info) {
     const std::uint8_t kind = info & kKindBits;
     if (kind > static_cast<std::uint8_t>(StructKind::kSkip)) {
       return reader_.fail("an unknown kind of struct");
@@ -177,11 +175,11 @@ class UpdateReader {
     item.has_key = (info & kHasKey) != 0;
     if ((info & (kHasOrigin | kHasRightOrigin)) == 0) {
       if (in_.parent_is_root()) {
-        item.parent = paid(in_.string());
+        item.bytes.root = read_name(root_);
       } else {
-        item.parent = checked(in_.left_id(), item.id);
+        item.holder = checked(in_.left_id(), item.id);
       }
-      if (item.has_key) item.key = paid(in_.string());
+      if (item.has_key) item.bytes.key = read_name(key_);
     }
     read_content(item);
   }
@@ -193,14 +191,19 @@ class UpdateReader {
     return id;
   }
 
-  std::string paid(std::string text) {
-    spend(text.size());
-    return text;
+  /// Returns a view that stays valid while the rest of the struct is read.
+  std::string_view read_name(std::string& buffer) {
+    const encoding::TextView name = in_.text();
+    spend(name.text.size());
+    // The decoder of format 2 reuses one buffer for strings that split a surrogate pair.
+    if (name.ascii || Decoder::kFormat == UpdateFormat::kV1) return name.text;
+    return buffer = name.text;
   }
 
   /// An element of the kind that older versions of Yjs made.
   std::string read_json() {
-    std::string text = paid(in_.string());
+    std::string text(in_.text().text);
+    spend(sizeof(std::string) + text.size());
     if (reader_.failed() || text == "undefined") return text;
     if (!encoding::parse_json(text).ok()) reader_.fail("a JSON text that does not parse");
     return text;
@@ -208,84 +211,92 @@ class UpdateReader {
 
   /// The decoder keeps keys, to look them up.
   std::string read_key() {
-    spend(sizeof(std::string));
-    return paid(in_.key());
+    std::string key = in_.key();
+    spend(sizeof(std::string) + key.size());
+    return key;
   }
 
-  /// What an embed or a format says.
-  void read_json_value(Content& content) {
-    in_.json(content);
-    if (content.value) spend(decoded_bytes(*content.value));
-    for (const std::string& text : content.json) spend(text.size());
+  /// Returns the values as Writer::any() writes them, which is nearly always how they came.
+  ByteView read_values(std::uint64_t count) {
+    const std::size_t begin = reader_.position();
+    while (count > 0 && reader_.skip_canonical_any()) --count;
+    if (count == 0) return reader_.since(begin);
+    packed_.truncate(0);
+    packed_.raw(reader_.since(begin));
+    for (; count > 0 && going(); --count) packed_.any(reader_.any());
+    return packed_.bytes();
   }
 
-  Value read_any() {
-    Value value = reader_.any();
-    spend(decoded_bytes(value));
-    return value;
-  }
-
-  void read_content(Struct& item) {
-    Content& content = item.content;
+  void read_content(StructView& item) {
+    std::string_view& content = item.bytes.content;
     item.length = 1;
     switch (item.kind) {
       case StructKind::kDeleted:
         item.length = in_.length();
         return;
-      case StructKind::kJson:
-        item.length = in_.length();
-        for (std::uint64_t left = item.length; left > 0 && going(); --left) {
-          content.json.push_back(read_json());
-          spend(sizeof(std::string));
-        }
-        return;
-      case StructKind::kBinary: {
-        const ByteView bytes = reader_.var_bytes();
-        spend(bytes.size());
-        content.bytes.assign(bytes.begin(), bytes.end());
-        return;
-      }
+      case StructKind::kBinary:
+        content = text_of(reader_.var_bytes());
+        break;
       case StructKind::kString: {
-        const std::string_view text = in_.text().text;
-        spend(text.size());
-        item.length = taker_.text(item, text);
-        return;
+        const encoding::TextView text = in_.text();
+        content = text.text;
+        item.length = text.ascii ? content.size() : encoding::utf16_length(content);
+        break;
       }
-      case StructKind::kEmbed:
-        return read_json_value(content);
-      case StructKind::kFormat:
-        content.text = read_key();
-        return read_json_value(content);
-      case StructKind::kType:
-        return read_type(content);
       case StructKind::kAny:
         item.length = in_.length();
-        for (std::uint64_t left = item.length; left > 0 && going(); --left) {
-          content.values.push_back(read_any());
-        }
-        return;
+        content = text_of(read_values(item.length));
+        break;
+      case StructKind::kType:
+        return read_type(item);
+      case StructKind::kJson:
+      case StructKind::kEmbed:
+      case StructKind::kFormat:
       case StructKind::kDoc:
-        content.text = paid(in_.string());
-        content.values.push_back(read_any());
-        // Yjs fails at them while it integrates, and then at everything that follows.
-        if (content.values[0].is_null() || content.values[0].is_undefined())
-          reader_.fail("a subdocument without options");
-        return;
+        read_rare_content(item);
+        break;
       case StructKind::kGC:
       case StructKind::kSkip:
-        break;
+        return;
     }
+    spend(content.size());
   }
 
-  void read_type(Content& content) {
+  [[gnu::noinline]] void read_rare_content(StructView& item) {
+    Content& content = unpacked_.emplace();
+    spend(sizeof(Content));
+    if (item.kind == StructKind::kJson) {
+      item.length = in_.length();
+      for (std::uint64_t left = item.length; left > 0 && going(); --left)
+        content.json.push_back(read_json());
+    } else if (item.kind == StructKind::kDoc) {
+      content.text = in_.text().text;
+      const Value& options = content.values.emplace_back(reader_.any());
+      spend(decoded_bytes(options));
+      // Yjs fails at them while it integrates, and then at everything that follows.
+      if (options.is_null() || options.is_undefined())
+        reader_.fail("a subdocument without options");
+    } else {
+      if (item.kind == StructKind::kFormat) content.text = read_key();
+      in_.json(content);
+      if (content.value) spend(decoded_bytes(*content.value));
+    }
+    if (!going()) return;
+    packed_.truncate(0);
+    pack_content(item.kind, content, packed_);
+    item.bytes.content = text_of(packed_.bytes());
+    item.unpacked = &content;
+  }
+
+  void read_type(StructView& item) {
     const std::uint64_t kind = in_.type_kind();
     if (kind > static_cast<std::uint64_t>(TypeKind::kXmlText)) {
       return reader_.fail("an unknown kind of shared type");
     }
-    content.type = static_cast<TypeKind>(kind);
+    item.type = static_cast<TypeKind>(kind);
     spend(tuning::kTypeBytes);
-    if (content.type == TypeKind::kXmlElement || content.type == TypeKind::kXmlHook) {
-      content.text = read_key();
+    if (item.type == TypeKind::kXmlElement || item.type == TypeKind::kXmlHook) {
+      item.bytes.content = unpacked_.emplace().text = read_key();
     }
   }
 
@@ -300,7 +311,7 @@ class UpdateReader {
       }
       spend(sizeof(IdSet::Range));
       if (length == 0) continue;
-      if (ranges == nullptr) ranges = &taker_.deletes(client);
+      if (ranges == nullptr) ranges = &taker_.deletes()[client];
       ranges->push_back({clock, length});
     }
   }
@@ -313,6 +324,11 @@ class UpdateReader {
   std::uint64_t spent_ = 0;
   const std::uint64_t limit_;
   bool too_large_ = false;
+  // Buffers for the parts of the current struct that are not views of the input.
+  std::string root_;
+  std::string key_;
+  encoding::Writer packed_;
+  std::optional<Content> unpacked_;
 };
 
 }  // namespace syncline::crdt::wire

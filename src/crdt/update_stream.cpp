@@ -3,6 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/check.hpp"
+#include "crdt/memory_estimate.hpp"
 #include "crdt/update_reader.hpp"
 #include "encoding/utf16.hpp"
 
@@ -17,40 +19,30 @@ class StructStream {
 
   void section(ClientId /*client*/, Clock /*first*/, std::uint64_t /*structs*/,
                std::uint64_t /*likely*/) {}
-  Struct& begin(ID id) {
-    item_ = {};
-    item_.id = id;
-    return item_;
-  }
-  std::uint64_t text(Struct& item, std::string_view text) {
-    item.content.text = text;
-    return encoding::utf16_length(text);
-  }
-  void end(Struct& item) { visit_(item); }
-  std::vector<IdSet::Range>& deletes(ClientId client) { return deletes_[client]; }
-
-  DeleteSet::ByClient take_deletes() { return std::move(deletes_); }
+  void take(const StructView& item) { visit_(item); }
+  DeleteSet::ByClient& deletes() { return deletes_; }
 
  private:
   Visit visit_;
-  Struct item_;
   DeleteSet::ByClient deletes_;
 };
 
-/// Calls `visit(Struct&)` for each struct in written order, and returns the delete set.
+/// Calls `visit(const StructView&)` for each struct in written order, and returns the delete set.
 template <typename Decoder, typename Visit>
 Result<DeleteSet::ByClient> stream_structs(ByteView update, wire::Bounds bounds, Visit visit) {
   using Stream = StructStream<Visit>;
   Stream stream(std::move(visit));
   wire::UpdateReader<Decoder, Stream> reader(update, bounds, stream);
   SYNCLINE_TRY(reader.read());
-  return stream.take_deletes();
+  return std::move(stream.deletes());
 }
 
 template <typename Decoder, typename Encoder>
-Result<Bytes> transcode(ByteView update, wire::Bounds bounds) {
-  wire::SectionWriter<Encoder> out(wire::KeyBit::kLose);
-  const auto write = [&out](const Struct& item) { out.write(item); };
+Result<Bytes> transcode(ByteView update, wire::Bounds bounds,
+                        wire::KeyBit key_bit = wire::KeyBit::kLose) {
+  wire::SectionWriter<Encoder> out(key_bit);
+  out.reserve(2 * update.size());
+  const auto write = [&out](const StructView& item) { out.write(item); };
   SYNCLINE_TRY_ASSIGN(deletes, stream_structs<Decoder>(update, bounds, write));
   return out.finish(deletes);
 }
@@ -60,8 +52,8 @@ std::size_t wire_size(const Struct& item) {
   constexpr std::size_t kHeaderBytes = 16;
   if (!item.is_item()) return kHeaderBytes;
   wire::UpdateEncoderV1 out;
-  wire::write_content(out, item.kind, item.content, item.length, 0);
-  return kHeaderBytes + out.rest().size() + (item.key ? item.key->size() : 0);
+  wire::write_content(out, item.view());
+  return kHeaderBytes + out.rest().size() + item.key().value_or("").size();
 }
 
 /// Removes the first half of a text or of a run of values from `item`, and returns it. Returns
@@ -72,7 +64,7 @@ std::optional<Struct> take_half(Struct& item) {
   std::uint64_t length = item.length / 2;
   if (text) {
     bool inside = false;
-    encoding::utf16_offset(item.content.text, length, &inside);
+    encoding::utf16_offset(item.text(), length, &inside);
     if (inside && ++length == item.length) return std::nullopt;
   }
   Struct front = item;
@@ -132,7 +124,10 @@ class PendingPieces {
 
 Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_t piece_bytes) {
   PendingPieces pieces(piece_bytes);
-  const auto add = [&pieces](Struct& item) { pieces.add(item); };
+  const auto add = [&pieces](const StructView& view) {
+    Struct item = Struct::of(view);
+    pieces.add(item);
+  };
   SYNCLINE_TRY_ASSIGN(deletes,
                       stream_structs<wire::UpdateDecoderV1>(update, wire::Bounds::kOwn, add));
   return pieces.finish(deletes);
@@ -149,6 +144,32 @@ Result<Bytes> convert_update_v2_to_v1(ByteView update) {
 
 Result<Bytes> convert_object_v2_to_v1(ByteView update) {
   return transcode<wire::UpdateDecoderV2, wire::UpdateEncoderV1>(update, wire::Bounds::kObject);
+}
+
+Bytes convert_own_state_v2_to_v1(ByteView state) {
+  Result<Bytes> converted = transcode<wire::UpdateDecoderV2, wire::UpdateEncoderV1>(
+      state, wire::Bounds::kOwn, wire::KeyBit::kKeep);
+  SYNCLINE_CHECK(converted.ok(), "what the engine writes can be read");
+  return *std::move(converted);
+}
+
+Result<UpdateOutline> outline_update_v1(ByteView update, const StateVector& known) {
+  UpdateOutline outline;
+  std::optional<ID> next;
+  const auto add = [&](const StructView& item) {
+    std::vector<Struct>& runs = outline.update.structs[item.id.client];
+    // Of a client that was written twice the later section counts.
+    if (next != item.id) runs.clear();
+    next = ID{item.id.client, item.id.clock + item.length};
+    const StructKind kind = item.kind == StructKind::kSkip ? item.kind : StructKind::kGC;
+    if (runs.empty() || runs.back().kind != kind) runs.push_back({.id = item.id, .kind = kind});
+    runs.back().length += item.length;
+    if (item.id.clock >= known.get(item.id.client)) outline.bytes_added += bytes_added(item);
+  };
+  SYNCLINE_TRY_ASSIGN(deletes,
+                      stream_structs<wire::UpdateDecoderV1>(update, wire::Bounds::kWorld, add));
+  outline.update.deletes = DeleteSet::of(std::move(deletes));
+  return outline;
 }
 
 }  // namespace syncline::crdt

@@ -1,4 +1,4 @@
-// Rewrites updates one struct at a time. Decoding a whole update takes about 300 bytes per struct;
+// Rewrites updates one struct at a time. Decoding a whole update takes about 100 bytes per struct;
 // these functions need memory for their input and output only.
 #pragma once
 
@@ -20,5 +20,18 @@ Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_
 /// Converts the v2 encoding of a whole object to v1. Unlike convert_update_v2_to_v1(), it accepts
 /// as much as an object can hold, however short the input is. Use it for the user's own files.
 Result<Bytes> convert_object_v2_to_v1(ByteView update);
+
+/// Converts a document's own encoding of its state. The result is what that document encodes in v1.
+Bytes convert_own_state_v2_to_v1(ByteView state);
+
+/// What a v1 update holds, without its content.
+struct UpdateOutline {
+  /// The delete set, and one GC struct for each run of clocks that the update fills.
+  Update update;
+  /// About how much memory the structs that `known` lacks would take in a document.
+  std::size_t bytes_added = 0;
+};
+/// Checks `update` as decode_update_v1() does, and fails with the same errors.
+Result<UpdateOutline> outline_update_v1(ByteView update, const StateVector& known);
 
 }  // namespace syncline::crdt

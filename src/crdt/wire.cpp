@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "crdt/update_reader.hpp"
-#include "encoding/utf16.hpp"
 
 namespace syncline::crdt::wire {
 
@@ -35,44 +34,60 @@ std::uint64_t decoded_bytes(const Value& value) {
 
 namespace {
 
-/// Keeps everything.
-class Collector {
- public:
-  explicit Collector(FlatUpdate& update) : update_(update) {}
+void reserve_more(std::vector<Struct>& structs, std::size_t more) {
+  const std::size_t wanted = structs.size() + more;
+  if (wanted > structs.capacity()) structs.reserve(std::max(wanted, 2 * structs.capacity()));
+}
+
+/// Keeps the structs in written order.
+struct FlatCollector {
   void section(ClientId /*client*/, Clock /*first*/, std::uint64_t /*structs*/,
                std::uint64_t likely) {
-    std::vector<Struct>& all = update_.structs;
-    const std::size_t wanted = all.size() + likely;
-    if (wanted > all.capacity()) all.reserve(std::max(wanted, 2 * all.capacity()));
+    reserve_more(update.structs, likely);
   }
-  Struct& begin(ID id) {
-    Struct& item = update_.structs.emplace_back();
-    item.id = id;
-    return item;
-  }
-  std::uint64_t text(Struct& item, std::string_view text) {
-    item.content.text = text;
-    return encoding::utf16_length(text);
-  }
-  void end(Struct& /*item*/) {}
-  // A client may come in several places.
-  std::vector<IdSet::Range>& deletes(ClientId client) { return update_.deletes[client]; }
+  void take(const StructView& item) { update.structs.push_back(Struct::of(item)); }
+  DeleteSet::ByClient& deletes() { return update.deletes; }
 
- private:
-  FlatUpdate& update_;
+  FlatUpdate& update;
 };
 
-template <typename Decoder>
-Result<void> collect(FlatUpdate& all, ByteView bytes, Bounds bounds) {
-  Collector collector(all);
-  return UpdateReader<Decoder, Collector>(bytes, bounds, collector).read();
+/// Keeps the structs by client.
+struct ClientCollector {
+  void section(ClientId client, Clock first, std::uint64_t /*structs*/, std::uint64_t likely) {
+    const bool continues = current != nullptr && current->back().id.client == client &&
+                           current->back().id.clock + current->back().length == first;
+    current = &update.structs[client];
+    if (!continues) current->clear();
+    reserve_more(*current, likely);
+  }
+  void take(const StructView& item) { current->push_back(Struct::of(item)); }
+  DeleteSet::ByClient& deletes() { return deleted; }
+
+  Update& update;
+  DeleteSet::ByClient deleted;
+  std::vector<Struct>* current = nullptr;
+};
+
+template <typename Collector>
+Result<void> collect(Collector& collector, ByteView bytes, UpdateFormat format, Bounds bounds) {
+  if (format == UpdateFormat::kV2)
+    return UpdateReader<UpdateDecoderV2, Collector>(bytes, bounds, collector).read();
+  return UpdateReader<UpdateDecoderV1, Collector>(bytes, bounds, collector).read();
 }
 
 }  // namespace
 
 Result<void> read_onto(FlatUpdate& all, ByteView bytes, UpdateFormat format, Bounds bounds) {
-  if (format == UpdateFormat::kV2) return collect<UpdateDecoderV2>(all, bytes, bounds);
-  return collect<UpdateDecoderV1>(all, bytes, bounds);
+  FlatCollector collector{all};
+  return collect(collector, bytes, format, bounds);
+}
+
+Result<Update> read_by_client(ByteView bytes, UpdateFormat format, Bounds bounds) {
+  Update update;
+  ClientCollector collector{update};
+  SYNCLINE_TRY(collect(collector, bytes, format, bounds));
+  if (!collector.deleted.empty()) update.deletes = DeleteSet::of(std::move(collector.deleted));
+  return update;
 }
 
 Result<FlatUpdate> read_update(ByteView bytes, UpdateFormat format, Bounds bounds) {

@@ -49,19 +49,20 @@ Result<void> read_onto(FlatUpdate& all, ByteView bytes, UpdateFormat format,
 /// Merges updates that were read onto each other; `ends`: how many structs there were after each.
 Bytes merge_updates(UpdateFormat format, FlatUpdate& all, std::span<const std::size_t> ends);
 
-/// The update sorted by client. Of a client that was written twice the later section counts, as in
-/// Yjs.
-Update by_client(FlatUpdate flat);
+/// Decodes and bounds, sorted by client. Of a client that was written twice the later section
+/// counts, as in Yjs.
+Result<Update> read_by_client(ByteView bytes, UpdateFormat format, Bounds bounds = Bounds::kWorld);
 
 /// Whether an item that inherits its key from its origin says so (info bit 0x20). A document's
 /// encoder does; Yjs's doc-less functions lose the bit, since they never learn the key.
 enum class KeyBit { kKeep, kLose };
 
-/// Writes the content alone, from `offset` units on. REQUIRES: an item. `Encoder`: one of
-/// update_codec.hpp's.
+/// Writes the content alone. `Encoder`: one of update_codec.hpp's.
 template <typename Encoder>
-void write_content(Encoder& out, StructKind kind, const Content& content, std::uint64_t length,
-                   std::uint64_t offset);
+void write_content(Encoder& out, const StructView& item);
+/// The same for a binary, an embed, a format or a subdocument, which a document keeps unpacked.
+template <typename Encoder>
+void write_boxed(Encoder& out, StructKind kind, const Content& content);
 
 /// Removes the first `count` units of a struct, as if it had been made without them: what is left
 /// has the unit before it as its origin. REQUIRES: 0 < count < length.
@@ -79,8 +80,10 @@ template <typename Encoder>
 class SectionWriter {
  public:
   explicit SectionWriter(KeyBit key_bit) : key_bit_(key_bit) {}
-  /// The part of a struct from `offset` units on.
-  void write(const Struct& item, std::uint64_t offset = 0);
+  void write(const StructView& item);
+  void write(const Struct& item) { write(item.view()); }
+  /// Makes room for about so many bytes.
+  void reserve(std::size_t bytes) { out_.rest().reserve(bytes); }
   Bytes finish(const DeleteSet::ByClient& deletes);
 
  private:

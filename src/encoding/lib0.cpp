@@ -49,13 +49,18 @@ void write_big_endian(Writer& writer, std::uint64_t bits, int bytes) {
   writer.end_at(at);
 }
 
-void write_any_number(Writer& writer, double number) {
+bool is_tagged_integer(double number) {
   const double size = std::abs(number);
   // Converting there and back is cheaper than asking for the fraction.
-  const auto whole = size <= kLargestTaggedInteger ? static_cast<std::int64_t>(size) : -1;
-  if (static_cast<double>(whole) == size) {
+  return size <= kLargestTaggedInteger &&
+         static_cast<double>(static_cast<std::int64_t>(size)) == size;
+}
+
+void write_any_number(Writer& writer, double number) {
+  if (is_tagged_integer(number)) {
     writer.u8(kInteger);
-    writer.var_int(SignedVar{std::signbit(number), static_cast<std::uint64_t>(whole)});
+    const auto magnitude = static_cast<std::int64_t>(std::abs(number));
+    writer.var_int(SignedVar{std::signbit(number), static_cast<std::uint64_t>(magnitude)});
   } else if (fits_float32(number)) {
     writer.u8(kFloat32);
     write_big_endian(writer, std::bit_cast<std::uint32_t>(static_cast<float>(number)), 4);
@@ -311,6 +316,79 @@ void Reader::skip_any() {
       // A value of its own.
       return;
   }
+}
+
+bool Reader::skip_canonical_any() {
+  if (failed_) return false;
+  const std::size_t begin = position_;
+  if (canonical_at(0) && !failed_) return true;
+  position_ = begin;
+  failed_ = false;
+  return false;
+}
+
+bool Reader::canonical_at(int depth) {
+  std::uint64_t count = 0;
+  std::string_view text;
+  switch (u8()) {
+    case kUndefined:
+    case kNull:
+    case kFalse:
+    case kTrue:
+      return true;
+    case kInteger: {
+      const std::size_t begin = position_;
+      return static_cast<double>(var_int().magnitude) <= kLargestTaggedInteger &&
+             (position_ == begin + 1 || bytes_[position_ - 1] != 0);
+    }
+    case kFloat32: {
+      const double number{std::bit_cast<float>(static_cast<std::uint32_t>(big_endian(4)))};
+      return !is_tagged_integer(number) && !std::isnan(number);
+    }
+    case kFloat64: {
+      const auto number = std::bit_cast<double>(big_endian(8));
+      return !is_tagged_integer(number) && !fits_float32(number) && !std::isnan(number);
+    }
+    case kBigInt:
+      return !raw(8).empty();
+    case kString:
+      return canonical_string(text);
+    case kBinary:
+      return canonical_count(count) && raw(count).size() == count;
+    case kArray:
+      if (depth >= kMaxDepth || !canonical_count(count)) return false;
+      while (count > 0 && canonical_at(depth + 1)) --count;
+      return count == 0;
+    case kObject:
+      return depth < kMaxDepth && canonical_object(depth + 1);
+    default:
+      return false;
+  }
+}
+
+bool Reader::canonical_count(std::uint64_t& count) {
+  const std::size_t begin = position_;
+  count = var_uint();
+  return !failed_ && (position_ == begin + 1 || bytes_[position_ - 1] != 0);
+}
+
+bool Reader::canonical_string(std::string_view& text) {
+  std::uint64_t size = 0;
+  if (!canonical_count(size)) return false;
+  text = text_of(raw(size));
+  return !failed_ && (is_ascii(text) || is_utf8(text));
+}
+
+[[gnu::noinline]] bool Reader::canonical_object(int depth) {
+  // Each name is compared with all earlier ones.
+  std::array<std::string_view, 16> names;
+  std::uint64_t count = 0;
+  if (!canonical_count(count) || count > names.size()) return false;
+  for (std::string_view* name = names.data(); name != names.data() + count; ++name) {
+    if (!canonical_string(*name) || std::find(names.data(), name, *name) != name) return false;
+    if (!canonical_at(depth)) return false;
+  }
+  return true;
 }
 
 // Containers grow with what is read and are never reserved by their count: a few bytes could claim

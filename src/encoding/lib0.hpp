@@ -254,6 +254,12 @@ class Reader {
   Value any();
   /// Passes one. REQUIRES: of_own().
   void skip_any();
+  /// Passes one value if it is valid and Writer::any() would write the same bytes for it, so that
+  /// they can be copied. Otherwise returns false and stays in place; any() then reads the value or
+  /// reports the fault. Objects with many members always take that route.
+  bool skip_canonical_any();
+  /// The bytes from `begin` to the position.
+  ByteView since(std::size_t begin) const { return bytes_.subspan(begin, position_ - begin); }
 
   /// Nothing is left to read; also after a failure.
   bool at_end() const { return position_ == bytes_.size(); }
@@ -269,6 +275,10 @@ class Reader {
   std::uint64_t var_uint_slow();
   std::uint64_t var_uint_anew(Repeated& last);
   std::uint64_t big_endian(std::size_t bytes);
+  bool canonical_at(int depth);
+  bool canonical_count(std::uint64_t& count);
+  bool canonical_string(std::string_view& text);
+  bool canonical_object(int depth);
   Value any_at(int depth);
   Value any_array(int depth);
   Value any_object(int depth);

@@ -25,6 +25,8 @@ class PackedValues {
   }
 
   void push_back(const Value& value);
+  /// Appends `count` values that Writer::any() wrote. REQUIRES: they are not part of this row.
+  void append_encoded(ByteView values, std::size_t count);
   /// Some values of another row, or of this one.
   void append(const PackedValues& from, std::size_t first, std::size_t count);
   /// REQUIRES: there is one.
@@ -48,6 +50,8 @@ class PackedValues {
     std::size_t offset = 0;
   };
   ByteView view() const { return packed_.bytes(); }
+  /// Adds a mark for the next value if one is due.
+  void mark();
   /// Where a value begins; for size(), where the last one ends.
   std::size_t offset_of(std::size_t index) const;
 

@@ -417,7 +417,10 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   }
   if (tells_cut && !ids.adds) return taken_client_id(ids.cut.front(), writer.identity);
   crdt::Update cut;
-  for (const crdt::ClientId client : ids.cut) cut.structs.insert(update.structs.extract(client));
+  for (const crdt::ClientId client : ids.cut) {
+    cut.structs[client] = std::move(update.structs.at(client));
+    update.structs.erase(client);
+  }
   // Without the structs that replace them, these values would leave their keys empty.
   if (writer.plain && !cut.structs.empty())
     update.deletes =
@@ -430,7 +433,7 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
     if (writer.relayed) out.update = ready_part(update, doc);
     if (writer.relayed && writer.plain) {
       // What a replica of Yjs could not apply is part of its state for ever.
-      update.structs.merge(cut.structs);
+      for (auto& [client, structs] : cut.structs) update.structs[client] = std::move(structs);
       out.update.deletes.add(deletions_of(update, doc));
     }
     return out;

@@ -59,7 +59,7 @@ class Placement {
   /// What decides where a struct goes before its right neighbour does: of one that is known in part
   /// the last known unit, whatever the update says.
   static std::optional<ID> left_of(const Struct& one, crdt::Clock known) {
-    return one.id.clock < known ? std::optional(ID{one.id.client, known - 1}) : one.origin;
+    return one.id.clock < known ? ID{one.id.client, known - 1} : one.origin;
   }
 
   bool is_torn(const Struct& one, crdt::Clock known) {
@@ -145,11 +145,7 @@ class Placement {
   }
 
   static Place stated(const Struct& from) {
-    Place place;
-    if (const auto* const holder = std::get_if<ID>(&from.parent)) place.holder = *holder;
-    if (const auto* const root = std::get_if<std::string>(&from.parent)) place.root = *root;
-    if (from.key) place.key = *from.key;
-    return place;
+    return {.holder = from.holder, .root = from.root().value_or(""), .key = from.key()};
   }
 
   /// From the top of the object to a unit, itself included.

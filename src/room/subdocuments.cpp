@@ -32,7 +32,7 @@ std::vector<std::string> rooms_of_subdocuments(const crdt::Update& update,
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& one : structs) {
       if (!is_subdocument(one)) continue;
-      auto url = room_of(one.content.text, object);
+      auto url = room_of(one.content().text, object);
       if (url && may_take(token, *url)) urls.push_back(*std::move(url));
     }
   std::ranges::sort(urls);
@@ -54,7 +54,7 @@ Result<void> check_subdocuments(const crdt::Update& update) {
 Result<void> check_room_of(const crdt::Struct& one, const std::string& object,
                            const access::Token* token) {
   if (token == nullptr || !is_subdocument(one)) return {};
-  const auto url = room_of(one.content.text, object);
+  const auto url = room_of(one.content().text, object);
   if (!url || may_take(token, *url)) return {};
   return Error(Code::kDenied, "denied",
                "a subdocument in " + object + " has the room " + *url +

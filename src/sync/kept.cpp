@@ -214,8 +214,7 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
 /// Decodes without the limits for the network, which a whole stored document may exceed.
 /// REQUIRES: `bytes` passed read_kept(), or was encoded by this process.
 crdt::Update decode_stored(ByteView bytes, crdt::UpdateFormat format = crdt::UpdateFormat::kV1) {
-  return crdt::wire::by_client(
-      crdt::wire::read_update(bytes, format, crdt::wire::Bounds::kOwn).value());
+  return crdt::wire::read_by_client(bytes, format, crdt::wire::Bounds::kOwn).value();
 }
 
 void apply(crdt::Doc& doc, const SharedBytes& update) {
@@ -392,8 +391,7 @@ bool has_lost_its_place(const Made& made, const crdt::Doc& doc) {
     return unit && unit->is_gc();
   };
   const auto is_placeless = [&](const crdt::Struct& one) {
-    const auto* const id = std::get_if<crdt::ID>(&one.parent);
-    const auto holder = id != nullptr ? crdt::unit_at(doc, *id) : std::nullopt;
+    const auto holder = one.holder ? crdt::unit_at(doc, *one.holder) : std::nullopt;
     return is_gc(one.origin) || is_gc(one.right_origin) || (holder && holder->deleted);
   };
   const crdt::Update update = decode_stored(*made.update);

@@ -212,9 +212,7 @@ bool stands_on(const crdt::Update& update, const crdt::IdSet& units) {
   const auto names = [&](const std::optional<crdt::ID>& id) { return id && units.contains(*id); };
   return std::ranges::any_of(update.structs, [&](const auto& of) {
     return std::ranges::any_of(of.second, [&](const crdt::Struct& one) {
-      const auto* holder = std::get_if<crdt::ID>(&one.parent);
-      return names(one.origin) || names(one.right_origin) ||
-             (holder != nullptr && units.contains(*holder));
+      return names(one.origin) || names(one.right_origin) || names(one.holder);
     });
   });
 }

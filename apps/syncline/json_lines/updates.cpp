@@ -53,7 +53,7 @@ Value read_json_text(const std::string& json) {
 
 /// Nothing where a struct holds none (gc, skip, deleted).
 std::optional<Value> write_content(const crdt::Struct& item) {
-  const crdt::Content& content = item.content;
+  const crdt::Content content = item.content();
   switch (item.kind) {
     case crdt::StructKind::kString:
       return Value(content.text);
@@ -76,8 +76,8 @@ std::optional<Value> write_content(const crdt::Struct& item) {
       return Value::object(
           {{"key", content.text}, {"value", write_value(crdt::json_value(content))}});
     case crdt::StructKind::kType: {
-      Value type = Value::object({{"$type", type_name(content.type)}});
-      if (content.type == crdt::TypeKind::kXmlElement || content.type == crdt::TypeKind::kXmlHook)
+      Value type = Value::object({{"$type", type_name(item.type)}});
+      if (item.type == crdt::TypeKind::kXmlElement || item.type == crdt::TypeKind::kXmlHook)
         type.set("name", content.text);
       return type;
     }
@@ -98,9 +98,9 @@ Value write_struct(const crdt::Struct& item) {
       {{"id", write_id(item.id)}, {"length", item.length}, {"kind", kind_name(item.kind)}});
   if (item.origin) out.set("origin", write_id(*item.origin));
   if (item.right_origin) out.set("right_origin", write_id(*item.right_origin));
-  if (const auto* root = std::get_if<std::string>(&item.parent)) out.set("parent", *root);
-  if (const auto* id = std::get_if<crdt::ID>(&item.parent)) out.set("parent", write_id(*id));
-  if (item.key) out.set("key", *item.key);
+  if (const auto root = item.root()) out.set("parent", *root);
+  if (item.holder) out.set("parent", write_id(*item.holder));
+  if (const auto key = item.key()) out.set("key", *key);
   if (auto content = write_content(item)) out.set("content", std::move(*content));
   return out;
 }

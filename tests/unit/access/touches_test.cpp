@@ -20,13 +20,13 @@ TEST(Touches, WhatDependsOnARefusedKeyIsRefusedHoweverLongTheChain) {
   std::vector<crdt::Struct> structs;
   const auto value = [&] {
     crdt::Struct one{.id = {1, structs.size()}, .length = 1, .kind = crdt::StructKind::kAny};
-    one.content.values = {Value(1)};
+    one.set_values({Value(1)});
     return one;
   };
   for (crdt::Clock key = 0; key <= kKeys; ++key) {
     crdt::Struct first = value();
-    first.parent = std::string("data");
-    first.key = std::to_string(key);
+    first.set_root("data");
+    first.set_key(std::to_string(key));
     structs.push_back(std::move(first));
   }
   for (crdt::Clock key = kKeys; key > 0; --key) {

@@ -28,6 +28,9 @@ syncline_test(unit_crdt LABEL unit
     undo_manager_test.cpp
     long_text_test.cpp
     keystroke_test.cpp
+    client_map_test.cpp
+    struct_test.cpp
+    remote_overwrite_test.cpp
   LINK syncline::crdt)
 target_compile_definitions(unit_crdt PRIVATE
   SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")

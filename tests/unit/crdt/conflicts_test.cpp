@@ -25,13 +25,15 @@ class Crowd {
         .id = {client, clocks_[client]}, .length = 1 + dice_() % 3, .kind = StructKind::kAny};
     if (left) one.origin = units_[*left].id;
     if (right) one.right_origin = units_[*right].id;
-    if (!left && !right) one.parent = std::string(root);
+    if (!left && !right) one.set_root(root);
     std::optional<std::size_t> above = left;
+    std::vector<Value> values;
     for (std::uint64_t i = 0; i < one.length; ++i) {
-      one.content.values.emplace_back(static_cast<double>(units_.size()));
+      values.emplace_back(static_cast<double>(units_.size()));
       units_.push_back({{client, clocks_[client]++}, above});
       above = units_.size() - 1;
     }
+    one.set_values(values);
     made_.push_back(std::move(one));
   }
   const std::vector<Struct>& made() const { return made_; }
@@ -59,17 +61,19 @@ class Crowd {
 /// Items at the front of a list, one by one, and as many of another client that each pass more of
 /// them.
 void add_rush(Update& update, std::size_t count) {
-  std::vector<Struct>& first = update.structs[1001];
-  std::vector<Struct>& second = update.structs[1000];
+  update.structs[1001] = {};
+  update.structs[1000] = {};
+  std::vector<Struct>& first = update.structs.at(1001);
+  std::vector<Struct>& second = update.structs.at(1000);
   for (Clock clock = 0; clock < count; ++clock) {
     Struct one{.id = {1001, clock}, .length = 1, .kind = StructKind::kAny};
-    one.content.values = {Value(static_cast<double>(clock))};
+    one.set_values({Value(static_cast<double>(clock))});
     if (clock > 0) one.right_origin = ID{1001, clock - 1};
-    if (clock == 0) one.parent = std::string("rush");
+    if (clock == 0) one.set_root("rush");
     first.push_back(one);
     one.id.client = 1000;
     one.right_origin = ID{1001, count - 1 - clock};
-    one.parent = {};
+    one.set_root(std::nullopt);
     second.push_back(one);
   }
 }

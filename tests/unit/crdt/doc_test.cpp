@@ -204,14 +204,14 @@ TEST(Doc, DeepNestingNeedsNoDeepStack) {
     item.id = {1, clock};
     item.length = 1;
     item.kind = StructKind::kType;
-    item.content.type = clock % 2 == 0 ? TypeKind::kArray : TypeKind::kMap;
+    item.type = clock % 2 == 0 ? TypeKind::kArray : TypeKind::kMap;
     if (clock == 0) {
-      item.parent = std::string("root");
+      item.set_root("root");
     } else {
-      item.parent = ID{1, clock - 1};
+      item.holder = ID{1, clock - 1};
     }
     if (clock % 2 == 0 && clock > 0) {
-      item.key = "k";
+      item.set_key("k");
       item.has_key = true;
     }
     structs.push_back(item);

@@ -30,17 +30,17 @@ class Forged {
   }
   Struct& text(ID id, std::string text) {
     Struct& item = add(id, StructKind::kString, encoding::utf16_length(text));
-    item.content.text = std::move(text);
+    item.set_text(std::move(text));
     return item;
   }
   Struct& type(ID id, TypeKind kind) {
     Struct& item = add(id, StructKind::kType, 1);
-    item.content.type = kind;
+    item.type = kind;
     return item;
   }
   Struct& number(ID id, double value) {
     Struct& item = add(id, StructKind::kAny, 1);
-    item.content.values.emplace_back(value);
+    item.set_values({Value(value)});
     return item;
   }
   DeleteSet& deletes() { return update_.deletes; }
@@ -81,13 +81,13 @@ class Hostile : public testing::Test {
 
 TEST_F(Hostile, AContinuationStaysInTheListOfItsBeginning) {
   Forged first;
-  first.text({5, 0}, "abc").parent = "t";
+  first.text({5, 0}, "abc").set_root("t");
   apply(first);
   // The same client and clocks, longer, and said to be a member of a map.
   Forged second;
   Struct& item = second.text({5, 0}, "abcdef");
-  item.parent = "m";
-  item.key = "k";
+  item.set_root("m");
+  item.set_key("k");
   item.has_key = true;
   apply(second);
   EXPECT_EQ(Text(text).string(), "abcdef");
@@ -98,14 +98,14 @@ TEST_F(Hostile, AContinuationStaysInTheListOfItsBeginning) {
 TEST_F(Hostile, AContinuationThatWaitedStaysInTheListOfItsBeginning) {
   Forged late;  // waits for client 9, then turns out to overlap what came meanwhile
   Struct& item = late.text({5, 0}, "abcdef");
-  item.parent = ID{9, 0};
+  item.holder = ID{9, 0};
   apply(late);
   EXPECT_TRUE(doc.has_pending());
   Forged first;
-  first.text({5, 0}, "abc").parent = "t";
+  first.text({5, 0}, "abc").set_root("t");
   apply(first);
   Forged holder;
-  holder.type({9, 0}, TypeKind::kText).parent = "a";
+  holder.type({9, 0}, TypeKind::kText).set_root("a");
   apply(holder);
   EXPECT_EQ(Text(text).string(), handed_on("t"));
 }
@@ -119,14 +119,14 @@ TEST_F(Hostile, ARightOriginInsideTheOriginsItemLeavesTheOriginAlone) {
     return update;
   };
   Forged base;
-  base.text({5, 0}, "abcdef").parent = "t";
+  base.text({5, 0}, "abcdef").set_root("t");
   apply(base);
   apply(forge());
   // Where the item was in two already, the same comes out.
   Doc other({.client = 3});
   SharedType& there = open(other, "t", TypeKind::kText);
   Forged halves;
-  halves.text({5, 0}, "abc").parent = "t";
+  halves.text({5, 0}, "abc").set_root("t");
   halves.text({5, 3}, "def").right_origin = ID{5, 0};
   ASSERT_TRUE(other.apply_update_v1(base.bytes()).ok());
   Forged cut;
@@ -140,13 +140,13 @@ TEST_F(Hostile, ARightOriginInsideTheOriginsItemLeavesTheOriginAlone) {
 
 TEST_F(Hostile, APendingStructDoesNotDisplaceOneThatIsHere) {
   Forged waits;
-  waits.text({9, 3}, "w").parent = "t";
+  waits.text({9, 3}, "w").set_root("t");
   apply(waits);
   Forged good;
-  good.text({5, 0}, "good").parent = "t";
+  good.text({5, 0}, "good").set_root("t");
   apply(good);
   Forged evil;
-  evil.text({5, 0}, "evil").parent = ID{8, 0};
+  evil.text({5, 0}, "evil").holder = ID{8, 0};
   apply(evil);
   EXPECT_TRUE(doc.has_pending());
   EXPECT_EQ(handed_on("t"), "good");
@@ -154,10 +154,10 @@ TEST_F(Hostile, APendingStructDoesNotDisplaceOneThatIsHere) {
 
 TEST_F(Hostile, AMapValueThatWasSplitIsDeletedWhole) {
   Forged update;
-  update.type({5, 0}, TypeKind::kMap).parent = "a";
+  update.type({5, 0}, TypeKind::kMap).set_root("a");
   Struct& value = update.text({5, 1}, "abcdef");
-  value.parent = ID{5, 0};
-  value.key = "k";
+  value.holder = ID{5, 0};
+  value.set_key("k");
   value.has_key = true;
   update.text({6, 0}, "X").origin = ID{5, 3};
   apply(update);
@@ -169,8 +169,8 @@ TEST_F(Hostile, AMapValueThatWasSplitIsDeletedWhole) {
 TEST_F(Hostile, AMapValueThatWasSplitHasOneLivingPart) {
   Forged update;
   Struct& value = update.text({5, 0}, "abcdef");
-  value.parent = "m";
-  value.key = "k";
+  value.set_root("m");
+  value.set_key("k");
   value.has_key = true;
   Struct& waits = update.text({6, 0}, "X");
   waits.right_origin = ID{5, 4};
@@ -183,9 +183,8 @@ TEST_F(Hostile, AMapValueThatWasSplitHasOneLivingPart) {
 TEST_F(Hostile, AFormatInAListIsNoElementForItsObservers) {
   Forged update;
   Struct& format = update.add({5, 0}, StructKind::kFormat, 1);
-  format.parent = "a";
-  format.content.text = "bold";
-  format.content.json = {"true"};
+  format.set_root("a");
+  format.set_content({.text = "bold", .json = {"true"}});
   apply(update);
   std::size_t retained = 0;
   const auto listening = array.observe([&](const Event& event, Transaction&) {
@@ -200,9 +199,9 @@ TEST_F(Hostile, AFormatInAListIsNoElementForItsObservers) {
 TEST_F(Hostile, TypesNestedDeeplyTakeNoStack) {
   constexpr Clock kDepth = 100'000;
   Forged update;
-  update.type({5, 0}, TypeKind::kArray).parent = "a";
+  update.type({5, 0}, TypeKind::kArray).set_root("a");
   for (Clock depth = 1; depth < kDepth; ++depth) {
-    update.type({5, depth}, depth % 3 == 0 ? TypeKind::kXmlFragment : TypeKind::kArray).parent =
+    update.type({5, depth}, depth % 3 == 0 ? TypeKind::kXmlFragment : TypeKind::kArray).holder =
         ID{5, depth - 1};
   }
   apply(update);
@@ -214,7 +213,7 @@ TEST_F(Hostile, TypesNestedDeeplyTakeNoStack) {
   const auto listening = array.observe_deep(
       [&](std::span<const Event> events, Transaction&) { heard += events.size(); });
   Forged everywhere;
-  for (Clock i = 0; i < kDepth / 10; ++i) everywhere.number({6, i}, 1).parent = ID{5, 10 * i};
+  for (Clock i = 0; i < kDepth / 10; ++i) everywhere.number({6, i}, 1).holder = ID{5, 10 * i};
   apply(everywhere);
   EXPECT_EQ(heard, 100u);
   ASSERT_TRUE(Array(array).remove(0, 1).ok());
@@ -227,7 +226,7 @@ TEST_F(Hostile, PairsThatAreCutOneByOneDoNotMultiplyTheText) {
   std::string emoji;
   for (Clock i = 0; i < kPairs; ++i) emoji += "😀";
   Forged base;
-  base.text({5, 0}, emoji).parent = "t";
+  base.text({5, 0}, emoji).set_root("t");
   apply(base);
   Forged cuts;
   for (Clock i = 0; i < kPairs; ++i) cuts.deletes().add(5, 2 * i, 1);
@@ -244,11 +243,11 @@ TEST_F(Hostile, CutsThatJoinAgainDoNotMultiplyTheText) {
   std::string emoji;
   for (Clock i = 0; i < kPairs; ++i) emoji += "😀";
   Forged update;
-  update.text({5, 0}, emoji).parent = "t";
+  update.text({5, 0}, emoji).set_root("t");
   apply(update);
   // Known structs whose origins cut all the same: here the same unit, again and again.
   Forged known;
-  known.number({6, 0}, 0).parent = "a";
+  known.number({6, 0}, 0).set_root("a");
   apply(known);
   Forged cuts;
   cuts.number({6, 0}, 0).origin = ID{5, 0};
@@ -266,8 +265,8 @@ TEST_F(Hostile, AListOfJsonTextsIsCutInNoTime) {
   constexpr Clock kTexts = 50'000;
   Forged update;
   Struct& item = update.add({5, 0}, StructKind::kJson, kTexts);
-  item.parent = "a";
-  item.content.json.assign(kTexts, "{\"k\":1}");
+  item.set_root("a");
+  item.set_content({.json = std::vector<std::string>(kTexts, "{\"k\":1}")});
   for (Clock i = 0; i < kTexts; i += 2) update.deletes().add(5, i, 1);
   apply(update);
   EXPECT_EQ(Array(array).size(), kTexts / 2);
@@ -300,21 +299,21 @@ TEST_F(Hostile, DeletionsInManySectionsAreOneSet) {
 TEST_F(Hostile, ClocksAtTheEndOfTheirRangeAreKept) {
   Forged update;
   update.add({5, 0}, StructKind::kGC, encoding::kMaxSafeInteger - 1);
-  update.text({5, encoding::kMaxSafeInteger - 1}, "z").parent = "t";
+  update.text({5, encoding::kMaxSafeInteger - 1}, "z").set_root("t");
   update.deletes().add(5, 0, encoding::kMaxSafeInteger - 1);
   update.deletes().add(7, 1, encoding::kMaxSafeInteger - 1);
   apply(update);
   EXPECT_EQ(Text(text).string(), "z");
   EXPECT_EQ(doc.state_vector().get(5), encoding::kMaxSafeInteger);
   Forged past;
-  past.text({5, encoding::kMaxSafeInteger}, "z").parent = "t";
+  past.text({5, encoding::kMaxSafeInteger}, "z").set_root("t");
   EXPECT_FALSE(decode_update_v1(past.bytes()).ok());
 }
 
 TEST_F(Hostile, AParentThatIsNoTypeHoldsNothing) {
   Forged update;
-  update.text({5, 0}, "abc").parent = "t";
-  update.text({6, 0}, "x").parent = ID{5, 1};
+  update.text({5, 0}, "abc").set_root("t");
+  update.text({6, 0}, "x").holder = ID{5, 1};
   apply(update);
   EXPECT_EQ(Text(text).string(), "abc");
   EXPECT_EQ(handed_on("t"), "abc");
@@ -322,8 +321,8 @@ TEST_F(Hostile, AParentThatIsNoTypeHoldsNothing) {
 
 TEST_F(Hostile, OriginsInTwoListsPutTheItemIntoTheLeftOne) {
   Forged update;
-  update.text({5, 0}, "abc").parent = "t";
-  update.number({5, 3}, 1).parent = "a";
+  update.text({5, 0}, "abc").set_root("t");
+  update.number({5, 3}, 1).set_root("a");
   Struct& item = update.text({6, 0}, "X");
   item.origin = ID{5, 0};
   item.right_origin = ID{5, 3};

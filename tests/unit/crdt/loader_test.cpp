@@ -162,8 +162,8 @@ TEST(Loader, StructsThatWaitForEachOtherWait) {
     item.kind = StructKind::kString;
     item.length = 1;
     item.origin = origin;
-    if (!origin) item.parent = "t";
-    item.content.text = "x";
+    if (!origin) item.set_root("t");
+    item.set_text("x");
   };
   Update two;
   add(two, {7, 0}, ID{8, 0});

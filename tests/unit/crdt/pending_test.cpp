@@ -88,7 +88,7 @@ TEST_F(Pending, CirclesWaitForEver) {
     item.id = {client, 0};
     item.length = 1;
     item.kind = StructKind::kString;
-    item.content.text = "x";
+    item.set_text("x");
     item.origin = ID{3 - client, 0};
     update.structs[client].push_back(item);
   }
@@ -105,11 +105,11 @@ TEST_F(Pending, KnownStructsThatReferToWhatIsNotHereWaitToo) {
   item.id = {5, 0};
   item.length = 1;
   item.kind = StructKind::kString;
-  item.content.text = "x";
-  item.parent = "t";
+  item.set_text("x");
+  item.set_root("t");
   update.structs[5] = {item};
   ASSERT_TRUE(reader.apply_update_v1(encode_update_v1(update)).ok());
-  item.parent = ID{1, 116};
+  item.holder = ID{1, 116};
   update.structs[5] = {item};
   ASSERT_TRUE(reader.apply_update_v1(encode_update_v1(update)).ok());
   EXPECT_TRUE(reader.has_pending_structs());

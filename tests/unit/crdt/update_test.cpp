@@ -114,19 +114,18 @@ Update nonsense(std::mt19937& random) {
       item.kind = kKinds[pick(std::size(kKinds))];
       item.length = 1;
       if (item.kind == StructKind::kString) {
-        item.content.text = pick(4) == 0 ? "😀é" : "abc";
+        item.set_text(pick(4) == 0 ? "😀é" : "abc");
         item.length = 3;
       } else if (item.kind == StructKind::kType) {
-        item.content.type = static_cast<TypeKind>(pick(7));
+        item.type = static_cast<TypeKind>(pick(7));
       } else if (item.kind == StructKind::kAny) {
-        item.content.values = {Value(1), Value(2)};
+        item.set_values({Value(1), Value(2)});
         item.length = 2;
       } else if (item.kind == StructKind::kJson) {
-        item.content.json = {"1", "undefined"};
+        item.set_content({.json = {"1", "undefined"}});
         item.length = 2;
       } else if (item.kind == StructKind::kFormat) {
-        item.content.text = "bold";
-        item.content.json = {"true"};
+        item.set_content({.text = "bold", .json = {"true"}});
       } else {
         item.length = 1 + pick(4);
       }
@@ -140,12 +139,12 @@ Update nonsense(std::mt19937& random) {
       if (!item.origin && !item.right_origin) {
         const ID id = any_id();
         if (pick(2) == 0 && valid(id)) {
-          item.parent = id;
+          item.holder = id;
         } else {
-          item.parent = std::string(pick(2) == 0 ? "r" : "s");
+          item.set_root(pick(2) == 0 ? "r" : "s");
         }
         if (pick(3) == 0) {
-          item.key = pick(2) == 0 ? "k" : "l";
+          item.set_key(pick(2) == 0 ? "k" : "l");
           item.has_key = true;
         }
       }
@@ -197,8 +196,8 @@ TEST(Update, ItemsWhoseOriginsCrossStandAsInYjs) {
     made.kind = StructKind::kString;
     made.origin = origin;
     made.right_origin = right;
-    if (!origin && !right) made.parent = std::string("t");
-    made.content.text = text;
+    if (!origin && !right) made.set_root("t");
+    made.set_text(text);
     Update update;
     update.structs[id.client].push_back(std::move(made));
     return encode_update_v1(update);
@@ -219,9 +218,8 @@ TEST(Update, ASubdocumentHasOptions) {
     made.id = {1, 0};
     made.length = 1;
     made.kind = StructKind::kDoc;
-    made.parent = std::string("l");
-    made.content.text = "guid";
-    made.content.values = {options};
+    made.set_root("l");
+    made.set_content({.text = "guid", .values = {options}});
     EXPECT_EQ(decode_update_v1(encode_update_v1(update)).error().code(), Code::kMalformed);
   }
 }

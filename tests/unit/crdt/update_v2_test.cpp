@@ -299,20 +299,20 @@ TEST(UpdateV2, ClientIdsHaveFiftyThreeBits) {
 
 TEST(UpdateV2, WhatEmbedsSaySurvivesThatJsonCannotSayIt) {
   Struct item = plain({1, 0}, StructKind::kEmbed, 1);
-  item.parent = "t";
-  item.content.value = std::make_shared<const Value>(
-      Value::object({{"zero", -0.0}, {"none", Value::Undefined{}}, {"big", Value::BigInt{7}}}));
-  const Value said = *item.content.value;
+  item.set_root("t");
+  const Value said =
+      Value::object({{"zero", -0.0}, {"none", Value::Undefined{}}, {"big", Value::BigInt{7}}});
+  item.set_content({.value = std::make_shared<const Value>(said)});
   std::vector<Struct> structs;
   structs.push_back(std::move(item));
   const Bytes bytes = with_structs(std::move(structs));
   Doc doc({.client = 9});
   ASSERT_TRUE(doc.apply_update_v2(bytes).ok());
   const auto again = decode_update_v2(doc.encode_state_as_update_v2());
-  EXPECT_EQ(json_value(again->structs.at(1)[0].content), said);
+  EXPECT_EQ(json_value(again->structs.at(1)[0].content()), said);
   const auto as_json = decode_update_v1(doc.encode_state_as_update_v1());
   ASSERT_TRUE(as_json.ok());
-  EXPECT_EQ(json_value(as_json->structs.at(1)[0].content),
+  EXPECT_EQ(json_value(as_json->structs.at(1)[0].content()),
             Value::object({{"zero", 0.0}, {"big", 7}}));
 }
 

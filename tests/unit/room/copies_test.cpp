@@ -97,17 +97,17 @@ class CopiesTest : public RoomTest, public ::testing::WithParamInterface<std::ui
 
   Struct draw(ID id) {
     Struct one{.id = id, .length = 1, .kind = StructKind::kType};
-    one.content.type = one_of<TypeKind>({TypeKind::kMap, TypeKind::kText, TypeKind::kArray});
+    one.type = one_of<TypeKind>({TypeKind::kMap, TypeKind::kText, TypeKind::kArray});
     const std::size_t kind = pick(7);
     if (kind == 0) one = {.id = id, .length = 1 + pick(3)};
     if (kind == 1) one = {.id = id, .length = 1 + pick(3), .kind = StructKind::kDeleted};
     if (kind == 2 || kind == 3) {
       one = {.id = id, .length = 4, .kind = StructKind::kString};
-      one.content.text = "q\xF0\x9F\x98\x80r";
+      one.set_text("q\xF0\x9F\x98\x80r");
     }
     if (kind == 4) {
       one = {.id = id, .length = 2, .kind = StructKind::kAny};
-      one.content.values = {Value(1), Value("z")};
+      one.set_values({Value(1), Value("z")});
     }
     if (one.is_item()) place(one);
     return one;
@@ -118,8 +118,8 @@ class CopiesTest : public RoomTest, public ::testing::WithParamInterface<std::ui
     if (way < 2) {
       one.origin = one_of(values_);
     } else if (way < 4) {
-      one.parent = one_of(holders_);
-      one.key = one_of<std::string>({"a", "t", "open", "k", "list"});
+      one.holder = one_of(holders_);
+      one.set_key(one_of<std::string>({"a", "t", "open", "k", "list"}));
       one.has_key = true;
     } else if (way < 8) {
       const std::vector<ID>& list = one_of(lists_);

@@ -45,8 +45,8 @@ TEST_F(PartialTest, WhatIsKnownMakesNoRootWhateverItSaysNow) {
   crdt::Struct known{.id = {structs[0].id.client, 0}, .length = structs[0].id.clock};
   ASSERT_GT(known.length, 0U);
   known.kind = crdt::StructKind::kAny;
-  known.content.values.resize(known.length);
-  known.parent = std::string("FORGED");
+  known.set_values(std::vector<Value>(known.length));
+  known.set_root("FORGED");
   structs.insert(structs.begin(), known);
   bob_.update(crdt::encode_update_v1(update));
   run();
@@ -63,8 +63,8 @@ TEST_F(PartialTest, WhatIsKnownMakesNoRootWhateverItSaysNow) {
 
 TEST_F(PartialTest, WhatComesDeletedStopsNobodyElsesEntry) {
   crdt::Struct nothing{.id = {2, 0}, .length = 1, .kind = crdt::StructKind::kDeleted};
-  nothing.parent = std::string("data");
-  nothing.key = "new";
+  nothing.set_root("data");
+  nothing.set_key("new");
   nothing.has_key = true;
   const Bytes hers = alice_.make([](Map data) { data.set("new", "hers"); });
   bob_.update(crdt::encode_update_v1({.structs = {{2, {nothing}}}, .deletes = {}}));
@@ -80,15 +80,15 @@ TEST_F(PartialTest, WhatSomebodyAddsHidesNoLaterValueFromThoseWhoJoin) {
   const auto value = [](crdt::ID id, std::optional<crdt::ID> origin,
                         std::optional<crdt::ID> right_origin) {
     crdt::Struct one{.id = id, .length = 1, .kind = crdt::StructKind::kAny};
-    one.content.values = {Value("FORGED")};
+    one.set_values({Value("FORGED")});
     one.origin = origin;
     one.right_origin = right_origin;
     return one;
   };
   const crdt::ID first{41, 0};
   crdt::Struct top = value(first, {}, {});
-  top.parent = messages;
-  top.key = "x";
+  top.holder = messages;
+  top.set_key("x");
   top.has_key = true;
   // Each before others: which is the last depends on who comes first.
   for (const crdt::Struct& one : {top, value({41, 1}, first, first), value({51, 0}, {}, {{41, 1}}),
@@ -126,10 +126,10 @@ TEST_F(PartialTest, NothingButAChangeOfATextCutsItsCharacters) {
       crdt::value_at(alice_.doc(), crdt::root_at(alice_.doc(), "data"), "signed")->id;
   crdt::Struct between{.id = {2, 1}, .length = 1, .kind = crdt::StructKind::kString};
   between.origin = crdt::ID{text.client, text.clock + 4};
-  between.content.text = "x";
+  between.set_text("x");
   crdt::Struct deleted = between;
   deleted.kind = crdt::StructKind::kDeleted;
-  deleted.content = {};
+  deleted.set_text({});
   crdt::Struct nowhere = between;
   nowhere.right_origin = crdt::ID{2, 0};
   crdt::Struct inside = between;
@@ -168,7 +168,7 @@ TEST_F(PartialTest, TheRoomCutsNoCharacterThatItsMembersDoNot) {
   const auto beside_the_cut = [&](crdt::Clock clock) {
     crdt::Struct one{.id = {2, clock}, .length = 1, .kind = crdt::StructKind::kString};
     one.origin = crdt::ID{text.client, text.clock + 4};
-    one.content.text = "x";
+    one.set_text("x");
     return one;
   };
   // What is there already, and what is nothing since its neighbour is gone.

@@ -177,14 +177,14 @@ TEST_F(JudgementTest, ManyIdsThatSomebodyElseBroughtAreComparedEachByItself) {
   crdt::Update update;
   for (crdt::ClientId client = 1; client <= kIds; ++client) {
     crdt::Struct one{.id = {client, 0}, .length = 3, .kind = crdt::StructKind::kString};
-    one.parent = std::string("text");
-    one.content.text = "abc";
+    one.set_root("text");
+    one.set_text("abc");
     update.structs[client] = {one};
     update.deletes.add(client, 1, 1);
   }
   take(judged(update, kBob, true), kBob);
   EXPECT_NE(judged(update, kAlice).outcome, Outcome::kRefused);
-  update.structs[1].front().content.text = "abX";
+  update.structs[1].front().set_text("abX");
   EXPECT_EQ(judged(update, kAlice).refusal->reason, "client_id_taken");
 }
 
@@ -210,7 +210,7 @@ TEST_F(JudgementTest, WhatStandsInManyNodesThatGoIsLookedAtOnce) {
     std::vector<crdt::Struct>& structs = update.structs[2];
     for (const crdt::ID holder : holders) {
       structs.push_back({.id = {2, structs.size()}, .length = 1, .kind = kind, .origin = holder});
-      if (kind == crdt::StructKind::kAny) structs.back().content.values = {Value(2)};
+      if (kind == crdt::StructKind::kAny) structs.back().set_values({Value(2)});
     }
     return judged(std::move(update), kBob).refused;
   };
@@ -227,8 +227,8 @@ TEST_F(JudgementTest, WhatStandsInManyNodesThatGoIsLookedAtOnce) {
 TEST_F(JudgementTest, ManyDeletionsThatAreRefusedAreCutAtOnce) {
   constexpr crdt::Clock kUnits = 400'000;
   crdt::Struct text{.id = {1, 0}, .length = kUnits, .kind = crdt::StructKind::kString};
-  text.parent = std::string("data");
-  text.content.text = std::string(kUnits, 'x');
+  text.set_root("data");
+  text.set_text(std::string(kUnits, 'x'));
   take(judged({.structs = {{1, {text}}}, .deletes = {}}, kAlice), kAlice);
   head_.rules = locking("");
   crdt::Update update = two_.set("a", 1);

@@ -386,10 +386,10 @@ TEST_F(PartialTest, OnlyWhatStandsAfterAWholeValueReplacesIt) {
   const crdt::ID title =
       crdt::value_at(alice_.doc(), crdt::root_at(alice_.doc(), "data"), "title")->id;
   crdt::Struct values{.id = {2, 0}, .length = 2, .kind = crdt::StructKind::kAny, .origin = title};
-  values.content.values = {Value("x"), Value("y")};
+  values.set_values({Value("x"), Value("y")});
   crdt::Struct between{.id = {2, 2}, .length = 1, .kind = crdt::StructKind::kAny};
   between.origin = values.id;
-  between.content.values = {Value("z")};
+  between.set_values({Value("z")});
   crdt::Update update;
   update.structs[2] = {values, between};
   update.deletes.add(2, 0, 2);

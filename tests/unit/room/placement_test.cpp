@@ -69,14 +69,14 @@ TEST(Placement, WhatStandsBesideOthersIsNoDeeper) {
 
 crdt::Struct number(ID id, std::uint64_t length = 1) {
   crdt::Struct one{.id = id, .length = length, .kind = crdt::StructKind::kAny};
-  one.content.values.assign(length, Value(1));
+  one.set_values(std::vector<Value>(length, Value(1)));
   return one;
 }
 
 std::string refusal(std::vector<crdt::Struct> structs, const crdt::Doc& doc) {
   crdt::Update update;
   const crdt::ClientId client = structs.front().id.client;
-  update.structs.emplace(client, std::move(structs));
+  update.structs[client] = std::move(structs);
   const Result<void> result = check_placement(update, doc);
   return result.ok() ? "" : std::string(result.error().reason());
 }
@@ -93,7 +93,7 @@ TEST(Placement, NothingStandsBetweenTwoLists) {
   one.right_origin = ID{1, 2};
   EXPECT_EQ(refusal({one}, doc), "misplaced");
   crdt::Struct first = number({2, 0});
-  first.parent = std::string("two");
+  first.set_root("two");
   one.id.clock = 1;
   one.right_origin = ID{2, 0};
   EXPECT_EQ(refusal({first, one}, doc), "misplaced") << "where the update itself has the other one";
@@ -156,7 +156,7 @@ TEST(Placement, WhatIsKnownInPartStandsWhereItStands) {
   ASSERT_TRUE(crdt::Array(*author.innermost).push({Value(1)}).ok());
   const crdt::Clock next = author.doc.state_vector().get(1);
   crdt::Struct known = number({1, next - 1}, 2);
-  known.parent = std::string("list");
+  known.set_root("list");
   crdt::Struct type{.id = {1, next + 1}, .length = 1, .kind = crdt::StructKind::kType};
   type.origin = ID{1, next};
   EXPECT_EQ(refusal({known, type}, author.doc), "nested_too_deep");
