@@ -11,7 +11,7 @@ import { generate } from './generate_trace.mjs'
 
 const tolerance = 0.03
 const edits = 10000
-const jobs = ['local', 'local_update', 'remote', 'load_v1', 'load_v2', 'encode_v1', 'encode_v2', 'hub_update']
+const jobs = ['local', 'local_update', 'remote', 'load_v1', 'load_v2', 'encode_v1', 'encode_v2', 'hub_update', 'table_load']
 const figuresPath = 'bench/instructions.json'
 // All that `syncline bench engine` times happens below it (apps/syncline/bench/measure.cpp).
 const counted = 'syncline::bench::measured_work*'

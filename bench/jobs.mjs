@@ -8,6 +8,20 @@ const everybody = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge', 'yrs'
 const npm = everybody.slice(0, 4)
 const recorded = { recorded: true, peers: everybody }
 const onYjs = { peers: ['yjs'] }
+const tableTitles = {
+  build: 'build it',
+  apply: 'apply it as an update, and encode that for others',
+  load: 'load its state',
+  wake: 'load what is stored, to edit it',
+  join: 'load what is stored, and encode it for a client',
+  encode: 'encode its state',
+  json: 'read it as JSON'
+}
+const tableJobs = Object.entries(tableTitles).flatMap(([step, title]) => {
+  const job = { each: 'row', peers: ['yjs', 'yrs'], ...(step === 'load' && { also: 'memory' }) }
+  return [[`table_${step}`, { ...job, title: `40,000 rows: ${title}`, repeat: 3, skip: 1 }],
+    [`table_${step}_x10`, { ...job, title: `400,000 rows: ${title}`, onRequest: true }]]
+})
 
 /**
  * By name: `title`, how often it is done in a process and how many of those are left out, who can do it, whether it is
@@ -41,6 +55,8 @@ export const jobs = {
   verdict_path: { title: 'may it write? by path, one rule', each: 'node', repeat: 5, skip: 1, peers: [] },
   verdict_path_1000: { title: 'may it write? by path, 1000 rules', each: 'node', repeat: 5, skip: 1, peers: [] },
   small_objects: { title: 'load small objects', each: 'object', also: 'memory', ...onYjs },
+  ...Object.fromEntries(tableJobs),
+  frames: { title: 'updates of 600 client IDs, each overwriting a key', each: 'value', repeat: 5, skip: 1, peers: [] },
   tombstones_20: { title: 'load 20 MB of tombstones', also: 'memory', ...onYjs },
   tombstones: { title: 'load 200 MB of tombstones', also: 'memory', onRequest: true, peers: [] },
   ...Object.fromEntries(Object.entries(rows).map(([name, title]) =>

@@ -1,4 +1,5 @@
-// What a server on yjs does for the hub's and the objects' jobs (apps/syncline/bench/hub_jobs.cpp, object_jobs.cpp).
+// What a server on yjs does for the hub's and the objects' jobs (apps/syncline/bench/hub_jobs.cpp, object_jobs.cpp,
+// table_jobs.cpp).
 //
 // Each is given { state, updates, timed, allocated } of the recording, if there is one, and gives
 // { edits, bytes, updateBytes, allocated, ok }.
@@ -27,7 +28,48 @@ const reaches = (since, diff, state) => {
   return [...Y.parseUpdateMeta(state).to].every(([client, clock]) => ends.get(client) === clock)
 }
 
+const tableRow = i => ({ id: i, name: `name ${i}`, price: i + 0.25, done: i % 2 === 0, owner: `user${i % 97}` })
+const fillTable = (doc, count) => doc.getArray('rows').push(Array.from({ length: count }, (_, i) => new Y.Map(Object.entries(tableRow(i)))))
+const tableState = count => {
+  const doc = new Y.Doc()
+  doc.clientID = firstClient
+  fillTable(doc, count)
+  return Y.encodeStateAsUpdate(doc)
+}
+
+/** Each is given an empty document, and must leave the table in it. What Yjs stores is its state. */
+const tableSteps = {
+  build: ({ doc, count, timed }) => timed(() => fillTable(doc, count)),
+  apply ({ doc, state, timed }) {
+    doc.on('update', () => {})
+    timed(() => Y.applyUpdate(doc, state))
+  },
+  load: ({ doc, state, timed }) => timed(() => Y.applyUpdate(doc, state)),
+  wake: ({ doc, state, timed }) => timed(() => Y.applyUpdate(doc, state)),
+  join: ({ doc, state, timed }) => timed(() => { Y.applyUpdate(doc, state); Y.encodeStateAsUpdate(doc) }),
+  encode ({ doc, state, timed }) {
+    Y.applyUpdate(doc, state)
+    timed(() => Y.encodeStateAsUpdate(doc))
+  },
+  json ({ doc, state, timed }) {
+    Y.applyUpdate(doc, state)
+    timed(() => doc.getArray('rows').toJSON())
+  }
+}
+const tableJob = (step, count) => ({ timed, allocated }) => {
+  const state = tableState(count)
+  const before = step === 'load' ? allocated() : 0
+  const doc = new Y.Doc()
+  const rows = doc.getArray('rows')
+  tableSteps[step]({ doc, state, count, timed })
+  const memory = step === 'load' ? allocated() - before : 0
+  const ok = rows.length === count && JSON.stringify(rows.get(count - 1)) === JSON.stringify(tableRow(count - 1))
+  return { edits: count, bytes: state.length, allocated: memory, ok }
+}
+
 export const yjsHub = {
+  ...Object.fromEntries(Object.keys(tableSteps).flatMap(step =>
+    [[`table_${step}`, tableJob(step, 40000)], [`table_${step}_x10`, tableJob(step, 400000)]])),
   /** As y-websocket's server: applied, and sent on as the document's update event says. It judges nothing. */
   hub_update ({ state, timed }) {
     const author = load(state, firstClient - clientStep)

@@ -12,7 +12,7 @@ target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline
 find_package(ZLIB REQUIRED)
 add_library(syncline_bench STATIC
   bench/access_jobs.cpp bench/crdt_benchmarks.cpp bench/hub_jobs.cpp bench/hub_load.cpp bench/jobs.cpp bench/measure.cpp
-  bench/object_jobs.cpp bench/recorded_jobs.cpp bench/recording.cpp bench/replica.cpp bench/tombstones.cpp bench/yjs_load.cpp)
+  bench/object_jobs.cpp bench/recorded_jobs.cpp bench/recording.cpp bench/replica.cpp bench/table_jobs.cpp bench/tombstones.cpp bench/yjs_load.cpp)
 target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 

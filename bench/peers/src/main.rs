@@ -3,6 +3,7 @@
 
 mod peers;
 mod recording;
+mod table;
 
 use peers::{Automerge, DiamondTypes, Loro, Replica, Yrs};
 use recording::Recording;
@@ -239,6 +240,13 @@ fn main() {
         eprintln!("usage: syncline-bench-peers yrs|loro|automerge|diamond-types RECORDING.json JOB REPEAT");
         std::process::exit(2);
     };
+    let repeats = repeat.parse::<usize>().expect("a number of repeats");
+    if job.starts_with("table_") {
+        assert_eq!(peer, "yrs", "only yrs has the table jobs");
+        let mut measured = Measured::default();
+        let rows = (0..repeats).map(|_| table::run(job, &mut measured)).last();
+        report(job, rows.unwrap_or(0), measured);
+    }
     let recording = recording::read(path);
     let mut bench = Bench {
         recording: &recording,
@@ -246,7 +254,7 @@ fn main() {
         updates: Vec::new(),
         state: Vec::new(),
     };
-    for _ in 0..repeat.parse::<usize>().expect("a number of repeats") {
+    for _ in 0..repeats {
         match peer.as_str() {
             "yrs" => run::<Yrs>(&mut bench, job),
             "loro" => run::<Loro>(&mut bench, job),
@@ -255,11 +263,14 @@ fn main() {
             _ => panic!("there is no peer {peer}"),
         }
     }
-    let measured = bench.measured;
+    report(job, recording.edits.len(), bench.measured);
+}
+
+fn report(job: &str, edits: usize, measured: Measured) -> ! {
     let ok = !measured.wrong;
     println!(
         "{}",
-        serde_json::json!({"job": job, "edits": recording.edits.len(), "cpu_ms": measured.cpu_ms, "bytes": measured.bytes,
+        serde_json::json!({"job": job, "edits": edits, "cpu_ms": measured.cpu_ms, "bytes": measured.bytes,
                            "rss_bytes": measured.allocated, "text_ok": ok})
     );
     std::process::exit(if ok { 0 } else { 1 });
