@@ -15,8 +15,10 @@ demo: setup-build release
 build: setup-build release
 
 ## install: install the command and the library under /usr/local (make install PREFIX=DIR)
-install: build
+# Under sudo it installs the existing build, so that no file in build/ ends up owned by root.
+install: $(if $(and $(SUDO_USER),$(wildcard build/release/syncline)),,build)
 	cmake --install build/release --prefix "$(PREFIX)"
+	@chown --reference=build/release build/release/install_manifest.txt
 
 ## package: the Debian packages and the npm tarball, in build/packages
 package: build setup-package
