@@ -1,5 +1,12 @@
-# An installed Syncline serves a project of its own that says find_package(Syncline).
-add_test(NAME install.find_package
-  COMMAND ${CMAKE_COMMAND} -D BUILD=${SYNCLINE_RELEASE_TREE} -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/project
-          -D WORK=${CMAKE_CURRENT_BINARY_DIR}/work -P ${CMAKE_CURRENT_SOURCE_DIR}/install_test.cmake)
-set_tests_properties(install.find_package PROPERTIES LABELS install TIMEOUT 600)
+# Syncline as users get it. Each script works in a temporary directory outside the checkout and installs nothing.
+function(syncline_install_test name)
+  add_test(NAME install.${name}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+  set_tests_properties(install.${name} PROPERTIES LABELS install FIXTURES_REQUIRED client_js ${ARGN})
+endfunction()
+
+syncline_install_test(configure TIMEOUT 300)
+syncline_install_test(docs TIMEOUT 300)
+syncline_install_test(packages TIMEOUT 900 PROCESSORS 2)
+# Compiles the whole library once, without optimization.
+syncline_install_test(git TIMEOUT 2400 PROCESSORS 2)

@@ -1,0 +1,95 @@
+// Syncline as a subproject: FetchContent from a local git URL, BUILD_SHARED_LIBS, and add_subdirectory.
+// The tests share one build of the library and run in order.
+import assert from "node:assert/strict";
+import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { pathToFileURL } from "node:url";
+import { temporaryDirectory } from "../e2e/support.mjs";
+import { isPublic, symbols } from "./public_api.mjs";
+import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
+
+const work = temporaryDirectory();
+const [origin, parent, build, prefix] = ["origin", "parent", "build", "prefix"].map((name) => join(work, name));
+const source = join(build, "_deps/syncline-src");
+const library = join(build, "_deps/syncline-build/libsyncline.so");
+
+// A new repository has the uncommitted changes too, and a branch even if the checkout's HEAD is detached.
+copySources(".", origin);
+const git = (...args) => output("git", args, { cwd: origin, env: { GIT_CONFIG_GLOBAL: "/dev/null" } });
+git("init", "--initial-branch=main");
+git("add", "--all");
+git("-c", "user.name=Test", "-c", "user.email=test@example.org", "commit", "--message=Snapshot");
+cpSync(join(repository, "tests/install/parent"), parent, { recursive: true });
+
+// Lets the compiler cache serve a later run, which has another temporary directory.
+const prefixMap = `-ffile-prefix-map=${work}=.`;
+const env = { CMAKE_CXX_COMPILER_LAUNCHER: "ccache", CCACHE_BASEDIR: work, CXXFLAGS: prefixMap };
+
+function buildParent(...options) {
+  const missing = ["CLI11", "GTest", "ZLIB"].map((name) => `-DCMAKE_DISABLE_FIND_PACKAGE_${name}=ON`);
+  const hello = `-DHELLO=${origin}/examples/hello/main.cpp`;
+  output("cmake", ["-S", parent, "-B", build, "-G", "Ninja", hello, ...missing, ...options], { env });
+  output("cmake", ["--build", build, "-j", jobs], { env });
+}
+
+/** Checks that the parent got the library and nothing else. */
+function checkIsolation() {
+  const commands = output("ninja", ["-C", build, "-t", "commands", "all"]);
+  assert.doesNotMatch(commands, /syncline_command|syncline_simulation|syncline-src\/(tests|apps)\//);
+  assert.match(output("ctest", ["--test-dir", build, "--show-only"]), /Total Tests: 0/);
+  const cache = readFileSync(join(build, "CMakeCache.txt"), "utf8");
+  assert.doesNotMatch(cache, /SYNCLINE_NODE|CMAKE_ASM_COMPILER/);
+  assert.match(cache, /^CMAKE_BUILD_TYPE:STRING=$/m);
+  assert.ok(!existsSync(join(build, "compile_commands.json")));
+
+  const [compile, link] = commands.split("\n").filter((line) => line.includes("hello.dir/"));
+  const flags = compile.split(/\s+/).filter((word) => /^-(?!M|o$|c$)/.test(word) && word !== prefixMap);
+  assert.deepEqual(flags, [`-I${source}/include`, "-std=gnu++20"]);
+  assert.doesNotMatch(link, /-fuse-ld|--gc-sections|--version-script/);
+}
+
+test("FetchContent builds only the library, and the program runs the demo's flows", () => {
+  buildParent(`-DGIT_URL=${pathToFileURL(origin)}`, "-DBUILD_SHARED_LIBS=ON");
+  checkHello(join(build, "hello"));
+  checkIsolation();
+  const needed = output("readelf", ["--dynamic", join(build, "hello")]);
+  assert.equal(needed.match(/Shared library: \[libsyncline/g).length, 1);
+
+  output("cmake", ["--install", build, "--prefix", prefix]);
+  assert.ok(!existsSync(prefix), "a subproject installs files without SYNCLINE_INSTALL");
+});
+
+test("the shared library exports the public API and nothing else", () => {
+  const exported = symbols(["--dynamic", library], /./);
+  assert.deepEqual([...exported].filter((symbol) => !isPublic(symbol)), []);
+
+  const archives = output("find", [build, "-name", "libsyncline_*.a"]).trimEnd().split("\n");
+  const expected = [...symbols(archives, /T/)].filter(isPublic);
+  assert.ok(expected.includes("syncline::Syncer::flush()"));
+  assert.ok(expected.includes("syncline::code_from(int)"));
+  assert.deepEqual(expected.filter((symbol) => !exported.has(symbol)), [], "add these to cmake/exports.map.in");
+});
+
+test("the installed shared library works with find_package and pkg-config", () => {
+  buildParent("-DSYNCLINE_INSTALL=ON", "-DCMAKE_INSTALL_LIBDIR=lib");
+  output("cmake", ["--install", build, "--prefix", prefix]);
+  const libdir = join(prefix, "lib");
+  assert.deepEqual(readdirSync(libdir).filter((name) => !name.startsWith("libsyncline.so")), ["cmake", "pkgconfig"]);
+
+  // This example catches an Error that the library throws.
+  const found = join(work, "found");
+  output("cmake", ["-S", join(origin, "examples/access_rules"), "-B", found, "-G", "Ninja", `-DCMAKE_PREFIX_PATH=${prefix}`]);
+  output("cmake", ["--build", found]);
+  assert.match(output(join(found, "access_rules")), /Bob changes the topic: denied/);
+
+  buildHelloWithPkgConfig(libdir, join(work, "hello"));
+  checkHello(join(work, "hello"), { LD_LIBRARY_PATH: libdir });
+});
+
+test("add_subdirectory links the static library", () => {
+  buildParent("-DGIT_URL=", `-DSOURCE=${source}`, "-DBUILD_SHARED_LIBS=OFF");
+  checkHello(join(build, "hello"));
+  checkIsolation();
+  assert.doesNotMatch(output("readelf", ["--dynamic", join(build, "hello")]), /libsyncline/);
+});

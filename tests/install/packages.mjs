@@ -1,0 +1,167 @@
+// `make package`: unpacks the packages into a temporary root, then runs the demo, the service and the examples from there.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import test from "node:test";
+import { chromium } from "playwright-core";
+import { asking, command, DEADLINE, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
+import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
+
+const work = temporaryDirectory();
+const root = join(work, "root");
+const packages = join(work, "packages");
+output(join(repository, "packaging/build.sh"), [dirname(command), packages]);
+
+const find = (prefix) => join(packages, readdirSync(packages).find((name) => name.startsWith(prefix)) ?? prefix);
+const debs = { command: find("syncline_"), library: find("libsyncline-dev_") };
+for (const deb of Object.values(debs)) output("dpkg-deb", ["--extract", deb, root]);
+const installed = join(root, "usr/bin/syncline");
+copySources("examples", work);
+
+test("the packages declare their dependencies, and their files belong to root", () => {
+  const field = (deb, name) => output("dpkg-deb", ["--field", deb, name]).trim();
+  assert.match(field(debs.command, "Depends"), /libsqlite3-0.*libssl3/);
+  assert.match(field(debs.library, "Depends"), /libsqlite3-dev/);
+  for (const deb of Object.values(debs)) {
+    assert.ok(output(installed, ["--version"]).includes(field(deb, "Version")));
+    for (const line of output("dpkg-deb", ["--contents", deb]).trimEnd().split("\n")) {
+      assert.match(line, /^[-d]rw.r-.r-. root\/root /);
+    }
+  }
+});
+
+test("the installed command runs the demo's flows", () => {
+  const story = output(installed, ["demo", "--headless"]);
+  assert.match(story, /Syncer 1 -> Syncer 2: post report change/);
+  assert.match(story, /Syncer 2 -> Syncer 1: post report change/);
+});
+
+test("the service's command line starts a hub that survives a reload and stops cleanly", async (t) => {
+  const unit = readFileSync(join(root, "lib/systemd/system/syncline.service"), "utf8");
+  const start = /^ExecStart=(.*)$/m.exec(unit)[1].replace(/(^| )\//g, '$1"$ROOT"/');
+  mkdirSync(join(root, "var/lib/syncline"), { recursive: true });
+  const script = `. "$ROOT/etc/default/syncline"; SYNCLINE_LISTEN=127.0.0.1:0; exec ${start}`;
+  const hub = spawn("sh", ["-ec", script], { env: { ...process.env, ROOT: root } });
+  t.after(() => hub.kill("SIGKILL"));
+  let log = "";
+  hub.stderr.on("data", (text) => (log += text));
+  const logged = (pattern) => when(() => pattern.test(log), (check) => hub.stderr.on("data", check), `${pattern} in the log`);
+
+  await logged(/listening on 127\.0\.0\.1:\d+\D/);
+  const env = { SYNCLINE_HUB: `ws://${/listening on ([\d.:]+)/.exec(log)[1]}` };
+  output(installed, ["create", "comm://example.org/board", "--data", '{"title":"Plan"}'], { env });
+  hub.kill("SIGHUP");
+  await logged(/configuration/);
+  assert.equal(output(installed, ["get", "comm://example.org/board", "/title"], { env }), '"Plan"\n');
+  hub.kill("SIGTERM");
+  assert.deepEqual(await once(hub, "exit"), [0, null]);
+  assert.ok(existsSync(join(root, "var/lib/syncline/syncline.db")));
+});
+
+test("pkg-config links the static library", (t) => {
+  const hello = join(work, "hello");
+  buildHelloWithPkgConfig(join(root, "usr/lib"), hello);
+  checkHello(hello);
+  assert.doesNotMatch(output("readelf", ["--dynamic", hello]), /libsyncline/);
+  t.diagnostic(`stripped hello: ${statSync(hello).size} bytes`);
+});
+
+test("the C++ examples build with find_package", async (t) => {
+  const build = join(work, "build");
+  const strict = "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Werror";
+  output("cmake", ["-S", join(work, "examples"), "-B", build, "-G", "Ninja", `-DCMAKE_PREFIX_PATH=${root}/usr`, strict]);
+  assert.ok(readFileSync(join(build, "CMakeCache.txt"), "utf8").includes(`Syncline_DIR:PATH=${root}/`));
+  output("cmake", ["--build", build, "-j", jobs]);
+  const example = (name, ...args) => output(join(build, name, name), args);
+
+  await t.test("hello", () => checkHello(join(build, "hello/hello")));
+
+  await t.test("offline", async () => {
+    const file = join(work, "notes.db");
+    const stopped = await startHub();
+    await stopped.stop();
+    assert.equal(example("offline", file, "heron", stopped.url), 'saved offline: ["heron"]\n');
+    assert.equal(example("offline", file, "otter", stopped.url), 'saved offline: ["heron","otter"]\n');
+
+    const hub = await startHub();
+    t.after(() => hub.stop());
+    assert.equal(example("offline", file, "swan", hub.url), 'synced: ["heron","otter","swan"]\n');
+    const stored = await asking(hub).json(["get", "comm://example.org/field-notes"]);
+    assert.deepEqual(stored, { entries: ["heron", "otter", "swan"] });
+  });
+
+  await t.test("access_rules", () => {
+    const printed = example("access_rules");
+    assert.match(printed, /^Bob adds a message: allowed\nBob edits his message: allowed\nBob changes the topic: denied /);
+    assert.match(printed, /^the host rejected a write: /m);
+    assert.deepEqual(JSON.parse(/^Alice has (.*)$/m.exec(printed)[1]), {
+      topic: "Lunch",
+      messages: { first: { text: "Pizza?" }, second: { text: "Salad" } },
+    });
+  });
+
+  await t.test("structs", () => {
+    assert.equal(example("structs"), "Fence, budget 120\n[x] buy timber\n[ ] dig holes\n");
+  });
+
+  await t.test("game_loop", () => assert.match(example("game_loop"), /^alice 1, bob [01]\n[^]*alice 10, bob 10\n$/));
+});
+
+/** Installs the tarball in `project` without a registry: its declared dependencies are links into the checkout. */
+function installClient(project) {
+  const client = join(project, "node_modules/@syncline/client");
+  mkdirSync(client, { recursive: true });
+  output("tar", ["-xzf", find("syncline-client-"), "--strip-components=1", "-C", client]);
+  const names = [project, client].flatMap((directory) => {
+    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+    return Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  });
+  for (const name of new Set(names)) {
+    const link = join(project, "node_modules", name);
+    if (link === client) continue;
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(repository, "node_modules", name), link);
+  }
+  return client;
+}
+
+test("a copy of the browser editor, built with the npm tarball, shares text and cursors", async (t) => {
+  const project = join(work, "examples/browser_editor");
+  assert.ok(existsSync(join(installClient(project), "dist/index.d.ts")), "the tarball has no built code");
+  const vite = await import("vite");
+  await vite.build({ root: project, logLevel: "error", build: { minify: false } });
+  const server = await vite.preview({ root: project, logLevel: "error", preview: { host: "127.0.0.1", port: 0 } });
+  t.after(() => server.close());
+  const hub = await startHub();
+  t.after(() => hub.stop());
+  const browser = await chromium.launch({
+    executablePath: "/usr/bin/chromium",
+    chromiumSandbox: false,
+    args: ["--disable-background-networking", "--disable-gpu"],
+  });
+  t.after(() => browser.close());
+
+  const errors = [];
+  async function open(name) {
+    const page = await browser.newPage();
+    page.setDefaultTimeout(2 * DEADLINE);
+    page.on("pageerror", (error) => errors.push(error.stack));
+    await page.goto(`${server.resolvedUrls.local[0]}?name=${name}&hub=${hub.url}`);
+    await page.getByLabel("Notes").click();
+    return page;
+  }
+  const alice = await open("alice");
+  await alice.keyboard.type("Hello");
+  const bob = await open("bob");
+  await bob.getByLabel("Notes").getByText("Hello").waitFor();
+  await bob.keyboard.press("Control+End");
+  await bob.keyboard.insertText(", Alice");
+  await alice.getByLabel("Notes").getByText(", Alice").waitFor();
+  await alice.locator(".cm-ySelectionInfo", { hasText: "bob" }).waitFor({ state: "attached" });
+
+  assert.match(await alice.getByRole("status").textContent(), /^alice: connected/);
+  assert.equal(await asking(hub).json(["get", "comm://example.org/notes", "/text"]), "Hello, Alice");
+  assert.deepEqual(errors, []);
+});

@@ -1,5 +1,0 @@
-cmake_minimum_required(VERSION 3.25)
-project(Share LANGUAGES CXX)
-find_package(Syncline REQUIRED)
-add_executable(share main.cpp)
-target_link_libraries(share PRIVATE syncline::syncline)
