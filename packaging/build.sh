@@ -57,7 +57,8 @@ build_deb libsyncline-dev
 # `npm pack` compiles the client. It runs on a copy, so that it neither packs stale files from clients/js/dist nor
 # rewrites that directory under a running test.
 mkdir "$stage/npm"
-tar -c --exclude=clients/js/dist LICENSE clients/js | tar -x -C "$stage/npm"
+tar -c --exclude=clients/js/dist clients/js | tar -x -C "$stage/npm"
+cp LICENSE "$stage/npm/clients/js"
 ln -s "$PWD/node_modules" "$stage/npm/node_modules"
 (cd "$stage/npm/clients/js" && npm pack --loglevel=error --pack-destination "$output" >&2)
 

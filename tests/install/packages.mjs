@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "node:test";
 import { chromium } from "playwright-core";
 import { asking, command, DEADLINE, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
-import { buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
+import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
 const work = temporaryDirectory();
 const root = join(work, "root");
@@ -17,11 +17,11 @@ output(join(repository, "packaging/build.sh"), [dirname(command), packages]);
 const find = (prefix) => join(packages, readdirSync(packages).find((name) => name.startsWith(prefix)) ?? prefix);
 const debs = { command: find("syncline_"), library: find("libsyncline-dev_") };
 for (const deb of Object.values(debs)) output("dpkg-deb", ["--extract", deb, root]);
+const field = (deb, name) => output("dpkg-deb", ["--field", deb, name]).trim();
 const installed = join(root, "usr/bin/syncline");
 copySources("examples", work);
 
 test("the packages declare their dependencies, and their files belong to root", () => {
-  const field = (deb, name) => output("dpkg-deb", ["--field", deb, name]).trim();
   assert.match(field(debs.command, "Depends"), /libsqlite3-0.*libssl3/);
   assert.match(field(debs.library, "Depends"), /libsqlite3-dev/);
   for (const deb of Object.values(debs)) {
@@ -66,6 +66,16 @@ test("pkg-config links the static library", (t) => {
   checkHello(hello);
   assert.doesNotMatch(output("readelf", ["--dynamic", hello]), /libsyncline/);
   t.diagnostic(`stripped hello: ${statSync(hello).size} bytes`);
+});
+
+test("find_package accepts this version and earlier ones, but not a later one", () => {
+  const project = join(work, "versions");
+  mkdirSync(project);
+  const lists = "cmake_minimum_required(VERSION 3.25)\nproject(Versions CXX)\nfind_package(Syncline ${WANTED} REQUIRED)\n";
+  writeFileSync(join(project, "CMakeLists.txt"), lists);
+  const finds = (version) =>
+    attempt("cmake", ["-S", project, "-B", join(project, "build"), `-DCMAKE_PREFIX_PATH=${root}/usr`, `-DWANTED=${version}`]).status === 0;
+  assert.deepEqual(["0.1", field(debs.library, "Version"), "0.999"].map(finds), [true, true, false]);
 });
 
 test("the C++ examples build with find_package", async (t) => {
@@ -129,7 +139,10 @@ function installClient(project) {
 
 test("a copy of the browser editor, built with the npm tarball, shares text and cursors", async (t) => {
   const project = join(work, "examples/browser_editor");
-  assert.ok(existsSync(join(installClient(project), "dist/index.d.ts")), "the tarball has no built code");
+  const client = installClient(project);
+  for (const file of ["dist/index.js", "dist/index.d.ts", "LICENSE"]) assert.ok(existsSync(join(client, file)), file);
+  const version = JSON.parse(readFileSync(join(client, "package.json"), "utf8")).version;
+  assert.equal(version, field(debs.command, "Version"));
   const vite = await import("vite");
   await vite.build({ root: project, logLevel: "error", build: { minify: false } });
   const server = await vite.preview({ root: project, logLevel: "error", preview: { host: "127.0.0.1", port: 0 } });
