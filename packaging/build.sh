@@ -19,12 +19,12 @@ architecture=$(dpkg --print-architecture)
 stage=$(mktemp -d)
 trap 'rm -rf "$stage"' EXIT
 
-# Prints the packages that provide the shared libraries of an executable, as a Depends field.
+# Prints the packages that provide the shared libraries of the staged command, as a Depends field.
 shared_library_packages() {
-  # dpkg-shlibdeps runs only in a directory that has a debian/control.
-  mkdir -p "$stage/debian"
+  # dpkg-shlibdeps needs a debian/control in its working directory, and a DEBIAN directory at the package's root.
+  mkdir -p "$stage/debian" "$stage/syncline/DEBIAN"
   touch "$stage/debian/control"
-  (cd "$stage" && dpkg-shlibdeps --warnings=0 -O "$1") | sed -n 's/^shlibs:Depends=//p'
+  (cd "$stage" && dpkg-shlibdeps --warnings=0 -O syncline/usr/bin/syncline) | sed -n 's/^shlibs:Depends=//p'
 }
 
 # build_deb NAME [DEPENDS]: packs $stage/NAME with the control files in packaging/debian/NAME.
@@ -32,7 +32,7 @@ build_deb() {
   local name=$1 depends=${2:-} root=$stage/$1 size
   install -D -m 644 LICENSE "$root/usr/share/doc/$name/copyright"
   size=$(du -sk --apparent-size "$root" | cut -f1)
-  cp -r "packaging/debian/$name" "$root/DEBIAN"
+  cp -rT "packaging/debian/$name" "$root/DEBIAN"
   chmod -R u=rwX,go=rX "$root/DEBIAN"
   sed -i "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$size/; s/@DEPENDS@/$depends/" \
     "$root/DEBIAN/control"
@@ -48,7 +48,7 @@ install -D -m 644 packaging/syncline.service "$root/lib/systemd/system/syncline.
 install -D -m 644 packaging/syncline.sysusers "$root/usr/lib/sysusers.d/syncline.conf"
 install -D -m 644 packaging/syncline.default "$root/etc/default/syncline"
 install -D -m 644 packaging/hub.json "$root/etc/syncline/hub.json"
-depends=$(shared_library_packages "$root/usr/bin/syncline")
+depends=$(shared_library_packages)
 build_deb syncline "$depends"
 
 cmake --install "$build" --component library --prefix "$stage/libsyncline-dev/usr" >/dev/null
