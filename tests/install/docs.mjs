@@ -25,5 +25,5 @@ test("the JavaScript reference has a page for each export of the client", () => 
   const pages = ["classes", "functions"].flatMap((kind) => readdirSync(join(docs, "javascript", kind)));
   const exported = Object.keys(client).filter((name) => typeof client[name] === "function");
   assert.ok(exported.includes("Syncer"));
-  for (const name of exported) assert.ok(pages.includes(`${name}.html`), name);
+  for (const name of exported) assert.ok(pages.includes(`index.${name}.html`), name);
 });
