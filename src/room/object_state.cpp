@@ -55,7 +55,7 @@ Result<void> read_record(const storage::Record& record, ObjectState& state) {
   if (!update.ok()) return wrong(update.error().message());
   if (!state.doc->unmet(*update).empty()) return wrong("it depends on an update that is missing");
   state.authorship.record(*update, crdt::clocks_of(*state.doc, *update), record.author);
-  state.doc->apply(*update);
+  state.doc->apply(*std::move(update));
   state.unfolded_bytes += record.bytes.size();
   ++state.unfolded_updates;
   return {};
@@ -92,8 +92,9 @@ std::uint64_t ObjectState::next_seq(Random& random) {
 bool ObjectState::fold_due() const {
   if (unfolded_updates > 0 && head.holders.fresh() >= kFoldHolders) return true;
   if (unfolded_updates < kFoldUpdates && unfolded_bytes < kFoldBytes) return false;
-  return unfolded_bytes >= snapshot_bytes / kFoldSnapshotShare ||
-         unfolded_updates >= kFoldUpdatesMost;
+  const std::size_t logged = unfolded_bytes + unfolded_updates * kFoldBytesPerUpdate;
+  return logged >= snapshot_bytes / kFoldSnapshotShare &&
+         logged >= crdt::items_in(*doc) * kFoldBytesPerStruct;
 }
 
 Result<void> ObjectState::guard_schema() {

@@ -4,6 +4,7 @@
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
+#include "crdt/update_stream.hpp"
 #include "room/deletions.hpp"
 #include "room/edits.hpp"
 #include "room/precondition.hpp"
@@ -65,6 +66,21 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
       bytes.size() >= ports_.offload_bytes, message,
       [this, member, bytes, relayed = update.relayed, random = DrawnRandom(state_, ports_.random)](
           const bus::Message&) mutable -> Result<Integration> {
+        // A rejection also lists content that was rejected before, which an outline cannot tell.
+        if (bytes.size() >= kOutlineBytes && state_.head.refused.empty()) {
+          SYNCLINE_TRY_ASSIGN(outline, crdt::outline_update_v1(bytes, state_.doc->state_vector()));
+          const access::Verdict may_write = member->verdict.verdict;
+          if (may_write == access::Verdict::kNone) {
+            Judgement judgement = judge_from(*member, relayed, std::move(outline.update));
+            if (judgement.outcome == Judgement::Outcome::kRefused)
+              return Integration{.judgement = std::move(judgement)};
+          } else if (may_write == access::Verdict::kAll && !relayed &&
+                     outline.bytes_added > std::max(ports_.object_bytes, state_.doc->bytes())) {
+            // It would not fit even if it deleted everything else.
+            return Integration{.judgement = {.outcome = Judgement::Outcome::kTaken},
+                               .excess = outline.bytes_added};
+          }
+        }
         SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
         // This leaves a lazily loaded document unread.
         if (decoded.empty() && state_.head.refused.empty())

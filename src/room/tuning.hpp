@@ -51,11 +51,14 @@ inline constexpr std::size_t kPresenceBatchBytes = std::size_t{256} << 10;
 /// A fold is due when this much was logged since the last one: it bounds the time of a load.
 inline constexpr std::size_t kFoldUpdates = 1000;
 inline constexpr std::size_t kFoldBytes = std::size_t{256} << 10;
-/// But a large object is not written anew for a few small changes: its log may grow to this part of
-/// its snapshot …
+/// A fold costs as much as the whole object, so a large object also waits until its log reaches
+/// this part of its snapshot, and so many bytes for each of its structs. The cost of folding is
+/// then in proportion to what was written. Structs count because a million tombstones can compress
+/// to a hundred bytes.
 inline constexpr std::size_t kFoldSnapshotShare = 8;
-/// … or to this many updates.
-inline constexpr std::size_t kFoldUpdatesMost = 20'000;
+inline constexpr std::size_t kFoldBytesPerStruct = 4;
+/// What an update counts for in that comparison beyond its bytes: it has a record to be read.
+inline constexpr std::size_t kFoldBytesPerUpdate = 16;
 /// One is due anyway once the head holds this many client ids that the snapshot lacks: it is
 /// written with each new one.
 inline constexpr std::size_t kFoldHolders = 500;
@@ -92,6 +95,9 @@ inline constexpr std::size_t kAppendOverheadBytes = 512;
 /// 10^9 bytes that SQLite stores in one value, also where the same text stands in it twice and
 /// nothing of it can be compressed.
 inline constexpr std::size_t kObjectBytesMost = std::size_t{384} << 20;
+/// An update of this size is first read without being kept. If that is enough to reject it, it
+/// takes no memory beyond its bytes.
+inline constexpr std::size_t kOutlineBytes = std::size_t{1} << 20;
 /// Bytes of updates and edits after which that is looked at again: this part of what an object may
 /// take.
 inline constexpr std::size_t kWeighShare = 64;
