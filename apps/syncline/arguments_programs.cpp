@@ -103,6 +103,8 @@ void add_bench_engine(CommandLine& line, CLI::App& bench) {
       "Other jobs: tombstones (200 MB), tombstones_20 (20 MB),\n"
       "small_objects, field, observed, observed_field, observed_fields, observed_among_many,\n"
       "verdict_all, verdict_path, verdict_path_1000.\n"
+      "Tables: table_build, table_apply, table_load, table_wake, table_join, table_encode,\n"
+      "table_json; add _x10 for ten times the rows. Many client IDs: frames.\n"
       "From crdt-benchmarks: b1.1 to b1.11, b2.1 to b2.4, b3.1 to b3.4.\n"
       "Examples:\n"
       "  syncline bench engine --trace automerge-paper.json.gz --job local_update\n"

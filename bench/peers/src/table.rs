@@ -40,7 +40,10 @@ impl Table {
 
     fn apply(&self, update: &[u8]) {
         let update = Update::decode_v1(update).expect("an update");
-        self.doc.transact_mut().apply_update(update).expect("an update that fits");
+        self.doc
+            .transact_mut()
+            .apply_update(update)
+            .expect("an update that fits");
     }
 
     fn encode(&self) -> Vec<u8> {
@@ -72,7 +75,10 @@ pub fn run(job: &str, measured: &mut Measured) -> usize {
             let relayed = Rc::new(Cell::new(0));
             let bytes = relayed.clone();
             let listener = move |_: &yrs::TransactionMut, event: &yrs::UpdateEvent| bytes.set(event.update.len());
-            table.doc.observe_update_v1("bench", listener).expect("no transaction is open");
+            table
+                .doc
+                .observe_update_v1("bench", listener)
+                .expect("no transaction is open");
             timed(measured, || table.apply(&state));
             measured.wrong |= relayed.get() != state.len();
         }
