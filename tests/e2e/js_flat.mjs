@@ -81,6 +81,9 @@ test("a key that is written four times, or is the only one, gets no client ID", 
   assert.equal(clientsOf(object), 1);
   for (const key of NAMES) object.value[key] = 4;
   assert.equal(clientsOf(object), 1 + NAMES.length);
+  object.doc.clientID = 7;
+  object.data.set("a", 5);
+  assert.equal(Y.getState(object.doc.store, 7), 1);
   assert.equal(new Y.Doc().getMap("data").set, Y.Map.prototype.set);
 });
 
@@ -181,6 +184,23 @@ test("undo and redo work on hot keys, whose transactions are local", async () =>
   await downloadSize(object);
 });
 
+test("listeners of the document receive each single write whole, also with an observer that writes", async () => {
+  const object = await alice.create(unique(), world());
+  await play(object, 10);
+  const copy = new Y.Doc();
+  Y.applyUpdate(copy, Y.encodeStateAsUpdate(object.doc));
+  const sizes = [];
+  object.doc.on("update", (update) => (sizes.push(update.length), Y.applyUpdate(copy, update)));
+  const olds = [];
+  object.on("changed", (changes) => olds.push(...changes.filter(({ path }) => path.join() === "a,x").map(({ old }) => old)));
+  object.data.get("b").observe(() => object.data.get("c").set("pos", toShared({ x: sizes.length })));
+  await play(object, 3);
+  object.data.get("a").set("x", 7);
+  assert.deepEqual([copy.getMap("data").toJSON(), olds], [object.toJSON(), [9.5, 0.5, 1.5, 2.5]]);
+  assert.ok(Math.max(...sizes) < 250, `an update of ${Math.max(...sizes)} bytes`);
+  await downloadSize(object);
+});
+
 test("a view sees hot writes and deletions that were made through Yjs in the same transaction", async () => {
   const object = await alice.create(unique(), world());
   await play(object, 10);
@@ -205,6 +225,7 @@ test("a forbidden transaction rolls its hot writes back", async () => {
     everything(object, n + 1);
     const before = object.toJSON();
     assert.throws(() => object.transact((data) => (everything(object, -1), data.set("locked", 1))), { code: 403 });
+    assert.throws(() => (object.value.locked = 1), { code: 403 });
     assert.deepEqual([object.toJSON(), object.value], [before, before]);
   }
   await downloadSize(object);

@@ -10,7 +10,7 @@ import { fileStorage } from "@syncline/client/file-storage";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { NoNetwork, offlineSyncer } from "./js_support.mjs";
-import { holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
+import { holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 const hub = await startHub();
 const bob = syncer(hub, "bob");

@@ -23,8 +23,11 @@ export function offlineSyncer(hub, name, storage) {
   };
   syncer.goOnline = async () => {
     online = true;
-    await reach("disconnected");
     syncer.reconnect();
+    while (syncer.state !== "connected") {
+      await within(syncer.once("state"), "a connection");
+      if (syncer.state === "disconnected") queueMicrotask(() => syncer.reconnect());
+    }
     await within(syncer.flush(), "the upload");
   };
   syncer.goOffline = async () => {

@@ -5,10 +5,10 @@ import { plain } from "./json.js";
 export type Path = (string | number)[];
 
 /**
- * Why a copy was made anew: without a refused write, or as the object that has its URL now. Others'
- * changes that came meanwhile are told with it.
+ * Why a copy was made anew: without a refused write, as the object that has its URL now, or after a
+ * compaction. Others' changes that came meanwhile are told with it.
  */
-export type Cause = "refused" | "recreated";
+export type Cause = "refused" | "recreated" | "compacted";
 
 /** One change. `path` leads to the member, or, for a splice, to the list or text. */
 export type Change = { path: Path; by: string | null; local: boolean; cause?: Cause } & (

@@ -141,6 +141,8 @@ const layouts = {
   ],
   execute: [23, { url: string, method: string, parameters: any }],
   heard: [24, { url: string, what: string, by: string }],
+  compact: [25, { url: string, mode: uint }],
+  id_map: [26, { url: string, incarnation: string }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],
@@ -192,6 +194,9 @@ const layouts = {
   asked: [50, { channel: uint, question: uint, action: string, by: string, value: any }],
   piece: [51, { last: flag, bytes }],
 } as const;
+
+/** `mode` of `compact`. */
+export const COMPACT = { now: 0, autoOn: 1, autoOff: 2 } as const;
 
 /** `correction` of `update_refused`. */
 export const CORRECTION = { none: 0, deletes: 1, rebuild: 2 } as const;

@@ -2,6 +2,7 @@
 // ends Yjs has told nobody, and has neither merged nor collected anything
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
+import { clientsOf } from "./single_writes.js";
 
 export const parentOf = (item: Y.Item): Y.AbstractType<any> => item.parent as Y.AbstractType<any>;
 
@@ -58,7 +59,8 @@ export class Draft {
   /** The clients that it made something under, their structs, and the index of the first new one. */
   private *grown(): Iterable<[number, (Y.Item | Y.GC)[], number]> {
     const { doc, beforeState } = this.transaction;
-    for (const [client, structs] of doc.store.clients) {
+    for (const client of clientsOf(this.transaction)) {
+      const structs = doc.store.clients.get(client)!;
       const before = beforeState.get(client) ?? 0;
       if (Y.getState(doc.store, client) > before) yield [client, structs, Y.findIndexSS(structs, before)];
     }

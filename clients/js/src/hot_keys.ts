@@ -2,7 +2,9 @@
 // docs/internals/decisions/0040-javascript-hot-keys-and-compaction.md has the reasons.
 import { uint32 } from "lib0/random";
 import * as Y from "yjs";
-import { itemAt, structsSince } from "./updates.js";
+import { SingleWrites } from "./single_writes.js";
+import { itemAt, tailsSince } from "./updates.js";
+import type { Tail } from "./updates.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
 const OVERWRITES = 3;
@@ -18,15 +20,18 @@ const instances = new WeakMap<Y.Doc, HotKeys>();
 export class HotKeys {
   /** Counts the items that were written under hot-key IDs. */
   writes = 0;
+  readonly singleWrites: SingleWrites;
 
-  private readonly ids = new Set<number>();
+  /** The main ID at the time of each hot-key ID. A program that sets `doc.clientID` writes under that ID. */
+  private readonly ids = new Map<number, number>();
   private next = uint32();
   private unused: number[] = [];
   private requestsSinceSweep = 0;
 
   private constructor(private readonly doc: Y.Doc) {
     overrideSet(doc.getMap("data"));
-    this.adoptMaps(new Map());
+    this.adoptMaps(tailsSince(doc, new Map()));
+    this.singleWrites = new SingleWrites(doc);
   }
 
   /** The first call for a document overrides `set` on its "data" map and on every map below it. */
@@ -41,22 +46,21 @@ export class HotKeys {
     return client === this.doc.clientID || this.ids.has(client);
   }
 
-  /** Overrides `set` on the maps below "data" that the document has beyond `clocks`. */
-  adoptMaps(clocks: Map<number, number>): void {
+  /** Overrides `set` on the maps among these structs that are below "data". */
+  adoptMaps(tails: Tail[]): void {
     const data = this.doc.getMap("data");
-    structsSince(this.doc, clocks, (structs, first) => {
-      for (let at = first; at < structs.length; ++at) {
-        const item = structs[at];
+    for (const { structs } of tails) {
+      for (const item of structs) {
         if (!(item instanceof Y.Item) || !(item.content instanceof Y.ContentType)) continue;
         if (item.content.type instanceof Y.Map && Y.isParentOf(data, item)) overrideSet(item.content.type);
       }
-    });
+    }
   }
 
   /** As `Y.Map.set`, for a map of this document. */
   set(map: Y.Map<unknown>, key: string, value: unknown): void {
     const transaction = this.doc._transaction;
-    if (!transaction) return this.doc.transact(() => this.set(map, key, value));
+    if (!transaction) return this.singleWrites.transact(() => this.set(map, key, value));
     const last = map._map.get(key);
     const client = last ? this.clientAfter(last) : null;
     const content = client === null ? null : contentOf(value);
@@ -85,6 +89,7 @@ export class HotKeys {
     const id = Y.createID(client, Y.getState(this.doc.store, client));
     const item = new Y.Item(id, left, left.lastId, right, right?.id ?? null, parent, parentSub, content);
     ++this.writes;
+    this.singleWrites.note(client);
     item.integrate(transaction, 0);
     return item;
   }
@@ -93,7 +98,7 @@ export class HotKeys {
   private clientAfter(last: Y.Item): number | null {
     let item: Y.Item | null = last;
     for (let count = 0; item && count < SEARCH_ITEMS; ++count, item = overwrittenBy(item)) {
-      if (this.ids.has(item.id.client) && this.lastStruct(item.id.client) === item) return item.id.client;
+      if (this.ids.get(item.id.client) === this.doc.clientID && this.lastStruct(item.id.client) === item) return item.id.client;
     }
     // Consecutive writes of one key merge by themselves.
     if (this.lastStruct(this.doc.clientID) === last) return null;
@@ -103,7 +108,9 @@ export class HotKeys {
       item = overwrittenBy(item);
       if (!item) return null;
     }
-    return this.allocate();
+    const id = this.allocate();
+    if (id !== null) this.ids.set(id, this.doc.clientID);
+    return id;
   }
 
   private allocate(): number | null {
@@ -111,7 +118,7 @@ export class HotKeys {
     if (++this.requestsSinceSweep >= Math.max(SWEEP_PAUSE_MIN, ids.size / 4) && this.unused.length === 0) {
       this.requestsSinceSweep = 0;
       // An ID ends in a GC struct if its map was deleted, and has no struct if its write was rolled back.
-      this.unused = [...ids].filter((id) => !(this.lastStruct(id) instanceof Y.Item));
+      this.unused = [...ids.keys()].filter((id) => !(this.lastStruct(id) instanceof Y.Item));
     }
     if (this.unused.length > 0) return this.unused.pop()!;
     if (ids.size >= IDS_MAX) return null;
@@ -119,7 +126,6 @@ export class HotKeys {
     while (doc.store.clients.has(this.next) || this.owns(this.next)) this.next = uint32();
     const id = this.next;
     this.next = (id + 1) >>> 0;
-    ids.add(id);
     return id;
   }
 

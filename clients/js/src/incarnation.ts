@@ -40,7 +40,26 @@ export function hasRefused(doc: Y.Doc, url: string): boolean {
 /** Makes the document one of this incarnation. */
 export function mark(doc: Y.Doc, url: string, incarnation: string, origin: unknown): void {
   const client = markOf(url, incarnation);
-  if (!doc.store.clients.has(client)) Y.applyUpdate(doc, emptied([{ client, from: 0, to: 1 }]), origin);
+  if (doc.store.clients.has(client)) return;
+  const tag = incarnation.slice(baseOf(incarnation).length, TAG_MARKS_MAX);
+  const clients = [client, ...Array.from(tag, (letter, at) => tagMarks(url) + at * LETTERS + letter.charCodeAt(0))];
+  Y.applyUpdate(doc, emptied(clients.map((client) => ({ client, from: 0, to: 1 }))), origin);
+}
+
+/** A compaction changes the incarnation from `BASE` or `BASE.TAG` to `BASE.` and a new tag. */
+export const baseOf = (incarnation: string): string => incarnation.split(".", 1)[0]!;
+
+/** The hub needs the whole incarnation for `id_map`, so each letter after the base has a mark too. */
+const tagMarks = (url: string): number => MARKS + (hash(`${url} tag`) % 2 ** 20) * URLS;
+const LETTERS = 2 ** 16;
+const TAG_MARKS_MAX = 256;
+
+/** The incarnation with this base that the document is marked with, or "". */
+export function markedIncarnation(doc: Y.Doc, url: string, base: string): string {
+  const first = tagMarks(url);
+  const marks = [...doc.store.clients.keys()].filter((client) => client >= first && client < first + URLS).sort((a, b) => a - b);
+  const incarnation = base + String.fromCharCode(...marks.map((client) => client % LETTERS));
+  return doc.store.clients.has(markOf(url, incarnation)) ? incarnation : "";
 }
 
 /** Whether what these clients wrote is from this URL, but from other incarnations only. */

@@ -1,6 +1,6 @@
 // @syncline/client: live data objects in browsers and Node.
 export { Syncer } from "./syncer.js";
-export type { Asked, OpenOptions, ReadOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { Asked, CompactResult, OpenOptions, ReadOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
 export type { CreateOptions, Initial } from "./creation.js";
 export { DataObject } from "./data_object.js";
 export type { Content } from "./data_object.js";

@@ -5,8 +5,9 @@
 import * as Y from "yjs";
 import { logError } from "./error.js";
 import { HotKeys } from "./hot_keys.js";
-import { updateSince } from "./updates.js";
-import type { Deletions } from "./updates.js";
+import { clientsOf, SingleWrites } from "./single_writes.js";
+import { tailsSince, updateOfTails } from "./updates.js";
+import type { Deletions, Tail } from "./updates.js";
 import type { Container } from "./view/node.js";
 
 /** The events that Yjs emits for a transaction. */
@@ -20,8 +21,8 @@ const EVENTS = [
   "updateV2",
   "afterAllTransactions",
 ] as const;
-/** How many listeners of those events LocalUpdates adds. */
-const OWN_LISTENERS = 3;
+/** How many listeners of those events this package adds. */
+const OWN_LISTENERS = 3 + SingleWrites.LISTENERS;
 
 export interface UpdateSink {
   /** Called at the end of each transaction, before its observers run. */
@@ -69,7 +70,7 @@ export class LocalUpdates {
     // Inside another transaction, the write is part of that one.
     if (this.doc._transaction) return body(this.doc._transaction);
     this.writing = true;
-    this.doc.transact((transaction) => {
+    this.hot.singleWrites.transact((transaction) => {
       this.writing = false;
       body(transaction);
       this.join(transaction);
@@ -104,11 +105,11 @@ export class LocalUpdates {
     this.batch = this.quiet = null;
     const overwritten = Y.mergeDeleteSets(quiet ? [quiet.deleteSet] : []);
     Y.tryGc(overwritten, doc.store, doc.gcFilter);
-    if (quiet) this.hot.adoptMaps(quiet.beforeState);
+    const tails = tailsSince(doc, batch.clocks);
+    if (quiet) this.hot.adoptMaps(tails);
     const deletions = batch.deletions.clients.size > 0 ? Y.mergeDeleteSets([batch.deletions, overwritten]) : overwritten;
-    const clients: number[] = [];
-    const update = updateSince(doc, batch.clocks, deletions, clients);
-    if (update) this.sink.captured(update, true, clients);
+    const update = updateOfTails(tails, deletions);
+    if (update) this.sink.captured(update, true, tails.map(({ client }) => client));
   };
 
   stop(): void {
@@ -130,7 +131,7 @@ export class LocalUpdates {
   /** Returns this turn's batch, which begins with `transaction` if there is none yet. */
   private open(transaction: Y.Transaction): Batch {
     if (!this.batch) queueMicrotask(this.seal);
-    return (this.batch ??= { clocks: transaction.beforeState, deletions: { clients: new Map() } });
+    return (this.batch ??= { clocks: transaction === this.quiet ? transaction.beforeState : new Map(transaction.beforeState), deletions: { clients: new Map() } });
   }
 
   private join(transaction: Y.Transaction): void {
@@ -152,19 +153,23 @@ export class LocalUpdates {
 
   private readonly onTransaction = (transaction: Y.Transaction): void => {
     if (this.sink.ignores(transaction)) this.skipped.add(transaction);
-    this.hot.adoptMaps(transaction.beforeState);
+    this.hot.adoptMaps(tailsOf(transaction));
     this.sink.transacted(transaction);
   };
 
   private readonly onCleanup = (transaction: Y.Transaction): void => {
     if (this.skipped.delete(transaction)) return;
-    const clients: number[] = [];
-    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet, clients);
+    const tails = tailsOf(transaction);
+    const update = updateOfTails(tails, transaction.deleteSet);
     if (!update) return;
     // An observer started this transaction, possibly after a view write, which must leave first.
     if (transaction !== this.doc._transactionCleanups[0]) this.seal();
-    this.sink.captured(update, false, clients);
+    this.sink.captured(update, false, tails.map(({ client }) => client));
   };
+}
+
+function tailsOf(transaction: Y.Transaction): Tail[] {
+  return tailsSince(transaction.doc, transaction.beforeState, clientsOf(transaction));
 }
 
 /**

@@ -2,16 +2,21 @@
 //
 // Local updates are queued and sent one by one; the hub acknowledges them cumulatively once they are
 // stored. After a lost connection the replica subscribes again from its position and sends what is
-// still queued; the hub skips what it already has. recovery/ handles rejected updates.
+// still queued; the hub skips what it already has. recovery/ handles rejected updates, and
+// compaction/ an object that the hub has rewritten under new IDs.
 import * as Y from "yjs";
+import type { Cause } from "./changes.js";
 import { CORRECTION } from "./codec.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
+import { carryOver, compactionOf } from "./compaction/carry_over.js";
+import type { Compaction } from "./compaction/carry_over.js";
+import { IdMap } from "./compaction/id_map.js";
 import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { finerHalves } from "./halves.js";
 import { HotKeys } from "./hot_keys.js";
-import { clocksOf, hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "./incarnation.js";
+import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./outbox.js";
 import { deletedAlone, hasMore, takesAway } from "./queue.js";
 import type { Queued } from "./queue.js";
@@ -39,7 +44,7 @@ export interface ReplicaHost {
   /** Queues the view writes of this turn. */
   seal(): void;
   /** Continues on a rebuilt document. `translate` maps the old IDs of reapplied items to their new ones. */
-  replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: "refused" | "recreated"): void;
+  replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void;
   channelOpened(): void;
   /** Handles a message about presence, an event or a call. */
   received(message: Message): void;
@@ -53,6 +58,8 @@ export class Replica {
   channel = 0;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
+  /** Set while the document is known to predate a compaction. */
+  compaction: Compaction | null = null;
 
   private readonly outbox = new Outbox((item, sequence) => this.transmit(item, sequence));
   private readonly recovery: Recovery;
@@ -61,6 +68,8 @@ export class Replica {
   /** The pending subscription asks for the hub's whole state. */
   private whole = false;
   private applying = false;
+  /** Nothing is sent until this write to the storage has ended. */
+  private saving: Promise<void> | null = null;
   private retries = 0;
   private retry: ReturnType<typeof setTimeout> | undefined;
 
@@ -93,7 +102,7 @@ export class Replica {
     return () => {
       // The content of a document from elsewhere is queued only when the hub has said what it lacks.
       const known = this.position !== null || (this.doc.store.clients.size === 0 && !this.creation);
-      return known && !this.rebuilding && this.outbox.first > Math.max(last, this.recovery.lastReapplied);
+      return known && !this.rebuilding && !this.compaction && this.outbox.first > Math.max(last, this.recovery.lastReapplied);
     };
   }
 
@@ -109,8 +118,10 @@ export class Replica {
   }
 
   /** Continues from the storage. Edits that another tab has stored may be added at any time. */
-  restore({ metadata, incarnation, creation, base, edits }: StoredCopy): void {
+  restore({ metadata, incarnation, creation, base, edits, firstLeft }: StoredCopy): void {
     this.host.seal();
+    const handled = this.compaction && firstLeft !== undefined ? this.outbox.takeBelow(firstLeft) : [];
+    for (const { update } of handled) this.compaction!.handled.push(update);
     if (creation) this.propose(creation);
     if (metadata) this.rights.learn(metadata);
     if (incarnation) this.markIncarnation(this.doc, incarnation);
@@ -124,9 +135,14 @@ export class Replica {
 
   /** The fields of the next `subscribe` request. */
   request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
-    const whole = this.whole || this.creation !== null;
+    const whole = this.whole || this.creation !== null || this.compaction !== null;
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
     return { url: this.url, since: whole ? null : this.position, state_vector, live: true };
+  }
+
+  /** Takes the hub's answer to `id_map`. */
+  mapped({ incarnation, map, restored = false }: { incarnation: string; map: Uint8Array | null; restored?: boolean }): void {
+    Object.assign(this.compaction!, { to: incarnation, ids: map && new IdMap(map, incarnation), restored });
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -145,13 +161,18 @@ export class Replica {
   subscribed(message: MessageOf<"subscribed">): void {
     this.host.seal();
     const { channel, epoch, owner, access, position, durable, schema } = message;
+    if (this.needsIdMap(position.incarnation)) {
+      this.setChannel(channel);
+      return this.reopen();
+    }
     const { whole, creation } = this;
+    const compaction = this.dueCompaction(position.incarnation);
     this.whole = false;
-    this.creation = null;
+    this.creation = this.compaction = null;
     const clocks = Y.decodeStateVector(message.state_vector);
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= (clocks.get(client) ?? 0));
-    const foreign = creation && !(creation.orOpen && hubHas(creation.state));
-    const rebuilds = foreign || (whole && this.rebuilding);
+    const foreign = !compaction && creation && !(creation.orOpen && hubHas(creation.state));
+    const rebuilds = compaction || foreign || (whole && this.rebuilding);
     // Another tab, or a session that crashed, has sent it. The hub may have rejected it then.
     const begun = (item: Queued): boolean =>
       this.journal !== null && !item.sent && !item.relayed && idsOf(item.update).some(({ client, from }) => from < (clocks.get(client) ?? 0));
@@ -173,7 +194,8 @@ export class Replica {
     this.rights.learn({ owner, access, epoch, durable, mayWrite, schema });
     if (!message.complete) this.rights.foresight.forgetAuthors();
     this.position = position;
-    if (rebuilds) this.rebuild(message, foreign ? creation : null, delivered);
+    if (compaction) this.followCompaction(message, compaction, first);
+    else if (rebuilds) this.rebuild(message, foreign ? creation : null, delivered);
     else this.catchUp(message);
     this.setChannel(channel);
 
@@ -256,7 +278,7 @@ export class Replica {
   }
 
   private sendQueue(): void {
-    if (this.channel === 0) return;
+    if (this.channel === 0 || this.saving) return;
     // A schema accepts or rejects an update as a whole, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
     const { unsent } = this.outbox;
@@ -378,9 +400,59 @@ export class Replica {
 
   private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
     this.closeChannel();
+    if (code === 503 && reason === "compacted") {
+      this.compaction = compactionOf(this.incarnation);
+      return this.reopen();
+    }
     if (code === 503) return this.retryLater();
     // An explanation may follow the reason: "kicked: be kind".
     this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), `the hub ended the subscription to ${this.url} (${reason})`));
+  }
+
+  // ---- Compaction ----
+
+  /** Whether the hub, at `incarnation`, has compacted the object, and the map to that incarnation is still to be requested. */
+  private needsIdMap(incarnation: string): boolean {
+    const base = baseOf(incarnation);
+    // A copy that `open` made offline has the object's first IDs, if both began with the same content.
+    const from = this.incarnation || (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base));
+    if (from === incarnation || baseOf(from) !== base || this.recovery.replacing || this.compaction?.to === incarnation) return false;
+    this.compaction ??= compactionOf(from);
+    return true;
+  }
+
+  /** The compaction whose map leads from this replica's document to `incarnation`, if there is one. */
+  private dueCompaction(incarnation: string): Compaction | null {
+    const { compaction, creation } = this;
+    if (compaction?.to !== incarnation || compaction.from === incarnation || baseOf(compaction.from) !== baseOf(incarnation)) return null;
+    const isKnown = !creation || this.confirmed || idsOf(creation.state).every(({ client, to }) => to <= (compaction.ids?.end(client) ?? 0));
+    return isKnown && !this.recovery.replacing ? compaction : null;
+  }
+
+  /** Replaces the document by the hub's. `first`: this session has not subscribed before. */
+  private followCompaction(message: MessageOf<"subscribed">, compaction: Compaction, first: boolean): void {
+    const { doc: before, journal, outbox, recovery, url } = this;
+    if (first && !journal && this.mayWrite) {
+      // A document from elsewhere does not say which of its edits the hub has acknowledged.
+      outbox.addMissing(before, url, Y.encodeStateVector(compaction.ids?.clocks ?? new Map()), { own: true, bytesMax: this.bytesMax });
+    }
+    this.replaceDocument(message, "compacted", (doc, base) => {
+      for (const update of base) Y.applyUpdate(doc, update);
+      const translate = carryOver(compaction, { url, outbox, recovery }, before, doc);
+      // After a crash and a further compaction, the edits' old records would be reapplied a second time.
+      if (journal && outbox.items.length > 0) this.sendWhenSaved(journal);
+      return translate;
+    });
+  }
+
+  private sendWhenSaved(journal: Journal): void {
+    const send = (): void => {
+      if (this.saving !== saving) return;
+      this.saving = null;
+      this.sendQueue();
+    };
+    const saving = Promise.resolve().then(() => journal.save()).then(send, send);
+    this.saving = saving;
   }
 
   // ---- Rejections ----
@@ -455,12 +527,12 @@ export class Replica {
   }
 
   /** Replaces the document. `creation`: this replica began as an object that the hub's is not. */
-  private rebuild({ missing, position }: MessageOf<"subscribed">, creation: Creation | null, delivered: (item: Queued) => boolean): void {
+  private rebuild(message: MessageOf<"subscribed">, creation: Creation | null, delivered: (item: Queued) => boolean): void {
     const { doc: before, outbox, recovery } = this;
     if (creation && !creation.orOpen) {
       outbox.take(() => true);
-      const message = `${this.url} already exists; the object that was created offline was replaced by it`;
-      recovery.report(new SynclineError(409, "exists", message), [], [stateOf(before)], before);
+      const text = `${this.url} already exists; the object that was created offline was replaced by it`;
+      recovery.report(new SynclineError(409, "exists", text), [], [stateOf(before)], before);
     }
     // Writes made since the object was found to be replaced belong to the old one.
     if (recovery.replacing && outbox.items.length > 0) {
@@ -468,13 +540,19 @@ export class Replica {
     }
     // A session that may not write may not use up IDs either.
     if (!this.mayWrite) outbox.take(({ refused }) => refused);
-    const { gc, gcFilter, guid, meta } = before;
+    this.replaceDocument(message, recovery.replacing || creation ? "recreated" : "refused", (doc, base) =>
+      creation?.orOpen ? recovery.transplant(before, doc, base, creation.state) : recovery.rebuild(before, doc, base, delivered),
+    );
+  }
+
+  /** Continues on a new document. `fill` gives it the hub's state, `base`, and the edits, and returns their new IDs. */
+  private replaceDocument({ missing, position }: MessageOf<"subscribed">, cause: Cause, fill: (doc: Y.Doc, base: Uint8Array[]) => (id: Y.ID) => Y.ID): void {
+    const { gc, gcFilter, guid, meta } = this.doc;
     const doc = new Y.Doc({ gc, gcFilter, guid, meta });
     const base = missing.map(({ update }) => unmarked(update));
-    const cause = recovery.replacing || creation ? "recreated" : "refused";
-    const translate = creation?.orOpen ? recovery.transplant(before, doc, base, creation.state) : recovery.rebuild(before, doc, base, delivered);
+    const translate = fill(doc, base);
     this.markIncarnation(doc, position.incarnation);
-    this.journal?.replace(this.rights.metadata, position.incarnation, base, outbox.items);
+    this.journal?.replace(this.rights.metadata, position.incarnation, base, this.outbox.items);
     this.host.replaceDocument(doc, translate, cause);
     this.host.seal();
     this.host.emit("pending", this.pending);

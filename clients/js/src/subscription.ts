@@ -1,6 +1,6 @@
 // The life of one local copy: opening it, from the hub or the storage, attaching it to the hub on
 // each connection, and closing it.
-import type { Message } from "./codec.js";
+import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Creation } from "./creation.js";
 import type { DataObject } from "./data_object.js";
@@ -41,6 +41,8 @@ export class Subscription {
   /** Whether a `create` may already have reached the hub. */
   private createSent = false;
   private attached: () => void = () => {};
+  /** Whether this tab holds the storage's lock for the object. */
+  private hasTurn = false;
 
   constructor(
     private readonly session: Session,
@@ -63,7 +65,8 @@ export class Subscription {
     if (object.ended || this.attaching || session.state() !== "connected") return;
     this.attaching = true;
     try {
-      if (reconnected && object.replica.journal) await this.takeTurn();
+      const { journal, compaction } = object.replica;
+      if (journal && (compaction || reconnected)) await this.takeTurn();
       await this.negotiate({});
     } catch (error) {
       this.attaching = false;
@@ -116,7 +119,10 @@ export class Subscription {
   /** Creates or subscribes, whichever the object needs. The hub decides races. */
   private async negotiate(options: RequestOptions): Promise<void> {
     const { replica } = this.object;
-    const subscribe = (): Promise<void> => this.ask({ type: "subscribe", ...replica.request() }, options);
+    const subscribe = async (): Promise<void> => {
+      if (replica.compaction) await this.askIdMap(replica.compaction.from);
+      await this.ask({ type: "subscribe", ...replica.request() }, options);
+    };
     if (replica.creation?.orOpen === false) {
       // If the program already uses the object, it continues with the one that exists.
       return this.create(options).catch((error: SynclineError) => (error.code === 409 && this.handedOut ? subscribe() : Promise.reject(error)));
@@ -146,6 +152,12 @@ export class Subscription {
     return this.ask({ type: "create", url: this.object.url, nonce, schema, access, state, invite, durable }, options);
   }
 
+  private async askIdMap(incarnation: string): Promise<void> {
+    const { replica, url } = this.object;
+    const { value } = (await this.session.requests.send({ type: "id_map", url, incarnation })) as MessageOf<"value">;
+    replica.mapped(value as unknown as Parameters<typeof replica.mapped>[0]);
+  }
+
   private async ask(request: Request, options: RequestOptions): Promise<void> {
     const { object, session, createSent } = this;
     if (object.ended) return;
@@ -164,11 +176,17 @@ export class Subscription {
   private async takeTurn(): Promise<void> {
     const { object } = this;
     const journal = object.replica.journal!;
-    const release = await journal.lock();
+    const release = this.hasTurn ? null : await journal.lock();
     const more = await journal.loadMore(() => clocksOf(object.doc)).catch(() => null);
     if (more && !object.ended) object.replica.restore(more);
-    if (object.pending === 0) return release();
-    void atMost(UPLOAD_MAX, object.flush()).then(() => journal.save()).catch(() => {}).finally(release);
+    if (!release) return;
+    if (object.pending === 0 && !object.replica.compaction) return release();
+    this.hasTurn = true;
+    void atMost(UPLOAD_MAX, object.flush()).then(async () => {
+      this.hasTurn = false;
+      await journal.save().catch(() => {});
+      release();
+    });
   }
 
   private fail(error: SynclineError): void {

@@ -1,6 +1,7 @@
 // A client of one hub: the public API for objects and requests.
 import * as Y from "yjs";
 import { identityUrl, objectUrl } from "./address.js";
+import { COMPACT } from "./codec.js";
 import type { EditOp, Entry, Json, Message, MessageName, MessageOf, UnknownMessage } from "./codec.js";
 import { Connection } from "./connection.js";
 import type { ConnectionState, WebSocketConstructor } from "./connection.js";
@@ -13,7 +14,7 @@ import { stateOf } from "./incarnation.js";
 import { fill } from "./json.js";
 import { RejectedEdits } from "./recovery/rejected.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
-import { after, Requests } from "./requests.js";
+import { after, atMost, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
 import type { Storage } from "./storage/storage.js";
 import { Store } from "./storage/store.js";
@@ -49,6 +50,12 @@ export interface ReadOptions {
   root?: string;
   /** The root's kind, if its content does not show it: "map", "array", "text" or "xml". */
   kind?: string;
+}
+
+/** The stored size of an object before and after `Syncer.compact`. */
+export interface CompactResult {
+  bytesBefore: number;
+  bytesAfter: number;
 }
 
 /** What one identity can offer another. */
@@ -201,6 +208,22 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
+   * Rewrites the object to the size of its content. Open copies carry on with a new document; see the
+   * event `rebuilt`. Needs `administer`. Errors: 403, 404; 400 `unknown_message` from an older hub.
+   */
+  async compact(url: string): Promise<CompactResult> {
+    const answer = expect(await this.requests.send({ type: "compact", url, mode: COMPACT.now }), "value");
+    const sizes = answer.value as { bytes_before: number; bytes_after: number };
+    return { bytesBefore: sizes.bytes_before, bytesAfter: sizes.bytes_after };
+  }
+
+  /** Lets the hub compact the object by itself, or stops that. Errors: as `compact`. */
+  async setAutoCompact(url: string, enabled: boolean): Promise<void> {
+    if (typeof enabled !== "boolean") throw new SynclineError(400, "malformed", `invalid argument "enabled": expected true or false, got ${String(enabled)}`);
+    await this.requests.send({ type: "compact", url, mode: enabled ? COMPACT.autoOn : COMPACT.autoOff }, REPEATABLE);
+  }
+
+  /**
    * Gives the object other access rules: "owner", "open", "private", or a rule set. `ifEpoch`: only
    * while the object has that epoch; 0: whatever it has. Errors: 403, 400, 409 (`epoch`).
    */
@@ -251,7 +274,9 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Sends an event to the other subscribers of an object that is open here. It is not stored. */
   async sendEvent(url: string, name: string, value: Json = null): Promise<void> {
     url = objectUrl(url);
-    const channel = this.subscriptions.get(url)?.object.channel ?? 0;
+    const object = this.subscriptions.get(url)?.object;
+    if (object?.replica.compaction) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
+    const channel = object?.channel ?? 0;
     if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
     await this.requests.send({ type: "event", channel, name, value, by: "" });
   }

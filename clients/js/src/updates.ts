@@ -22,27 +22,37 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
   return struct instanceof Y.Item ? struct : null;
 }
 
-/** Calls `visit` with the structs of each client that `doc` has more of than `clocks`, and the index of the first new one. */
-export function structsSince(doc: Y.Doc, clocks: Map<number, number>, visit: (structs: (Y.Item | Y.GC)[], first: number, clock: number) => void): void {
-  doc.store.clients.forEach((structs, client) => {
-    const clock = clocks.get(client) ?? 0;
-    const last = structs[structs.length - 1]!;
-    if (last.id.clock + last.length > clock) visit(structs, last.id.clock <= clock ? structs.length - 1 : Y.findIndexSS(structs, clock), clock);
-  });
+/** The structs of one client from a clock on. */
+export interface Tail {
+  client: number;
+  clock: number;
+  structs: (Y.Item | Y.GC)[];
+  /** The units of the first struct that lie before `clock`. */
+  offset: number;
 }
 
-/**
- * Encodes the structs that `doc` has beyond `clocks`, with `deletions`. Returns null if both are empty.
- * Adds the client IDs of the structs to `clients`.
- */
-export function updateSince(doc: Y.Doc, clocks: Map<number, number>, deletions: Deletions, clients: number[] = []): Uint8Array | null {
-  const runs = new Map<number, Run>();
-  structsSince(doc, clocks, (structs, first, clock) => {
-    const { id } = structs[first]!;
-    runs.set(id.client, { clock, structs: structs.slice(first), offset: clock - id.clock });
-    clients.push(id.client);
-  });
-  return runs.size > 0 || deletions.clients.size > 0 ? write(runs, deletions) : null;
+/** What `doc` has of `clients` beyond `clocks`. */
+export function tailsSince(doc: Y.Doc, clocks: Map<number, number>, clients: Iterable<number> = doc.store.clients.keys()): Tail[] {
+  const tails: Tail[] = [];
+  for (const client of clients) {
+    const all = doc.store.clients.get(client);
+    const last = all?.[all.length - 1];
+    const clock = clocks.get(client) ?? 0;
+    if (!last || last.id.clock + last.length <= clock) continue;
+    const structs = last.id.clock <= clock ? [last] : all.slice(Y.findIndexSS(all, clock));
+    tails.push({ client, clock, structs, offset: clock - structs[0]!.id.clock });
+  }
+  return tails;
+}
+
+/** Encodes the structs that `doc` has beyond `clocks`, with `deletions`. Returns null if both are empty. */
+export function updateSince(doc: Y.Doc, clocks: Map<number, number>, deletions: Deletions): Uint8Array | null {
+  return updateOfTails(tailsSince(doc, clocks), deletions);
+}
+
+/** Returns null if both are empty. */
+export function updateOfTails(tails: Tail[], deletions: Deletions): Uint8Array | null {
+  return tails.length > 0 || deletions.clients.size > 0 ? writeRuns(tails, deletions) : null;
 }
 
 /** Uses ids up, with nothing under them, so that what was made later needs nothing that is not there. */
@@ -77,12 +87,7 @@ export type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
 export type Deletions = { clients: Map<number, { clock: number; len: number }[]> };
 
 /** The consecutive structs of one client in an update. */
-interface Run {
-  clock: number;
-  structs: Struct[];
-  /** The units of the first struct that lie before `clock`. */
-  offset: number;
-}
+type Run = Omit<Tail, "structs"> & { structs: Struct[] };
 
 /**
  * Whether all that a transaction did was to delete formats. Yjs does so by itself where some say
@@ -266,7 +271,7 @@ function add(runs: Map<number, Run>, struct: Struct): boolean {
   const { client, clock } = struct.id;
   const run = runs.get(client);
   if (run) run.structs.push(struct);
-  else runs.set(client, { clock, structs: [struct], offset: 0 });
+  else runs.set(client, { client, clock, structs: [struct], offset: 0 });
   return !run;
 }
 
@@ -281,16 +286,19 @@ function needs(struct: Struct): (Y.ID | null)[] {
 }
 
 function write(runs: Map<number, Run>, deletions?: Deletions): Uint8Array {
+  return writeRuns([...runs.values()], deletions);
+}
+
+function writeRuns(runs: Run[], deletions?: Deletions): Uint8Array {
   const structEncoder = new Y.UpdateEncoderV1();
   const encoder = structEncoder.restEncoder;
   const pair = (first: number, second: number): void => {
     encoding.writeVarUint(encoder, first);
     encoding.writeVarUint(encoder, second);
   };
-  encoding.writeVarUint(encoder, runs.size);
+  encoding.writeVarUint(encoder, runs.length);
   // Y.mergeUpdates relies on this order.
-  for (const client of Float64Array.from([...runs.keys()]).sort().reverse()) {
-    const { clock, structs, offset } = runs.get(client)!;
+  for (const { client, clock, structs, offset } of runs.sort((a, b) => b.client - a.client)) {
     encoding.writeVarUint(encoder, structs.length);
     pair(client, clock);
     structs.forEach((struct, at) => struct.write(structEncoder, at === 0 ? offset : 0));

@@ -1,6 +1,6 @@
 // Reads an update as insertions and deletions, each with the place that it affects.
 import * as Y from "yjs";
-import { inOrder, itemAt } from "../updates.js";
+import { firstEndingAfter, inOrder, itemAt } from "../updates.js";
 
 export interface Place {
   /** The ID of the parent type's item, the name of a root type, or null if it cannot be found. */
@@ -36,15 +36,28 @@ export function insertionsOf(update: Uint8Array, doc: Y.Doc): Insertion[] {
   return insertions;
 }
 
-/** The deletions of `update`, one per ID, without those inside a type that is deleted in `doc`. */
+/**
+ * The deletions of `update`, one per ID. It leaves out those inside a type that is deleted in `doc`,
+ * and those of the update's own tombstones, of which hot keys make millions.
+ */
 export function deletionsOf(update: Uint8Array, doc: Y.Doc): Deletion[] {
+  const { structs, ds } = Y.decodeUpdate(update);
+  const empty: typeof ds.clients = new Map();
+  for (const struct of structs) {
+    const { client, clock } = struct.id;
+    const isEmpty = struct instanceof Y.GC || (struct instanceof Y.Item && struct.content instanceof Y.ContentDeleted);
+    if (isEmpty) (empty.get(client) ?? empty.set(client, []).get(client)!).push({ clock, len: struct.length });
+  }
   const deletions: Deletion[] = [];
-  for (const [client, ranges] of Y.decodeUpdate(update).ds.clients) {
+  for (const [client, ranges] of ds.clients) {
+    const holes = empty.get(client) ?? [];
     for (const { clock, len } of ranges) {
       for (let at = clock; at < clock + len; ++at) {
+        const hole = holes[firstEndingAfter(holes, at)];
         const id = Y.createID(client, at);
         const item = itemAt(doc, id);
-        if (item && !(item.parent as Y.AbstractType<unknown>)._item?.deleted) deletions.push({ id, ...placeOf(item) });
+        if (hole && hole.clock <= at) at = hole.clock + hole.len - 1;
+        else if (item && !(item.parent as Y.AbstractType<unknown>)._item?.deleted) deletions.push({ id, ...placeOf(item) });
       }
     }
   }

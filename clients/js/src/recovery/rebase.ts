@@ -64,11 +64,12 @@ export class Rebase {
       const unmatched = new Map(values.map((value, at) => [at, plain(value)]));
       ours.forEach((value, index) => {
         const json = plain(value);
-        const [at] = [...unmatched].find(([, other]) => equalityDeep(json, other)) ?? [];
-        if (at === undefined) return;
-        unmatched.delete(at);
-        this.translations.set(idKey(ids[index]!), theirIds[at]!);
-        this.match(value, values[at]);
+        for (const [at, other] of unmatched) {
+          if (!equalityDeep(json, other)) continue;
+          unmatched.delete(at);
+          this.translations.set(idKey(ids[index]!), theirIds[at]!);
+          return this.match(value, values[at]);
+        }
       });
     }
   }

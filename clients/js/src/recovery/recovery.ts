@@ -16,6 +16,7 @@ import { placeholderOf } from "./placeholder.js";
 import { Rebase } from "./rebase.js";
 import type { RejectedEdits } from "./rejected.js";
 import { writesOf } from "./writes.js";
+import type { Write } from "./writes.js";
 
 /** A refusal that waits for the new document before it is reported. */
 export type Notice = Omit<Refusal, "doc">;
@@ -84,6 +85,21 @@ export class Recovery {
     const notice = { error, paths, edit: this.kept.add(this.url, error, writes) };
     this.notices.push(notice);
     return notice;
+  }
+
+  /** As `report`, for writes that are already described. Does nothing if there are none. */
+  reportWrites(error: SynclineError, writes: Write[]): void {
+    if (writes.length > 0) this.notices.push({ error, paths: [], edit: this.kept.add(this.url, error, writes) });
+  }
+
+  /** Ends the rebuild, because the document is being replaced. Returns the updates that were kept for it. */
+  cancel(): { answered: Queued[]; rejected: Uint8Array[] } {
+    const { answered, rejected } = this;
+    this.active = false;
+    this.answered = [];
+    this.rejected = [];
+    this.gone = [];
+    return { answered, rejected: rejected.map(({ update }) => update) };
   }
 
   /** Rejects everything that is not acknowledged, because its object is gone. */
@@ -178,14 +194,8 @@ export class Recovery {
   }
 
   private finish(rebase: Rebase, whyLost: string): (id: Y.ID) => Y.ID {
-    if (rebase.lost.length > 0) {
-      const error = new SynclineError(409, "depends_on_refused", whyLost);
-      this.notices.push({ error, paths: [], edit: this.kept.add(this.url, error, rebase.lost) });
-    }
-    this.active = false;
-    this.answered = [];
-    this.rejected = [];
-    this.gone = [];
+    this.reportWrites(new SynclineError(409, "depends_on_refused", whyLost), rebase.lost);
+    this.cancel();
     return rebase.translate;
   }
 }

@@ -17,7 +17,7 @@ export type Write = { root: string; path: Path } & (
 
 /** Selects writes by the ID of what they insert or delete. */
 export interface WriteFilter {
-  inserted(id: Y.ID): boolean;
+  inserted(id: Y.ID, length: number): boolean;
   deleted(id: Y.ID): boolean;
 }
 
@@ -26,7 +26,7 @@ const ALL: WriteFilter = { inserted: () => true, deleted: () => true };
 /** The writes of `update`, which `doc` has applied. */
 export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL): Write[] {
   const insertions = insertionsOf(update, doc).filter(hasContent);
-  const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id)).map(({ struct }) => idKey(struct.id)));
+  const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
   const children = new Map<string, Insertion[]>();
   const outermost: Insertion[] = [];
   for (const insertion of insertions) {

@@ -41,6 +41,8 @@ export interface StoredCopy {
   creation: Creation | null;
   base: Uint8Array[];
   edits: { key: string; edit: Edit }[];
+  /** If another tab has moved the copy to another incarnation: the first queue number whose edit it did not take along. */
+  firstLeft?: number;
 }
 
 type EditRecord = Edit & { incarnation: string };
@@ -75,12 +77,16 @@ export class Journal {
     return object || creation ? { metadata: object?.metadata ?? null, incarnation: this.incarnation, creation, base, edits } : null;
   }
 
-  /** Reads the edits that other tabs have stored since, or returns null if there are none. */
+  /** Reads the edits that other tabs have stored since, or returns null if there is no news. */
   async loadMore(clocks: () => Map<number, number>): Promise<StoredCopy | null> {
+    const known = new Set(this.edits.keys());
     const records = await this.store.read(this.url);
-    if (!keysWith(records, EDIT).some((key) => !this.edits.has(key))) return null;
+    const moved = (decodeOptional<{ incarnation: string }>(records.get(OBJECT))?.incarnation ?? this.incarnation) !== this.incarnation;
+    if (!moved && !keysWith(records, EDIT).some((key) => !this.edits.has(key))) return null;
+    const left = [...this.edits].find(([key]) => records.has(key) || !known.has(key));
     const base = this.readBase(records);
-    return { metadata: null, incarnation: "", creation: null, base, edits: this.readEdits(records, clocksAfter(base, clocks())) };
+    const edits = this.readEdits(records, clocksAfter(base, clocks()));
+    return { metadata: null, incarnation: "", creation: null, base, edits, ...(moved && { firstLeft: left?.[1].number ?? Infinity }) };
   }
 
   /** Keeps other tabs from sending the same edits at the same time. */
