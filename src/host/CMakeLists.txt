@@ -1,4 +1,5 @@
 syncline_layer(host SOURCES
+  frame_cache.cpp
   hocuspocus.cpp
   host.cpp
   intake.cpp

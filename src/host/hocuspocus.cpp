@@ -1,6 +1,7 @@
 #include "host/hocuspocus.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -31,13 +32,11 @@ Bytes frame_of(std::initializer_list<std::uint64_t> numbers, std::string_view te
   return writer.take();
 }
 
-/// A frame about a document, as it goes over the connection.
-Bytes message_of(const std::string& name, ByteView frame) {
+/// What every message about a document begins with.
+Bytes prefix_of(const std::string& name) {
   encoding::Writer writer;
   writer.var_string(name);
-  Bytes out = writer.take();
-  out.insert(out.end(), frame.begin(), frame.end());
-  return out;
+  return writer.take();
 }
 
 Bytes authenticated(bool writes) {
@@ -67,6 +66,7 @@ std::size_t waiting_cost(const std::string& name, ByteView frame) {
 struct HocuspocusSocket::Document {
   HocuspocusSocket* socket = nullptr;  ///< null once either is gone
   std::string name;
+  Bytes prefix;  ///< prefix_of(name)
   transport::ConnectionEvents* events = nullptr;
   YSession* session = nullptr;
   /// Whether the client may write; set once it was told that it is authenticated.
@@ -100,9 +100,12 @@ class HocuspocusSocket::Line final : public transport::Connection {
   }
 
   void set_events(transport::ConnectionEvents* events) override { document_->events = events; }
-  void send(SharedBytes message) override {
-    if (Connection* const shared = connection())
-      shared->send(share(message_of(document_->name, *message)));
+  void send(SharedBytes message) override { send_joined({}, transport::Slice(std::move(message))); }
+  void send_joined(ByteView prefix, const transport::Slice& body) override {
+    Connection* const shared = connection();
+    if (shared == nullptr) return;
+    if (prefix.empty()) return shared->send_joined(document_->prefix, body);
+    shared->send_joined(transport::joined(document_->prefix, prefix), body);
   }
   std::size_t queued_bytes() const override {
     return connection() == nullptr ? 0 : connection()->queued_bytes();
@@ -145,7 +148,7 @@ HocuspocusSocket::HocuspocusSocket(const SessionPorts& ports, access::Claim outs
   connection_->set_events(this);
   first_timer_ = ports_.executor.after(ports_.handshake, [this] {
     deny_waiting();
-    close(4408, "no token came in time");
+    close(4408, "timed out waiting for a token");
   });
 }
 
@@ -250,12 +253,14 @@ void HocuspocusSocket::open(const std::string& name, std::string token, bool sen
   const auto document = std::make_shared<Document>();
   document->socket = this;
   document->name = name;
+  document->prefix = prefix_of(name);
   document->sent_token = sent_token;
   documents_.emplace(name, document);
   const auto on_settled = [weak = std::weak_ptr(document)](bool taken) {
     const auto open = weak.lock();
+    const std::array<std::uint8_t, 2> status{kSyncStatus, taken};
     if (open && open->socket != nullptr)
-      open->socket->answer(open->name, frame_of({kSyncStatus, taken ? 1U : 0U}));
+      open->socket->send(transport::joined(open->prefix, status));
   };
   const auto on_rights = [weak = std::weak_ptr(document)](bool writes) {
     const auto open = weak.lock();
@@ -310,14 +315,14 @@ void HocuspocusSocket::tell_closed(const std::string& name, Bytes notice) {
 }
 
 void HocuspocusSocket::answer(const std::string& name, ByteView frame) {
-  send(message_of(name, frame));
+  send(transport::joined(prefix_of(name), frame));
 }
 
-void HocuspocusSocket::send(Bytes message) {
+void HocuspocusSocket::send(const Bytes& message) {
   answered_bytes_ += message.size();
   if (answered_bytes_ > tuning::kCongestedBytes)
     return close(transport::kCloseTryLater, "reads too slowly");
-  connection_->send(share(std::move(message)));
+  connection_->send_joined(message, {});
 }
 
 void HocuspocusSocket::log_rejection(const std::string& name, const std::string& what) {
@@ -340,6 +345,11 @@ void HocuspocusSocket::end(const Document& document, std::uint16_t code,
 
 void HocuspocusSocket::on_drained() {
   answered_bytes_ = 0;
+  if (documents_.size() == 1) {
+    const std::shared_ptr<Document> only = documents_.begin()->second;
+    if (only->events != nullptr) only->events->on_drained();
+    return;
+  }
   std::vector<std::shared_ptr<Document>> open;
   for (const auto& [name, document] : documents_) open.push_back(document);
   for (const auto& document : open)

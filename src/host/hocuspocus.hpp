@@ -66,12 +66,12 @@ class HocuspocusSocket final : public Session, private transport::ConnectionEven
   void tell_closed(const std::string& name, Bytes notice);
   /// Sends a frame that no session accounts for; sessions watch their own congestion.
   void answer(const std::string& name, ByteView frame);
-  void send(Bytes message);
+  void send(const Bytes& message);
   void log_rejection(const std::string& name, const std::string& what);
   /// A session ends its document.
   void end(const Document& document, std::uint16_t code, const std::string& reason);
 
-  const SessionPorts ports_;
+  const SessionPorts& ports_;
   const access::Claim outside_;
   const Open open_;
   const std::function<void()> on_ended_;

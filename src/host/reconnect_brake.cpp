@@ -22,6 +22,9 @@ class ReconnectBrake::Braked final : public transport::Connection {
   void send(SharedBytes message) override {
     if (inner_) inner_->send(std::move(message));
   }
+  void send_joined(ByteView prefix, const transport::Slice& body) override {
+    if (inner_) inner_->send_joined(prefix, body);
+  }
   std::size_t queued_bytes() const override { return inner_ ? inner_->queued_bytes() : 0; }
   void pause(bool paused) override {
     if (inner_) inner_->pause(paused);

@@ -3,14 +3,10 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
-#include <string_view>
 #include <type_traits>
 #include <utility>
 
-#include "bus/codec.hpp"
-#include "bus/tuning.hpp"
 #include "host/tuning.hpp"
-#include "host/y_protocol.hpp"
 
 namespace syncline::host {
 
@@ -37,52 +33,6 @@ Result<void> SessionGate::pass(const bus::Message& message) const {
       message.body);
 }
 
-FrameCache::Frame& FrameCache::frame(const bus::Updated& updated) {
-  look_at(updated);
-  Frame& frame = frames_[updated.channel];
-  if (!frame.whole) frame.whole = share(bus::encode(updated));
-  return frame;
-}
-
-const std::vector<SharedBytes>& FrameCache::encode_in_pieces(const bus::Updated& updated) {
-  Frame& made = frame(updated);
-  if (made.pieces.empty()) made.pieces = bus::cut_frame(made.whole, bus::kFramePieceBytes);
-  return made.pieces;
-}
-
-const std::vector<SharedBytes>& FrameCache::encode_y(const bus::Updated& updated) {
-  look_at(updated);
-  if (y_frames_.empty()) {
-    for (const bus::Part& part : updated.parts)
-      y_frames_.push_back(share(y::encode_sync(y::Sync::kUpdate, *part.update)));
-  }
-  return y_frames_;
-}
-
-SharedBytes FrameCache::share_waiting(SharedBytes frame) {
-  if (waiting_.size() >= forget_at_) {
-    std::erase_if(waiting_, [](const auto& one) { return one.second.expired(); });
-    forget_at_ = 2 * waiting_.size() + 1000;
-  }
-  std::weak_ptr<const Bytes>& known = waiting_[std::hash<std::string_view>{}(text_of(*frame))];
-  if (SharedBytes same = known.lock(); same && *same == *frame) return same;
-  known = frame;
-  return frame;
-}
-
-void FrameCache::look_at(const bus::Updated& updated) {
-  const bool same =
-      last_.seq == updated.seq && last_.first == updated.first && last_.epoch == updated.epoch &&
-      // The cache keeps the parts alive, so the same address is the same update.
-      std::ranges::equal(last_.parts, updated.parts, [](const bus::Part& a, const bus::Part& b) {
-        return a.update == b.update && a.by == b.by;
-      });
-  if (same && !updated.parts.empty()) return;
-  last_ = updated;
-  frames_.clear();
-  y_frames_.clear();
-}
-
 void Expiry::watch(std::int64_t until_ms) {
   timer_.reset();
   if (until_ms == std::numeric_limits<std::int64_t>::max()) return;
@@ -98,11 +48,27 @@ void Expiry::watch(std::int64_t until_ms) {
 
 void Outlet::send(SharedBytes frame, std::size_t message) {
   if (stalled_) return;
-  largest_ = std::max({largest_, frame->size(), message});
-  sent_ += static_cast<std::int64_t>(frame->size());
-  if (congested_ && frame->size() >= tuning::kSharedBytes)
-    frame = frames_.share_waiting(std::move(frame));
+  const std::size_t bytes = frame->size();
+  if (congested_ && bytes >= tuning::kSharedBytes) frame = frames_.share_waiting(std::move(frame));
   connection_.send(std::move(frame));
+  count_sent(bytes, message);
+}
+
+void Outlet::send_joined(ByteView prefix, const transport::Slice& body, std::size_t message) {
+  if (stalled_) return;
+  connection_.send_joined(prefix, body);
+  count_sent(prefix.size() + body.bytes.size(), message);
+}
+
+SharedBytes Outlet::share_state(const SharedBytes& state) {
+  // A buffer with a second owner is the one that the room keeps for all joiners.
+  const bool shared = state.use_count() > 1 || state->size() < tuning::kCongestedBytes;
+  return shared ? state : frames_.share_waiting(state);
+}
+
+void Outlet::count_sent(std::size_t bytes, std::size_t message) {
+  largest_ = std::max({largest_, bytes, message});
+  sent_ += static_cast<std::int64_t>(bytes);
   const std::size_t queued = connection_.queued_bytes();
   if (queued > std::max(tuning::kQueuedBytesMax, 2 * largest_) && !std::exchange(stalled_, true)) {
     // In a turn of its own: the session is in the middle of something.

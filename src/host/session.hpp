@@ -6,13 +6,13 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "access/verifier.hpp"
 #include "base/executor.hpp"
 #include "base/log_throttle.hpp"
 #include "bus/bus.hpp"
+#include "host/frame_cache.hpp"
 #include "host/upload.hpp"
 #include "room/backlog.hpp"
 #include "transport/connection.hpp"
@@ -23,36 +23,6 @@ namespace syncline::host {
 class SessionGate final : public bus::Gate {
  public:
   Result<void> pass(const bus::Message& message) const override;
-};
-
-/// Those who need the same bytes get the same buffer: of the last fan-out, since rooms tell all
-/// their subscribers one after the other, and of large objects that several read slowly, or not at
-/// all. Thread: the sessions' executor.
-class FrameCache {
- public:
-  /// The sync-api's frame.
-  SharedBytes encode(const bus::Updated& updated) { return frame(updated).whole; }
-  /// The same in pieces; one where it is short.
-  const std::vector<SharedBytes>& encode_in_pieces(const bus::Updated& updated);
-  /// y-protocols' frames, one a part.
-  const std::vector<SharedBytes>& encode_y(const bus::Updated& updated);
-  /// For a frame that has to wait: the same bytes, where somebody else waits for them already.
-  SharedBytes share_waiting(SharedBytes frame);
-
- private:
-  struct Frame {
-    SharedBytes whole;
-    std::vector<SharedBytes> pieces;
-  };
-  void look_at(const bus::Updated& updated);
-  Frame& frame(const bus::Updated& updated);
-
-  bus::Updated last_;
-  std::unordered_map<bus::Channel, Frame> frames_;
-  std::vector<SharedBytes> y_frames_;
-  /// By the hash of their bytes. Those that have left are forgotten now and then.
-  std::unordered_map<std::size_t, std::weak_ptr<const Bytes>> waiting_;
-  std::size_t forget_at_ = 0;
 };
 
 /// What sessions share with their host. All outlive the sessions.
@@ -122,6 +92,10 @@ class Outlet {
 
   /// `message`: bytes of what the frame is a piece of; 0: it is all of it.
   void send(SharedBytes frame, std::size_t message = 0);
+  /// Sends `prefix` and `body` as one frame, without copying `body`.
+  void send_joined(ByteView prefix, const transport::Slice& body, std::size_t message = 0);
+  /// Returns `state`, or an equal buffer that another connection is sending already.
+  SharedBytes share_state(const SharedBytes& state);
   /// The connection drained.
   void drained();
   bool congested() const { return congested_; }
@@ -129,6 +103,7 @@ class Outlet {
   bool stalled() const { return stalled_; }
 
  private:
+  void count_sent(std::size_t bytes, std::size_t message);
   void watch();
   std::int64_t taken() const {
     return sent_ - static_cast<std::int64_t>(connection_.queued_bytes());

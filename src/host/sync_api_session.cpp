@@ -10,10 +10,40 @@
 #include "bus/address.hpp"
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
+#include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
 #include "transport/tuning.hpp"
 
 namespace syncline::host {
+namespace {
+
+/// Returns `start`, which ends with the length of an empty byte array, with the length `bytes`.
+Bytes with_length(ByteView start, std::size_t bytes) {
+  encoding::Writer writer;
+  writer.raw(start.first(start.size() - 1));
+  writer.var_uint(bytes);
+  return writer.take();
+}
+
+/// The start of a Piece message whose `bytes` are sent behind it.
+Bytes piece_header(bool last, std::size_t bytes) {
+  return with_length(bus::encode(bus::Piece{.last = last, .bytes = {}}), bytes);
+}
+
+/// Returns what precedes and what follows the state in the frame of `subscribed`, whose only part
+/// has `state_bytes`.
+std::pair<SharedBytes, SharedBytes> encode_around_state(bus::Subscribed subscribed,
+                                                        std::size_t state_bytes) {
+  // Frames with states of zero and one bytes first differ in the state's length.
+  subscribed.missing[0].update = share({});
+  const Bytes empty = bus::encode(subscribed);
+  subscribed.missing[0].update = share({0});
+  const Bytes other = bus::encode(std::move(subscribed));
+  const auto tail = std::ranges::mismatch(empty, other).in1 + 1;
+  return {share(with_length({empty.begin(), tail}, state_bytes)), share({tail, empty.end()})};
+}
+
+}  // namespace
 
 SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, std::string name,
                                access::Claim outside,
@@ -31,8 +61,9 @@ SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, 
       upload_(ports.uploads),
       expiry_(ports, [this] { close(4401, "the token has expired"); }) {
   connection_->set_events(this);
-  attached_ = ports_.bus.attach(address_, ports_.gate,
-                                [this](bus::Message message) { deliver(std::move(message)); });
+  attached_ = ports_.bus.attach(
+      address_, ports_.gate, [this](bus::Message message) { deliver(std::move(message)); },
+      [this](const bus::Message& message) { deliver_shared(message); });
   hello_timer_ =
       ports_.executor.after(ports_.handshake, [this] { close(4408, "no hello in time"); });
 }
@@ -305,6 +336,28 @@ void SyncApiSession::send(const bus::Body& body) {
     outlet_.send(piece, bytes);
 }
 
+void SyncApiSession::send(const FrameCache::Frame& frame) {
+  if (!takes_pieces_) return outlet_.send(frame.whole);
+  for (const SharedBytes& piece : frame.pieces) outlet_.send(piece, frame.whole->size());
+}
+
+void SyncApiSession::send_subscribed(bus::Subscribed subscribed) {
+  if (!takes_pieces_ || subscribed.missing.size() != 1 ||
+      subscribed.missing[0].update->size() <= bus::kFramePieceBytes)
+    return send(std::move(subscribed));
+  const SharedBytes state = outlet_.share_state(subscribed.missing[0].update);
+  const auto [head, tail] = encode_around_state(std::move(subscribed), state->size());
+  const std::size_t bytes = head->size() + state->size() + tail->size();
+  for (const SharedBytes& buffer : {head, state, tail}) {
+    for (ByteView rest = *buffer; !rest.empty();) {
+      const ByteView piece = rest.first(std::min(rest.size(), bus::kFramePieceBytes));
+      rest = rest.subspan(piece.size());
+      outlet_.send_joined(piece_header(buffer == tail && rest.empty(), piece.size()),
+                          {buffer, piece}, bytes);
+    }
+  }
+}
+
 void SyncApiSession::refuse(bus::RequestId request, const Error& error) {
   if (request == 0) return fail(error.message());
   send(bus::Refused{.request = request,
@@ -331,6 +384,18 @@ void SyncApiSession::deliver(bus::Message message) {
   }
 }
 
+void SyncApiSession::deliver_shared(const bus::Message& message) {
+  const auto channel = channel_of_.find(message.from);
+  if (channel == channel_of_.end()) return;
+  if (const auto* updated = std::get_if<bus::Updated>(&message.body)) {
+    send(ports_.frames.encode(*updated, channel->second));
+  } else if (const auto* presence = std::get_if<bus::Presence>(&message.body)) {
+    send(ports_.frames.encode(*presence, channel->second));
+  } else {
+    deliver(message);
+  }
+}
+
 void SyncApiSession::deliver_answer(bus::Message message) {
   if (std::holds_alternative<bus::Provisional>(message.body)) return send(message.body);
   const auto found = asked_.find(bus::request_of(message.body));
@@ -341,6 +406,7 @@ void SyncApiSession::deliver_answer(bus::Message message) {
     created->channel = open_channel(asked.url);
   } else if (auto* subscribed = std::get_if<bus::Subscribed>(&message.body)) {
     subscribed->channel = asked.kind == Asked::Kind::kFollow ? open_channel(asked.url) : 0;
+    return send_subscribed(std::move(*subscribed));
   } else if (asked.kind == Asked::Kind::kUnsubscribe) {
     end_channel(asked.url);
   } else if (asked.kind == Asked::Kind::kFollow && !channel_of_.contains(asked.url)) {
@@ -359,13 +425,8 @@ void SyncApiSession::deliver_news(bus::Message message) {
   const auto found = channel_of_.find(message.from);
   if (found == channel_of_.end()) return;
   if (bus::Channel* channel = bus::channel_in(message.body)) *channel = found->second;
-  if (const auto* updated = std::get_if<bus::Updated>(&message.body)) {
-    if (!takes_pieces_) return outlet_.send(ports_.frames.encode(*updated));
-    const std::size_t bytes = ports_.frames.encode(*updated)->size();
-    for (const SharedBytes& piece : ports_.frames.encode_in_pieces(*updated))
-      outlet_.send(piece, bytes);
-    return;
-  }
+  if (const auto* updated = std::get_if<bus::Updated>(&message.body))
+    return send(ports_.frames.encode(*updated, found->second));
   if (const auto* refused = std::get_if<bus::Refused>(&message.body))
     log_rejection("left out a message of a sync-api client", refused->message);
   const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||

@@ -68,11 +68,16 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   /// Whether we keep up, for those who tell us something.
   void tell_flow(bool congested);
   void send(const bus::Body& body);
+  void send(const FrameCache::Frame& frame);
+  /// Sends a large state in pieces that refer to the room's buffer.
+  void send_subscribed(bus::Subscribed subscribed);
   void refuse(bus::RequestId request, const Error& error);
   void fail(const std::string& why);
   void log_rejection(const std::string& what, const std::string& why);
 
   void deliver(bus::Message message);
+  /// Sends an Updated or Presence message from the frame cache; passes others on to deliver().
+  void deliver_shared(const bus::Message& message);
   void deliver_answer(bus::Message message);
   void deliver_news(bus::Message message);
   void deliver_to_nobody(const bus::Message& message);
@@ -81,7 +86,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void end_channel(const std::string& url);
   void end();
 
-  const SessionPorts ports_;
+  const SessionPorts& ports_;
   const bus::Address address_;
   const std::string name_;
   const access::Claim outside_;

@@ -53,6 +53,10 @@ inline constexpr std::size_t kRequestsMax = 1024;
 /// Objects one session may follow at once. Past it: 429 "too_fast".
 inline constexpr std::size_t kChannelsMax = 100'000;
 
+/// Consecutive updates of one batch are merged into one Yjs update of at most this size. Past it:
+/// another frame, so that merging never holds up the thread.
+inline constexpr std::size_t kYMergedBytes = 64 * 1024;
+
 /// y-websocket clients drop a server that says nothing for 30 s: an empty awareness update goes out
 /// after half of that.
 inline constexpr Duration kYKeepAlive = seconds(15);

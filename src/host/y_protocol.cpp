@@ -49,6 +49,14 @@ Bytes encode_sync(Sync step, ByteView payload) {
   return writer.take();
 }
 
+Bytes encode_sync_header(Sync step, std::size_t bytes) {
+  encoding::Writer writer;
+  writer.var_uint(kSyncMessage);
+  writer.var_uint(static_cast<std::uint64_t>(step));
+  writer.var_uint(bytes);
+  return writer.take();
+}
+
 Bytes encode_awareness(ByteView payload) {
   encoding::Writer writer;
   writer.var_uint(kAwarenessMessage);

@@ -66,8 +66,8 @@ YSession::YSession(const SessionPorts& ports, bus::Address address, YRequest req
                 }),
       expiry_(ports, [this] { close(4401, "the token has expired"); }) {
   connection_->set_events(this);
-  attached_ = ports_.bus.attach(address_, ports_.gate,
-                                [this](bus::Message message) { deliver(std::move(message)); });
+  const auto receive = [this](const bus::Message& message) { deliver(message); };
+  attached_ = ports_.bus.attach(address_, ports_.gate, receive, receive);
   // Live updates make sense only on top of the state, so a client that does not ask gets all of it.
   first_step_ = ports_.executor.after(tuning::kYFirstStep, [this] { open({0}); });
   expiry_.watch(who_.until_ms);
@@ -229,15 +229,15 @@ void YSession::tell_flow() {
     post(bus::Flow{.congested = congested});
 }
 
-void YSession::send(Bytes frame) {
+void YSession::send(SharedBytes frame) {
   if (!connected_) return;
   sent_at_ = ports_.clock.now();
-  outlet_.send(share(std::move(frame)));
+  outlet_.send(std::move(frame));
 }
 
 // ---- from the room ----
 
-void YSession::deliver(bus::Message message) {
+void YSession::deliver(const bus::Message& message) {
   if (state_ == State::kEnded) {
     if (const auto* lost = std::get_if<bus::UpdateRefused>(&message.body))
       log_rejection("left out an update of a Yjs client that had left", lost->message);
@@ -250,7 +250,7 @@ void YSession::deliver(bus::Message message) {
       transfer_.send_after_state(frame);
     tell_flow();
   } else if (const auto* presence = std::get_if<bus::Presence>(&message.body)) {
-    send(y::encode_awareness(*presence->awareness));
+    send(ports_.frames.encode_y(*presence));
   } else if (const auto* event = std::get_if<bus::Event>(&message.body)) {
     // y-websocket's clients do not know this frame.
     if (request_.is_hocuspocus() && event->name == kStateless && event->value.is_string())
@@ -322,7 +322,7 @@ void YSession::replay_early() {
 
 void YSession::send_state(const bus::Subscribed& subscribed, bool with_step1) {
   // A request without a position is answered with exactly one part.
-  const SharedBytes& state = subscribed.missing.at(0).update;
+  const SharedBytes state = outlet_.share_state(subscribed.missing.at(0).update);
   // The client's answer to our step 1 must not delay its answer to the probe.
   const bool probes = YTransfer::is_large(*state);
   if (probes) transfer_.send_state(state);

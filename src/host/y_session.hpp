@@ -71,10 +71,11 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void subscribe(Bytes state_vector, bool live);
   void post(bus::Body body);
   void tell_flow();
-  void send(Bytes frame);
+  void send(Bytes frame) { send(share(std::move(frame))); }
+  void send(SharedBytes frame);
   void keep_alive();
 
-  void deliver(bus::Message message);
+  void deliver(const bus::Message& message);
   void answered(const bus::Body& answer);
   void replay_early();
   void send_state(const bus::Subscribed& subscribed, bool with_step1);
@@ -87,7 +88,7 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void end_with(Code code, const std::string& reason);
   void end();
 
-  const SessionPorts ports_;
+  const SessionPorts& ports_;
   const bus::Address address_;
   const YRequest request_;
   access::Verified who_;

@@ -10,8 +10,6 @@
 namespace syncline::host {
 namespace {
 
-SharedBytes step2_frame(ByteView state) { return share(y::encode_sync(y::Sync::kStep2, state)); }
-
 /// Returns the number of messages for a state of `bytes` whose probe took `probe_time`.
 std::size_t message_count(std::size_t bytes, std::optional<Duration> probe_time) {
   const std::size_t least = bytes / tuning::kYMessageBytesMax + 1;
@@ -27,7 +25,8 @@ std::size_t message_count(std::size_t bytes, std::optional<Duration> probe_time)
 bool YTransfer::is_large(const Bytes& state) { return state.size() > tuning::kYWholeBytes; }
 
 void YTransfer::send_state(SharedBytes state) {
-  if (probe_ || !is_large(*state)) return send_after_state(step2_frame(*state));
+  if (probe_) return send_after_state(share(y::encode_sync(y::Sync::kStep2, *state)));
+  if (!is_large(*state)) return send_whole(std::move(state));
   const std::size_t bytes = state->size();
   probe_ = std::make_shared<Probe>();
   probe_->state = std::move(state);
@@ -52,21 +51,27 @@ bool YTransfer::congested() const { return probe_ && probe_->held_bytes > tuning
 void YTransfer::end_probe(std::optional<Duration> taken) {
   // `probe_` stays set while the state is sent: the outlet may report congestion, and whatever the
   // room answers to that has to wait behind the state.
-  const Bytes& state = *probe_->state;
-  send_in_pieces(state, pieces_allowed_ ? message_count(state.size(), taken) : 1);
+  const SharedBytes& state = probe_->state;
+  send_in_pieces(state, pieces_allowed_ ? message_count(state->size(), taken) : 1);
   const std::shared_ptr<Probe> probe = std::exchange(probe_, nullptr);
   probe->timeout.reset();
   for (SharedBytes& frame : probe->held) outlet_.send(std::move(frame));
   on_probed_();
 }
 
-void YTransfer::send_in_pieces(const Bytes& state, std::size_t count) {
-  if (count == 1) return outlet_.send(step2_frame(state));
-  Result<std::vector<Bytes>> pieces = crdt::split_into_pending_pieces(state, state.size() / count);
-  if (!pieces.ok()) return outlet_.send(step2_frame(state));
+void YTransfer::send_whole(SharedBytes state) {
+  const Bytes header = y::encode_sync_header(y::Sync::kStep2, state->size());
+  outlet_.send_joined(header, transport::Slice(std::move(state)));
+}
+
+void YTransfer::send_in_pieces(const SharedBytes& state, std::size_t count) {
+  if (count == 1) return send_whole(state);
+  Result<std::vector<Bytes>> pieces =
+      crdt::split_into_pending_pieces(*state, state->size() / count);
+  if (!pieces.ok()) return send_whole(state);
   for (Bytes& piece : *pieces) {
     const y::Sync step = &piece == &pieces->back() ? y::Sync::kStep2 : y::Sync::kUpdate;
-    outlet_.send(share(y::encode_sync(step, std::exchange(piece, {}))), state.size());
+    outlet_.send(share(y::encode_sync(step, std::exchange(piece, {}))), state->size());
   }
 }
 

@@ -56,7 +56,8 @@ class YTransfer {
 
   /// `taken`: how long the probe took; nullopt if the client did not confirm it in time.
   void end_probe(std::optional<Duration> taken);
-  void send_in_pieces(const Bytes& state, std::size_t count);
+  void send_whole(SharedBytes state);
+  void send_in_pieces(const SharedBytes& state, std::size_t count);
 
   Executor& executor_;
   Clock& clock_;

@@ -10,6 +10,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "syncline/handle.hpp"
+#include "transport/slice.hpp"
 
 namespace syncline::transport {
 
@@ -60,6 +61,11 @@ class Connection {
   /// Queues one binary message; the buffer is shared, not copied. Ignored once the connection
   /// closes.
   virtual void send(SharedBytes message) = 0;
+  /// Queues one message that consists of a copy of `prefix`, followed by `body`. Many connections
+  /// can share one body in this way.
+  virtual void send_joined(ByteView prefix, const Slice& body) {
+    send(share(joined(prefix, body.bytes)));
+  }
   /// Bytes queued by send() that have not left yet. What to do about a slow reader is the caller's
   /// decision.
   virtual std::size_t queued_bytes() const = 0;

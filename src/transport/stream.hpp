@@ -9,6 +9,7 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "syncline/handle.hpp"
+#include "transport/slice.hpp"
 
 namespace syncline::transport {
 
@@ -42,6 +43,8 @@ class Stream {
   /// Queues a shared buffer without copying it (a small one may be copied, to leave with its
   /// neighbours).
   virtual void write(SharedBytes bytes) = 0;
+  /// The same for a part of a shared buffer.
+  virtual void write_slice(const Slice& slice) { write(slice.bytes); }
   /// Bytes accepted by write() that the kernel has not taken yet.
   virtual std::size_t queued_bytes() const = 0;
   /// Stops (true) or goes on (false) reading from the other side.

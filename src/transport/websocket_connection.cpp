@@ -43,17 +43,20 @@ class WebSocketCore final : public StreamEvents,
   void let_in() { decoder_.set_message_bytes_max(message_bytes_max_); }
   std::size_t queued_bytes() const { return stream_ ? stream_->queued_bytes() : 0; }
 
-  void send(SharedBytes message) {
-    SYNCLINE_CHECK(message != nullptr, "a message without bytes");
+  void send(ByteView prefix, const Slice& body) {
     if (state_ != State::kOpen) return;
-    const auto size = static_cast<std::int64_t>(message->size());
-    unanswered_ += size;
-    if (role_ == Role::kClient) {
-      stream_->write(share(encode_client_frame(Opcode::kBinary, *message, make_mask())));
+    const std::size_t bytes = prefix.size() + body.bytes.size();
+    if (role_ == Role::kServer) {
+      stream_->write(FrameHeader(Opcode::kBinary, bytes).bytes());
+      if (!prefix.empty()) stream_->write(prefix);
+      if (!body.bytes.empty()) stream_->write_slice(body);
+    } else if (prefix.empty()) {
+      stream_->write(share(encode_client_frame(Opcode::kBinary, body.bytes, make_mask())));
     } else {
-      stream_->write(FrameHeader(Opcode::kBinary, message->size()).bytes());
-      stream_->write(std::move(message));
+      return send({}, Slice(share(joined(prefix, body.bytes))));
     }
+    const auto size = static_cast<std::int64_t>(bytes);
+    unanswered_ += size;
     // Its answer says when all of it has arrived.
     if (size > tuning::kSlowestBytes && !pinged_) ping();
   }
@@ -340,7 +343,11 @@ class WebSocket final : public Connection {
   ~WebSocket() override { core_->release(); }
 
   void set_events(ConnectionEvents* events) override { core_->set_events(events); }
-  void send(SharedBytes message) override { core_->send(std::move(message)); }
+  void send(SharedBytes message) override {
+    SYNCLINE_CHECK(message != nullptr, "a message without bytes");
+    core_->send({}, Slice(std::move(message)));
+  }
+  void send_joined(ByteView prefix, const Slice& body) override { core_->send(prefix, body); }
   std::size_t queued_bytes() const override { return core_->queued_bytes(); }
   void close(std::uint16_t code, std::string reason) override {
     core_->close({.code = code, .reason = std::move(reason)});

@@ -19,10 +19,10 @@ using Turn = ExecutorCore::Turn;
 /// A part of what is queued: bytes of our own, to which small writes are added, or a buffer shared
 /// with others.
 struct Chunk {
-  SharedBytes shared;
+  transport::Slice shared;
   Bytes own;
 
-  ByteView bytes() const { return shared ? ByteView(*shared) : ByteView(own); }
+  ByteView bytes() const { return shared.owner ? shared.bytes : ByteView(own); }
 };
 
 /// The socket. It lives while a handler of it is under way; TcpStream, below, is what the owner
@@ -52,21 +52,18 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
 
   void write(ByteView bytes) {
     if (finishing_ || closed_ || bytes.empty()) return;
-    if (chunks_.empty() || chunks_.back().shared) chunks_.emplace_back();
+    if (chunks_.empty() || chunks_.back().shared.owner)
+      chunks_.emplace_back().own.reserve(tuning::kChunkBytes);
     Bytes& own = chunks_.back().own;
     own.insert(own.end(), bytes.begin(), bytes.end());
     queue(bytes.size());
   }
 
-  void write(SharedBytes bytes) {
-    if (bytes->size() <= tuning::kCopiedBytesMax) {
-      write(ByteView(*bytes));
-      return;
-    }
+  void write(const transport::Slice& slice) {
+    if (slice.bytes.size() <= tuning::kCopiedBytesMax) return write(slice.bytes);
     if (finishing_ || closed_) return;
-    const std::size_t size = bytes->size();
-    chunks_.push_back({.shared = std::move(bytes), .own = {}});
-    queue(size);
+    chunks_.push_back({.shared = slice, .own = {}});
+    queue(slice.bytes.size());
   }
 
   void finish() {
@@ -125,6 +122,10 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
 
   /// One gathered system call.
   std::size_t send_some(error_code& error) {
+    if (first_ + 1 == chunks_.size()) {
+      const ByteView bytes = chunks_[first_].bytes().subspan(sent_of_first_);
+      return socket_.write_some(asio::const_buffer(bytes.data(), bytes.size()), error);
+    }
     std::array<asio::const_buffer, tuning::kGatherBuffersMax> buffers;
     std::size_t count = 0;
     std::size_t skip = sent_of_first_;
@@ -146,7 +147,7 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
     sent_of_first_ = sent;
     // Drained streams keep no memory; a long queue gives back what has been sent, now and then.
     if (first_ == chunks_.size()) {
-      chunks_ = {};
+      chunks_ = std::vector<Chunk>();
       first_ = 0;
     } else if (first_ > tuning::kGatherBuffersMax && first_ > chunks_.size() / 2) {
       chunks_.erase(chunks_.begin(), chunks_.begin() + static_cast<std::ptrdiff_t>(first_));
@@ -244,7 +245,8 @@ class TcpStream final : public transport::Stream {
 
   void set_events(transport::StreamEvents* events) override { core_->set_events(events); }
   void write(ByteView bytes) override { core_->write(bytes); }
-  void write(SharedBytes bytes) override { core_->write(std::move(bytes)); }
+  void write(SharedBytes bytes) override { core_->write(transport::Slice(std::move(bytes))); }
+  void write_slice(const transport::Slice& slice) override { core_->write(slice); }
   std::size_t queued_bytes() const override { return core_->queued_bytes(); }
   void pause(bool paused) override { core_->pause(paused); }
   void finish() override { core_->finish(); }

@@ -9,6 +9,8 @@ namespace syncline::adapters::tuning {
 /// Buffers up to this are copied behind their neighbours: cheaper than an entry of their own in a
 /// gathered write. Past it: shared, not copied.
 inline constexpr std::size_t kCopiedBytesMax = 1024;
+/// The first allocation for copied bytes: enough for the header and body of a small message.
+inline constexpr std::size_t kChunkBytes = 128;
 /// Buffers in one gathered write; Asio itself takes no more than 64. Past it: another system call.
 inline constexpr std::size_t kGatherBuffersMax = 64;
 /// System calls for one stream in one turn, so that a fast reader of a long queue does not keep the
