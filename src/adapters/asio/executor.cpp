@@ -18,16 +18,11 @@ using Work = asio::executor_work_guard<asio::io_context::executor_type>;
 /// Longer waits are cut to this, so that a deadline never overflows.
 constexpr Duration kForever = std::chrono::hours(24 * 365);
 
-struct Timer {
-  explicit Timer(std::shared_ptr<ExecutorCore> its_core)
-      : core(std::move(its_core)), timer(core->context) {}
-
-  const std::shared_ptr<ExecutorCore> core;
-  asio::steady_timer timer;
-  std::function<void()> task;
-};
-
 }  // namespace
+
+struct ExecutorCore::Alarm {
+  asio::steady_timer timer;
+};
 
 // The core.
 
@@ -111,12 +106,46 @@ void ExecutorCore::drain() {
   }
 }
 
+ExecutorCore::TimerKey ExecutorCore::add_timer(std::chrono::steady_clock::time_point deadline,
+                                               std::function<void()> task) {
+  const TimerKey key{deadline, ++last_timer_};
+  if (closed) return key;
+  timers.emplace(key, std::move(task));
+  set_alarm();
+  return key;
+}
+
+void ExecutorCore::set_alarm() {
+  if (timers.empty()) return;
+  const auto deadline = timers.begin()->first.first;
+  if (const auto later = alarm_.lock()) {
+    if (later->timer.expiry() <= deadline) return;
+    later->timer.cancel();
+  }
+  const auto alarm = std::make_shared<Alarm>(Alarm{asio::steady_timer(context, deadline)});
+  alarm_ = alarm;
+  alarm->timer.async_wait([self = shared_from_this(), alarm](const boost::system::error_code&) {
+    const Turn turn(*self);
+    if (self->alarm_.lock() == alarm) self->run_timers();
+  });
+}
+
+void ExecutorCore::run_timers() {
+  // The expired alarm stays current meanwhile, so that the tasks set no new one.
+  const TimerKey now{std::chrono::steady_clock::now(), last_timer_};
+  while (!timers.empty() && timers.begin()->first <= now) timers.extract(timers.begin()).mapped()();
+  alarm_.reset();
+  set_alarm();
+}
+
 void ExecutorCore::close() {
   SYNCLINE_CHECK(!inside(), "an executor cannot be closed from one of its own tasks");
   std::deque<std::function<void()>> dropped;
   std::vector<std::shared_ptr<Flushable>> unsent;
+  decltype(timers) cancelled;
   const Turn turn(*this);
   if (std::exchange(closed, true)) return;
+  cancelled.swap(timers);
   if (polled) context.stop();
   unsent.swap(unflushed);
   const std::lock_guard lock(queue_mutex_);
@@ -132,20 +161,14 @@ void AsioExecutor::post(std::function<void()> task) { core_->post(std::move(task
 
 Handle AsioExecutor::after(Duration delay, std::function<void()> task) {
   const Turn turn(*core_);
-  const auto timer = std::make_shared<Timer>(core_);
-  timer->task = std::move(task);
-  timer->timer.expires_after(std::min(delay, kForever));
-  timer->timer.async_wait([timer](const boost::system::error_code&) {
-    const Turn inside(*timer->core);
-    const auto due = std::exchange(timer->task, nullptr);
-    if (due && !timer->core->closed) due();
-  });
-  return Handle([weak = std::weak_ptr(timer)] {
-    const auto ended = weak.lock();
-    if (!ended) return;
-    const Turn inside(*ended->core);
-    ended->task = nullptr;
-    ended->timer.cancel();
+  const auto key = core_->add_timer(std::chrono::steady_clock::now() + std::min(delay, kForever),
+                                    std::move(task));
+  return Handle([weak = std::weak_ptr(core_), key] {
+    const auto core = weak.lock();
+    if (!core) return;
+    const Turn inside(*core);
+    // Extracted first: destroying the task may end other timers.
+    const auto ended = core->timers.extract(key);
   });
 }
 

@@ -4,9 +4,11 @@
 #include <array>
 #include <atomic>
 #include <boost/asio/io_context.hpp>
+#include <chrono>
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -74,6 +76,10 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
   void end_visit();
   /// Something arrived from another side. Under the executor.
   void received();
+  /// A timer's deadline, and a number that keeps equal deadlines in order.
+  using TimerKey = std::pair<std::chrono::steady_clock::time_point, std::uint64_t>;
+  /// Runs `task` at `deadline`, unless its entry in `timers` is erased first. Under the executor.
+  TimerKey add_timer(std::chrono::steady_clock::time_point deadline, std::function<void()> task);
   /// Ends everything: no task or handler runs any more.
   void close();
 
@@ -87,6 +93,8 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
   bool closed = false;
   std::vector<std::shared_ptr<Flushable>> unflushed;
   bool visited = false;
+  // All share one Asio timer, which takes three times the memory of an entry.
+  std::map<TimerKey, std::function<void()>> timers;
   // One for all streams of the executor: an idle connection needs no buffer.
   std::array<std::uint8_t, 64 * 1024> read_buffer;
 
@@ -98,8 +106,15 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
   void flush();
   void schedule();
   void drain();
+  /// Makes sure that run_timers() is called by the first deadline. Under the executor.
+  void set_alarm();
+  void run_timers();
+
+  struct Alarm;
 
   // Under the mutex.
+  std::weak_ptr<Alarm> alarm_;  // owned by its handler, so it ends with the io_context
+  std::uint64_t last_timer_ = 0;
   int visits_that_wrote_ = 0;  // since something was received
   bool in_turns_ = true;       // there was one the last time
 
