@@ -111,6 +111,8 @@ struct Read {
   std::string root = "data";
   std::string kind;  ///< of the root: "map", "array", "text", "xml"; empty: as it is
   std::string pointer;
+  /// Bus only: the reply's value is a string with the JSON text, which the room makes on a worker.
+  bool as_json_text = false;
 };
 /// Asks for facts about an object: owner, access, sizes, state vector, subscribers, roots.
 struct Describe {

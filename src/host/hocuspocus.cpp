@@ -160,6 +160,11 @@ void HocuspocusSocket::close(std::uint16_t code, const std::string& reason) {
   connection_->close(code, reason);
 }
 
+const access::Verified& HocuspocusSocket::who() const {
+  static const access::Verified none;
+  return none;
+}
+
 void HocuspocusSocket::on_message(ByteView message) {
   if (message.size() == 1 && (message[0] == kPing || message[0] == kPong)) {
     if (message[0] == kPing) send({kPong});

@@ -37,7 +37,7 @@ class HocuspocusSocket final : public Session, private transport::ConnectionEven
 
   void close(std::uint16_t code, const std::string& reason) override;
   /// Nobody: each document has a token of its own.
-  const access::Verified& who() const override { return nobody_; }
+  const access::Verified& who() const override;
 
  private:
   struct Document;
@@ -75,7 +75,6 @@ class HocuspocusSocket final : public Session, private transport::ConnectionEven
   const access::Claim outside_;
   const Open open_;
   const std::function<void()> on_ended_;
-  const access::Verified nobody_;
   std::unique_ptr<transport::Connection> connection_;
   std::map<std::string, std::shared_ptr<Document>> documents_;
   std::map<std::string, Closed> closed_;

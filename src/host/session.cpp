@@ -27,7 +27,7 @@ Result<void> SessionGate::pass(const bus::Message& message) const {
                       std::is_same_v<M, bus::Asked> || std::is_same_v<M, bus::Lacks>) {
           return {};
         } else {
-          return Error(Code::kDenied, "a session takes what rooms say and nothing else");
+          return Error(Code::kDenied, "a session accepts only messages from rooms");
         }
       },
       message.body);

@@ -64,8 +64,8 @@ SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, 
   attached_ = ports_.bus.attach(
       address_, ports_.gate, [this](bus::Message message) { deliver(std::move(message)); },
       [this](const bus::Message& message) { deliver_shared(message); });
-  hello_timer_ =
-      ports_.executor.after(ports_.handshake, [this] { close(4408, "no hello in time"); });
+  hello_timer_ = ports_.executor.after(ports_.handshake,
+                                       [this] { close(4408, "timed out waiting for hello"); });
 }
 
 SyncApiSession::~SyncApiSession() = default;
@@ -85,7 +85,7 @@ void SyncApiSession::log_rejection(const std::string& what, const std::string& w
 void SyncApiSession::cut() {
   if (closed_) return;
   connection_->set_events(nullptr);
-  connection_->close(transport::kCloseNormal, "connected anew");
+  connection_->close(transport::kCloseNormal, "replaced by a new connection");
   on_closed({});
 }
 
@@ -133,8 +133,9 @@ void SyncApiSession::greet(bus::Body body) {
   const auto* hello = std::get_if<bus::Hello>(&body);
   if (!hello) {
     const bus::RequestId request = bus::request_of(body);
-    if (request == 0) return close(4401, "say hello first");
-    return refuse(request, {Code::kUnauthenticated, "hello_first", "say hello first"});
+    if (request == 0) return close(4401, "the first message must be hello");
+    return refuse(request,
+                  {Code::kUnauthenticated, "hello_first", "the first message must be hello"});
   }
   if (hello->version != bus::kProtocolVersion) {
     refuse(hello->request, {Code::kMalformed, "version",
@@ -168,12 +169,13 @@ void SyncApiSession::greet_again(const bus::Hello& hello) {
     Result<access::Verified> who = verify(hello);
     if (!who.ok()) return refuse(hello.request, who.error());
     if (who->identity != who_.identity)
-      return refuse(hello.request, {Code::kUnauthenticated, "other_identity",
-                                    "this session is " + who_.identity + "'s, the new token is " +
-                                        who->identity + "'s: connect anew"});
+      return refuse(hello.request,
+                    {Code::kUnauthenticated, "other_identity",
+                     "the new token is for " + who->identity + ", but this session is for " +
+                         who_.identity + ": reconnect"});
     // Rooms know what the old one granted.
     if (*who->token != *who_.token)
-      return close(transport::kCloseRestart, "the new token has other rights: connect anew");
+      return close(transport::kCloseRestart, "the new token has different grants: reconnect");
     who_ = std::move(*who);
     expiry_.watch(who_.until_ms);
   }
@@ -227,7 +229,7 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           const bus::RequestId request = bus::request_of(body);
           if (request != 0)
             refuse(request, {Code::kMalformed, "unknown_message",
-                             "this host does not take \"" + std::string(bus::name_of(body)) +
+                             "this host does not accept \"" + std::string(bus::name_of(body)) +
                                  "\" messages"});
         }
       },
@@ -236,7 +238,7 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
 }
 
 void SyncApiSession::take_update(bus::Update update) {
-  if (update.sequence == 0) return fail("updates are counted from 1");
+  if (update.sequence == 0) return fail("invalid update sequence 0: sequences start at 1");
   const auto found = channels_.find(update.channel);
   const auto refuse_update = [&](Code code, std::string reason, std::string message) {
     send(bus::UpdateRefused{.channel = update.channel,
@@ -247,7 +249,7 @@ void SyncApiSession::take_update(bus::Update update) {
   };
   if (found == channels_.end()) {
     return refuse_update(Code::kUnavailable, "unsubscribed",
-                         "nothing is subscribed on this channel (any more): subscribe again");
+                         "this channel has no subscription: subscribe again");
   }
   Following& following = found->second;
   if (update.sequence < following.next_sequence) return;  // Again.
@@ -264,7 +266,7 @@ void SyncApiSession::take_on_channel(bus::Channel channel, bus::Body body) {
   if (found == channels_.end()) {
     if (request != 0)
       refuse(request, {Code::kUnavailable, "unsubscribed",
-                       "nothing is subscribed on this channel (any more): subscribe again"});
+                       "this channel has no subscription: subscribe again"});
   } else if (request != 0) {
     ask(found->second.url, Asked::Kind::kOther, std::move(body));
   } else {
@@ -297,10 +299,10 @@ void SyncApiSession::ask_object(bus::Body body, Asked::Kind kind) {
 
 void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   const bus::RequestId request = bus::request_of(body);
-  if (request == 0) return fail("a request without an id");
+  if (request == 0) return fail("invalid request id 0: ids start at 1");
   if (request <= last_request_)
     return refuse(request, {Code::kUnavailable, "repeated",
-                            "a request's id must be larger than the last: ask again"});
+                            "the request id must be larger than the previous one: retry"});
   last_request_ = request;
   if (asked_.size() >= tuning::kRequestsMax || channels_.size() >= tuning::kChannelsMax)
     return refuse(request, {Code::kTooFast, "too many requests or subscriptions are open"});

@@ -178,21 +178,23 @@ void YSession::take_update(ByteView update, bool step2) {
 void YSession::take_check(ByteView payload) {
   Bytes kept(payload.begin(), payload.end());
   if (!answered_) {
-    early_check_ = std::move(kept);
+    rare_.make().early_check = std::move(kept);
     return;
   }
-  checks_[last_sequence_] = std::move(kept);
+  rare_.make().checks[last_sequence_] = std::move(kept);
   answer_checks();
 }
 
 void YSession::has_answered() {
   answered_ = true;
-  if (early_check_) take_check(*std::exchange(early_check_, std::nullopt));
+  if (rare_->early_check) take_check(*std::exchange(rare_.make().early_check, std::nullopt));
 }
 
 void YSession::answer_checks() {
-  while (!checks_.empty() && checks_.begin()->first <= settled_) {
-    const Bytes payload = std::move(checks_.extract(checks_.begin()).mapped());
+  if (!rare_.made()) return;
+  auto& checks = rare_.make().checks;
+  while (!checks.empty() && checks.begin()->first <= settled_) {
+    const Bytes payload = std::move(checks.extract(checks.begin()).mapped());
     // Whoever has what the object has not is alive, and not in step.
     send(left_out_ ? y::encode_alive() : y::encode_check(payload));
   }
@@ -340,7 +342,8 @@ void YSession::settle_upto(std::uint64_t sequence) {
   // A Hocuspocus provider reports "synced" once its updates are confirmed, with or without a state.
   if (transfer_.probing()) return;
   while (settled_ < acknowledged_) {
-    const bool taken = refused_.erase(++settled_) == 0;
+    ++settled_;
+    const bool taken = !rare_.made() || rare_.make().refused.erase(settled_) == 0;
     if (request_.on_settled) request_.on_settled(taken);
   }
   answer_checks();
@@ -352,7 +355,7 @@ void YSession::refused(const bus::UpdateRefused& refused) {
   const bool foreign = repeat && relays_ && refused.reason == "client_id_taken";
   if (!foreign) {
     left_out_ = true;
-    refused_.insert(refused.sequence);
+    rare_.make().refused.insert(refused.sequence);
   }
   // Told at once: an acknowledgement may be long in coming.
   if (refused.sequence == acknowledged_ + 1) settle_upto(refused.sequence);
@@ -376,7 +379,7 @@ void YSession::refused(const bus::UpdateRefused& refused) {
 }
 
 void YSession::warn(const Error& why) {
-  if (!warned_.emplace(why.reason()).second) return;
+  if (!rare_.make().warned.emplace(why.reason()).second) return;
   log_rejection("left out a message of a Yjs client", why.message());
   // To a Hocuspocus provider, "permission denied" would mean that the document is closed.
   send(request_.is_hocuspocus() ? y::encode_stateless_error(why) : y::encode_denied(why.message()));

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/seldom.hpp"
 #include "crdt/id.hpp"
 #include "host/intake.hpp"
 #include "host/session.hpp"
@@ -123,16 +124,22 @@ class YSession final : public Session, private transport::ConnectionEvents {
   bool had_nothing_ = false;
   /// Whether it has sent all that it had then. Its last check waits for that.
   bool answered_ = false;
-  std::optional<Bytes> early_check_;
-  /// What goes back once the update of that number is answered.
-  std::map<std::uint64_t, Bytes> checks_;
   /// Whether something of what it sent was not taken.
   bool left_out_ = false;
-  std::set<std::string, std::less<>> warned_;
-  /// How far the room has answered, how far the client was told, and the rejected updates beyond.
+  /// How far the room has answered, and how far the client was told.
   std::uint64_t acknowledged_ = 0;
   std::uint64_t settled_ = 0;
-  std::set<std::uint64_t> refused_;
+  /// What most sessions never need.
+  struct Rare {
+    /// A y-sweet check that waits for `answered_`.
+    std::optional<Bytes> early_check;
+    /// What goes back once the update of that number is answered.
+    std::map<std::uint64_t, Bytes> checks;
+    std::set<std::string, std::less<>> warned;
+    /// The rejected updates beyond `settled_`.
+    std::set<std::uint64_t> refused;
+  };
+  Seldom<Rare> rare_;
   /// Frames that arrived before the room was open, in order.
   std::vector<Bytes> early_;
   std::size_t early_bytes_ = 0;

@@ -150,9 +150,10 @@ Result<void> read(RestCall& call, const RestRequest& request) {
                       .url = request.url,
                       .root = place.root,
                       .kind = place.kind,
-                      .pointer = place.pointer},
+                      .pointer = place.pointer,
+                      .as_json_text = true},
             nullptr, on<bus::ValueReply>(call, [&call, &request](const bus::ValueReply& reply) {
-              call.answer(conditional_get(json_response(reply.value), reply.version,
+              call.answer(conditional_get(Response::json(200, reply.value.string()), reply.version,
                                           request.precondition.get()));
             }));
   return {};

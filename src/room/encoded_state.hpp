@@ -2,6 +2,7 @@
 #pragma once
 
 #include "room/object_state.hpp"
+#include "room/state_chunks.hpp"
 
 namespace syncline::room {
 
@@ -15,6 +16,8 @@ class EncodedState {
   bool empty() const { return bytes_ == nullptr; }
 
  private:
+  /// Describes `bytes_`, unless that was encoded in one piece.
+  StateChunks chunks_;
   SharedBytes bytes_;
   bus::Position position_;
 };

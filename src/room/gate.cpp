@@ -100,8 +100,9 @@ bool RoomGate::knocks(const bus::Message& message) const {
 Result<void> RoomGate::judge(const bus::Message& message) const {
   const Question asked = question(message);
   if (!asked.known)
-    return Error(Code::kMalformed, "unknown_message",
-                 "a room takes no message \"" + std::string(bus::name_of(message.body)) + "\"");
+    return Error(
+        Code::kMalformed, "unknown_message",
+        "a room does not accept the message \"" + std::string(bus::name_of(message.body)) + "\"");
   // That an object was deleted is told by the room, once that is stored.
   if (asked.free || head_.deleted_ms) return {};
   const access::Decision decision = decide(message, asked);
@@ -113,7 +114,7 @@ Result<void> RoomGate::judge(const bus::Message& message) const {
         message.identity + " was kicked out of " + head_.url + (why->empty() ? "" : ": " + *why));
   if (asked.offered && decision.rule != "grant")
     return Error(Code::kDenied, "denied",
-                 head_.url + " is not offered to " + message.identity + " (any more)");
+                 head_.url + " is not currently offered to " + message.identity);
   const std::string_view action = asked.offered ? "take over"
                                   : asked.write ? "write"
                                                 : access::name(asked.action);

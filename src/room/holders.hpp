@@ -1,11 +1,13 @@
 // Holders: whose each client id is. The first who wrote under it while connected has it.
 //
-// Every page that somebody opens takes an id, so an object that many visit has thousands. Its head
-// is written with every new one: it holds those alone that the last snapshot lacks.
+// Every page that a user opens takes an id, so an object can have thousands. The snapshot stores
+// all of them. The head stores the first few of those that the snapshot lacks, and each later one
+// is a holder record in the log.
 #pragma once
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,7 +32,31 @@ class Holders {
     return added;
   }
 
-  /// How many of them no stored snapshot has.
+  /// The same for a holder that has a record in the log, and so is not part of the head.
+  bool add_logged(crdt::ClientId client, std::string_view identity) {
+    return all_.emplace(client, identity).second;
+  }
+  std::size_t size() const { return all_.size(); }
+
+  /// The bytes of a holder record: a Yjs update without effect, whose delete set names `client` and
+  /// has no ranges. The record's author is the holder.
+  static Bytes record_for(crdt::ClientId client) {
+    encoding::Writer writer;
+    for (const std::uint64_t number :
+         {std::uint64_t{0}, std::uint64_t{1}, client, std::uint64_t{0}})
+      writer.var_uint(number);
+    return writer.take();
+  }
+  /// Returns the client id if `bytes` are a holder record.
+  static std::optional<crdt::ClientId> client_in(ByteView bytes) {
+    if (bytes.size() < 4 || bytes[0] != 0 || bytes[1] != 1) return std::nullopt;
+    encoding::Reader reader(bytes.subspan(2));
+    const crdt::ClientId client = reader.var_uint();
+    const bool no_ranges = reader.var_uint() == 0 && !reader.failed() && reader.at_end();
+    return no_ranges ? std::optional(client) : std::nullopt;
+  }
+
+  /// How many of them the head stores.
   std::size_t fresh() const { return fresh_.size(); }
   /// The first so many of these are in one now.
   void stored(std::size_t count) {

@@ -66,6 +66,7 @@ Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
   std::uint64_t previous = head.base_seq;
   for (const storage::Record& record : stored.tail) {
     if (record.kind != storage::RecordKind::kUpdate || record.seq <= head.base_seq) continue;
+    if (record.seq == previous && Holders::client_in(record.bytes)) continue;
     if (record.seq <= std::exchange(previous, record.seq))
       return damaged(head, "update " + std::to_string(record.seq), "it is out of order");
   }
@@ -140,6 +141,10 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
   bool kept = false;  // from before the fold
   for (const storage::Record& record : stored.tail) {
     if (record.kind != storage::RecordKind::kUpdate || record.seq <= base) continue;
+    if (const std::optional<crdt::ClientId> client = Holders::client_in(record.bytes)) {
+      if (record.seq > stored.upto) state.head.holders.add_logged(*client, record.author);
+      continue;
+    }
     if (record.seq > stored.upto) {
       SYNCLINE_TRY(read_record(record, state));
       state.seq = record.seq;

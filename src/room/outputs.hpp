@@ -33,8 +33,9 @@ class Outputs {
  public:
   /// A decision goes to the log.
   void decided() { ++decided_; }
-  /// The oldest decision that was not durable is.
-  void durable() { ++durable_; }
+  /// The oldest `count` decisions that were not durable now are.
+  void durable(std::uint64_t count) { durable_ += count; }
+  std::uint64_t undurable() const { return decided_ - durable_; }
 
   void push(Output output) { queue_.push_back({decided_, std::move(output)}); }
 

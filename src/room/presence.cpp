@@ -1,5 +1,7 @@
 #include "room/presence.hpp"
 
+#include <algorithm>
+
 #include "access/identity.hpp"
 #include "room/tuning.hpp"
 
@@ -7,23 +9,25 @@ namespace syncline::room {
 
 bool Presence::fits(const std::string& session, std::size_t bytes) const {
   const auto found = shares_.find(session);
-  const Share share = found == shares_.end() ? Share{} : found->second;
-  return json_bytes_ + bytes <= kPresenceBytes && share.states < kPresenceStatesOfSession &&
-         share.bytes + bytes <= kPresenceBytesOfSession;
+  const bool first = found == shares_.end();
+  return json_bytes_ + bytes <= kPresenceBytes &&
+         (first || found->second.clients.size() < kPresenceStatesOfSession) &&
+         (first ? 0 : found->second.bytes) + bytes <= kPresenceBytesOfSession;
 }
 
-void Presence::hold(const Entry& entry) {
+void Presence::hold(crdt::ClientId client, const Entry& entry) {
   Share& share = shares_[entry.session];
-  ++share.states;
+  share.clients.push_back(client);
   share.bytes += entry.json.size();
   json_bytes_ += entry.json.size();
 }
 
-void Presence::release(const Entry& entry) {
+void Presence::release(crdt::ClientId client, const Entry& entry) {
   const auto found = shares_.find(entry.session);
   found->second.bytes -= entry.json.size();
   json_bytes_ -= entry.json.size();
-  if (--found->second.states == 0) shares_.erase(found);
+  std::erase(found->second.clients, client);
+  if (found->second.clients.empty()) shares_.erase(found);
 }
 
 Presence::Received Presence::receive(const std::string& session, const std::string& identity,
@@ -66,7 +70,7 @@ void Presence::take(const crdt::PresenceState& state, const Entry& next, Receive
       return;
     }
     left_.erase(state.client);
-    hold(next);
+    hold(state.client, next);
     entries_[state.client] = next;
     return out.changed.push_back(state);
   }
@@ -77,14 +81,14 @@ void Presence::take(const crdt::PresenceState& state, const Entry& next, Receive
   const bool ends = held && state.clock == entry.clock && state.is_null();
   if (!newer && !ends && !claimed) return;
   if (!held && !claimed && entry.identity != next.identity) return;
-  release(entry);
+  release(state.client, entry);
   if (state.is_null()) {
     remember_left(state.client, {state.clock, next.since});
     entries_.erase(found);
   } else {
     const bool taken = fits(next.session, state.json.size());
     if (taken) entry = next;
-    hold(entry);
+    hold(state.client, entry);
     out.over_limit = out.over_limit || !taken;
     if (!taken) return;
   }
@@ -118,15 +122,14 @@ std::optional<crdt::ClientId> Presence::own_id(const std::string& session) const
 std::vector<crdt::PresenceState> Presence::leave(const std::string& session, Duration now) {
   std::vector<crdt::PresenceState> changed;
   own_.erase(session);
-  for (auto entry = entries_.begin(); entry != entries_.end();) {
-    if (entry->second.session != session) {
-      ++entry;
-      continue;
-    }
-    changed.push_back({entry->first, entry->second.clock, "null"});
-    remember_left(entry->first, {entry->second.clock, now});
-    release(entry->second);
-    entry = entries_.erase(entry);
+  auto share = shares_.extract(session);
+  if (share.empty()) return changed;
+  json_bytes_ -= share.mapped().bytes;
+  std::ranges::sort(share.mapped().clients);
+  for (const crdt::ClientId client : share.mapped().clients) {
+    const std::uint64_t clock = entries_.extract(client).mapped().clock;
+    changed.push_back({client, clock, "null"});
+    remember_left(client, {clock, now});
   }
   return changed;
 }

@@ -84,13 +84,13 @@ class Presence {
   };
   /// What a session holds.
   struct Share {
-    std::size_t states = 0;
+    std::vector<crdt::ClientId> clients;
     std::size_t bytes = 0;  ///< of their JSON
   };
   /// Whether a state of so many bytes may be added.
   bool fits(const std::string& session, std::size_t bytes) const;
-  void hold(const Entry& entry);
-  void release(const Entry& entry);
+  void hold(crdt::ClientId client, const Entry& entry);
+  void release(crdt::ClientId client, const Entry& entry);
 
   std::map<crdt::ClientId, Entry> entries_;
   std::map<std::string, Share> shares_;

@@ -6,6 +6,7 @@
 #include "access/warnings.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "encoding/json.hpp"
 #include "room/edits.hpp"
 #include "room/precondition.hpp"
 #include "room/subdocuments.hpp"
@@ -309,7 +310,8 @@ void Room::leave(const bus::Address& session) {
   const MemberId id = member->id;
   subscribers_.remove(*member);
   if (handlers_.erase(id) != 0) give_up_questions(id);
-  relay_presence(session, presence_.leave(session, ports_.clock.now()));
+  if (presence_.made())
+    relay_presence(session, presence_.make().leave(session, ports_.clock.now()));
 }
 
 void Room::flow(const bus::Message& message, const bus::Flow& request) {
@@ -336,8 +338,8 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
   const Returning returning = !member->plain        ? Returning::kNo
                               : member->had_content ? Returning::kLikely
                                                     : Returning::kIfKnown;
-  Presence::Received received =
-      presence_.receive(message.from, message.identity, *states, ports_.clock.now(), returning);
+  Presence::Received received = presence_.make().receive(message.from, message.identity, *states,
+                                                         ports_.clock.now(), returning);
   relay_presence(received.raised ? bus::Address() : message.from, std::move(received.changed));
   if (received.over_limit)
     refuse(message,
@@ -389,7 +391,12 @@ void Room::read(const bus::Message& message, const bus::Read& request) {
   with_document(
       is_large(), message,
       [this](const bus::Message& asked) {
-        return read_value(*state_.doc, std::get<bus::Read>(asked.body));
+        const auto& wanted = std::get<bus::Read>(asked.body);
+        Result<Value> value = read_value(*state_.doc, wanted);
+        // JSON cannot express undefined.
+        if (value.ok() && wanted.as_json_text)
+          value = Value(value->is_undefined() ? "null" : encoding::write_json(*value));
+        return value;
       },
       [this, id = request.request](const bus::Message& asked, Result<Value> value) {
         if (!value.ok()) return refuse(asked, value.error());

@@ -18,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "base/seldom.hpp"
 #include "room/capacity.hpp"
 #include "room/encoded_state.hpp"
 #include "room/gate.hpp"
@@ -312,6 +313,7 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
 
   // RoomLog::Events
   void on_durable() override;
+  bool prefers_large_batches() const override;
   void on_append_failed(const Error& error) override;
   void on_snapshot_stored(const Result<void>& result) override;
 
@@ -323,7 +325,7 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   RoomGate gate_;
   bool public_;  ///< Head::is_public() when rights changed last
   mutable std::shared_ptr<const Heritage> heritage_;  ///< null: not asked for since it changed
-  Presence presence_;
+  Seldom<Presence> presence_;
   std::unique_ptr<PresenceBatch> presence_batch_;  ///< null: nothing to relay
   std::size_t parked_ = 0;                         ///< of all members
   std::set<MemberId> handlers_;                    ///< those who handle something

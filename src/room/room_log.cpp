@@ -23,6 +23,13 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                        .time_ms = ports_.clock.wall_ms(),
                        .bytes = update});
     state_.unfolded_bytes += bytes;
+    for (const crdt::ClientId client : std::exchange(new_holders_, {}))
+      records.push_back({.object = state_.head.url,
+                         .seq = state_.seq,
+                         .kind = storage::RecordKind::kUpdate,
+                         .author = author,
+                         .time_ms = records.front().time_ms,
+                         .bytes = Holders::record_for(client)});
     if (head_changed_ || state_.owner_changed || !state_.stored)
       records.push_back(head_record(author));
   }
@@ -36,6 +43,16 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
 void RoomLog::append_head(const std::string& author) {
   head_changed_ = state_.owner_changed = false;
   if (state_.head.durable) append({head_record(author)}, 0);
+}
+
+void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {
+  Holders& holders = state_.head.holders;
+  if (holders.size() < kHeadHolders) {
+    holders.add(client, author);
+    head_changed_ = true;
+  } else if (holders.add_logged(client, author) && state_.head.durable) {
+    new_holders_.push_back(client);
+  }
 }
 
 storage::Record RoomLog::head_record(const std::string& author) const {
@@ -77,18 +94,27 @@ void RoomLog::on_appended(const Result<storage::Ticket>& result) {
   if (failed_) return;
   if (!result.ok()) {
     failed_ = true;
+    outputs_.durable(std::exchange(unreleased_, 0));
     return events_.on_append_failed(result.error());
   }
-  outputs_.durable();
+  if (++unreleased_ == outputs_.undurable() || !events_.prefers_large_batches())
+    outputs_.durable(std::exchange(unreleased_, 0));
   known_durably_ = true;
   // The storage reports the appends of one commit in a row, so the task runs after the last.
   if (std::exchange(durable_posted_, true)) return;
   ports_.executor.post([weak = std::weak_ptr(alive_)] {
-    const auto alive = weak.lock();
-    if (!alive) return;
-    (*alive)->durable_posted_ = false;
-    (*alive)->events_.on_durable();
+    if (const auto alive = weak.lock()) (*alive)->on_commit();
   });
+}
+
+void RoomLog::on_commit() {
+  durable_posted_ = false;
+  if (failed_) return;
+  // Appends stay unreleased only while later ones are in progress, whose commit ends the wait.
+  lingered_ = !lingered_ && unreleased_ > 0;
+  if (lingered_) return;
+  outputs_.durable(std::exchange(unreleased_, 0));
+  events_.on_durable();
 }
 
 bool RoomLog::fold_due() const {

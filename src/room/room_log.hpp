@@ -22,6 +22,8 @@ class RoomLog {
    public:
     /// More outputs may be ready. Called once for all appends of one commit.
     virtual void on_durable() = 0;
+    /// Whether outputs should wait for one more commit, if one is in progress.
+    virtual bool prefers_large_batches() const = 0;
     /// An append failed, and so did all later ones. Called once.
     virtual void on_append_failed(const Error& error) = 0;
     /// The storage has answered a snapshot. The handler must call finish_fold() with `result`.
@@ -40,6 +42,8 @@ class RoomLog {
   /// head if that has changed. `from`: the member that already has the update, or 0.
   void append_update(Bytes update, const std::string& author, MemberId from);
   void append_head(const std::string& author);
+  /// Makes `author` the holder of `client`. REQUIRES: the next append is an update by `author`.
+  void add_holder(crdt::ClientId client, const std::string& author);
   /// Makes the next append include the head.
   void mark_head_changed() { head_changed_ = true; }
   bool head_changed() const { return head_changed_; }
@@ -82,11 +86,17 @@ class RoomLog {
   /// `update_bytes`: the size of the update among the records, or 0.
   void append(std::vector<storage::Record> records, std::size_t update_bytes);
   void on_appended(const Result<storage::Ticket>& result);
+  void on_commit();
 
   const Ports& ports_;
   ObjectState& state_;
   Events& events_;
   Outputs outputs_;
+  /// Client ids whose holder records go with the next update.
+  std::vector<crdt::ClientId> new_holders_;
+  /// Appends that are durable, but whose outputs are not released yet.
+  std::uint64_t unreleased_ = 0;
+  bool lingered_ = false;
   bool head_changed_ = false;
   bool known_durably_;
   bool durable_posted_ = false;

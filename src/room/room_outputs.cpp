@@ -58,6 +58,8 @@ void Room::refuse(const bus::Message& message, const Error& error, std::string r
 
 void Room::on_durable() { const Turn turn(*this); }
 
+bool Room::prefers_large_batches() const { return subscribers_.size() >= kLingerMembers; }
+
 void Room::on_append_failed(const Error& error) {
   when_free([this, error] {
     flush();
@@ -94,7 +96,7 @@ void Room::activate(MemberId id) {
 }
 
 void Room::send_presence(const Member& member) {
-  const std::vector<crdt::PresenceState> states = presence_.states(ports_.clock.now());
+  const std::vector<crdt::PresenceState> states = presence_->states(ports_.clock.now());
   if (!states.empty())
     subscribers_.send(member.session,
                       bus::Presence{.awareness = share(crdt::encode_presence(states))});

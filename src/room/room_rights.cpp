@@ -31,9 +31,9 @@ void Room::renew_verdict(Member& member) {
 
 Result<void> Room::expect_epoch(std::uint64_t epoch) const {
   if (epoch == 0 || epoch == state_.head.epoch) return {};
-  return Error(Code::kConflict, "epoch",
-               url() + " has epoch " + std::to_string(state_.head.epoch) + " by now, not " +
-                   std::to_string(epoch));
+  return Error(
+      Code::kConflict, "epoch",
+      url() + " has epoch " + std::to_string(state_.head.epoch) + ", not " + std::to_string(epoch));
 }
 
 void Room::set_access(const bus::Message& message, const bus::SetAccess& request) {

@@ -29,7 +29,7 @@ bus::UpdateRefused gap(const std::string& and_more = {}) {
   bus::UpdateRefused out;
   out.code = Code::kConflict;
   out.reason = "gap";
-  out.message = "it depends on changes that did not come" + and_more;
+  out.message = "the update depends on changes that the hub has not received" + and_more;
   return out;
 }
 
@@ -62,8 +62,16 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
   renew_verdict(*member);
   // The view stays valid on a worker: the copy of the message shares the buffer.
   const ByteView bytes = update.update ? ByteView(*update.update) : ByteView();
+  const bool large = bytes.size() >= ports_.offload_bytes;
+  // Sessions must see the update in the backlog before it reaches the log.
+  std::shared_ptr<Handle> counted;
+  if (large) {
+    ports_.backlog->add(bytes.size());
+    counted = std::make_shared<Handle>(
+        [backlog = ports_.backlog, size = bytes.size()] { backlog->remove(size); });
+  }
   with_document(
-      bytes.size() >= ports_.offload_bytes, message,
+      large, message,
       [this, member, bytes, relayed = update.relayed, random = DrawnRandom(state_, ports_.random)](
           const bus::Message&) mutable -> Result<Integration> {
         // A rejection also lists content that was rejected before, which an outline cannot tell.
@@ -88,7 +96,7 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
         return integrate(*member, relayed, judge_from(*member, relayed, std::move(decoded)),
                          random);
       },
-      [this, member](const bus::Message& sent, Result<Integration> result) {
+      [this, member, counted](const bus::Message& sent, Result<Integration> result) {
         finish_update(sent, *member, std::move(result));
       });
 }
@@ -124,12 +132,12 @@ void Room::finish_update(const bus::Message& message, Member& member, Result<Int
 std::set<crdt::ClientId> Room::reserve_shown_ids(const crdt::Update& update, const Member& member) {
   std::set<crdt::ClientId> others;
   for (const auto& [client, structs] : update.structs) {
-    const std::string* const shown = presence_.first_of(client);
+    const std::string* const shown = presence_->first_of(client);
     if (shown == nullptr || *shown == member.identity || access::is_anonymous(*shown)) continue;
     const crdt::Clock known = crdt::clock_of(*state_.doc, client);
     if (known > 0 && state_.authorship.author_of({client, known - 1}) != *shown) continue;
     state_.head.holders.add(client, *shown);
-    if (presence_.identity_of(client) != nullptr) others.insert(client);
+    if (presence_->identity_of(client) != nullptr) others.insert(client);
   }
   return others;
 }
@@ -144,7 +152,7 @@ Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update upda
        .relayed = relayed,
        .plain = member.plain,
        .others = &others,
-       .own_id = member.plain && !relayed ? presence_.own_id(member.session) : std::nullopt});
+       .own_id = member.plain && !relayed ? presence_->own_id(member.session) : std::nullopt});
 }
 
 Room::Integration Room::integrate(const Member& member, bool relayed, Judgement judgement,
@@ -216,15 +224,20 @@ Room::Brought Room::brought_by(const Member& member, bool relayed,
 
 void Room::log_taken(const Member& member, const Judgement& judgement, Brought brought,
                      Bytes relay) {
-  for (const crdt::ClientId client : judgement.held)
-    state_.head.holders.add(client, member.identity);
+  for (const crdt::ClientId client : judgement.held) {
+    if (!relay.empty()) {
+      log_.add_holder(client, member.identity);
+    } else if (state_.head.holders.add(client, member.identity)) {
+      log_.mark_head_changed();
+    }
+  }
   state_.head.refused.add(judgement.refused);
   if (!judgement.kept.empty()) {
     state_.head.kept.insert_or_assign(member.identity, judgement.kept);
     for (auto& [identity, values] : state_.head.kept) values = living_of(values, *state_.doc);
     std::erase_if(state_.head.kept, [](const auto& of) { return of.second.empty(); });
   }
-  if (!judgement.held.empty() || !judgement.refused.empty()) log_.mark_head_changed();
+  if (!judgement.refused.empty()) log_.mark_head_changed();
   if (relay.empty()) return;
   share_rights(brought.rooms, {member.identity, member.token});
   state_.authorship.record_since(brought.before, *state_.doc, member.identity);
@@ -365,7 +378,8 @@ void Room::park(Member& member, Parked parked) {
   const std::uint64_t sequence = parked.sequence;
   if (member.parked_bytes + parked.update->size() > kParkedBytes ||
       member.parked.size() >= kParkedUpdates)
-    return refuse(member, sequence, gap(", and too much waits for them already"));
+    return refuse(member, sequence,
+                  gap(", and too many updates are already waiting for missing changes"));
   parked.timeout =
       after(kParkedFor, [this, id = member.id, sequence] { give_up_parked(id, sequence); });
   // A plain client answers sync step 1 with what is missing, if it has it, and if that may fit.

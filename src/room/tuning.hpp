@@ -28,6 +28,8 @@ inline constexpr std::uint64_t kSeqLeap = std::uint64_t{1} << 28;
 inline constexpr std::size_t kKeptStateBytesMin = std::size_t{16} << 10;
 /// How long it is kept after its last use.
 inline constexpr Duration kKeptStateFor = std::chrono::minutes(1);
+/// Units in one chunk of a kept state. An edit makes the next joiner encode one chunk again.
+inline constexpr std::uint64_t kStateChunkUnits = 2048;
 
 // ---- workers
 
@@ -42,6 +44,9 @@ inline constexpr std::size_t kStructBytes = 16;
 /// A Yjs client whose own updates in a batch are at most this size gets them back with the others,
 /// so that all clients share one frame. Past it: it gets a frame of its own.
 inline constexpr std::size_t kEchoBytes = std::size_t{4} << 10;
+/// From this many members on, a fan-out costs about as much as a commit. If more updates of the
+/// object are on their way to the disk, it waits for one more commit and takes them along.
+inline constexpr std::size_t kLingerMembers = 8;
 /// Awareness changes that are relayed in one message. Past either: the batch is sent at once.
 inline constexpr std::size_t kPresenceBatchStates = 1000;
 inline constexpr std::size_t kPresenceBatchBytes = std::size_t{256} << 10;
@@ -62,6 +67,9 @@ inline constexpr std::size_t kFoldBytesPerUpdate = 16;
 /// One is due anyway once the head holds this many client ids that the snapshot lacks: it is
 /// written with each new one.
 inline constexpr std::size_t kFoldHolders = 500;
+/// An object with this many client ids no longer rewrites its head for a new one, but logs a holder
+/// record.
+inline constexpr std::size_t kHeadHolders = 16;
 
 // ---- waiting
 

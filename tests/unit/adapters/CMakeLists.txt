@@ -4,7 +4,7 @@ find_package(SQLite3 REQUIRED)
 syncline_test(unit_adapters_sqlite LABEL unit SOURCES faulty_vfs.cpp sqlite_damage_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp
               LINK syncline::adapters_sqlite SQLite::SQLite3)
 syncline_test(unit_adapters_asio LABEL unit
-  SOURCES asio_executor_test.cpp asio_network_test.cpp
+  SOURCES asio_executor_test.cpp asio_network_test.cpp worker_pool_test.cpp
   LINK syncline::adapters_asio)
 syncline_test(unit_adapters_openssl LABEL unit SOURCES tls_test.cpp tokens_test.cpp
               LINK syncline::adapters_openssl OpenSSL::SSL OpenSSL::Crypto)

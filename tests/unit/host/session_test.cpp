@@ -5,7 +5,9 @@
 
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
+#include "crdt/doc.hpp"
 #include "host/tuning.hpp"
+#include "host/y_protocol.hpp"
 #include "support/test_executor.hpp"
 
 namespace syncline::host {
@@ -126,17 +128,48 @@ TEST_F(OutletTest, QueuesNothingMoreForWhoeverAskedForTooMuch) {
 TEST(FrameCache, SharesTheBytesOfOneFanOut) {
   FrameCache cache;
   bus::Updated updated{.channel = 1, .seq = 2, .first = 2, .parts = {{"a", share({0, 0})}}};
-  const SharedBytes first = cache.encode(updated);
+  const auto encode = [&] { return cache.encode(updated, updated.channel).whole; };
+  const SharedBytes first = encode();
   EXPECT_EQ(*first, bus::encode(updated));
-  EXPECT_EQ(cache.encode(updated), first);
+  EXPECT_EQ(encode(), first);
   updated.channel = 2;
-  EXPECT_EQ(*cache.encode(updated), bus::encode(updated));
+  EXPECT_EQ(*encode(), bus::encode(updated));
   updated.channel = 1;
-  EXPECT_EQ(cache.encode(updated), first);
+  EXPECT_EQ(encode(), first);
   EXPECT_EQ(cache.encode_y(updated).at(0), cache.encode_y(updated).at(0));
   updated.parts[0].update = share({0, 0});
   updated.seq = 3;
-  EXPECT_EQ(*cache.encode(updated), bus::encode(updated));
+  EXPECT_EQ(*encode(), bus::encode(updated));
+}
+
+TEST(FrameCache, MergesSmallUpdatesIntoOneYjsFrameAndLeavesLargeOnesAlone) {
+  crdt::Doc writer({.client = 1});
+  bus::Updated updated{.seq = 1, .first = 1};
+  const Handle listening = writer.on_update([&](const Bytes& update, crdt::Transaction&) {
+    updated.parts.push_back({"a", share(update)});
+  });
+  crdt::Map data(**writer.root("data", crdt::TypeKind::kMap));
+  for (int i = 0; i < 16; ++i) data.set("n", Value(i));
+  data.set("large", Value(std::string(tuning::kYMergedBytes, 'x')));
+
+  FrameCache cache;
+  const std::vector<SharedBytes>& frames = cache.encode_y(updated);
+  ASSERT_EQ(frames.size(), 2U);
+  crdt::Doc reader({.client = 2});
+  for (const SharedBytes& frame : frames)
+    ASSERT_TRUE(reader.apply_update_v1(std::get<y::SyncFrame>(*y::decode(*frame)).payload).ok());
+  EXPECT_EQ(reader.encode_state_as_update_v1(), writer.encode_state_as_update_v1());
+}
+
+TEST(FrameCache, TellsAwarenessFromTheUpdatesBeforeIt) {
+  FrameCache cache;
+  const bus::Updated updated{.channel = 1, .seq = 1, .first = 1, .parts = {{"a", share({0, 0})}}};
+  const bus::Presence presence{.channel = 1, .awareness = share({0})};
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_EQ(*cache.encode(updated, 1).whole, bus::encode(updated));
+    EXPECT_EQ(*cache.encode(presence, 1).whole, bus::encode(presence));
+    EXPECT_EQ(*cache.encode_y(presence), y::encode_awareness(*presence.awareness));
+  }
 }
 
 TEST(SessionGate, LetsNothingThroughThatAsks) {
