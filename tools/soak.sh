@@ -50,6 +50,7 @@ done >>"$plan"
 printf 'differ node tests/conformance/differ.mjs build/release/syncline --groups format,xml,v2,undo,position,snapshot,subdoc\n' >>"$plan"
 printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --timeout %d\n' $((minutes * 60 + 600)) >>"$plan"
 printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
+printf 'ledger env SYNCLINE_LEDGER_UPDATES=1000000 SYNCLINE_LEDGER_KILLS=50 node tests/e2e/ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'Simulation build/optimised/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
@@ -65,7 +66,7 @@ soak_one() {
   "$@" >"$log" 2>&1 || result=FAILED
   # What it did, in its own words.
   printf '%-20s %s, %d s: %s\n' "$name" "$result" $((SECONDS - started)) \
-    "$(grep -E 'number_of_executed_units|seeds (passed|from|[0-9])|requests' "$log" | tail -1 | sed 's/^[0-9]*: //; s/stat::number_of_executed_units: */runs /')"
+    "$(grep -E 'number_of_executed_units|seeds (passed|from|[0-9])|requests|none lost' "$log" | tail -1 | sed 's/^[0-9]*: //; s/stat::number_of_executed_units: */runs /')"
   [ "$result" = passed ]
 }
 export -f soak_one
