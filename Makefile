@@ -52,6 +52,10 @@ format: setup-test
 bench: setup-bench release
 	@node bench/run.mjs $(if $(filter native,$(PEERS)),--native) $(ARGS)
 
+## bench-hub: only the hub beside Hocuspocus and y-websocket's server (make bench-hub ARGS="--rounds 3")
+bench-hub: setup-bench release
+	@bench/hub/run.sh $(ARGS)
+
 ## instructions: note the instructions that the engine's main jobs take now (bench/instructions.json), which a test compares
 instructions: setup-test release
 	@node bench/instructions.mjs build/release/syncline --renew
@@ -90,5 +94,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package examples docs test check format bench instructions soak build-time clean \
+.PHONY: demo build install package examples docs test check format bench bench-hub instructions soak build-time clean \
         release dev help setup-build setup-package setup-docs setup-test setup-bench

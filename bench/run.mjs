@@ -17,7 +17,9 @@ const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
 // Measured by js_client.mjs, which has other rivals and prints a table of its own.
 const clientJob = 'js_client'
-const jobNames = [...Object.keys(jobs), clientJob]
+// Measured by hub/run.sh, likewise.
+const hubJob = 'hub'
+const jobNames = [...Object.keys(jobs), clientJob, hubJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -124,6 +126,11 @@ if (!existsSync(syncline)) {
 }
 rmSync(`${out}/traces`, { recursive: true, force: true })
 mkdirSync(`${out}/traces`, { recursive: true })
+if (given.jobs.includes(hubJob)) {
+  execFileSync('bench/hub/run.sh', ['--rounds', String(given.rounds)], { stdio: 'inherit' })
+  given.jobs = given.jobs.filter(job => job !== hubJob)
+  if (given.jobs.length === 0) process.exit(0)
+}
 if (given.jobs.includes(clientJob)) {
   const figures = execFileSync(process.execPath, ['bench/js_client.mjs', syncline, String(given.rounds)], { encoding: 'utf8' })
   console.log(figures)

@@ -1,0 +1,55 @@
+// The table and the chart of the hub benchmark.
+import type { Row } from "./jobs.js";
+
+export interface Result extends Row {
+  /** The median of each server that can do the work. */
+  medians: Record<string, number>;
+}
+
+const COLOURS: Record<string, string> = { syncline: "#0b7285", hocuspocus: "#9c36b5", "y-websocket": "#f08c00" };
+
+const figure = (value: number, unit: string) => `${Number(value.toPrecision(3)).toLocaleString("en-US")} ${unit}`;
+
+/** A Markdown table: each server's median, then Syncline's divided by that of each other server. */
+export function markdown(results: Result[], servers: string[]): string {
+  const others = servers.includes("syncline") ? servers.filter((name) => name !== "syncline") : [];
+  const line = (cells: string[]) => `| ${cells.join(" | ")} |`;
+  const rows = results.map(({ title, unit, medians }) =>
+    line([
+      title,
+      ...servers.map((name) => (name in medians ? figure(medians[name], unit) : "")),
+      ...others.map((name) => (name in medians ? (medians.syncline / medians[name]).toFixed(2) : "")),
+    ]),
+  );
+  const heads = [...servers, ...others.map((name) => `÷ ${name}`)];
+  return [line(["Job", ...heads]), `|---|${"--:|".repeat(heads.length)}`, ...rows].join("\n") + "\n";
+}
+
+/** An SVG document with one group of bars for each row, scaled to the row's longest bar. */
+export function svg(results: Result[], caption: string): string {
+  const [left, width, bar] = [310, 380, 14];
+  const parts: string[] = [];
+  let y = 12;
+  for (const { title, unit, medians } of results) {
+    const bars = Object.entries(medians);
+    const longest = Math.max(...Object.values(medians));
+    parts.push(`<text x="${left - 8}" y="${y + (bars.length * bar) / 2 + 3}" text-anchor="end">${title}</text>`);
+    for (const [name, value] of bars) {
+      const length = Math.max(1, Math.round((value / longest) * width));
+      parts.push(
+        `<rect x="${left}" y="${y}" width="${length}" height="${bar - 2}" fill="${COLOURS[name]}"/>`,
+        `<text x="${left + length + 5}" y="${y + bar - 4}">${name} ${figure(value, unit)}</text>`,
+      );
+      y += bar;
+    }
+    y += 12;
+  }
+  const escaped = caption.replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${left + width + 150} ${y + 34}" font-family="sans-serif" font-size="11">
+<rect width="100%" height="100%" fill="#fff"/>
+${parts.join("\n")}
+<text x="8" y="${y + 8}" fill="#868e96">Shorter is better. Each group has its own scale.</text>
+<text x="8" y="${y + 24}" fill="#868e96" font-size="9">${escaped}</text>
+</svg>
+`;
+}

@@ -1,0 +1,106 @@
+// Compares the hub with Hocuspocus and y-websocket's server under one load generator. The servers
+// take turns, round after round, and a figure is the median of its rounds. Prints a Markdown table,
+// and writes it, a chart and all samples to build/bench/hub.{md,svg,json}.
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpus } from "node:os";
+import { parseArgs } from "node:util";
+import { Client } from "./client.js";
+import { jobs, type Job } from "./jobs.js";
+import { markdown, svg, type Result } from "./report.js";
+import { Server, serverKinds, type ServerKind } from "./servers.js";
+
+const OUTPUT = "build/bench";
+const RUN_TIMEOUT_MS = 300_000;
+
+function fail(message: string): never {
+  console.error(`bench: ${message}`);
+  console.error('usage: make bench-hub ARGS="[--rounds N] [--jobs NAME,...] [--servers NAME,...] [--syncline PATH]"');
+  process.exit(2);
+}
+
+function choose(option: string, list: string | undefined, known: string[], usual: string[]): string[] {
+  const names = list?.split(",") ?? usual;
+  for (const name of names)
+    if (!known.includes(name)) fail(`invalid ${option} "${name}": expected one of ${known.join(", ")}`);
+  return names;
+}
+
+function options() {
+  const text = { type: "string" } as const;
+  let values;
+  try {
+    ({ values } = parseArgs({ options: { rounds: text, jobs: text, servers: text, syncline: text } }));
+  } catch (error) {
+    fail((error as Error).message);
+  }
+  const rounds = Number(values.rounds ?? 5);
+  if (!Number.isInteger(rounds) || rounds < 1) fail(`invalid --rounds "${values.rounds}": expected a positive integer`);
+  const kinds = serverKinds(values.syncline ?? "build/release/syncline");
+  const all = kinds.map((kind) => kind.name);
+  const servers = choose("--servers", values.servers, all, all);
+  const usual = Object.keys(jobs).filter((name) => !jobs[name].onRequest);
+  return {
+    rounds,
+    jobNames: choose("--jobs", values.jobs, Object.keys(jobs), usual),
+    kinds: kinds.filter((kind) => servers.includes(kind.name)),
+  };
+}
+
+async function runOnce(job: Job, kind: ServerKind): Promise<(number | null)[]> {
+  // Not in /tmp, which may be in memory and would make fsync free.
+  const folder = mkdtempSync(`${OUTPUT}/data-`);
+  const clients: Client[] = [];
+  let server: Server | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    return await Promise.race([
+      job.run({
+        start: async () => (server = await Server.start(kind, folder)),
+        connect: (room) => clients[clients.push(new Client(server as Server, room)) - 1],
+      }),
+      new Promise<never>((_, reject) => {
+        timer = setTimeout(() => reject(new Error(`${kind.name} did not finish in time`)), RUN_TIMEOUT_MS);
+      }),
+    ]);
+  } finally {
+    clearTimeout(timer);
+    await server?.stop("SIGKILL");
+    clients.forEach((client) => client.close());
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function median(numbers: number[]): number {
+  const sorted = [...numbers].sort((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
+}
+
+function machine(): string {
+  const packages = ["@hocuspocus/server", "@y/websocket-server", "yjs"].map((name) => {
+    const manifest = readFileSync(new URL(`../node_modules/${name}/package.json`, import.meta.url), "utf8");
+    return `${name} ${JSON.parse(manifest).version}`;
+  });
+  return [`${cpus()[0].model}, ${cpus().length} CPUs`, `Node ${process.version}`, ...packages].join("; ");
+}
+
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
+const { rounds, jobNames, kinds } = options();
+mkdirSync(OUTPUT, { recursive: true });
+const results: (Result & { samples: Record<string, number[]> })[] = [];
+for (const name of jobNames) {
+  console.error(`bench: ${name}`);
+  const samples = jobs[name].rows.map((): Record<string, number[]> => ({}));
+  for (let round = 0; round < rounds; ++round)
+    for (const kind of kinds)
+      for (const [row, value] of (await runOnce(jobs[name], kind)).entries())
+        if (value !== null) (samples[row][kind.name] ??= []).push(value);
+  for (const [row, byServer] of samples.entries()) {
+    const medians = Object.fromEntries(Object.entries(byServer).map(([server, all]) => [server, median(all)]));
+    results.push({ ...jobs[name].rows[row], medians, samples: byServer });
+  }
+}
+const report = `${markdown(results, kinds.map((kind) => kind.name))}\n${machine()}\n`;
+console.log(report);
+writeFileSync(`${OUTPUT}/hub.md`, report);
+writeFileSync(`${OUTPUT}/hub.svg`, svg(results, machine()));
+writeFileSync(`${OUTPUT}/hub.json`, JSON.stringify(results, null, 2));

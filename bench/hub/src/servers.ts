@@ -1,0 +1,102 @@
+// Starts the servers under test, and reads their CPU time and memory from /proc.
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+
+export interface ServerKind {
+  name: string;
+  protocol: "hocuspocus" | "y-websocket";
+  /** Whether documents survive a restart. */
+  stores: boolean;
+  command(folder: string): string[];
+  path(room: string): string;
+}
+
+const script = (name: string) => fileURLToPath(new URL(name, import.meta.url));
+
+/** Syncline gets the same frames as Hocuspocus, and acknowledges each update as it does. */
+export function serverKinds(syncline: string): ServerKind[] {
+  return [
+    {
+      name: "syncline",
+      protocol: "hocuspocus",
+      stores: true,
+      command: (folder) => [syncline, "hub", "--listen", "127.0.0.1:0", "--data", folder],
+      path: () => "/hocuspocus",
+    },
+    {
+      name: "hocuspocus",
+      protocol: "hocuspocus",
+      stores: true,
+      command: (folder) => [process.execPath, script("serve_hocuspocus.js"), folder],
+      path: () => "/",
+    },
+    {
+      name: "y-websocket",
+      protocol: "y-websocket",
+      stores: false,
+      command: () => [process.execPath, script("serve_y_websocket.js")],
+      path: (room) => `/${room}`,
+    },
+  ];
+}
+
+const running = new Set<ChildProcess>();
+process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
+
+export class Server {
+  private constructor(
+    readonly kind: ServerKind,
+    readonly port: number,
+    private readonly child: ChildProcess,
+  ) {}
+
+  static async start(kind: ServerKind, folder: string): Promise<Server> {
+    const [program, ...args] = kind.command(folder);
+    const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
+    running.add(child);
+    let log = "";
+    const port = await new Promise<number>((resolve, reject) => {
+      child.on("error", reject).on("exit", () => {
+        running.delete(child);
+        reject(new Error(`${kind.name} did not start: ${log}`));
+      });
+      child.stderr.on("data", (text) => {
+        log = (log + text).slice(-4000);
+        const listening = /listening on 127\.0\.0\.1:(\d+)/.exec(log);
+        if (listening) resolve(Number(listening[1]));
+      });
+    });
+    return new Server(kind, port, child);
+  }
+
+  /** User and kernel time of all threads, in microseconds. */
+  cpu(): number {
+    const tasks = `/proc/${this.child.pid}/task`;
+    const nanoseconds = (task: string) => Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, "utf8"));
+    return readdirSync(tasks).reduce((sum, task) => sum + nanoseconds(task), 0) / 1000;
+  }
+
+  /** The resident size now (`VmRSS`) or at its peak (`VmHWM`), in bytes. */
+  memory(field: "VmRSS" | "VmHWM"): number {
+    const status = readFileSync(`/proc/${this.child.pid}/status`, "utf8");
+    return 1024 * Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]);
+  }
+
+  /** Waits until the server has used less than 2 ms of CPU time in 100 ms, or for 5 s. */
+  async settle(): Promise<void> {
+    for (let tries = 0; tries < 50; ++tries) {
+      const before = this.cpu();
+      await sleep(100);
+      if (this.cpu() - before < 2000) return;
+    }
+  }
+
+  async stop(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    if (!running.has(this.child)) return;
+    this.child.kill(signal);
+    await once(this.child, "exit");
+  }
+}

@@ -1,0 +1,81 @@
+// A minimal WebSocket client. It costs less CPU time than `ws`, which leaves the cores to the server.
+import { connect, type Socket } from "node:net";
+
+const BINARY = 2;
+const PING = 9;
+const PONG = 10;
+
+export class WebSocketClient {
+  readonly #socket: Socket;
+  #chunks: Buffer[] = [];
+  #buffered = 0;
+  /** Bytes that must be buffered before parsing can go on. */
+  #needed = 1;
+  #upgraded = false;
+
+  constructor(
+    port: number,
+    path: string,
+    private readonly events: { open(): void; message(bytes: Buffer): void; closed(): void },
+  ) {
+    this.#socket = connect({ host: "127.0.0.1", port, noDelay: true });
+    this.#socket.write(
+      `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
+        "Sec-WebSocket-Key: c3luY2xpbmUtYmVuY2gtMQ==\r\nSec-WebSocket-Version: 13\r\n\r\n",
+    );
+    this.#socket.on("data", (chunk) => this.#receive(chunk));
+    this.#socket.on("error", () => {}).on("close", () => events.closed());
+  }
+
+  /** Sends one frame with one system call, as a provider does. The mask is zero. */
+  send(payload: Uint8Array, opcode = BINARY): void {
+    const extra = payload.length < 126 ? 0 : payload.length < 65536 ? 2 : 8;
+    const header = Buffer.alloc(6 + extra);
+    header[0] = 0x80 | opcode;
+    header[1] = 0x80 | (extra === 0 ? payload.length : extra === 2 ? 126 : 127);
+    if (extra === 2) header.writeUInt16BE(payload.length, 2);
+    if (extra === 8) header.writeUInt32BE(payload.length, 6);
+    this.#socket.write(Buffer.concat([header, payload]));
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#buffered += chunk.length;
+    if (this.#buffered < this.#needed) return;
+    const bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
+    let at = 0;
+    if (!this.#upgraded) {
+      const end = bytes.indexOf("\r\n\r\n");
+      if (end < 0) return;
+      if (!bytes.toString("latin1", 0, end).startsWith("HTTP/1.1 101")) return this.close();
+      at = end + 4;
+      this.#upgraded = true;
+      this.events.open();
+    }
+    at = this.#parse(bytes, at);
+    this.#chunks = at < bytes.length ? [bytes.subarray(at)] : [];
+    this.#buffered = bytes.length - at;
+  }
+
+  /** Handles the complete frames from `at` on, and returns where the rest begins. */
+  #parse(bytes: Buffer, at: number): number {
+    for (;;) {
+      const left = bytes.length - at;
+      const short = left < 2 ? 0 : bytes[at + 1] & 0x7f;
+      const header = short < 126 ? 2 : short === 126 ? 4 : 10;
+      this.#needed = header;
+      if (left < header) return at;
+      this.#needed += header === 2 ? short : header === 4 ? bytes.readUInt16BE(at + 2) : bytes.readUInt32BE(at + 6);
+      if (left < this.#needed) return at;
+      const payload = bytes.subarray(at + header, at + this.#needed);
+      const opcode = bytes[at] & 0x0f;
+      at += this.#needed;
+      if (opcode === BINARY) this.events.message(payload);
+      if (opcode === PING) this.send(payload, PONG);
+    }
+  }
+}
