@@ -89,7 +89,8 @@ bool read_erased(Scanner in, Keystroke& result) {
 
 }  // namespace
 
-bool read_keystroke(ByteView update, Keystroke& result) {
+// Flattened, so that its speed does not depend on what else is in the unity build's unit.
+[[gnu::flatten]] bool read_keystroke(ByteView update, Keystroke& result) {
   if (update.empty() || update.back() >= 0x80 || update.size() > tuning::kDecodedBytesMax / 2)
     return false;
   Scanner in(update);

@@ -320,8 +320,8 @@ inline TypeState* Typing::plain_text_of(const Item& item) const {
   return engine_.may_change_in_place(of) && !of.has_formats ? &of : nullptr;
 }
 
-bool Typing::type_from(RunningTransaction& transaction, ClientIndex owner_index,
-                       const Keystroke& keystroke) {
+[[gnu::flatten]] bool Typing::type_from(RunningTransaction& transaction, ClientIndex owner_index,
+                                        const Keystroke& keystroke) {
   Client& owner = store_.client(owner_index);
   const Clock end = owner.end;
   if (end != keystroke.id.clock || end == 0 || keystroke.id.client == engine_.client) return false;

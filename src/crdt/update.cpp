@@ -1,12 +1,30 @@
 // Updates as values: decoded, checked, and sorted by client.
 #include "crdt/update.hpp"
 
+#include "crdt/keystroke.hpp"
 #include "crdt/update_codec.hpp"
 #include "crdt/wire.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::crdt {
 
 namespace {
+
+Update update_of(const Keystroke& keystroke) {
+  Update update;
+  if (keystroke.text.empty()) {
+    update.deletes.add(keystroke.id.client, keystroke.id.clock, keystroke.deleted);
+    return update;
+  }
+  Struct& item = update.structs[keystroke.id.client].emplace_back();
+  item.id = keystroke.id;
+  item.length = keystroke.ascii ? keystroke.text.size() : encoding::utf16_length(keystroke.text);
+  item.kind = StructKind::kString;
+  item.payload = Payload({.content = keystroke.text});
+  item.origin = keystroke.origin;
+  item.right_origin = keystroke.right_origin;
+  return update;
+}
 
 template <typename Encoder>
 Bytes encode(const Update& update) {
@@ -34,6 +52,7 @@ Result<UpdateMeta> parse_meta(ByteView bytes, UpdateFormat format) {
 }  // namespace
 
 Result<Update> decode_update_v1(ByteView bytes) {
+  if (Keystroke keystroke; read_keystroke(bytes, keystroke)) return update_of(keystroke);
   return wire::read_by_client(bytes, UpdateFormat::kV1);
 }
 Result<Update> decode_update_v2(ByteView bytes) {

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "../../support/seeds.hpp"
+#include "crdt/wire.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::crdt {
@@ -84,7 +85,7 @@ TEST(Keystroke, IsWhatTheDecoderReadsOrNone) {
     Keystroke quick;
     if (!read_keystroke(update, quick)) continue;
     ++read;
-    const Result<Update> decoded = decode_update_v1(update);
+    const Result<Update> decoded = wire::read_by_client(update, UpdateFormat::kV1);
     ASSERT_TRUE(decoded.ok()) << decoded.error().message();
     const std::optional<Keystroke> slow = keystroke_of(*decoded);
     ASSERT_TRUE(slow.has_value());
