@@ -5,7 +5,6 @@ syncline_layer(hub SOURCES
   hub.cpp
   limits.cpp
   metrics.cpp
-  rejection_log.cpp
   responses.cpp
   rest.cpp
   rest_call.cpp

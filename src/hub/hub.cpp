@@ -68,7 +68,7 @@ Hub::Hub(Executor& executor, Clock& clock, Random& random, transport::Network& n
       network_(network),
       options_(std::move(options)),
       server_(executor, *this, {.handshake_timeout = options_.limits.handshake, .clock = &clock}),
-      rejections_(executor),
+      rejections_(executor, "hub"),
       rest_(executor, clock, random, host, rejections_) {}
 
 Hub::~Hub() = default;
@@ -122,7 +122,7 @@ std::optional<Response> Hub::reject_origin(const Request& request) {
   const std::optional<std::string> why = turned_away(request.headers);
   if (!why) return std::nullopt;
   const Error error(Code::kDenied, *why);
-  rejections_.add(request, error);
+  log_rejection(rejections_, request, error);
   return error_response(error);
 }
 

@@ -75,7 +75,7 @@ class Hub final : private transport::RequestHandler {
   const HubOptions options_;
   bool ready_ = false;
   transport::Server server_;
-  RejectionLog rejections_;
+  log::Throttle rejections_;
   Rest rest_;
 };
 

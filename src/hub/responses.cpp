@@ -35,6 +35,12 @@ Response wrong_method(const transport::Request& request, const std::string& meth
 
 Response no_content(int status) { return {.status = status, .headers = {}, .body = {}}; }
 
+void log_rejection(log::Throttle& log, const transport::Request& request, const Error& why) {
+  const std::string cause = printable(why.message(), 400);
+  log.warning(cause, "rejected " + printable(request.method + " " + request.path, 120) + " from " +
+                         request.peer + ": " + cause);
+}
+
 std::string printable(std::string_view text, std::size_t bytes_max) {
   std::string out;
   for (const char c : text.substr(0, bytes_max)) {

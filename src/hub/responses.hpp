@@ -1,6 +1,7 @@
 // Responses that all parts of the hub share.
 #pragma once
 
+#include "base/log_throttle.hpp"
 #include "syncline/error.hpp"
 #include "transport/http.hpp"
 
@@ -16,6 +17,10 @@ transport::Response error_response(const Error& error);
 transport::Response wrong_method(const transport::Request& request, const std::string& methods);
 
 transport::Response no_content(int status = 204);
+
+/// Logs why `request` was rejected: its method, path and peer, but not its query or headers, which
+/// may hold a token.
+void log_rejection(log::Throttle& log, const transport::Request& request, const Error& why);
 
 /// A client's text as printable ASCII, for messages and the log; cut after `bytes_max`.
 std::string printable(std::string_view text, std::size_t bytes_max);

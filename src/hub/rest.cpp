@@ -26,7 +26,7 @@ Response queue_full() {
 }  // namespace
 
 Rest::Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
-           RejectionLog& rejections)
+           log::Throttle& rejections)
     : executor_(executor),
       clock_(clock),
       random_(random),
@@ -43,7 +43,7 @@ Result<access::Verified> Rest::authenticate(const Request& request, access::Clai
   // A hub without authentication also takes the identity from a token.
   if (claim.identity.empty()) claim.identity = access::bearer_of(claim.token);
   Result<access::Verified> caller = host_.verify(claim);
-  if (!caller.ok()) rejections_.add(request, caller.error());
+  if (!caller.ok()) log_rejection(rejections_, request, caller.error());
   return caller;
 }
 

@@ -10,8 +10,8 @@
 #include <unordered_map>
 
 #include "base/executor.hpp"
+#include "base/log_throttle.hpp"
 #include "host/loopback_connector.hpp"
-#include "hub/rejection_log.hpp"
 #include "hub/turns.hpp"
 #include "transport/server.hpp"
 
@@ -22,7 +22,7 @@ class Rest {
  public:
   /// All must outlive it.
   Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
-       RejectionLog& rejections);
+       log::Throttle& rejections);
   /// Whoever still waits is answered 503.
   ~Rest();
 
@@ -46,7 +46,7 @@ class Rest {
   Clock& clock_;
   Random& random_;
   host::Host& host_;
-  RejectionLog& rejections_;
+  log::Throttle& rejections_;
   host::LoopbackConnector connector_;
   Turns turns_;
   /// Requests on their way, those that wait among them.

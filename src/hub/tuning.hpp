@@ -32,9 +32,4 @@ inline constexpr std::size_t kJsonValuesMax = 1'000'000;
 /// Past it: 503, or 504.
 inline constexpr Duration kErrandTimeout = std::chrono::seconds(60);
 
-/// Distinct causes of rejected origins and tokens that are logged in one period. Past it, and for a
-/// repeated cause: counted, and the count is logged when the period ends.
-inline constexpr std::size_t kRejectionLogLinesMax = 10;
-inline constexpr Duration kRejectionLogPeriod = std::chrono::minutes(1);
-
 }  // namespace syncline::hub::tuning

@@ -64,10 +64,10 @@ TEST_F(HubTest, ARejectedOriginIsReportedToTheClientAndTheLog) {
 
 TEST_F(HubTest, RejectionsAreLoggedAtALimitedRate) {
   log_.clear();
-  for (int i = 0; i < 100; ++i) get("/", "Origin: https://" + std::to_string(i / 2) + ".test\r\n");
-  EXPECT_EQ(log_.size(), tuning::kRejectionLogLinesMax);
-  executor_.advance(tuning::kRejectionLogPeriod);
-  EXPECT_EQ(log_.back(), "rejected requests not logged in the last minute: 90");
+  for (int i = 0; i < 120; ++i) get("/", "Origin: https://" + std::to_string(i / 2) + ".test\r\n");
+  EXPECT_EQ(log_.size(), log::Throttle::kLinesMax);
+  executor_.advance(log::Throttle::kPeriod);
+  EXPECT_EQ(log_.back(), "rejections not logged in the last minute: 70");
   get("/", "Origin: https://0.test\r\n");
   EXPECT_TRUE(contains(log_.back(), "https://0.test"));
 }
