@@ -24,13 +24,17 @@
 
 namespace syncline::adapters {
 
+struct Caller;
+
 struct AppendCall {
+  Caller* caller;
   storage::Ticket ticket;
   std::uint64_t generation;  ///< PendingAppends::generation() at the call
   std::vector<storage::Record> records;
 };
 
 struct FoldCall {
+  Caller* caller;
   std::uint64_t call;
   std::uint64_t generation;
   std::string object;
@@ -47,12 +51,14 @@ struct RepairCall {
 };
 
 struct LoadCall {
+  const Caller* caller;
   std::uint64_t call;
   std::uint64_t after;  ///< the number of the write it must see
   std::string object;
 };
 
 struct ListCall {
+  const Caller* caller;
   std::uint64_t call;
   std::uint64_t after;
   std::string glob;
@@ -162,21 +168,19 @@ struct Callbacks {
   Waiting<std::vector<storage::ListEntry>> lists;
 };
 
-/// Brings answers to the executor. Thread: any.
-class Reporter {
- public:
-  Reporter(Executor& executor, std::weak_ptr<Callbacks> callbacks)
-      : executor_(executor), callbacks_(std::move(callbacks)) {}
-
-  void post(std::function<void(Callbacks&)> answer) const {
-    executor_.post([callbacks = callbacks_, answer = std::move(answer)] {
-      if (const auto alive = callbacks.lock()) answer(*alive);
+/// One SqliteStorage, as the reader and the writer see it. Several can share a file.
+struct Caller {
+  /// Runs `answer` on the storage's executor, unless the storage is gone. Thread: any.
+  void report(std::function<void(Callbacks&)> answer) const {
+    executor.post([weak = callbacks, answer = std::move(answer)] {
+      if (const auto alive = weak.lock()) answer(*alive);
     });
   }
 
- private:
-  Executor& executor_;
-  std::weak_ptr<Callbacks> callbacks_;
+  Executor& executor;
+  const std::weak_ptr<Callbacks> callbacks;
+  /// Appends of this generation and earlier ones are skipped. Thread: the writer.
+  std::uint64_t failed_generation = 0;
 };
 
 }  // namespace syncline::adapters

@@ -34,9 +34,8 @@ class Reader::Transaction {
 };
 
 Result<std::unique_ptr<Reader>> Reader::start(Database database, Fresh& fresh, Progress& progress,
-                                              Reporter reporter, Writer& writer) {
-  std::unique_ptr<Reader> reader(
-      new Reader(std::move(database), fresh, progress, std::move(reporter), writer));
+                                              Writer& writer) {
+  std::unique_ptr<Reader> reader(new Reader(std::move(database), fresh, progress, writer));
   SYNCLINE_TRY(reader->prepare());
   reader->thread_ = std::thread([self = reader.get()] { self->run(); });
   return reader;
@@ -82,8 +81,8 @@ void Reader::run() {
 
 void Reader::answer(const LoadCall& call) {
   progress_.wait_for(call.after);
-  reporter_.post([number = call.call, result = with_repair([&] { return load(call.object); })](
-                     Callbacks& callbacks) { callbacks.loads.answer(number, result); });
+  call.caller->report([number = call.call, result = with_repair([&] { return load(call.object); })](
+                          Callbacks& callbacks) { callbacks.loads.answer(number, result); });
 }
 
 /// Gives a list its turn. True: it is answered.
@@ -93,7 +92,7 @@ bool Reader::go_on(ListCall& list) {
   if (done.ok() && !*done) return false;
   Result<std::vector<ListEntry>> result = std::move(list.found);
   if (!done.ok()) result = done.error();
-  reporter_.post([number = list.call, result = std::move(result)](Callbacks& callbacks) {
+  list.caller->report([number = list.call, result = std::move(result)](Callbacks& callbacks) {
     callbacks.lists.answer(number, result);
   });
   return true;

@@ -25,7 +25,7 @@ class Reader {
  public:
   /// `writer` repairs the file when a read meets a damaged page; it must outlive the reader.
   static Result<std::unique_ptr<Reader>> start(Database database, Fresh& fresh, Progress& progress,
-                                               Reporter reporter, Writer& writer);
+                                               Writer& writer);
   /// Ends the thread. What it has not answered stays so: the callbacks are gone.
   ~Reader();
 
@@ -37,12 +37,8 @@ class Reader {
   };
   class Transaction;
 
-  Reader(Database database, Fresh& fresh, Progress& progress, Reporter reporter, Writer& writer)
-      : database_(std::move(database)),
-        fresh_(fresh),
-        progress_(progress),
-        reporter_(std::move(reporter)),
-        writer_(writer) {}
+  Reader(Database database, Fresh& fresh, Progress& progress, Writer& writer)
+      : database_(std::move(database)), fresh_(fresh), progress_(progress), writer_(writer) {}
 
   Result<void> prepare();
   void run();
@@ -61,7 +57,6 @@ class Reader {
   Database database_;
   Fresh& fresh_;
   Progress& progress_;
-  Reporter reporter_;
   Writer& writer_;
   Statements statements_;
   Rows rows_;

@@ -26,13 +26,14 @@ using storage::Ticket;
 /// copies the write-ahead log back.
 struct SqliteStorage::Threads {
   FileLock lock;
-  std::shared_ptr<Callbacks> callbacks = std::make_shared<Callbacks>();
+  std::deque<Caller> callers;
   Fresh fresh;
   Progress progress;
   std::unique_ptr<Writer> writer;
   std::unique_ptr<Reader> reader;
-  std::uint64_t writes = 0;  ///< appends and folds called so far
-  std::uint64_t calls = 0;   ///< calls so far that wait by number
+  /// Appends and folds called so far. Counted before they are queued, so that a read never waits
+  /// for too few.
+  std::atomic<std::uint64_t> writes = 0;
 
   std::filesystem::path folder;
 
@@ -45,7 +46,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   // One lock for one file, whatever it is called here.
   const std::string file = followed(path).string();
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
-  auto threads = std::make_unique<Threads>(std::move(lock));
+  auto threads = std::make_shared<Threads>(std::move(lock));
   threads->folder = folder_of(file);
   make_private(file);
   SYNCLINE_TRY(threads->lock.extend_to(file));
@@ -53,11 +54,9 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   const SchemaOptions schema{.vfs = options.vfs,
                              .pages_max = options.pages_max,
                              .value_bytes_max = options.value_bytes_max};
-  const Reporter reporter(executor, threads->callbacks);
   const auto start_writer = [&]() -> Result<std::unique_ptr<Writer>> {
     SYNCLINE_TRY_ASSIGN(database, open_for_writing(file, schema));
-    return Writer::start(std::move(database), threads->fresh, threads->progress, reporter,
-                         options.repairs);
+    return Writer::start(std::move(database), threads->fresh, threads->progress, options.repairs);
   };
   Result<std::unique_ptr<Writer>> writer = start_writer();
   if (!writer.ok() && is_corruption(writer.error())) {
@@ -71,9 +70,9 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   threads->writer = *std::move(writer);
   SYNCLINE_TRY_ASSIGN(reading, open_for_reading(file, schema));
   SYNCLINE_TRY_ASSIGN(reader, Reader::start(std::move(reading), threads->fresh, threads->progress,
-                                            reporter, *threads->writer));
+                                            *threads->writer));
   threads->reader = std::move(reader);
-  return std::unique_ptr<SqliteStorage>(new SqliteStorage(std::move(threads)));
+  return std::unique_ptr<SqliteStorage>(new SqliteStorage(std::move(threads), executor));
 }
 
 Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_directory(const std::string& directory,
@@ -83,36 +82,42 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_directory(const std::
   return open_file((std::filesystem::path(directory) / kDatabaseName).string(), executor, options);
 }
 
-SqliteStorage::SqliteStorage(std::unique_ptr<Threads> threads) : threads_(std::move(threads)) {}
-
-SqliteStorage::~SqliteStorage() {
-  threads_->callbacks->appends.close();
-  threads_->callbacks.reset();
+std::unique_ptr<SqliteStorage> SqliteStorage::share_with(Executor& executor) {
+  return std::unique_ptr<SqliteStorage>(new SqliteStorage(threads_, executor));
 }
+
+SqliteStorage::SqliteStorage(std::shared_ptr<Threads> threads, Executor& executor)
+    : threads_(std::move(threads)),
+      callbacks_(std::make_shared<Callbacks>()),
+      caller_(
+          &threads_->callers.emplace_back(Caller{.executor = executor, .callbacks = callbacks_})) {}
+
+SqliteStorage::~SqliteStorage() { callbacks_->appends.close(); }
 
 Ticket SqliteStorage::append(std::vector<Record> records,
                              std::function<void(Result<Ticket>)> on_durable) {
-  storage::PendingAppends& appends = threads_->callbacks->appends;
+  storage::PendingAppends& appends = callbacks_->appends;
   const std::uint64_t generation = appends.generation();
   const Ticket ticket = appends.add(std::move(on_durable));
   ++threads_->writes;
-  threads_->writer->push(AppendCall{ticket, generation, std::move(records)});
+  threads_->writer->push(AppendCall{caller_, ticket, generation, std::move(records)});
   return ticket;
 }
 
 void SqliteStorage::load(const std::string& object,
                          std::function<void(Result<std::optional<Stored>>)> done) {
-  threads_->callbacks->loads.add(++threads_->calls, std::move(done));
-  threads_->reader->push(LoadCall{threads_->calls, threads_->writes, object});
+  callbacks_->loads.add(++calls_, std::move(done));
+  threads_->reader->push(LoadCall{caller_, calls_, threads_->writes, object});
 }
 
 void SqliteStorage::fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
                          std::uint64_t keep_from, bool keep_history,
                          std::function<void(Result<void>)> done) {
-  threads_->callbacks->folds.add(++threads_->calls, std::move(done));
+  callbacks_->folds.add(++calls_, std::move(done));
   ++threads_->writes;
-  threads_->writer->push(FoldCall{.call = threads_->calls,
-                                  .generation = threads_->callbacks->appends.generation(),
+  threads_->writer->push(FoldCall{.caller = caller_,
+                                  .call = calls_,
+                                  .generation = callbacks_->appends.generation(),
                                   .object = object,
                                   .upto = upto,
                                   .snapshot = std::move(snapshot),
@@ -122,11 +127,11 @@ void SqliteStorage::fold(const std::string& object, std::uint64_t upto, Bytes sn
 
 void SqliteStorage::list(const std::string& glob, const std::string& after, std::size_t limit,
                          std::function<void(Result<std::vector<ListEntry>>)> done) {
-  threads_->callbacks->lists.add(++threads_->calls, std::move(done));
-  threads_->reader->push(ListCall{threads_->calls, threads_->writes, glob, after, limit});
+  callbacks_->lists.add(++calls_, std::move(done));
+  threads_->reader->push(ListCall{caller_, calls_, threads_->writes, glob, after, limit});
 }
 
-Ticket SqliteStorage::durable() const { return threads_->callbacks->appends.durable(); }
+Ticket SqliteStorage::durable() const { return callbacks_->appends.durable(); }
 
 Result<void> SqliteStorage::writable() const {
   const WriteState state = threads_->writer->state();

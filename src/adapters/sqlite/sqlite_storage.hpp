@@ -10,6 +10,9 @@
 
 namespace syncline::adapters {
 
+struct Callbacks;
+struct Caller;
+
 /// A store whose acknowledged appends survive kill -9 and power loss (WAL, synchronous=FULL). One
 /// thread writes, one reads; callbacks are posted to the executor. One process at a time holds the
 /// file. Thread: the executor, which must outlive it.
@@ -39,7 +42,12 @@ class SqliteStorage : public storage::Storage {
                                                                Executor& executor,
                                                                const Options& options);
 
-  /// Stores what was appended, then closes. Blocks for that long.
+  /// Returns a storage on the same file for another executor. The two share their commits, and a
+  /// read sees the earlier appends of both. Tickets and the order of callbacks are per storage.
+  /// REQUIRES: every executor outlives all storages of the file; one call at a time.
+  std::unique_ptr<SqliteStorage> share_with(Executor& executor);
+
+  /// The last storage of a file stores what was appended, then closes. Blocks for that long.
   ~SqliteStorage() override;
 
   storage::Ticket append(std::vector<storage::Record> records,
@@ -55,9 +63,12 @@ class SqliteStorage : public storage::Storage {
 
  private:
   struct Threads;
-  explicit SqliteStorage(std::unique_ptr<Threads> threads);
+  SqliteStorage(std::shared_ptr<Threads> threads, Executor& executor);
 
-  std::unique_ptr<Threads> threads_;
+  const std::shared_ptr<Threads> threads_;
+  const std::shared_ptr<Callbacks> callbacks_;
+  Caller* const caller_;
+  std::uint64_t calls_ = 0;  ///< calls so far that wait by number
 };
 
 }  // namespace syncline::adapters

@@ -15,12 +15,12 @@ using storage::Record;
 using storage::RecordKind;
 
 Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, Progress& progress,
-                                              Reporter reporter, bool repairs) {
+                                              bool repairs) {
   auto owned = std::make_unique<Database>(std::move(database));
   SYNCLINE_TRY_ASSIGN(objects, Names::open(*owned, "object"));
   SYNCLINE_TRY_ASSIGN(identities, Names::open(*owned, "identity"));
-  std::unique_ptr<Writer> writer(new Writer(std::move(owned), fresh, progress, std::move(reporter),
-                                            std::move(objects), std::move(identities)));
+  std::unique_ptr<Writer> writer(
+      new Writer(std::move(owned), fresh, progress, std::move(objects), std::move(identities)));
   SYNCLINE_TRY(writer->prepare());
   SYNCLINE_TRY(writer->find_fresh_rows());
   writer->database_->keep_log_on_close(false);
@@ -30,12 +30,11 @@ Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, P
   return writer;
 }
 
-Writer::Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress,
-               Reporter reporter, Names objects, Names identities)
+Writer::Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Names objects,
+               Names identities)
     : database_(std::move(database)),
       fresh_(fresh),
       progress_(progress),
-      reporter_(std::move(reporter)),
       objects_(std::move(objects)),
       identities_(std::move(identities)) {}
 
@@ -142,8 +141,8 @@ void Writer::carry_out(std::deque<WriteCall>& calls) {
 }
 
 void Writer::carry_out(AppendCall& call) {
-  if (call.generation <= failed_generation_) return;
-  if (distrusted_) return fail_appends(call.generation, *distrusted_);
+  if (call.generation <= call.caller->failed_generation) return;
+  if (distrusted_) return fail_appends(call, *distrusted_);
   if (open_.empty()) open_bytes_ = 0;
   open_.push_back(&call);
   for (const Record& record : call.records) open_bytes_ += record.bytes.size();
@@ -196,12 +195,22 @@ void Writer::commit_appends() {
 /// Reports the outcome of the open transaction, after one more attempt if it failed.
 void Writer::finish_appends(Result<void> outcome) {
   if (!outcome.ok() && recover(outcome.error())) outcome = redo_appends();
-  const AppendCall& last = *open_.back();
+  // One report for each caller: that of its last append covers the earlier ones.
+  std::vector<const AppendCall*> lasts;
+  for (const AppendCall* call : open_) {
+    const auto known = std::ranges::find(lasts, call->caller, &AppendCall::caller);
+    known == lasts.end() ? lasts.push_back(call) : void(*known = call);
+  }
   open_.clear();
-  if (!outcome.ok()) return fail_appends(last.generation, give_up(outcome.error(), open_bytes_));
+  if (!outcome.ok()) {
+    const Error error = give_up(outcome.error(), open_bytes_);
+    for (const AppendCall* last : lasts) fail_appends(*last, error);
+    return;
+  }
   upkeep_.write_succeeded();
-  reporter_.post(
-      [ticket = last.ticket](Callbacks& callbacks) { callbacks.appends.durable_upto(ticket); });
+  for (const AppendCall* last : lasts)
+    last->caller->report(
+        [ticket = last->ticket](Callbacks& callbacks) { callbacks.appends.durable_upto(ticket); });
 }
 
 Result<void> Writer::redo_appends() {
@@ -243,20 +252,24 @@ Result<void> Writer::move_index() {
   return statements_.set_indexed.bind(1, next_row_ - 1).run();
 }
 
-void Writer::fail_appends(std::uint64_t generation, const Error& error) {
-  failed_generation_ = generation;
-  reporter_.post(
-      [generation, error](Callbacks& callbacks) { callbacks.appends.failed(generation, error); });
+void Writer::fail_appends(const AppendCall& call, const Error& error) {
+  call.caller->failed_generation = call.generation;
+  call.caller->report([generation = call.generation, error](Callbacks& callbacks) {
+    callbacks.appends.failed(generation, error);
+  });
 }
 
 /// In one transaction, since many objects fall idle at a time; where that fails, each in its own.
 void Writer::carry_out(std::vector<FoldCall> folds) {
   if (folds.empty()) return;
   commit_appends();
+  const auto follows_failure = [](const FoldCall& call) {
+    return call.generation <= call.caller->failed_generation;
+  };
   Result<void> result;
   if (distrusted_)
     result = Error(*distrusted_);
-  else if (folds.front().generation <= failed_generation_)
+  else if (std::ranges::any_of(folds, follows_failure))
     result = storage::fold_after_failure(folds.front().object);
   else if (result = fold(folds); !result.ok() && recover(result.error()))
     result = fold(folds);
@@ -272,7 +285,7 @@ void Writer::carry_out(std::vector<FoldCall> folds) {
   }
   if (!result.ok()) result = give_up(result.error(), folds.front().snapshot.size());
   for (const FoldCall& fold : folds) {
-    reporter_.post([number = fold.call, result](Callbacks& callbacks) {
+    fold.caller->report([number = fold.call, result](Callbacks& callbacks) {
       callbacks.folds.answer(number, result);
     });
   }

@@ -28,7 +28,7 @@ class Writer {
  public:
   /// `repairs`: whether to rebuild the file on meeting a damaged page, instead of stopping.
   static Result<std::unique_ptr<Writer>> start(Database database, Fresh& fresh, Progress& progress,
-                                               Reporter reporter, bool repairs);
+                                               bool repairs);
   /// Carries out what was called, copies the write-ahead log back and ends the thread.
   ~Writer();
 
@@ -52,8 +52,8 @@ class Writer {
     storage::RecordKind kind;
   };
 
-  Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Reporter reporter,
-         Names objects, Names identities);
+  Writer(std::unique_ptr<Database> database, Fresh& fresh, Progress& progress, Names objects,
+         Names identities);
 
   Result<void> prepare();
   Result<void> find_fresh_rows();
@@ -71,7 +71,7 @@ class Writer {
   Result<void> redo_appends();
   Result<void> commit();
   Result<void> move_index();
-  void fail_appends(std::uint64_t generation, const Error& error);
+  static void fail_appends(const AppendCall& call, const Error& error);
 
   /// How many of an object's fresh rows the open transaction dropped, by object.
   using Dropped = std::map<std::int64_t, std::size_t>;
@@ -91,7 +91,6 @@ class Writer {
   std::unique_ptr<Database> database_;
   Fresh& fresh_;
   Progress& progress_;
-  Reporter reporter_;
   Names objects_;
   Names identities_;
   Statements statements_;
@@ -108,9 +107,8 @@ class Writer {
 
   std::vector<const AppendCall*> open_;  ///< the appends of the open transaction
   std::size_t open_bytes_ = 0;
-  std::uint64_t failed_generation_ = 0;  ///< appends of it and before are skipped
-  std::optional<Error> distrusted_;      ///< why nothing is stored any more until reopened
-  bool upkeep_warned_ = false;           ///< since the last successful checkpoint
+  std::optional<Error> distrusted_;  ///< why nothing is stored any more until reopened
+  bool upkeep_warned_ = false;       ///< since the last successful checkpoint
 
   CallQueue<WriteCall> calls_;
   std::thread thread_;
