@@ -29,6 +29,12 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     reject(std::move(response));
   }
 
+  void resume_upgrade(const Request& request, ByteView input) {
+    stream_->set_events(this);
+    request_headers_ = request.headers;
+    upgrade(request, input);
+  }
+
   void on_bytes(ByteView bytes) override {
     if (state_ == State::kLingering) return;
     moved_ = true;
@@ -205,6 +211,13 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
       reply(Response::text(503, "the hub is shutting down: try again later"), false);
       return;
     }
+    if (Server* const other = server_.handler_.server_for(request);
+        other != nullptr && stream_->move_to(other->executor_)) {
+      other->adopt(std::move(stream_), request, {input.begin(), input.end()});
+      timer_.reset();
+      server_.drop(this);
+      return;
+    }
     Upgrade decision = server_.handler_.upgrade(request);
     if (!decision.on_open) {
       reply(decision.refusal, false);
@@ -291,8 +304,10 @@ Server::Server(Executor& executor, RequestHandler& handler, ServerOptions option
       handler_(handler),
       options_(options),
       websockets_(std::make_shared<WebSocketGroup>(
-          executor, WebSocketGroup::Timing{.ping_interval = options.ping_interval,
-                                           .close_timeout = options.close_timeout})) {
+          executor,
+          WebSocketGroup::Timing{.ping_interval = options.ping_interval,
+                                 .close_timeout = options.close_timeout},
+          tuning::kBegunBytesMax, options.totals)) {
   websockets_->set_on_empty([this, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) check_idle();
   });
@@ -327,7 +342,7 @@ void Server::serve(std::unique_ptr<Stream> stream) {
   exchanges_.emplace(exchange.get(), exchange);
   if (shutting_down_) {
     exchange->refuse(Response::text(503, "the hub is shutting down: try again later"));
-  } else if (stream_count() > options_.streams_max) {
+  } else if (exchanges_.size() + websocket_count() > options_.streams_max) {
     exchange->refuse(Response::text(503, "the limit of " + std::to_string(options_.streams_max) +
                                              " connections is reached: try again later"));
   } else {
@@ -335,8 +350,19 @@ void Server::serve(std::unique_ptr<Stream> stream) {
   }
 }
 
+void Server::adopt(std::unique_ptr<Stream> stream, Request request, Bytes input) {
+  executor_.post([this, alive = std::weak_ptr(alive_),
+                  moved = std::make_shared<std::unique_ptr<Stream>>(std::move(stream)),
+                  request = std::move(request), input = std::move(input)] {
+    if (alive.expired()) return;
+    const auto exchange = std::make_shared<Exchange>(*this, std::move(*moved));
+    exchanges_.emplace(exchange.get(), exchange);
+    exchange->resume_upgrade(request, input);
+  });
+}
+
 std::size_t Server::stream_count() const { return exchanges_.size() + websockets_->size(); }
-std::size_t Server::websocket_count() const { return websockets_->size(); }
+std::size_t Server::websocket_count() const { return options_.totals->connections; }
 
 void Server::shutdown(std::function<void()> done) {
   SYNCLINE_CHECK(!shutting_down_, "a server shuts down once");

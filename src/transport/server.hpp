@@ -14,9 +14,11 @@
 #include "transport/http.hpp"
 #include "transport/stream.hpp"
 #include "transport/tuning.hpp"
+#include "transport/websocket_totals.hpp"
 
 namespace syncline::transport {
 
+class Server;
 class WebSocketGroup;
 
 /// What becomes of a WebSocket request.
@@ -58,6 +60,9 @@ class RequestHandler {
   /// Called for every final response but a 101, including the server's own errors. `complete` is
   /// false if `request` may lack headers because the head could not be parsed.
   virtual void add_headers(const Headers& /*request*/, bool /*complete*/, Response& /*response*/) {}
+  /// Chooses the server that takes a WebSocket request and its stream; null: this one. It may run
+  /// on another thread, and must outlive this one. Streams that cannot be moved stay here.
+  virtual Server* server_for(const Request& /*request*/) { return nullptr; }
   /// A well-formed WebSocket request.
   virtual Upgrade upgrade(const Request& request) = 0;
 };
@@ -72,6 +77,8 @@ struct ServerOptions {
   /// Lets busy connections take turns by time too (tuning::kTurnTime). Outlives the server and
   /// every connection it handed out.
   const Clock* clock = nullptr;
+  /// Servers that share this apply their limits together.
+  std::shared_ptr<WebSocketTotals> totals = std::make_shared<WebSocketTotals>();
 };
 
 /// Serves streams until it is destroyed. Thread: its executor.
@@ -95,8 +102,9 @@ class Server {
   /// Serves one stream that came some other way.
   void serve(std::unique_ptr<Stream> stream);
 
-  /// Streams being served, WebSockets among them; plain ones only.
+  /// Streams being served, including WebSockets.
   std::size_t stream_count() const;
+  /// The WebSockets of all servers that share ServerOptions::totals.
   std::size_t websocket_count() const;
 
   /// Stops accepting, lets requests under way be answered, closes every WebSocket with 1012, and
@@ -106,6 +114,9 @@ class Server {
  private:
   class Exchange;
 
+  /// Continues with the WebSocket request that another server has read. `input`: the bytes after
+  /// it. Thread: any.
+  void adopt(std::unique_ptr<Stream> stream, Request request, Bytes input);
   void drop(Exchange* exchange);
   void check_idle();
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/bytes.hpp"
+#include "base/executor.hpp"
 #include "base/result.hpp"
 #include "syncline/handle.hpp"
 #include "transport/slice.hpp"
@@ -53,6 +54,9 @@ class Stream {
   /// it ends its side, which on_closed reports; whoever does not want to wait for that destroys the
   /// stream. Later writes are ignored.
   virtual void finish() = 0;
+  /// Moves the stream to another executor of the same adapter. Afterwards it has no events, and is
+  /// used and destroyed only there. False, and nothing changes, if it cannot be moved.
+  virtual bool move_to(Executor& /*executor*/) { return false; }
   /// The other side, "127.0.0.1:51234", for logs and limits.
   virtual std::string peer() const = 0;
   /// True when the other side is this machine.

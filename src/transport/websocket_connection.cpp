@@ -186,7 +186,8 @@ class WebSocketCore final : public StreamEvents,
       switch (decoded.kind) {
         case Decoded::Kind::kMore:
           count_begun(decoder_.begun_bytes());
-          if (group_->begun_bytes_ > group_->begun_bytes_max_) group_->drop_oldest_message();
+          if (group_->totals_->begun_bytes > group_->begun_bytes_max_)
+            group_->drop_oldest_message();
           if (state_ == State::kOpen && events_ && decoder_.begun_bytes() > 0) events_->on_part();
           return;
         case Decoded::Kind::kBinary:
@@ -228,7 +229,7 @@ class WebSocketCore final : public StreamEvents,
   void count_begun(std::size_t bytes) {
     if (role_ == Role::kClient || bytes <= tuning::kStrangerBytesMax) bytes = 0;
     if (bytes > 0 && begun_counted_ == 0) begun_as_ = group_->messages_begun_++;
-    group_->begun_bytes_ += bytes - std::exchange(begun_counted_, bytes);
+    group_->totals_->begun_bytes += bytes - std::exchange(begun_counted_, bytes);
   }
 
   /// Whether a client keeps us waiting for the rest of a message. Whom a client asked may take
@@ -381,6 +382,7 @@ void WebSocketGroup::join(const std::shared_ptr<WebSocketCore>& core) {
   core->slot_ = joined_++ % slots_.size();
   core->place_ = slots_[core->slot_].size();
   slots_[core->slot_].push_back(core.get());
+  ++totals_->connections;
   if (++size_ == 1) arm();
 }
 
@@ -390,6 +392,7 @@ void WebSocketGroup::leave(WebSocketCore& core) {
   slot[core.place_]->place_ = core.place_;
   slot.pop_back();
   std::erase_if(lingering_, [&core](const auto& kept) { return kept.get() == &core; });
+  --totals_->connections;
   if (--size_ > 0) return;
   timer_.reset();
   if (on_empty_) executor_.post(on_empty_);

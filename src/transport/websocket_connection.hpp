@@ -12,6 +12,7 @@
 #include "transport/stream.hpp"
 #include "transport/tuning.hpp"
 #include "transport/websocket.hpp"
+#include "transport/websocket_totals.hpp"
 
 namespace syncline::transport {
 
@@ -29,8 +30,12 @@ class WebSocketGroup {
 
   /// `begun_bytes_max`: see tuning::kBegunBytesMax.
   WebSocketGroup(Executor& executor, Timing timing,
-                 std::size_t begun_bytes_max = tuning::kBegunBytesMax)
-      : executor_(executor), timing_(timing), begun_bytes_max_(begun_bytes_max) {}
+                 std::size_t begun_bytes_max = tuning::kBegunBytesMax,
+                 std::shared_ptr<WebSocketTotals> totals = std::make_shared<WebSocketTotals>())
+      : executor_(executor),
+        timing_(timing),
+        begun_bytes_max_(begun_bytes_max),
+        totals_(std::move(totals)) {}
   WebSocketGroup(const WebSocketGroup&) = delete;
   WebSocketGroup& operator=(const WebSocketGroup&) = delete;
 
@@ -59,7 +64,7 @@ class WebSocketGroup {
   std::size_t turn_ = 0;
   std::size_t size_ = 0;
   const std::size_t begun_bytes_max_;
-  std::size_t begun_bytes_ = 0;
+  const std::shared_ptr<WebSocketTotals> totals_;
   std::uint64_t messages_begun_ = 0;
   Handle timer_;
   std::vector<std::shared_ptr<WebSocketCore>> lingering_;

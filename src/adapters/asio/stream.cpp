@@ -6,6 +6,7 @@
 #include <boost/asio/buffer.hpp>
 #include <span>
 
+#include "adapters/asio/executor.hpp"
 #include "adapters/asio/tuning.hpp"
 
 namespace syncline::adapters {
@@ -78,6 +79,19 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
     queued_ = 0;
     error_code ignored;
     socket_.close(ignored);
+  }
+
+  /// Closes this and returns the connection as a stream of `other`. Null while bytes are queued,
+  /// or if `other` cannot watch one more socket.
+  std::shared_ptr<StreamCore> move_to(std::shared_ptr<ExecutorCore> other) {
+    if (queued_ > 0 || finishing_ || closed_) return nullptr;
+    error_code error;
+    tcp::socket moved(other->context);
+    moved.assign(peer_.protocol(), socket_.native_handle(), error);
+    if (error) return nullptr;
+    socket_.release(error);
+    close();
+    return std::make_shared<StreamCore>(std::move(other), std::move(moved));
   }
 
   void flush() override {
@@ -250,12 +264,20 @@ class TcpStream final : public transport::Stream {
   std::size_t queued_bytes() const override { return core_->queued_bytes(); }
   void pause(bool paused) override { core_->pause(paused); }
   void finish() override { core_->finish(); }
+  bool move_to(Executor& executor) override {
+    const auto* const other = dynamic_cast<AsioExecutor*>(&executor);
+    auto moved = other == nullptr ? nullptr : core_->move_to(other->core());
+    if (!moved) return false;
+    executor_ = other->core();
+    core_ = std::move(moved);
+    return true;
+  }
   std::string peer() const override { return text_of(core_->peer()); }
   bool peer_is_loopback() const override { return is_loopback(core_->peer().address()); }
 
  private:
-  const std::shared_ptr<ExecutorCore> executor_;
-  const std::shared_ptr<StreamCore> core_;
+  std::shared_ptr<ExecutorCore> executor_;
+  std::shared_ptr<StreamCore> core_;
 };
 
 }  // namespace
