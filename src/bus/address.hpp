@@ -16,9 +16,14 @@ namespace syncline::bus {
 /// Whoever did not say who they are. Holds no client id and owns nothing.
 inline constexpr std::string_view kAnonymous = "hyperty://local/anonymous";
 
-/// Where the room table listens: `list`; `hello` from a session that is there for its identity (it
+/// Where the directory listens: `list`; `hello` from a session that is there for its identity (it
 /// gets the invitations that wait, and those to come), and `unsubscribe` when it ends.
 inline constexpr std::string_view kRooms = "rooms:";
+
+/// Whether a bus address is the URL of an object, as opposed to "session:1" or kRooms.
+inline bool is_object(std::string_view address) {
+  return address.find("://") != std::string_view::npos;
+}
 
 /// The canonical form of an object's URL, `SCHEME://AUTHORITY/PATH`. kMalformed says what is wrong
 /// with it: no scheme, authority or path, a query or fragment, a bad "%", not UTF-8, too long.

@@ -2,8 +2,12 @@
 // so a receiver sees one message at a time and order per sender and address is kept.
 #include "bus/bus.hpp"
 
+#include <algorithm>
+#include <charconv>
 #include <type_traits>
 #include <utility>
+
+#include "bus/address.hpp"
 
 namespace syncline::bus {
 namespace {
@@ -57,6 +61,24 @@ void Bus::set_resolver(Receiver resolver) {
   resolver_ = resolver ? std::make_shared<Receiver>(std::move(resolver)) : nullptr;
 }
 
+std::size_t Bus::shard_of(const Address& address) const {
+  if (shards_ == 1) return 0;
+  if (is_object(address)) return std::hash<Address>{}(address) % shards_;
+  std::size_t number = 0;
+  std::from_chars(address.data() + (address.find(':') + 1), address.data() + address.size(),
+                  number);
+  return number % shards_;
+}
+
+Address Bus::local_address(std::string_view kind, std::uint64_t number) const {
+  return std::string(kind) + ':' + std::to_string(number * shards_ + shard_);
+}
+
+void Bus::release_object_messages() {
+  holding_ = false;
+  for (Message& message : std::exchange(held_, {})) send(std::move(message));
+}
+
 void Bus::send(Message message) {
   if (delivering_) return queue_.push_back(std::move(message));
   delivering_ = true;
@@ -71,8 +93,14 @@ void Bus::send(Message message) {
 
 void Bus::deliver(Message message) {
   if (!message.recipients.empty()) return deliver_to_each(std::move(message));
+  if (holding_ && is_object(message.to) && shard_of(message.to) == shard_)
+    return held_.push_back(std::move(message));
   const auto found = attached_.find(message.to);
   if (found == attached_.end()) {
+    if (const std::size_t shard = shard_of(message.to); shard != shard_) {
+      if (router_) router_(shard, std::move(message));
+      return;
+    }
     // The copy keeps the resolver alive when it replaces itself.
     if (const auto resolver = resolver_; resolver && is_request(message.body)) {
       (*resolver)(std::move(message));
@@ -90,7 +118,22 @@ void Bus::deliver(Message message) {
   attached->receiver(std::move(message));
 }
 
+void Bus::route_recipients(Message& message) {
+  std::vector<std::vector<Address>> by_shard(shards_);
+  for (Address& recipient : std::exchange(message.recipients, {}))
+    by_shard[shard_of(recipient)].push_back(std::move(recipient));
+  for (std::size_t shard = 0; shard < shards_; ++shard) {
+    if (shard == shard_ || by_shard[shard].empty() || !router_) continue;
+    Message copy = message;
+    copy.recipients = std::move(by_shard[shard]);
+    router_(shard, std::move(copy));
+  }
+  message.recipients = std::move(by_shard[shard_]);
+}
+
 void Bus::deliver_to_each(Message message) {
+  const auto is_remote = [this](const Address& address) { return shard_of(address) != shard_; };
+  if (shards_ > 1 && std::ranges::any_of(message.recipients, is_remote)) route_recipients(message);
   for (const Address& recipient : std::exchange(message.recipients, {})) {
     const auto found = attached_.find(recipient);
     if (found == attached_.end()) continue;

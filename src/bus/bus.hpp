@@ -1,6 +1,6 @@
-// The bus: routes messages between addresses in one process. Every message passes the gate of the
-// address it goes to; an address without a gate takes nothing (default deny). Transports end in
-// sessions, which are addresses like others.
+// The bus: routes messages between addresses. A hub has one for each thread (shard). Every message
+// passes the gate of the address it goes to; an address without a gate takes nothing (default
+// deny). Transports end in sessions, which are addresses like others.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,9 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "bus/message.hpp"
 #include "syncline/handle.hpp"
@@ -34,6 +36,22 @@ using SharedReceiver = std::function<void(const Message&)>;
 /// kept and no receiver is entered twice.
 class Bus {
  public:
+  using Router = std::function<void(std::size_t shard, Message)>;
+
+  /// The bus of shard number `shard` of `shards`.
+  explicit Bus(std::size_t shard = 0, std::size_t shards = 1) : shard_(shard), shards_(shards) {}
+
+  std::size_t shard() const { return shard_; }
+  std::size_t shards() const { return shards_; }
+  /// The shard that `address` belongs to. For an object that is the hash of its URL, for "KIND:N"
+  /// it is N, each modulo shards(). Other addresses belong to shard 0.
+  std::size_t shard_of(const Address& address) const;
+  /// An address "KIND:N" of this shard, different for each `number`.
+  Address local_address(std::string_view kind, std::uint64_t number) const;
+  /// Sets who takes the messages for other shards. A message with `recipients` is passed once for
+  /// each shard that has some of them. Without a router they are dropped.
+  void set_router(Router router) { router_ = std::move(router); }
+
   /// Takes messages for `address` through `gate` until the handle ends. REQUIRES: the address is
   /// free; the gate outlives the handle. Messages with `recipients` go to `shared`; without one,
   /// `receiver` gets a copy that is addressed to it alone.
@@ -50,11 +68,18 @@ class Bus {
   /// updates), with the request id, 0 for presence and events; replies to addresses that are gone
   /// are dropped.
   void send(Message message);
+  /// Answers `message` with `error`, as if a gate had refused it.
+  void refuse(const Message& message, const Error& error, std::string rule = {});
+
+  /// Queues the messages for this shard's objects until release_object_messages().
+  void hold_object_messages() { holding_ = true; }
+  void release_object_messages();
 
  private:
   void deliver(Message message);
   void deliver_to_each(Message message);
-  void refuse(const Message& message, const Error& error, std::string rule);
+  /// Passes `message` on for the recipients of other shards, and removes them from it.
+  void route_recipients(Message& message);
 
   struct Attached {
     const Gate* gate;
@@ -63,7 +88,12 @@ class Bus {
   };
   std::unordered_map<Address, std::shared_ptr<const Attached>> attached_;
   std::shared_ptr<Receiver> resolver_;
+  std::size_t shard_;
+  std::size_t shards_;
+  Router router_;
   std::deque<Message> queue_;
+  std::vector<Message> held_;
+  bool holding_ = false;
   bool delivering_ = false;
 };
 

@@ -138,6 +138,7 @@ SYNCLINE_LAYOUT(Heard, 24, "heard") {
 }
 
 SYNCLINE_LAYOUT(Flow, 0, "flow") {}
+SYNCLINE_LAYOUT(Internal, 0, "internal") {}
 SYNCLINE_LAYOUT(Lacks, 0, "lacks") {}
 SYNCLINE_LAYOUT(Unknown, 0, "unknown") {}
 

@@ -222,6 +222,11 @@ struct Pong {
 struct Flow {
   bool congested = false;
 };
+/// Bus only: from one part of a host to another. room/internal.hpp defines the content.
+struct Internal {
+  struct Content;
+  std::shared_ptr<const Content> content;
+};
 /// A type this version does not know. Answered with `refused`, never ignored.
 struct Unknown {
   std::uint64_t type = 0;
@@ -383,10 +388,10 @@ struct Piece {
 using Bodies =
     std::variant<Hello, Create, Invite, Subscribe, Update, Presence, Event, Read, Describe, List,
                  Edit, Unsubscribe, Delete, SetAccess, Transfer, TakeOver, Decline, Heard, Kick,
-                 HandleActions, Answer, Execute, Ping, Pong, Flow, Unknown, Welcome, Refused,
-                 Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated, Changed,
-                 Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks, Unsubscribed,
-                 Deleted, Piece>;
+                 HandleActions, Answer, Execute, Ping, Pong, Flow, Internal, Unknown, Welcome,
+                 Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
+                 Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
+                 Unsubscribed, Deleted, Piece>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.

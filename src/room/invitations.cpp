@@ -28,6 +28,16 @@ const std::string& url_of(const Notice& notice) {
   return std::visit([](const auto& body) -> const std::string& { return body.url; }, notice);
 }
 
+std::vector<std::pair<std::string, Notice>> notices_of(const Head& head) {
+  std::vector<std::pair<std::string, Notice>> notices;
+  for (const Invited& one : head.invited)
+    if (one.pending)
+      notices.emplace_back(one.identity, bus::Invitation{.url = head.url, .from = one.from});
+  if (head.offered) notices.emplace_back(head.offered->to, head.offer());
+  for (const Declined& one : head.declined) notices.emplace_back(one.to, head.told(one));
+  return notices;
+}
+
 void Invitations::session_began(const bus::Message& hello) {
   sessions_[hello.identity].insert_or_assign(hello.from, hello.token);
 }
@@ -55,10 +65,7 @@ void Invitations::add(const std::string& identity, const Notice& notice) {
 
 void Invitations::add(const Head& head) {
   if (head.deleted_ms) return;
-  for (const Invited& one : head.invited)
-    if (one.pending) add(one.identity, bus::Invitation{.url = head.url, .from = one.from});
-  if (head.offered) add(head.offered->to, head.offer());
-  for (const Declined& one : head.declined) add(one.to, head.told(one));
+  for (const auto& [identity, notice] : notices_of(head)) add(identity, notice);
 }
 
 void Invitations::remove(const std::string& identity, const Notice& notice) {
@@ -66,12 +73,6 @@ void Invitations::remove(const std::string& identity, const Notice& notice) {
   if (found == waiting_.end()) return;
   found->second.erase(key(notice));
   if (found->second.empty()) waiting_.erase(found);
-}
-
-void Invitations::remove(const Head& head) {
-  for (const Invited& one : head.invited) remove(one.identity, bus::Invitation{.url = head.url});
-  if (head.offered) remove(head.offered->to, head.offer());
-  for (const Declined& one : head.declined) remove(one.to, head.told(one));
 }
 
 std::vector<Notice> Invitations::waiting_for(const std::string& identity,

@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -26,6 +27,8 @@ using Notice = std::variant<bus::Invitation, bus::Offer, bus::Declined>;
 bus::Body body_of(const Notice& notice);
 /// The object it is about.
 const std::string& url_of(const Notice& notice);
+/// The notices that `head` records, each with the identity that it is for.
+std::vector<std::pair<std::string, Notice>> notices_of(const Head& head);
 
 /// Value type.
 class Invitations {
@@ -41,7 +44,6 @@ class Invitations {
   void add(const Head& head);
   /// It was answered, taken back, or taken note of.
   void remove(const std::string& identity, const Notice& notice);
-  void remove(const Head& head);
 
   /// Without the offers that have ended, and at most kNoticesOfOne from each identity.
   std::vector<Notice> waiting_for(const std::string& identity, std::int64_t now_ms) const;

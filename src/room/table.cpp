@@ -3,18 +3,24 @@
 
 #include <utility>
 
+#include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/creation.hpp"
+#include "room/directory.hpp"
 #include "room/gate.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::room {
 
-RoomTable::RoomTable(Ports ports) : ports_(ports) {
+RoomTable::RoomTable(Ports ports)
+    : ports_(std::move(ports)), families_(ports_, [this](const std::string& url) {
+        const auto found = rooms_.find(url);
+        return found == rooms_.end() ? nullptr : found->second.room;
+      }) {
   ports_.bus.set_resolver([this](bus::Message message) { resolve(std::move(message)); });
-  attached_ = ports_.bus.attach(bus::Address(bus::kRooms), gate_,
+  attached_ = ports_.bus.attach(table_address(ports_.bus.shard()), gate_,
                                 [this](const bus::Message& message) { receive(message); });
 }
 
@@ -31,13 +37,43 @@ void RoomTable::renew_rights() {
   for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
 }
 
-void RoomTable::refuse(const bus::Message& message, const Error& error) {
-  ports_.bus.send({.from = message.to,
-                   .to = message.from,
-                   .body = bus::Refused{.request = bus::request_of(message.body),
-                                        .code = error.code(),
-                                        .reason = std::string(error.reason()),
-                                        .message = error.message()}});
+// ---- the directory and the other tables --------------------------------------------------------
+
+Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
+  if (std::holds_alternative<bus::Internal>(message.body)) return {};
+  return Error(Code::kDenied, "a room table takes internal messages only");
+}
+
+void RoomTable::receive(const bus::Message& message) {
+  if (const auto* list = internal_in<ListVolatile>(message)) {
+    send_internal(ports_.bus, bus::Address(bus::kRooms),
+                  VolatileListed{list->listing, list_volatile(*list)});
+  } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
+    for (const std::string& url : named->urls) give_rights(url, named->naming);
+  } else {
+    families_.receive(message);
+  }
+}
+
+Result<std::vector<bus::Entry>> RoomTable::list_volatile(const ListVolatile& request) const {
+  if (closing_) return Error(Code::kUnavailable, "shutdown", "the hub is shutting down");
+  std::vector<bus::Entry> entries;
+  for (const auto& [url, loaded] : rooms_)
+    if (!loaded.room->head().durable && url > request.after && glob_match(request.glob, url))
+      add_entry(loaded.room->head(), request.identity, request.token.get(), ports_, entries);
+  return entries;
+}
+
+void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeAdded{identity, notice});
+}
+
+void RoomTable::on_notice_over(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeRemoved{identity, notice});
+}
+
+void RoomTable::withdraw_notices(const Head& head) {
+  for (const auto& [identity, notice] : notices_of(head)) on_notice_over(identity, notice);
 }
 
 // ---- loading -----------------------------------------------------------------------------------
@@ -100,11 +136,7 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
     return fail_load(url, state.error());
   if (!state.ok()) return load_damaged(url, state.error());
   if (!state->head.parent) return finish_load(url, *std::move(state));
-  const auto subdocument = std::make_shared<ObjectState>(*std::move(state));
-  look_up_rights(subdocument, [this, url, subdocument, shutdown](const Result<void>& done) {
-    if (!done.ok()) return give_up_load(url, done.error());
-    closing_ ? give_up_load(url, shutdown) : finish_load(url, std::move(*subdocument));
-  });
+  load_subdocument(url, *std::move(state));
 }
 
 void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
@@ -201,7 +233,7 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
                                         if (const auto alive = weak.lock())
                                           alive->receive(std::move(message));
                                       });
-  list_in_family(*room);
+  families_.join(*room);
   // They may have heard of rights that could not be stored.
   on_rights(*room);
   return room;
@@ -209,8 +241,7 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
 
 void RoomTable::detach(const std::string& url) {
   const auto room = rooms_.extract(url);
-  if (room.empty()) return;
-  leave_family(url, room.mapped());
+  if (!room.empty()) families_.leave(url);
 }
 
 // ---- forgetting --------------------------------------------------------------------------------
@@ -250,7 +281,7 @@ void RoomTable::on_failed(Room& room, const Error& error) {
 void RoomTable::on_replaced(Room& room) { detach(room.url()); }
 
 void RoomTable::on_deleted(Room& room) {
-  invitations_.remove(room.head());
+  withdraw_notices(room.head());
   detach(room.url());
 }
 

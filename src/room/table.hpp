@@ -1,5 +1,5 @@
 // RoomTable: the rooms of one bus and one storage. Loads objects when they are asked for, creates
-// them, lists them, forgets them when nobody needs them.
+// them, and forgets them when nobody needs them.
 #pragma once
 
 #include <deque>
@@ -7,16 +7,17 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "room/invitations.hpp"
+#include "room/families.hpp"
+#include "room/internal.hpp"
 #include "room/room.hpp"
 
 namespace syncline::room {
 
-/// The resolver of its bus, and the receiver at bus::kRooms. Identity. Thread: the executor.
+/// The resolver of its bus, and the receiver at table_address(); one per thread. Identity. Thread:
+/// the executor.
 class RoomTable final : private RoomEvents {
  public:
   explicit RoomTable(Ports ports);
@@ -29,6 +30,7 @@ class RoomTable final : private RoomEvents {
   /// durable and folded. REQUIRES: called once.
   void close(std::function<void()> done);
 
+  const Ports& ports() const { return ports_; }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
   /// The hub's policy has changed: everybody has the rights that they have now.
@@ -50,29 +52,15 @@ class RoomTable final : private RoomEvents {
     std::shared_ptr<Room> room;
     Handle attached;
     Handle idle_timer;
-    /// Among whose subdocuments it is listed.
-    std::optional<Origin> family = {};
   };
   using Waiting = std::deque<bus::Message>;
-  /// Subdocuments that somebody put into an object.
-  struct Named {
-    Origin parent;
-    std::shared_ptr<const Heritage> rights;
-    Namer by;
-  };
   /// An object that is being loaded.
   struct Loading {
     Waiting waiting;
-    std::vector<std::shared_ptr<const Named>> named;
+    std::vector<std::shared_ptr<const Naming>> named;
     /// Of close(), which waits for subdocuments that were named before.
     std::shared_ptr<void> barrier;
   };
-  /// The loaded subdocuments of one object.
-  struct Family {
-    std::shared_ptr<const Heritage> rights;
-    std::set<std::string> members;
-  };
-  struct Listing;
 
   // RoomEvents
   void on_idle(Room& room) override;
@@ -116,40 +104,28 @@ class RoomTable final : private RoomEvents {
   void discard(const Head& tombstone, std::optional<bus::Message> request);
 
   // Subdocuments (table_subdocuments.cpp).
-  void give_rights(const std::string& url, const std::shared_ptr<const Named>& named);
+  void give_rights(const std::string& url, const std::shared_ptr<const Naming>& named);
   /// Stores the head of one that nobody has opened yet.
-  void store_subdocument(const std::string& url, const Named& named);
-  void join_family(Room& room, const Named& named);
-  void list_in_family(const Room& room);
-  void leave_family(const std::string& url, Loaded& loaded);
-  /// Gives a subdocument that was loaded the rights of its parent, then calls `done`.
-  void look_up_rights(std::shared_ptr<ObjectState> state, std::function<void(Result<void>)> done);
-  /// Null: neither the object nor any of its subdocuments is loaded.
-  std::shared_ptr<const Heritage> known_rights(const Origin& parent) const;
+  void store_subdocument(const std::string& url, const Naming& named);
+  void join_family(Room& room, const Naming& named);
+  /// Finishes the load of a subdocument once the rights of its parent are known.
+  void load_subdocument(const std::string& url, ObjectState state);
 
-  // At bus::kRooms.
+  // At table_address().
   void receive(const bus::Message& message);
-  void hello(const bus::Message& message);
-  void tell_notices(const bus::Message& hello);
-  void index_invitations(const std::string& after);
-  void list(const bus::Message& message, const bus::List& request);
-  void list_next(std::shared_ptr<Listing> listing);
-  void add_entry(Listing& listing, const Head& head) const;
-  void finish_list(Listing& listing);
+  /// Tells the directory that the notices of a deleted object are over.
+  void withdraw_notices(const Head& head);
+  Result<std::vector<bus::Entry>> list_volatile(const ListVolatile& request) const;
 
-  void refuse(const bus::Message& message, const Error& error);
+  void refuse(const bus::Message& message, const Error& error) {
+    ports_.bus.refuse(message, error);
+  }
 
   const Ports ports_;
   TableGate gate_;
   std::map<std::string, Loaded> rooms_;
   std::map<std::string, Loading> loading_;
-  /// By the object that they are subdocuments of.
-  std::map<Origin, Family> families_;
-  Invitations invitations_;
-  enum class Index { kNone, kBuilding, kReady };
-  Index index_ = Index::kNone;
-  /// What sessions said while the index was being built.
-  std::vector<bus::Message> greeted_;
+  Families families_;
   bool closing_ = false;
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};

@@ -111,7 +111,7 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
           if (request) loading_.at(url).waiting.push_front(*request);
           return fail_load(url, stored.error());
         }
-        invitations_.remove(tombstone);
+        withdraw_notices(tombstone);
         if (request)
           ports_.bus.send({.from = url,
                            .to = request->from,

@@ -12,12 +12,15 @@ namespace syncline::room {
 void RoomTable::on_subdocuments(const Room& room, const std::vector<std::string>& urls,
                                 const Namer& by) {
   const Head& head = room.head();
-  const auto named = std::make_shared<const Named>(
-      Named{head.parent.value_or(head.origin()), room.heritage(), by});
-  for (const std::string& url : urls) give_rights(url, named);
+  const auto naming = std::make_shared<const Naming>(
+      Naming{head.parent.value_or(head.origin()), room.heritage(), by});
+  std::map<std::size_t, std::vector<std::string>> by_shard;
+  for (const std::string& url : urls) by_shard[ports_.bus.shard_of(url)].push_back(url);
+  for (auto& [shard, its_urls] : by_shard)
+    send_internal(ports_.bus, table_address(shard), SubdocumentsNamed{std::move(its_urls), naming});
 }
 
-void RoomTable::give_rights(const std::string& url, const std::shared_ptr<const Named>& named) {
+void RoomTable::give_rights(const std::string& url, const std::shared_ptr<const Naming>& named) {
   if (const auto loaded = rooms_.find(url); loaded != rooms_.end())
     return join_family(*std::shared_ptr(loaded->second.room), *named);
   const bool first = !loading_.contains(url);
@@ -25,7 +28,7 @@ void RoomTable::give_rights(const std::string& url, const std::shared_ptr<const 
   if (first) start_load(url);
 }
 
-void RoomTable::store_subdocument(const std::string& url, const Named& named) {
+void RoomTable::store_subdocument(const std::string& url, const Naming& named) {
   // Whoever named it may be making it at the same time, with rights of its own.
   Waiting& waiting = loading_.at(url).waiting;
   const auto others = std::ranges::stable_partition(waiting, [&](const bus::Message& message) {
@@ -58,87 +61,28 @@ void RoomTable::store_subdocument(const std::string& url, const Named& named) {
   });
 }
 
-void RoomTable::join_family(Room& room, const Named& named) {
+void RoomTable::join_family(Room& room, const Naming& named) {
   room.when_free([this, &room, named] {
-    const auto now = known_rights(named.parent);
-    if (room.follow(named.parent, now ? now : named.rights, named.by)) list_in_family(room);
+    const auto now = families_.known(named.parent);
+    if (room.follow(named.parent, now ? now : named.rights, named.by)) families_.join(room);
   });
 }
 
-void RoomTable::list_in_family(const Room& room) {
-  const Head& head = room.head();
-  if (!head.heritage) return;
-  Loaded& loaded = rooms_.at(room.url());
-  leave_family(room.url(), loaded);
-  loaded.family = head.parent;
-  Family& family = families_[*head.parent];
-  if (!family.rights) family.rights = head.heritage;
-  family.members.insert(room.url());
-}
+void RoomTable::on_rights(const Room& room) { families_.publish(room); }
 
-void RoomTable::leave_family(const std::string& url, Loaded& loaded) {
-  if (!loaded.family) return;
-  const auto family = families_.find(*std::exchange(loaded.family, std::nullopt));
-  family->second.members.erase(url);
-  if (family->second.members.empty()) families_.erase(family);
-}
-
-void RoomTable::on_rights(const Room& room) {
-  const Origin parent = room.head().origin();
-  // Also those of an object that was deleted here before: they are their owner's alone now.
-  std::vector<std::pair<Origin, Family>> told;
-  for (auto at = families_.lower_bound({parent.url, {}});
-       at != families_.end() && at->first.url == parent.url; ++at) {
-    Family& family = at->second;
-    family.rights = at->first == parent
-                        ? room.heritage()
-                        : std::make_shared<const Heritage>(
-                              Heritage{family.rights->owner, access::Rules::closed(), {}, {}});
-    told.emplace_back(*at);
-  }
-  for (const auto& [from, family] : told)
-    for (const std::string& url : family.members)
-      if (const auto member = rooms_.find(url); member != rooms_.end())
-        std::shared_ptr(member->second.room)->inherit(from, family.rights);
-}
-
-std::shared_ptr<const Heritage> RoomTable::known_rights(const Origin& parent) const {
-  const auto family = families_.find(parent);
-  if (family != families_.end()) return family->second.rights;
-  const Room* const room = find(parent.url);
-  return room != nullptr && room->head().origin() == parent ? room->heritage() : nullptr;
-}
-
-void RoomTable::look_up_rights(std::shared_ptr<ObjectState> state,
-                               std::function<void(Result<void>)> done) {
-  const Origin parent = *state->head.parent;
-  const auto take = [state](std::shared_ptr<const Heritage> rights) {
-    state->owner_changed = rights->owner != state->head.owner;
-    state->head.inherit(std::move(rights));
-  };
-  if (auto rights = known_rights(parent)) {
-    take(std::move(rights));
-    return done({});
-  }
-  // A list reads heads alone, and a URL is a glob that matches itself.
-  ports_.storage.list(
-      parent.url, {}, 1,
-      [this, weak = std::weak_ptr(alive_), parent, take,
-       done = std::move(done)](const Result<std::vector<storage::ListEntry>>& entries) {
-        if (weak.expired()) return;
-        if (!entries.ok()) return done(entries.error());
-        auto rights = known_rights(parent);
-        if (!rights && !entries->empty()) {
-          const Result<Head> head = Head::decode(entries->front().head);
-          if (!head.ok())
-            return done(Error(Code::kInternal, "storage",
-                              "the access rules of the parent object " + parent.url +
-                                  " cannot be read: " + head.error().message()));
-          if (head->origin() == parent) rights = head->for_subdocuments();
-        }
-        if (rights) take(std::move(rights));
-        done({});
-      });
+void RoomTable::load_subdocument(const std::string& url, ObjectState state) {
+  const Origin parent = *state.head.parent;
+  families_.look_up(parent, [this, url, held = std::make_shared<ObjectState>(std::move(state))](
+                                const Result<Families::Rights>& rights) {
+    if (!rights.ok()) return give_up_load(url, rights.error());
+    if (closing_)
+      return give_up_load(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+    if (*rights) {
+      held->owner_changed = (*rights)->owner != held->head.owner;
+      held->head.inherit(*rights);
+    }
+    finish_load(url, std::move(*held));
+  });
 }
 
 }  // namespace syncline::room

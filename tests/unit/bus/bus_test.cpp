@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 #include <malloc.h>
 
+#include <map>
+
 namespace syncline::bus {
 namespace {
 
@@ -39,6 +41,31 @@ class BusTest : public ::testing::Test {
   Inbox session_;
   Handle session_handle_ = bus_.attach("session:1", open_, session_.receiver());
 };
+
+TEST(ShardedBus, SendsOneCopyToEachOtherShardWithItsRecipients) {
+  Bus bus(1, 4);
+  std::map<std::size_t, std::vector<Address>> routed;
+  bus.set_router([&](std::size_t shard, Message copy) {
+    EXPECT_TRUE(routed.emplace(shard, std::move(copy.recipients)).second);
+  });
+  const OpenGate gate;
+  Inbox local;
+  const Handle attached = bus.attach(bus.local_address("session", 1), gate, local.receiver());
+  Message update = message("comm://a/b", "", Updated{});
+  update.recipients = {"session:4", "session:5", "session:6", "session:8", "session:12"};
+  bus.send(std::move(update));
+  EXPECT_EQ(local.messages.size(), 1U);
+  EXPECT_EQ(routed,
+            (decltype(routed){{0, {"session:4", "session:8", "session:12"}}, {2, {"session:6"}}}));
+}
+
+TEST(ShardedBus, SpreadsSimilarUrlsEvenly) {
+  const Bus bus(0, 2);
+  int first = 0;
+  for (int i = 0; i < 1000; ++i)
+    first += bus.shard_of("yjs://local/room-" + std::to_string(2 * i)) == 0 ? 1 : 0;
+  EXPECT_NEAR(first, 500, 60);
+}
 
 TEST_F(BusTest, DeliversThroughTheGate) {
   Inbox room;

@@ -55,9 +55,11 @@ TEST(SyncApiCodec, HasAGoldenVectorForEveryMessageOfTheWire) {
   for (const Vector& vector : golden()) seen[decode(vector.frame)->index()] = true;
   const std::size_t unknown = Body(Unknown{}).index();
   const std::size_t flow = Body(Flow{}).index();
+  const std::size_t internal = Body(Internal{}).index();
   const std::size_t lacks = Body(Lacks{}).index();
   for (std::size_t i = 0; i < std::variant_size_v<Bodies>; ++i)
-    EXPECT_TRUE(seen[i] || i == unknown || i == flow || i == lacks) << "alternative " << i;
+    EXPECT_TRUE(seen[i] || i == unknown || i == flow || i == internal || i == lacks)
+        << "alternative " << i;
 }
 
 TEST(SyncApiCodec, RefusesEveryVectorCutShort) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "bus/address.hpp"
+#include "room/directory.hpp"
 #include "room/table.hpp"
 #include "simulation/random.hpp"
 #include "storage/contents.hpp"
@@ -287,8 +288,10 @@ class RoomTest : public ::testing::Test {
   /// The hub stops without a word and starts again on what is durable.
   void restart() {
     table_.reset();
+    directory_.reset();
     executor_.run();
     table_ = std::make_unique<RoomTable>(ports());
+    directory_.emplace(ports());
   }
   const Room& room() { return *table_->find(kBoard); }
   Value read(Session& session, std::string pointer = "", std::string root = "data",
@@ -316,6 +319,7 @@ class RoomTest : public ::testing::Test {
   /// The test room.offloaded sets the variable, to run all tests with every job deferred.
   std::size_t offload_bytes_ = std::getenv("SYNCLINE_OFFLOAD_ALL") ? 0 : kOffloadBytes;
   std::unique_ptr<RoomTable> table_ = std::make_unique<RoomTable>(ports());
+  std::optional<Directory> directory_{ports()};
   Session alice_{bus_, "session:1", kAlice, 1};
   Session bob_{bus_, "session:2", kBob, 2};
   /// Counts create(): each request has a nonce of its own.
