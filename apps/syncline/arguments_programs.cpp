@@ -29,6 +29,8 @@ void add_hub(CommandLine& line) {
       ->allow_extra_args(false);
   add_config(sub, to.config);
   add_auth(sub, to.auth);
+  sub.add_option("--threads", to.threads, "Threads for objects and connections [number of cores]")
+      ->type_name("N");
 }
 
 void add_check(CommandLine& line) {

@@ -46,6 +46,7 @@ struct Hub {
   std::vector<std::string> origins;
   std::string config;
   std::string auth;
+  std::optional<std::string> threads;
 };
 /// `data`: a hub's data directory, or a database file.
 struct Check {

@@ -2,9 +2,11 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <charconv>
 #include <csignal>
 #include <filesystem>
 #include <memory>
+#include <thread>
 
 #include "base/log.hpp"
 #include "commands.hpp"
@@ -27,9 +29,9 @@ Configuration load_configuration(const std::string& path) {
 /// Reads the files anew. One that cannot be used leaves all as it is.
 void read_again(const Hub& arguments, HubProcess& hub) {
   try {
-    access::Policy policy = load_configuration(arguments.config).policy;
+    const access::Policy policy = load_configuration(arguments.config).policy;
     if (!arguments.auth.empty()) hub.set_keys(keys_of(arguments.auth));
-    hub.set_policy(std::move(policy));
+    hub.set_policy(policy);
     log::info("hub", "configuration reloaded");
   } catch (const Usage& usage) {
     log::error("hub", "reload failed, keeping the old configuration: " + usage.message);
@@ -44,12 +46,25 @@ bool hangups_are_ignored() {
   return ::sigaction(SIGHUP, nullptr, &found) == 0 && found.sa_handler == SIG_IGN;
 }
 
+/// The value of --threads, or its default. Throws Usage.
+std::size_t thread_count(const std::optional<std::string>& text) {
+  constexpr std::size_t kMost = 256;
+  if (!text) return std::clamp<std::size_t>(std::thread::hardware_concurrency(), 1, kMost);
+  std::size_t count = 0;
+  const char* const end = text->data() + text->size();
+  if (std::from_chars(text->data(), end, count).ptr == end && count >= 1 && count <= kMost)
+    return count;
+  throw Usage{"invalid --threads \"" + *text + "\": expected a whole number from 1 to " +
+              std::to_string(kMost)};
+}
+
 /// Each connection is an open file, and shells give a program 1024 at first.
-void raise_file_limit(std::size_t connections) {
-  constexpr rlim_t kOthers = 100;  // of the data, and of the program itself
+void raise_file_limit(std::size_t connections, std::size_t threads) {
+  constexpr rlim_t kOthers = 100;   // of the data, and of the program itself
+  constexpr rlim_t kPerThread = 3;  // of its event loop
   rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-  const rlim_t wanted = connections + kOthers;
+  const rlim_t wanted = connections + kOthers + kPerThread * threads;
   if (files.rlim_cur >= wanted) return;
   files.rlim_cur = std::min(wanted, files.rlim_max);
   ::setrlimit(RLIMIT_NOFILE, &files);
@@ -68,6 +83,7 @@ int run(const Hub& arguments) {
   const bool outlives_terminal = hangups_are_ignored();  // asked before the hub catches them
   log_to_stderr();
   HubProcessOptions options;
+  options.threads = thread_count(arguments.threads);
   options.hub.listen = arguments.listen;
   for (const std::string& origin : arguments.origins)
     options.hub.origins.push_back(
@@ -78,7 +94,7 @@ int run(const Hub& arguments) {
   Configuration configuration = load_configuration(arguments.config);
   options.policy = std::move(configuration.policy);
   options.hub.limits = configuration.limits;
-  raise_file_limit(configuration.limits.connections);
+  raise_file_limit(configuration.limits.connections, options.threads);
   if (!arguments.auth.empty()) options.keys = keys_of(arguments.auth);
   const auto hub = must_mean([&] { return std::make_unique<HubProcess>(std::move(options)); });
   log::info("hub", "data directory: " + std::filesystem::canonical(arguments.data).string());

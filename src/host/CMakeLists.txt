@@ -6,6 +6,7 @@ syncline_layer(host SOURCES
   loopback_connector.cpp
   reconnect_brake.cpp
   session.cpp
+  shard.cpp
   sync_api_session.cpp
   upload.cpp
   y_protocol.cpp

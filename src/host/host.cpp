@@ -1,6 +1,7 @@
 #include "host/host.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 #include <vector>
 
@@ -16,10 +17,11 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
            HostOptions options)
     : executor_(executor),
       random_(random),
-      uploads_{.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
-                                           transport::tuning::kMessageBytesMax)},
       rejections_(executor, "sync"),
       brake_(executor, clock),
+      bus_(options.shard, options.group ? options.group->size() : 1),
+      shard_(executor, *this, bus_, *backlog_,
+             options.group ? options.group : std::make_shared<ShardGroup>(std::vector{&executor})),
       rooms_({.executor = executor,
               .clock = clock,
               .random = random,
@@ -37,34 +39,59 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
              .verifier = options.verifier ? *options.verifier : local_,
              .frames = frames_,
              .backlog = *backlog_,
-             .uploads = uploads_,
+             .uploads = shard_.group().uploads(),
              .rejections = rejections_,
              .handshake = options.handshake,
-             .stalled = options.stalled} {}
+             .stalled = options.stalled} {
+  if (options.shard != 0) return;
+  directory_.emplace(rooms_.ports());
+  ports_.uploads.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
+                                            transport::tuning::kMessageBytesMax);
+}
 
 Host::~Host() = default;
 
 void Host::accept(std::unique_ptr<transport::Connection> connection, access::Claim outside) {
   if (shutting_down_) return connection->close(transport::kCloseRestart, "shutting down");
   const SessionId id = ++last_session_;
-  const std::string name = std::to_string(random_.next()) + "-" + std::to_string(random_.next());
+  // The name begins with the shard, which a returning client's next session has to find.
+  const std::string name = std::to_string(bus_.shard()) + "-" + std::to_string(random_.next()) +
+                           "-" + std::to_string(random_.next());
   auto session = std::make_unique<SyncApiSession>(
       ports_, address_of(id), name, std::move(outside), std::move(connection),
-      SyncApiSession::Events{
-          .on_returned = [this, id](const std::string& before) { cut(before, *sessions_.at(id)); },
-          .on_ended =
-              [this, id, name] {
-                named_.erase(name);
-                destroy_later(id);
-              }});
+      SyncApiSession::Events{.on_returned =
+                                 [this, id, name](const std::string& before) {
+                                   if (before != name) replace(before, id);
+                                 },
+                             .on_ended =
+                                 [this, id, name] {
+                                   named_.erase(name);
+                                   destroy_later(id);
+                                 }});
   named_.emplace(name, session.get());
   sessions_.emplace(id, std::move(session));
 }
 
-void Host::cut(const std::string& name, const Session& back) {
+void Host::replace(const std::string& name, SessionId id) {
+  auto& session = static_cast<SyncApiSession&>(*sessions_.at(id));
+  const std::string identity = session.who().identity;
+  std::size_t shard = 0;
+  std::from_chars(name.data(), name.data() + name.size(), shard);
+  if (shard == bus_.shard() || shard >= bus_.shards()) return cut(name, identity);
+  // Rooms must see the last message of the old session before the first of the new one.
+  session.hold_messages();
+  shard_.post(shard, [name, identity, id, home = bus_.shard()](Host& other) {
+    other.cut(name, identity);
+    other.shard_.post(home, [id](Host& self) {
+      if (const auto found = self.sessions_.find(id); found != self.sessions_.end())
+        static_cast<SyncApiSession&>(*found->second).release_messages();
+    });
+  });
+}
+
+void Host::cut(const std::string& name, const std::string& identity) {
   const auto found = named_.find(name);
-  if (found == named_.end() || found->second == &back) return;
-  if (found->second->who().identity == back.who().identity) found->second->cut();
+  if (found != named_.end() && found->second->who().identity == identity) found->second->cut();
 }
 
 YSession* Host::accept_y(std::unique_ptr<transport::Connection> connection, YRequest request) {
@@ -119,17 +146,48 @@ void Host::verify_again() {
   }
 }
 
+void Host::collect_statistics(std::function<void(const std::vector<HostStatistics>&)> done) {
+  const std::uint64_t id = ++last_collection_;
+  collections_[id] = {.shards = std::vector<HostStatistics>(bus_.shards()),
+                      .done = std::move(done)};
+  for (std::size_t shard = 0; shard < bus_.shards(); ++shard) {
+    shard_.post(shard, [id, shard, home = bus_.shard()](Host& other) {
+      const HostStatistics statistics{.sessions = other.sessions(),
+                                      .objects_loaded = other.rooms_.loaded(),
+                                      .counters = other.counters_};
+      other.shard_.post(home, [id, shard, statistics](Host& self) {
+        Collection& collection = self.collections_.at(id);
+        collection.shards[shard] = statistics;
+        if (++collection.answers < collection.shards.size()) return;
+        collection.done(collection.shards);
+        self.collections_.erase(id);
+      });
+    });
+  }
+}
+
 void Host::shutdown(std::function<void()> done) {
   shutting_down_ = true;
   on_shut_down_ = std::move(done);
   timeout_ = executor_.after(tuning::kShutdownTimeout, [this] { finish(); });
+  // Rooms get no new work until every table has the messages that earlier work caused, such as the
+  // naming of a subdocument.
+  bus_.hold_object_messages();
+  shard_.barrier([this] { close_rooms(); });
+}
+
+void Host::close_rooms() {
   rooms_.close([this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
-    rooms_closed_ = true;
-    for (const auto& [id, session] : sessions_)
-      session->close(transport::kCloseRestart, "shutting down");
-    later([this] { finish_if_down(); });
+    // The rooms of other shards may still owe these sessions acknowledgements.
+    shard_.barrier([this] {
+      rooms_closed_ = true;
+      for (const auto& [id, session] : sessions_)
+        session->close(transport::kCloseRestart, "shutting down");
+      later([this] { finish_if_down(); });
+    });
   });
+  bus_.release_object_messages();
 }
 
 void Host::finish_if_down() {

@@ -5,15 +5,19 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/reconnect_brake.hpp"
 #include "host/session.hpp"
+#include "host/shard.hpp"
 #include "host/tuning.hpp"
 #include "host/y_session.hpp"
+#include "room/directory.hpp"
 #include "room/table.hpp"
 #include "storage/storage.hpp"
 #include "transport/connection.hpp"
@@ -35,6 +39,17 @@ struct HostOptions {
   std::size_t object_bytes = room::kObjectBytesMost;
   /// Runs long jobs of rooms; null: they run as tasks of the executor.
   Workers* workers = nullptr;
+  /// The hosts of the other threads of this hub, and this one's number among them. Null: it is the
+  /// only one. Their storages must share their content, and their other options must be equal.
+  std::shared_ptr<ShardGroup> group = {};
+  std::size_t shard = 0;
+};
+
+/// What one host is doing and has done.
+struct HostStatistics {
+  std::size_t sessions = 0;
+  std::size_t objects_loaded = 0;
+  room::Counters counters;
 };
 
 /// Identity. Thread: its executor.
@@ -66,20 +81,32 @@ class Host {
   /// For callers in this process that send requests to rooms without a session.
   bus::Bus& bus() { return bus_; }
   const room::Counters& counters() const { return counters_; }
+  /// Calls `done` in a later turn with the statistics of every shard, in their order.
+  void collect_statistics(std::function<void(const std::vector<HostStatistics>&)> done);
 
   /// The verifier knows other keys: whoever has no valid token any more is cut off, with 4401.
   void verify_again();
 
   /// Takes no more connections, lets the rooms finish what they began (what was taken is stored and
   /// acknowledged), closes every connection with 1012, and calls `done` in a later turn.
+  /// REQUIRES: called on every shard.
   void shutdown(std::function<void()> done);
 
  private:
   using SessionId = std::uint64_t;
+  /// A call of collect_statistics(). It stays here, so that `done` never reaches another thread.
+  struct Collection {
+    std::vector<HostStatistics> shards;
+    std::function<void(const std::vector<HostStatistics>&)> done;
+    std::size_t answers = 0;
+  };
 
-  static bus::Address address_of(SessionId id) { return "session:" + std::to_string(id); }
-  /// Ends the session that somebody had before, who is back.
-  void cut(const std::string& name, const Session& back);
+  bus::Address address_of(SessionId id) const { return bus_.local_address("session", id); }
+  /// Ends the session called `name`, which session `id` replaces.
+  void replace(const std::string& name, SessionId id);
+  /// Ends the session called `name` on this shard, if it belongs to `identity`.
+  void cut(const std::string& name, const std::string& identity);
+  void close_rooms();
   void destroy_later(SessionId id);
   void finish_if_down();
   void finish();
@@ -89,20 +116,24 @@ class Host {
   Executor& executor_;
   Random& random_;
   const std::shared_ptr<room::Backlog> backlog_ = std::make_shared<room::Backlog>();
-  UploadBudget uploads_;
   log::Throttle rejections_;
   ReconnectBrake brake_;
   access::LocalVerifier local_;
   bus::Bus bus_;
+  Shard shard_;
   SessionGate gate_;
   FrameCache frames_;
   room::Counters counters_;
   room::RoomTable rooms_;
+  /// On the first shard only.
+  std::optional<room::Directory> directory_;
   const SessionPorts ports_;
   SessionId last_session_ = 0;
   std::unordered_map<SessionId, std::unique_ptr<Session>> sessions_;
   /// Those of the sync-api, by name.
   std::unordered_map<std::string, SyncApiSession*> named_;
+  std::unordered_map<std::uint64_t, Collection> collections_;
+  std::uint64_t last_collection_ = 0;
   std::function<void()> on_shut_down_;
   bool shutting_down_ = false;
   bool rooms_closed_ = false;

@@ -89,6 +89,19 @@ void SyncApiSession::cut() {
   on_closed({});
 }
 
+void SyncApiSession::hold_messages() {
+  holding_ = true;
+  intake_.hold(true);
+}
+
+void SyncApiSession::release_messages() {
+  // Answers may cause more messages, which have to stay behind these.
+  while (!held_.empty())
+    for (bus::Message& message : std::exchange(held_, {})) ports_.bus.send(std::move(message));
+  holding_ = false;
+  intake_.hold(false);
+}
+
 // ---- from the connection ----
 
 void SyncApiSession::on_message(ByteView message) {
@@ -314,12 +327,13 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
 }
 
 void SyncApiSession::post(const std::string& to, bus::Body body) {
-  ports_.bus.send({.from = address_,
-                   .to = to,
-                   .identity = who_.identity,
-                   .token = who_.token,
-                   .plain = false,
-                   .body = std::move(body)});
+  bus::Message message{.from = address_,
+                       .to = to,
+                       .identity = who_.identity,
+                       .token = who_.token,
+                       .plain = false,
+                       .body = std::move(body)};
+  holding_ ? held_.push_back(std::move(message)) : ports_.bus.send(std::move(message));
 }
 
 void SyncApiSession::tell_flow(bool congested) {

@@ -7,6 +7,7 @@
 
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "host/intake.hpp"
 #include "host/session.hpp"
@@ -33,6 +34,9 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void close(std::uint16_t code, const std::string& reason) override;
   /// Ends it at once: nothing that still arrives is taken.
   void cut();
+  /// Stops reading, and keeps the session's messages off the bus until release_messages().
+  void hold_messages();
+  void release_messages();
   const access::Verified& who() const override { return who_; }
 
  private:
@@ -101,6 +105,8 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   Handle hello_timer_;
 
   access::Verified who_;
+  bool holding_ = false;
+  std::vector<bus::Message> held_;
   bool greeted_ = false;
   /// It puts pieces of frames together.
   bool takes_pieces_ = false;

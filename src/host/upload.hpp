@@ -2,6 +2,7 @@
 // only when it is whole, so a large transaction is accepted or rejected as one.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <optional>
 
@@ -9,12 +10,12 @@
 
 namespace syncline::host {
 
-/// The memory that the unfinished uploads of one host may take.
+/// The memory that the unfinished uploads of one hub may take. Thread: any.
 struct UploadBudget {
   /// Of one frame; announced in `welcome` as `upload_bytes`.
   std::size_t frame_bytes_max = 0;
   /// Of all unfinished frames.
-  std::size_t used = 0;
+  std::atomic<std::size_t> used = 0;
 };
 
 /// The upload of one session. Thread: the session's executor.

@@ -67,13 +67,17 @@ Hub::Hub(Executor& executor, Clock& clock, Random& random, transport::Network& n
     : host_(host),
       network_(network),
       options_(std::move(options)),
-      server_(executor, *this, {.handshake_timeout = options_.limits.handshake, .clock = &clock}),
+      server_(executor, *this,
+              {.handshake_timeout = options_.limits.handshake,
+               .clock = &clock,
+               .totals = options_.totals}),
       rejections_(executor, "hub"),
       rest_(executor, clock, random, host, rejections_) {}
 
 Hub::~Hub() = default;
 
-Result<void> Hub::start() {
+Result<void> Hub::start(std::vector<Hub*> others) {
+  others_ = std::move(others);
   if (options_.listen.find(':') == std::string::npos)
     return Error(Code::kMalformed,
                  "invalid listen address " + quote(options_.listen) + ": expected HOST:PORT");
@@ -88,7 +92,6 @@ Result<void> Hub::start() {
     server_.shutdown([] {});
     return exposed;
   }
-  ready_ = true;
   for (const std::string& origin : options_.origins)
     if (has_misplaced_wildcard(origin))
       log::warning("hub", "--origin " + origin +
@@ -130,6 +133,8 @@ std::optional<Response> Hub::reject_origin(const Request& request) {
 
 void Hub::handle(Request request, Respond respond) {
   if (auto rejection = reject_origin(request)) return respond(std::move(*rejection));
+  if (request.path == "/metrics" && (request.method == "GET" || request.method == "HEAD"))
+    return send_metrics(std::move(respond));
   if (!request.path.starts_with(kRestPath)) return respond(answer(request));
   access::Claim claim = claim_of(request);
   rest_.handle(std::move(request), std::move(claim), std::move(respond));
@@ -177,14 +182,37 @@ Response Hub::answer(const Request& request) const {
     return ready_ ? Response::json(200, R"({"status":"ready"})")
                   : error_response(503, {Code::kUnavailable, "shutting down"});
   }
-  if (request.path == "/metrics") {
-    const std::string text = metrics_text(host_, server_.websocket_count());
-    return Response::of(200, kMetricsType, share(Bytes(text.begin(), text.end())));
-  }
+  // handle() answers it, unless refuse_body() finds a large body.
+  if (request.path == "/metrics")
+    return error_response({Code::kTooLarge, "a request to /metrics must not have a body"});
   return page_response(request, options_.pages.at(request.path));
 }
 
+void Hub::send_metrics(Respond respond) {
+  host_.collect_statistics([totals = options_.totals, respond = std::move(respond)](
+                               const std::vector<host::HostStatistics>& shards) {
+    const std::string text = metrics_text(shards, totals->connections);
+    respond(Response::of(200, kMetricsType, share(Bytes(text.begin(), text.end()))));
+  });
+}
+
 // ---- WebSockets ----
+
+transport::Server* Hub::server_for(const Request& request) {
+  if (others_.empty()) return nullptr;
+  const std::size_t shards = others_.size() + 1;
+  std::size_t shard = 0;
+  if (!request.path.starts_with(kRooms)) {
+    // Each round starts one further, so that a pattern among the clients is spread too.
+    shard = (dealt_ + dealt_ / shards) % shards;
+    ++dealt_;
+  } else if (const auto name = parse_room(std::string_view(request.path).substr(kRooms.size()));
+             name.ok()) {
+    // On the thread of its object, none of its messages has to cross.
+    shard = host_.bus().shard_of(name->url);
+  }
+  return shard == 0 ? nullptr : &others_[shard - 1]->server_;
+}
 
 Upgrade Hub::upgrade(const Request& request) {
   if (auto rejection = reject_origin(request)) return Upgrade::refuse(std::move(*rejection));

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,9 +33,13 @@ struct HubOptions {
   /// Origins whose pages may connect besides those of this machine, or, with tokens, of this hub.
   std::vector<std::string> origins = {};
   Limits limits = {};
+  /// Shared by the hubs of all threads, so that the limits hold for them together.
+  std::shared_ptr<transport::WebSocketTotals> totals =
+      std::make_shared<transport::WebSocketTotals>();
 };
 
-/// Identity. Thread: its executor.
+/// A process with several threads has one for each. The first listens and answers plain requests,
+/// and hands WebSockets to the others. Identity. Thread: its executor.
 class Hub final : private transport::RequestHandler {
  public:
   /// All must outlive the hub.
@@ -44,7 +49,8 @@ class Hub final : private transport::RequestHandler {
 
   /// Begins to listen, and says so in the log. Errors: kMalformed (bad address), kDenied (an
   /// address that others can reach, and no tokens), kConflict (port in use).
-  Result<void> start();
+  /// `others`: the hubs of shards 1 and up, which are not started and must outlive this one.
+  Result<void> start(std::vector<Hub*> others = {});
   /// ADDRESS:PORT, with the port that was picked. REQUIRES: started.
   std::string address() const;
 
@@ -58,11 +64,13 @@ class Hub final : private transport::RequestHandler {
                                                  Handle& coming) override;
   void add_headers(const transport::Headers& request, bool complete,
                    transport::Response& response) override;
+  transport::Server* server_for(const transport::Request& request) override;
   transport::Upgrade upgrade(const transport::Request& request) override;
   std::optional<std::string> turned_away(const transport::Headers& headers) const;
   /// The 403 for a request whose Origin or Host is not allowed, which is also logged.
   std::optional<transport::Response> reject_origin(const transport::Request& request);
   transport::Response answer(const transport::Request& request) const;
+  void send_metrics(Respond respond);
   /// Accepts a connection of Yjs clients.
   transport::Upgrade accept_yjs(
       const transport::Request& request,
@@ -73,7 +81,10 @@ class Hub final : private transport::RequestHandler {
   host::Host& host_;
   transport::Network& network_;
   const HubOptions options_;
-  bool ready_ = false;
+  std::vector<Hub*> others_;
+  /// Counts the WebSockets that name no object.
+  std::size_t dealt_ = 0;
+  bool ready_ = true;
   transport::Server server_;
   log::Throttle rejections_;
   Rest rest_;

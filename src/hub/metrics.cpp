@@ -1,6 +1,8 @@
 #include "hub/metrics.hpp"
 
+#include <functional>
 #include <string_view>
+#include <type_traits>
 
 #include "encoding/json.hpp"
 
@@ -29,47 +31,64 @@ class MetricsPage {
   std::string text_;
 };
 
-void add_durations(MetricsPage& page, const room::Durations& durations) {
+using Shards = std::vector<host::HostStatistics>;
+
+template <typename Figure>
+auto sum_over(const Shards& shards, Figure figure) {
+  std::decay_t<decltype(std::invoke(figure, shards.front()))> sum = 0;
+  for (const host::HostStatistics& shard : shards) sum += std::invoke(figure, shard);
+  return sum;
+}
+
+void add_store_durations(MetricsPage& page, const Shards& shards) {
   std::uint64_t count = 0;
-  for (std::size_t i = 0; i < durations.counts().size(); ++i) {
-    count += durations.counts()[i];
+  for (std::size_t i = 0; i <= room::Durations::kBounds.size(); ++i) {
+    count += sum_over(shards, [i](const auto& shard) { return shard.counters.stored.counts()[i]; });
     const std::string bound = i < room::Durations::kBounds.size()
                                   ? encoding::write_number(room::Durations::kBounds[i])
                                   : "+Inf";
     page.add(count, "_bucket{le=\"" + bound + "\"}");
   }
-  page.add(durations.sum(), "_sum");
+  page.add(sum_over(shards, [](const auto& shard) { return shard.counters.stored.sum(); }), "_sum");
   page.add(count, "_count");
 }
 
 }  // namespace
 
-std::string metrics_text(const host::Host& host, std::size_t connections) {
-  const room::Counters& rooms = host.counters();
+std::string metrics_text(const Shards& shards, std::size_t connections) {
+  const auto total = [&](std::uint64_t room::Counters::* counter) {
+    return sum_over(shards, [counter](const auto& shard) { return shard.counters.*counter; });
+  };
   MetricsPage page;
   page.begin("connections", "gauge", "Open WebSockets.");
   page.add(connections);
   page.begin("sessions", "gauge", "Programs and documents that these connections are for.");
-  page.add(host.sessions());
+  page.add(sum_over(shards, &host::HostStatistics::sessions));
   page.begin("objects_loaded", "gauge", "Objects in memory.");
-  page.add(host.rooms().loaded());
+  page.add(sum_over(shards, &host::HostStatistics::objects_loaded));
   page.begin("updates_total", "counter", "Changes of objects that were taken.");
-  page.add(rooms.updates);
+  page.add(total(&room::Counters::updates));
   page.begin("update_bytes_total", "counter", "Bytes of these changes.");
-  page.add(rooms.update_bytes);
+  page.add(total(&room::Counters::update_bytes));
   page.begin("updates_refused_total", "counter",
              "Changes that rules or schemas forbade, in whole or in part, and whose author was "
              "told.");
-  page.add(rooms.updates_refused);
+  page.add(total(&room::Counters::updates_refused));
   page.begin("updates_left_out_total", "counter",
              "Changes that plain Yjs clients brought from before and may not make: left out "
              "without a word.");
-  page.add(rooms.updates_left_out);
+  page.add(total(&room::Counters::updates_left_out));
   page.begin("store_seconds", "histogram", "From a decision to its being stored for good.");
-  add_durations(page, rooms.stored);
+  add_store_durations(page, shards);
   page.begin("store_failures_total", "counter",
              "Decisions that could not be stored, and do not hold: the log says why.");
-  page.add(rooms.not_stored);
+  page.add(total(&room::Counters::not_stored));
+  const auto thread_label = [](std::size_t i) { return "{thread=\"" + std::to_string(i) + "\"}"; };
+  page.begin("thread_sessions", "gauge", "Sessions on each thread.");
+  for (std::size_t i = 0; i < shards.size(); ++i) page.add(shards[i].sessions, thread_label(i));
+  page.begin("thread_updates_total", "counter", "Updates that the rooms of each thread accepted.");
+  for (std::size_t i = 0; i < shards.size(); ++i)
+    page.add(shards[i].counters.updates, thread_label(i));
   return page.take();
 }
 

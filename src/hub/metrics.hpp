@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "host/host.hpp"
 
@@ -11,7 +12,7 @@ namespace syncline::hub {
 
 inline constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 
-/// `connections`: open WebSockets.
-std::string metrics_text(const host::Host& host, std::size_t connections);
+/// `shards`: one for each thread. `connections`: open WebSockets.
+std::string metrics_text(const std::vector<host::HostStatistics>& shards, std::size_t connections);
 
 }  // namespace syncline::hub

@@ -50,8 +50,8 @@ sync::Syncer& RestCall::syncer() {
 void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
                     RoomClient::OnReply next) {
   if (!room_)
-    room_.emplace(ports_.executor, ports_.host.bus(), "rest:" + std::to_string(id_), caller(),
-                  request_.url);
+    room_.emplace(ports_.executor, ports_.host.bus(), ports_.host.bus().local_address("rest", id_),
+                  caller(), request_.url);
   room_->send(std::move(message), std::move(precondition), std::move(next));
 }
 

@@ -14,16 +14,18 @@ constexpr Duration kEndTimeout = std::chrono::seconds(20);
 
 }  // namespace
 
-HubProcess::HubProcess(HubProcessOptions options) : runtime_(std::make_shared<Runtime>(false)) {
+HubProcess::HubProcess(HubProcessOptions options) : threads_(options.threads) {
+  SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && options.data),
+                 "only a store on disk serves several threads");
   try {
     if (options.catches_signals)
       options.on_signal = [this](int signal) { signalled_.push_back(signal); };
     if (options.on_signal) {
-      const Executor::Guard guard = runtime_->executor().enter();
-      signals_ = std::make_unique<adapters::SignalWatch>(runtime_->executor(), options.on_signal);
+      const Executor::Guard guard = first().executor().enter();
+      signals_ = std::make_unique<adapters::SignalWatch>(first().executor(), options.on_signal);
     }
     if (options.data) open_data(*options.data);
-    open(std::move(options));
+    open(options);
   } catch (...) {
     tear_down();
     throw;
@@ -34,15 +36,19 @@ HubProcess::~HubProcess() { stop(); }
 
 void HubProcess::open_data(const std::string& directory) {
   {
-    Executor& executor = runtime_->executor();
+    Executor& executor = first().executor();
     const Executor::Guard guard = executor.enter();
-    storage_ = adapters::SqliteStorage::open_directory(directory, executor, {.repairs = true})
-                   .take_or_throw();
+    auto storage = adapters::SqliteStorage::open_directory(directory, executor, {.repairs = true})
+                       .take_or_throw();
+    for (std::size_t i = 1; i < threads_.size(); ++i)
+      threads_[i].storage = storage->share_with(threads_[i].runtime.executor());
+    threads_.front().storage = std::move(storage);
   }
   std::optional<std::string> owner;
   try {
-    owner = wait_for<std::optional<std::string>>(
-        *runtime_, [&](auto done) { sync::read_identity(*storage_, std::move(done)); });
+    owner = wait_for<std::optional<std::string>>(first(), [&](auto done) {
+      sync::read_identity(*threads_.front().storage, std::move(done));
+    });
   } catch (const Error& error) {
     if (error.reason() != "other_use") throw;  // It is a host's: what it has to be.
   }
@@ -52,69 +58,92 @@ void HubProcess::open_data(const std::string& directory) {
                     ": choose another directory for the hub's data");
 }
 
-void HubProcess::open(HubProcessOptions options) {
-  Executor& executor = runtime_->executor();
-  const Executor::Guard guard = executor.enter();
-  if (!storage_) storage_ = std::make_unique<storage::MemoryStorage>(executor);
-  policy_ = std::move(options.policy);
-  if (options.keys)
-    verifier_ =
-        std::make_unique<adapters::TokenVerifier>(std::move(*options.keys), runtime_->executor());
-  host_ = std::make_unique<host::Host>(
-      executor, runtime_->executor(), runtime_->random(), *storage_,
-      host::HostOptions{.verifier = verifier_.get(),
-                        .policy = &policy_,
-                        .handshake = options.hub.limits.handshake,
-                        .stalled = options.hub.limits.stalled,
-                        .object_bytes = options.hub.limits.object_bytes,
-                        .workers = &workers_});
-  hub_ = std::make_unique<hub::Hub>(executor, runtime_->executor(), runtime_->random(),
-                                    runtime_->network(), *host_, std::move(options.hub));
-  hub_->start().or_throw();
-  address_ = hub_->address();
+void HubProcess::open(const HubProcessOptions& options) {
+  std::vector<Executor*> executors;
+  for (Thread& thread : threads_) executors.push_back(&thread.runtime.executor());
+  const auto group = std::make_shared<host::ShardGroup>(std::move(executors));
+  std::vector<hub::Hub*> others;
+  for (std::size_t shard = 0; shard < threads_.size(); ++shard) {
+    Thread& thread = threads_[shard];
+    adapters::AsioExecutor& executor = thread.runtime.executor();
+    const Executor::Guard guard = executor.enter();
+    if (!thread.storage) thread.storage = std::make_unique<storage::MemoryStorage>(executor);
+    thread.policy = options.policy;
+    if (options.keys)
+      thread.verifier = std::make_unique<adapters::TokenVerifier>(*options.keys, executor);
+    thread.host = std::make_unique<host::Host>(
+        executor, executor, thread.runtime.random(), *thread.storage,
+        host::HostOptions{.verifier = thread.verifier.get(),
+                          .policy = &thread.policy,
+                          .handshake = options.hub.limits.handshake,
+                          .stalled = options.hub.limits.stalled,
+                          .object_bytes = options.hub.limits.object_bytes,
+                          .workers = &workers_,
+                          .group = group,
+                          .shard = shard});
+    thread.hub = std::make_unique<hub::Hub>(executor, executor, thread.runtime.random(),
+                                            thread.runtime.network(), *thread.host, options.hub);
+    if (shard > 0) others.push_back(thread.hub.get());
+  }
+  const Executor::Guard guard = first().enter();
+  threads_.front().hub->start(std::move(others)).or_throw();
+  address_ = threads_.front().hub->address();
 }
 
 int HubProcess::wait_for_signal() {
-  runtime_->wait([this] { return !signalled_.empty(); }, Duration::max());
-  const Executor::Guard guard = runtime_->executor().enter();
+  first().wait([this] { return !signalled_.empty(); }, Duration::max());
+  const Executor::Guard guard = first().executor().enter();
   const int signal = signalled_.front();
   signalled_.pop_front();
   return signal;
 }
 
-void HubProcess::set_policy(access::Policy policy) {
-  const Executor::Guard guard = runtime_->executor().enter();
-  policy_ = std::move(policy);
-  host_->rooms().renew_rights();
+void HubProcess::set_policy(const access::Policy& policy) {
+  for (Thread& thread : threads_) {
+    const Executor::Guard guard = thread.runtime.enter();
+    thread.policy = policy;
+    thread.host->rooms().renew_rights();
+  }
 }
 
-void HubProcess::set_keys(adapters::KeySet keys) {
-  const Executor::Guard guard = runtime_->executor().enter();
-  verifier_->set_keys(std::move(keys));
-  host_->verify_again();
+void HubProcess::set_keys(const adapters::KeySet& keys) {
+  // A client that is cut off may come back on any thread, so all get the keys first.
+  for (Thread& thread : threads_) {
+    const Executor::Guard guard = thread.runtime.enter();
+    thread.verifier->set_keys(keys);
+  }
+  for (Thread& thread : threads_) {
+    const Executor::Guard guard = thread.runtime.enter();
+    thread.host->verify_again();
+  }
 }
 
 void HubProcess::stop() {
-  if (!hub_) return;
-  const auto stopped = std::make_shared<bool>(false);
-  {
-    const Executor::Guard guard = runtime_->executor().enter();
-    hub_->shutdown([stopped] { *stopped = true; });
+  if (!threads_.front().hub) return;
+  for (Thread& thread : threads_) {
+    const Executor::Guard guard = thread.runtime.enter();
+    thread.hub->shutdown([&thread] { thread.stopped = true; });
   }
-  runtime_->wait([stopped] { return *stopped; }, kEndTimeout);
+  const Duration deadline = first().executor().now() + kEndTimeout;
+  for (Thread& thread : threads_)
+    thread.runtime.wait([&thread] { return thread.stopped; }, deadline - first().executor().now());
   tear_down();
 }
 
 void HubProcess::tear_down() {
+  // The first hub refers to the others, so it goes first.
+  for (Thread& thread : threads_) {
+    const Executor::Guard guard = thread.runtime.enter();
+    thread.hub.reset();
+    thread.host.reset();
+    // The last one blocks until what was appended is stored.
+    thread.storage.reset();
+  }
   {
-    const Executor::Guard guard = runtime_->executor().enter();
-    hub_.reset();
-    host_.reset();
-    // Blocks until what was appended is stored.
-    storage_.reset();
+    const Executor::Guard guard = first().enter();
     signals_.reset();
   }
-  runtime_->stop();
+  for (Thread& thread : threads_) thread.runtime.stop();
 }
 
 }  // namespace syncline

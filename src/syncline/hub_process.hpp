@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "adapters/asio/worker_pool.hpp"
 #include "adapters/openssl/token_verifier.hpp"
@@ -18,6 +19,8 @@ struct HubProcessOptions {
   hub::HubOptions hub = {};
   /// The directory of the store; nullopt: in memory only.
   std::optional<std::string> data = std::nullopt;
+  /// Threads for rooms and sessions. REQUIRES: at least 1; exactly 1 without `data`.
+  std::size_t threads = 1;
   /// What holds for all its objects.
   access::Policy policy = {};
   /// Whoever has a token that one of these signed is let in, as whom it says; nullopt: everybody,
@@ -48,27 +51,35 @@ class HubProcess {
   /// catches signals.
   int wait_for_signal();
   /// From here on these are in force, also for those who are connected.
-  void set_policy(access::Policy policy);
+  void set_policy(const access::Policy& policy);
   /// From here on these are. Whoever has no token of theirs is cut off. REQUIRES: it began with
   /// keys.
-  void set_keys(adapters::KeySet keys);
+  void set_keys(const adapters::KeySet& keys);
   /// Stops accepting, stores what was taken, closes connections with 1012. Idempotent.
   void stop();
 
  private:
+  /// One thread and all that is confined to it.
+  struct Thread {
+    Runtime runtime{false};
+    access::Policy policy;
+    std::unique_ptr<adapters::TokenVerifier> verifier;
+    std::unique_ptr<storage::Storage> storage;
+    std::unique_ptr<host::Host> host;
+    std::unique_ptr<hub::Hub> hub;
+    bool stopped = false;
+  };
+
+  /// The thread that listens and receives signals.
+  Runtime& first() { return threads_.front().runtime; }
   void open_data(const std::string& directory);
-  void open(HubProcessOptions options);
+  void open(const HubProcessOptions& options);
   void tear_down();
 
-  std::shared_ptr<Runtime> runtime_;
+  std::deque<Thread> threads_;
   adapters::WorkerPool workers_;
-  access::Policy policy_;
-  std::unique_ptr<adapters::TokenVerifier> verifier_;
   std::deque<int> signalled_;
   std::unique_ptr<adapters::SignalWatch> signals_;
-  std::unique_ptr<storage::Storage> storage_;
-  std::unique_ptr<host::Host> host_;
-  std::unique_ptr<hub::Hub> hub_;
   std::string address_;
 };
 

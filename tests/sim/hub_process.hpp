@@ -1,10 +1,13 @@
 // The hub's process, as every simulation runs it.
 #pragma once
 
+#include <deque>
 #include <memory>
+#include <vector>
 
 #include "host/host.hpp"
 #include "simulation/disk.hpp"
+#include "simulation/mailbox.hpp"
 #include "simulation/network.hpp"
 #include "simulation/world.hpp"
 
@@ -12,16 +15,38 @@ namespace syncline::sim {
 
 inline constexpr const char* kHub = "hub:4455";
 
+/// Has one to three shards, and puts each connection on any of them. The numbers are drawn at each
+/// start, so objects change their shard.
 struct HubProcess {
   HubProcess(simulation::Node& node, simulation::Disk& disk, simulation::Network& network)
-      : storage(disk.open()), host(node, node, node.random(), *storage) {
-    listening = network.listen(node, kHub, [this](simulation::Arrival arrival) -> Result<void> {
-      host.accept(std::move(arrival.connection));
-      return {};
-    });
+      : storage(disk.open()) {
+    std::vector<Executor*> executors(1 + node.random().below(3));
+    for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);
+    const auto group = std::make_shared<host::ShardGroup>(executors);
+    for (std::size_t shard = 0; shard < group->size(); ++shard)
+      hosts.emplace_back(node, node, node.random(), *storage,
+                         host::HostOptions{.group = group, .shard = shard});
+    listening =
+        network.listen(node, kHub, [this, &node](simulation::Arrival arrival) -> Result<void> {
+          hosts[node.random().below(hosts.size())].accept(std::move(arrival.connection));
+          return {};
+        });
   }
+
+  std::size_t sessions() const {
+    std::size_t count = 0;
+    for (const host::Host& host : hosts) count += host.sessions();
+    return count;
+  }
+  std::size_t objects_loaded() const {
+    std::size_t count = 0;
+    for (const host::Host& host : hosts) count += host.rooms().loaded();
+    return count;
+  }
+
   std::unique_ptr<storage::Storage> storage;
-  host::Host host;
+  std::deque<simulation::Mailbox> mailboxes;
+  std::deque<host::Host> hosts;
   Handle listening;
 };
 

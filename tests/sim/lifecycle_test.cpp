@@ -147,17 +147,17 @@ TEST_F(LifecycleTest, ARoomThatWasLoadedOnlyToSayNoIsUnloaded) {
   start_hub();
   owner(kAlice, "private").node->crash();
   hub_.crash();
-  const host::Host* host = nullptr;
+  const HubProcess* hub = nullptr;
   hub_.start([&](Node& node) {
     const auto process = std::make_shared<HubProcess>(node, hub_disk_, network_);
-    host = &process->host;
+    hub = process.get();
     return process;
   });
   machine(kBob)->syncer->read(kBoard, {}, [](const auto& read) { EXPECT_FALSE(read.ok()); });
   wait();
-  EXPECT_EQ(host->rooms().loaded(), 1U);
+  EXPECT_EQ(hub->objects_loaded(), 1U);
   world_.run_for(room::kIdleBeforeUnload);
-  EXPECT_EQ(host->rooms().loaded(), 0U);
+  EXPECT_EQ(hub->objects_loaded(), 0U);
 }
 
 }  // namespace

@@ -412,8 +412,8 @@ void Scenario::check_rest() {
   world_.run_for(seconds(130));
   for (const auto& participant : participants_) participant.lock()->drop_parked();
   world_.run_for(seconds(1));
-  EXPECT_EQ(hub_process_.lock()->host.sessions(), participants_.size());
-  EXPECT_EQ(hub_process_.lock()->host.rooms().loaded(), 0U);
+  EXPECT_EQ(hub_process_.lock()->sessions(), participants_.size());
+  EXPECT_EQ(hub_process_.lock()->objects_loaded(), 0U);
   // Healing frees connections that have ended, which would count as the hub's.
   network_.part({&hub_}, Partition::kStall);
   network_.heal();

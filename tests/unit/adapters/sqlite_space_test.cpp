@@ -86,6 +86,38 @@ TEST_F(SqliteSpaceTest, TheWriteAheadLogShrinksAfterALargeWrite) {
   EXPECT_TRUE(eventually([&] { return log_bytes() == 0; })) << log_bytes();
 }
 
+TEST_F(SqliteSpaceTest, StoragesThatShareAFileEachGetTheirOwnOutcomes) {
+  test::FaultyVfs vfs;
+  auto first = must_open({.vfs = vfs.name()});
+  const auto second = first->share_with(executor_);
+  std::vector<int> stored(2);
+  int outcomes = 0;
+  const auto append_to_both = [&](std::uint64_t seq) {
+    for (const std::size_t i : {0U, 1U}) {
+      (i == 0 ? first : second)
+          ->append({record_of("comm://a/" + std::to_string(i), seq, RecordKind::kUpdate, 10)},
+                   [&, i](const Result<storage::Ticket>& result) {
+                     ++outcomes;
+                     stored[i] += result.ok() ? 1 : 0;
+                   });
+    }
+  };
+  vfs.full = true;
+  for (std::uint64_t seq = 1; seq <= 20; ++seq) append_to_both(seq);
+  ASSERT_TRUE(executor_.run_until([&] { return outcomes == 40; }));
+  EXPECT_EQ(stored, (std::vector{0, 0}));
+  // Waits until the writer has skipped the failed appends.
+  ASSERT_TRUE(load(*second, "comm://a/0").ok());
+
+  vfs.full = false;
+  for (std::uint64_t seq = 21; seq <= 40; ++seq) append_to_both(seq);
+  EXPECT_EQ(load(*second, "comm://a/0").value().value().tail.size(), 20U);
+  EXPECT_EQ(stored, (std::vector{20, 20}));
+
+  first.reset();
+  EXPECT_TRUE(append(*second, {small_}).ok());
+}
+
 TEST_F(SqliteSpaceTest, AFullDiskIsReportedUntilThereIsSpaceAgain) {
   test::FaultyVfs vfs;
   const auto store = must_open({.vfs = vfs.name()});

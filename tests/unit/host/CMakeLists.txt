@@ -5,6 +5,7 @@ syncline_test(unit_host LABEL unit
     hocuspocus_test.cpp
     host_test.cpp
     session_test.cpp
+    shard_test.cpp
     whole_transactions_test.cpp
     y_protocol_test.cpp
     y_session_test.cpp
