@@ -1,18 +1,40 @@
 // Loading, creating and forgetting objects.
 #include "room/table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
-#include "room/creation.hpp"
 #include "room/directory.hpp"
 #include "room/gate.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::room {
+namespace {
+
+/// Gives a worker a client id, since the real source belongs to the executor.
+class DrawnRandom final : public Random {
+ public:
+  explicit DrawnRandom(Random& source) : number_(source.next()) {}
+  std::uint64_t next() override { return number_++; }
+
+ private:
+  std::uint64_t number_;
+};
+
+/// Thread: any.
+Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes) {
+  SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
+                                               message.identity, message.token.get()));
+  if (creation.initial)
+    SYNCLINE_TRY(check_initial_size(*creation.initial, message.to, object_bytes));
+  return creation;
+}
+
+}  // namespace
 
 RoomTable::RoomTable(Ports ports)
     : ports_(std::move(ports)), families_(ports_, [this](const std::string& url) {
@@ -119,7 +141,8 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   Loading& loading = loading_.at(url);
   if (!stored->has_value()) {
     if (!loading.named.empty()) return store_subdocument(url, *loading.named.front());
-    return answer_missing(url, std::move(loading_.extract(url).mapped().waiting), 0, nullptr);
+    if (validate_large_create(url, *stored)) return;
+    return answer_missing(url, std::move(loading_.extract(url).mapped()), 0, nullptr);
   }
   const Result<Head> head = Head::decode((*stored)->head);
   // It was only named, and is somebody's already.
@@ -128,10 +151,45 @@ void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Sto
   if (head.ok() && head->url != url)
     return load_damaged(url,
                         Error(Code::kMalformed, "the stored metadata is that of " + head->url));
-  if (head.ok() && head->deleted_ms)
-    return answer_missing(url, std::move(loading_.extract(url).mapped().waiting),
-                          last_seq(**stored), &*head);
-  Result<ObjectState> state = load_state(**stored, ports_.random);
+  if (!head.ok() || !head->deleted_ms) return decode(url, std::move(**stored));
+  if (validate_large_create(url, *stored)) return;
+  answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
+}
+
+bool RoomTable::validate_large_create(const std::string& url,
+                                      std::optional<storage::Stored>& stored) {
+  Loading& loading = loading_.at(url);
+  const auto large = std::ranges::find_if(loading.waiting, [this](const bus::Message& message) {
+    const auto* const request = std::get_if<bus::Create>(&message.body);
+    return request != nullptr && request->state.size() >= ports_.offload_bytes;
+  });
+  if (loading.creation || large == loading.waiting.end()) return false;
+  loading.validated = &*large;
+  loading.job = run_job(
+      ports_.workers, ports_.executor,
+      [&loading, limit = ports_.object_bytes] {
+        loading.creation.emplace(validate_create(*loading.validated, limit));
+      },
+      [this, url, tombstone = std::move(stored)] { loaded(url, tombstone); });
+  return true;
+}
+
+void RoomTable::decode(const std::string& url, storage::Stored stored) {
+  std::size_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  if (bytes < ports_.offload_bytes) return decoded(url, load_state(stored, ports_.random));
+  const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
+  loading_.at(url).job = run_job(
+      ports_.workers, ports_.executor,
+      [state, stored = std::move(stored), random = DrawnRandom(ports_.random)]() mutable {
+        state->emplace(load_state(stored, random));
+      },
+      [this, url, state] { decoded(url, std::move(**state)); });
+}
+
+void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
+  if (closing_)
+    refuse_waiting(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
   if (!state.ok() && state.error().code() == Code::kUnavailable)
     return fail_load(url, state.error());
   if (!state.ok()) return load_damaged(url, state.error());
@@ -164,9 +222,14 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
 }
 
 /// There is no such object (any more): it can be created, or, by plain Yjs clients, opened.
-void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uint64_t base_seq,
+void RoomTable::answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
                                const Head* tombstone) {
   const bool gone = tombstone != nullptr;
+  Waiting& waiting = loading.waiting;
+  const auto validate = [&](const bus::Message& message) {
+    return &message == loading.validated ? std::move(*loading.creation)
+                                         : validate_create(message, ports_.object_bytes);
+  };
   while (!waiting.empty()) {
     const bus::Message& message = waiting.front();
     const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
@@ -175,7 +238,7 @@ void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uin
       // mean to revive it.
       const bool repeated = gone && tombstone->buries(request->nonce);
       if (repeated) refuse(message, Error(Code::kGone, url + " was deleted"));
-      const bool created = !repeated && create(message, *request, base_seq, tombstone);
+      const bool created = !repeated && create(message, validate(message), base_seq, tombstone);
       waiting.pop_front();
       if (created) break;
     } else if (subscribe != nullptr && subscribe->create_open && !gone) {
@@ -193,14 +256,8 @@ void RoomTable::answer_missing(const std::string& url, Waiting waiting, std::uin
   for (bus::Message& message : waiting) ports_.bus.send(std::move(message));
 }
 
-bool RoomTable::create(const bus::Message& message, const bus::Create& request,
+bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
                        std::uint64_t base_seq, const Head* tombstone) {
-  Result<Creation> creation = judge_creation(request, message.identity, message.token.get());
-  if (creation.ok() && creation->initial)
-    if (const Result<void> fits =
-            check_initial_size(*creation->initial, message.to, ports_.object_bytes);
-        !fits.ok())
-      creation = fits.error();
   if (!creation.ok()) {
     refuse(message, creation.error());
     return false;

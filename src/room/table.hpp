@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "room/creation.hpp"
 #include "room/families.hpp"
 #include "room/internal.hpp"
 #include "room/room.hpp"
@@ -60,6 +61,11 @@ class RoomTable final : private RoomEvents {
     std::vector<std::shared_ptr<const Naming>> named;
     /// Of close(), which waits for subdocuments that were named before.
     std::shared_ptr<void> barrier;
+    /// A large create request among `waiting`, and the result of validating it on a worker.
+    const bus::Message* validated = nullptr;
+    std::optional<Result<Creation>> creation;
+    /// The work in progress on a worker. Declared last, because it uses the fields above.
+    Handle job;
   };
 
   // RoomEvents
@@ -77,8 +83,14 @@ class RoomTable final : private RoomEvents {
   void resolve(bus::Message message);
   void start_load(const std::string& url);
   void loaded(const std::string& url, Result<std::optional<storage::Stored>> stored);
+  /// Starts a worker on the first large create request that waits, if there is one that is not
+  /// validated. `stored` is then passed to loaded() again.
+  bool validate_large_create(const std::string& url, std::optional<storage::Stored>& stored);
+  /// Decodes the object, on a worker if it is large.
+  void decode(const std::string& url, storage::Stored stored);
+  void decoded(const std::string& url, Result<ObjectState> state);
   /// `tombstone`: the head of an object that was deleted; null where there never was one.
-  void answer_missing(const std::string& url, Waiting waiting, std::uint64_t base_seq,
+  void answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
                       const Head* tombstone);
   void give_up_load(const std::string& url, const Error& error);
   /// What the storage said, or what is wrong with the state, is for the log.
@@ -86,7 +98,7 @@ class RoomTable final : private RoomEvents {
   void refuse_waiting(const std::string& url, const Error& error);
   /// Takes the object into memory, and answers those who waited for it.
   void finish_load(const std::string& url, ObjectState state);
-  bool create(const bus::Message& message, const bus::Create& request, std::uint64_t base_seq,
+  bool create(const bus::Message& message, Result<Creation> creation, std::uint64_t base_seq,
               const Head* tombstone);
   Head new_head(Head head, const std::string& url, std::uint64_t base_seq);
   std::shared_ptr<Room> attach(ObjectState state);

@@ -35,8 +35,9 @@ void RoomTable::store_subdocument(const std::string& url, const Naming& named) {
     return message.identity == named.by.identity &&
            std::holds_alternative<bus::Create>(message.body);
   });
-  Waiting creates(std::make_move_iterator(waiting.begin()),
-                  std::make_move_iterator(others.begin()));
+  Loading creates;
+  creates.waiting.assign(std::make_move_iterator(waiting.begin()),
+                         std::make_move_iterator(others.begin()));
   waiting.erase(waiting.begin(), others.begin());
   answer_missing(url, std::move(creates), 0, nullptr);
   if (rooms_.contains(url)) {
