@@ -131,10 +131,10 @@ test("all protocols write at once, and a restart with other threads loses nothin
     const owned = await syncers[i % 3].create(url, {}, { access: "open" });
     const peers = [owned, await syncers[(i + 1) % 3].subscribe(url)];
     peers.push(yWebsocket(t, hub.url, `load-${i}`), hocuspocus(t, hub.url, `load-${i}`));
-    rooms.push({ url, owned, peers });
+    rooms.push({ url, owner: syncers[i % 3], owned, peers });
   }
 
-  const write = async ({ url, owned, peers }, round) => {
+  const write = async ({ url, owner, owned, peers }, round) => {
     peers.forEach(({ doc, awareness }, peer) => {
       doc.getMap("data").set(`peer-${peer}`, round);
       awareness.setLocalState({ round });
@@ -143,8 +143,8 @@ test("all protocols write at once, and a restart with other threads loses nothin
     if (round % 10 === 5) peers[2].doc.getMap("blobs").set("blob", new Uint8Array(1 << 20));
     const path = `/api/v1/objects/${encodeURIComponent(url)}/data/rest?identity=hyperty://example.org/rest`;
     assert.equal((await http(hub, path, { method: "PUT", body: String(round) })).status, 204);
-    await syncers[round % 3].sendEvent(url, "round", round);
     await owned.flush();
+    await owner.sendEvent(url, "round", round);
   };
   const expected = (round) => ({ "peer-0": round, "peer-1": round, "peer-2": round, "peer-3": round, rest: round });
   const converged = (round) => {

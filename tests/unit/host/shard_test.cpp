@@ -8,6 +8,7 @@
 #include "host/loopback_connector.hpp"
 #include "unit/room/support.hpp"
 #include "unit/sync/raw_client.hpp"
+#include "unit/sync/y_client.hpp"
 
 namespace syncline::host {
 namespace {
@@ -87,11 +88,6 @@ class ShardTest : public ::testing::Test {
     reader.send(url, bus::Subscribe{.request = 2, .url = url, .create_open = true});
     run();
     return reader.has<bus::Subscribed>();
-  }
-  /// Creates an object on shard 1 for a connection of shard 0, and returns its channel.
-  bus::Channel create_remote(test::RawClient& owner, const std::string& url) {
-    owner.say(bus::Create{.request = 2, .url = url});
-    return owner.take<bus::Created>().value().channel;
   }
 
   test::TestExecutor executor_;
@@ -181,32 +177,28 @@ TEST_F(ShardTest, ShutdownStoresTheWritesAndSubdocumentsOfEveryShard) {
 }
 
 TEST_F(ShardTest, AWriterIsPausedWhileAnotherThreadOrItsDiskFallsBehind) {
-  test::RawClient alice(executor_, connectors_[0], kAlice);
-  const bus::Channel channel = create_remote(alice, url_of(name_on(1)));
+  sync::YClient writer(executor_, hosts_[0], {.url = url_of(name_on(1)), .create = true});
+  writer.sync();
   Client& author = client(0, kAlice);
-  std::uint64_t sequence = 0;
-  const auto flood_is_read = [&] {
-    for (int i = 0; i < 20; ++i) {
-      const Value::Binary content(room::kBacklogBytes / 8);
-      alice.say(bus::Update{.channel = channel,
-                            .sequence = ++sequence,
-                            .update = share(author.edit("blob", content))});
-    }
-    alice.say(bus::Ping{});
-    return alice.take<bus::Pong>().has_value();
+  std::uint64_t updates = 0;
+  const auto flood = [&] {
+    for (int i = 0; i < 20 && !writer.link->paused; ++i, ++updates)
+      writer.update(author.edit("blob", Value::Binary(room::kBacklogBytes / 8)));
   };
   mail_[1].stall();
-  EXPECT_FALSE(flood_is_read());
+  flood();
+  EXPECT_TRUE(writer.link->paused);
   mail_[1].resume();
   run();
-  EXPECT_TRUE(alice.take<bus::Pong>());
+  EXPECT_FALSE(writer.link->paused);
 
   storage_.hold();
-  EXPECT_FALSE(flood_is_read());
+  flood();
+  EXPECT_TRUE(writer.link->paused);
   storage_.release();
   run();
-  EXPECT_TRUE(alice.take<bus::Pong>());
-  EXPECT_EQ(hosts_[1].counters().updates, sequence);
+  EXPECT_FALSE(writer.link->paused);
+  EXPECT_EQ(hosts_[1].counters().updates, updates);
 }
 
 TEST_F(ShardTest, AReturningClientWaitsUntilItsOldSessionOnAnotherShardHasEnded) {
@@ -214,7 +206,7 @@ TEST_F(ShardTest, AReturningClientWaitsUntilItsOldSessionOnAnotherShardHasEnded)
   before.say(bus::Hello{.request = 1, .identity = kAlice});
   const std::string session = before.take<bus::Welcome>().value().session;
   const std::string url = url_of(name_on(1));
-  create_remote(before, url);
+  before.say(bus::Create{.request = 2, .url = url});
 
   mail_[2].stall();
   test::RawClient after(executor_, connectors_[0]);
