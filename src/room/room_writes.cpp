@@ -6,6 +6,7 @@
 #include "crdt/memory_estimate.hpp"
 #include "crdt/update_stream.hpp"
 #include "room/deletions.hpp"
+#include "room/drawn_random.hpp"
 #include "room/edits.hpp"
 #include "room/precondition.hpp"
 #include "room/room.hpp"
@@ -43,17 +44,6 @@ crdt::IdSet collected(const crdt::Update& update, const crdt::StateVector& befor
   return units;
 }
 
-/// Supplies the one number that ObjectState::take_back() needs. It is drawn in advance, because a
-/// worker must not use the executor's Random.
-class DrawnRandom final : public Random {
- public:
-  DrawnRandom(const ObjectState& state, Random& source) : value_(state.guard ? source.next() : 0) {}
-  std::uint64_t next() override { return value_; }
-
- private:
-  std::uint64_t value_;
-};
-
 }  // namespace
 
 void Room::update(const bus::Message& message, const bus::Update& update) {
@@ -72,7 +62,8 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
   }
   with_document(
       large, message,
-      [this, member, bytes, relayed = update.relayed, random = DrawnRandom(state_, ports_.random)](
+      [this, member, bytes, relayed = update.relayed,
+       random = DrawnRandom(state_.guard ? ports_.random.next() : 0)](
           const bus::Message&) mutable -> Result<Integration> {
         // A rejection also lists content that was rejected before, which an outline cannot tell.
         if (bytes.size() >= kOutlineBytes && state_.head.refused.empty()) {
@@ -303,7 +294,8 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
   with_document(
       bytes >= ports_.offload_bytes || is_large(), message,
       [this, reads, verdict = write_verdict(message.identity, message.token.get()),
-       random = DrawnRandom(state_, ports_.random)](const bus::Message& asked) mutable {
+       random = DrawnRandom(state_.guard ? ports_.random.next() : 0)](
+          const bus::Message& asked) mutable {
         return integrate_edit(asked, verdict, reads, random);
       },
       [this, reads, id = request.request](const bus::Message& asked, EditResult result) {

@@ -8,22 +8,13 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/directory.hpp"
+#include "room/drawn_random.hpp"
 #include "room/gate.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::room {
 namespace {
-
-/// Gives a worker a client id, since the real source belongs to the executor.
-class DrawnRandom final : public Random {
- public:
-  explicit DrawnRandom(Random& source) : number_(source.next()) {}
-  std::uint64_t next() override { return number_++; }
-
- private:
-  std::uint64_t number_;
-};
 
 /// Thread: any.
 Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes) {
@@ -181,7 +172,7 @@ void RoomTable::decode(const std::string& url, storage::Stored stored) {
   const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
   loading_.at(url).job = run_job(
       ports_.workers, ports_.executor,
-      [state, stored = std::move(stored), random = DrawnRandom(ports_.random)]() mutable {
+      [state, stored = std::move(stored), random = DrawnRandom(ports_.random.next())]() mutable {
         state->emplace(load_state(stored, random));
       },
       [this, url, state] { decoded(url, std::move(**state)); });
