@@ -52,6 +52,7 @@ syncline_e2e(ledger TIMEOUT 300)
 syncline_e2e(workers TIMEOUT 300)
 syncline_e2e(offline)
 syncline_e2e(rest)
+syncline_e2e(threads TIMEOUT 300)
 syncline_e2e(tokens)
 # Starts a browser: more than one at a time would starve the others.
 syncline_e2e(page TIMEOUT 240)
