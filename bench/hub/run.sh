@@ -10,7 +10,7 @@ fi
 stamp=bench/hub/node_modules/.installed
 if ! cmp -s bench/hub/package-lock.json "$stamp"; then
   printf 'bench: installing the other servers; compiling better-sqlite3 takes a few minutes\n' >&2
-  npm ci --prefix bench/hub --ignore-scripts --omit=optional --loglevel=error >&2
+  npm ci --prefix bench/hub --ignore-scripts --loglevel=error >&2
   # With the headers of the installed Node, so that nothing but npm packages is downloaded.
   npm_config_nodedir=$(node -p 'path.resolve(process.execPath, "../..")') npm_config_build_from_source=true \
     npm rebuild --prefix bench/hub --loglevel=error better-sqlite3 >&2

@@ -17,19 +17,18 @@ export class Client {
   readonly #name: string | null;
   readonly #socket: WebSocketClient;
 
-  /** Connects as a provider with an empty document does. */
-  constructor(server: Server, room: string) {
+  /** Connects as a provider with an empty document does. `onClosed` is called when the connection ends. */
+  constructor(server: Server, room: string, onClosed: () => void) {
     this.#name = server.kind.protocol === "hocuspocus" ? room : null;
     let onState: (state: Buffer) => void;
-    let onClosed: (error: Error) => void;
-    this.synced = new Promise((resolve, reject) => ([onState, onClosed] = [resolve, reject]));
+    this.synced = new Promise((resolve) => (onState = resolve));
     this.#socket = new WebSocketClient(server.port, server.kind.path(room), {
       open: () => {
         if (this.#name !== null) this.#send([AUTH, 0], new Uint8Array());
         this.#send([SYNC, STEP_1], EMPTY_STATE_VECTOR);
       },
       message: (message) => this.#receive(message, onState),
-      closed: () => onClosed(new Error(`${server.kind.name} closed the connection to ${room}`)),
+      closed: onClosed,
     });
   }
 

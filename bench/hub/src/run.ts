@@ -51,17 +51,20 @@ async function runOnce(job: Job, kind: ServerKind): Promise<(number | null)[]> {
   const folder = mkdtempSync(`${OUTPUT}/data-`);
   const clients: Client[] = [];
   let server: Server | undefined;
-  let timer: NodeJS.Timeout | undefined;
+  let abort: (error: Error) => void;
+  const aborted = new Promise<never>((_, reject) => (abort = reject));
+  const timer = setTimeout(() => abort(new Error(`${kind.name} did not finish in time`)), RUN_TIMEOUT_MS);
+  const connect = (room: string) => {
+    const to = server as Server;
+    const client = new Client(to, room, () => {
+      if (!to.stopped) abort(new Error(`${kind.name} closed a connection to ${room}`));
+    });
+    clients.push(client);
+    return client;
+  };
   try {
-    return await Promise.race([
-      job.run({
-        start: async () => (server = await Server.start(kind, folder)),
-        connect: (room) => clients[clients.push(new Client(server as Server, room)) - 1],
-      }),
-      new Promise<never>((_, reject) => {
-        timer = setTimeout(() => reject(new Error(`${kind.name} did not finish in time`)), RUN_TIMEOUT_MS);
-      }),
-    ]);
+    const start = async () => (server = await Server.start(kind, folder));
+    return await Promise.race([job.run({ start, connect }), aborted]);
   } finally {
     clearTimeout(timer);
     await server?.stop("SIGKILL");

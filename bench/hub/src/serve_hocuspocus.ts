@@ -1,4 +1,4 @@
-// Runs Hocuspocus with its SQLite extension and default settings. The argument is the data folder.
+// Runs Hocuspocus with its SQLite extension. The argument is the data folder.
 import { SQLite } from "@hocuspocus/extension-sqlite";
 import { Server } from "@hocuspocus/server";
 
@@ -6,6 +6,8 @@ const server = new Server({
   address: "127.0.0.1",
   port: 0,
   quiet: true,
+  // The subscribers send nothing, and a run on a busy machine can outlast the default of a minute.
+  timeout: 600_000,
   extensions: [new SQLite({ database: `${process.argv[2]}/hocuspocus.sqlite` })],
 });
 await server.listen();

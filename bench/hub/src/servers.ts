@@ -47,6 +47,8 @@ const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
 export class Server {
+  stopped = false;
+
   private constructor(
     readonly kind: ServerKind,
     readonly port: number,
@@ -95,6 +97,7 @@ export class Server {
   }
 
   async stop(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    this.stopped = true;
     if (!running.has(this.child)) return;
     this.child.kill(signal);
     await once(this.child, "exit");

@@ -37,7 +37,6 @@ class RoomJobs : public RoomTest {
  protected:
   RoomJobs() {
     workers_ = &manual_;
-    offload_bytes_ = kOffloadBytes;
     restart();
     create("open");
     subscribe(bob_);

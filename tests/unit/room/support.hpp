@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <deque>
 #include <functional>
 #include <map>
@@ -262,8 +261,7 @@ class RoomTest : public ::testing::Test {
             .bus = bus_,
             .counters = counters_,
             .object_bytes = object_bytes_,
-            .workers = workers_,
-            .offload_bytes = offload_bytes_};
+            .workers = workers_};
   }
   void run() { executor_.run(); }
   void advance(Duration duration) { executor_.advance(duration); }
@@ -316,8 +314,6 @@ class RoomTest : public ::testing::Test {
   Counters counters_;
   std::size_t object_bytes_ = kObjectBytesMost;
   Workers* workers_ = nullptr;
-  /// The test room.offloaded sets the variable, to run all tests with every job deferred.
-  std::size_t offload_bytes_ = std::getenv("SYNCLINE_OFFLOAD_ALL") ? 0 : kOffloadBytes;
   std::unique_ptr<RoomTable> table_ = std::make_unique<RoomTable>(ports());
   std::optional<Directory> directory_{ports()};
   Session alice_{bus_, "session:1", kAlice, 1};

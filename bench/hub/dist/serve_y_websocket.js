@@ -1,6 +1,0 @@
-import { setupWSConnection } from "@y/websocket-server/utils";
-import { WebSocketServer } from "ws";
-const server = new WebSocketServer({ host: "127.0.0.1", port: 0 }, () => {
-    console.error(`listening on 127.0.0.1:${server.address().port}`);
-});
-server.on("connection", (socket, request) => setupWSConnection(socket, request));
