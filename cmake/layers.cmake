@@ -7,8 +7,8 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt object bus access storage room transport host sync hub
-  adapters_asio adapters_openssl adapters_sqlite simulation syncline)
+  base encoding schema crdt object bus access storage room transport ssb host sync hub
+  adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 
 set(SYNCLINE_USES_base "")
 set(SYNCLINE_USES_encoding base)
@@ -20,14 +20,16 @@ set(SYNCLINE_USES_access crdt bus)
 set(SYNCLINE_USES_storage base)
 set(SYNCLINE_USES_room object access storage bus)
 set(SYNCLINE_USES_transport base)
+set(SYNCLINE_USES_ssb encoding storage transport)
 set(SYNCLINE_USES_host room transport)
 set(SYNCLINE_USES_sync object access bus storage transport)
 set(SYNCLINE_USES_hub host sync)
 set(SYNCLINE_USES_adapters_asio transport)
 set(SYNCLINE_USES_adapters_openssl access transport)
+set(SYNCLINE_USES_adapters_sodium ssb)
 set(SYNCLINE_USES_adapters_sqlite storage)
 set(SYNCLINE_USES_simulation transport storage)
-set(SYNCLINE_USES_syncline hub adapters_asio adapters_openssl adapters_sqlite)
+set(SYNCLINE_USES_syncline hub adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   string(REPLACE "adapters_" "adapters/" folder ${layer})

@@ -10,12 +10,12 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev libcli11-dev zlib1g-dev
-                liblz4-dev libzstd-dev)
+                liblz4-dev libzstd-dev libsodium-dev)
 package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
                clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
-               nginx)
+               nginx iproute2)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
@@ -59,6 +59,15 @@ fi
 
 node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"
+
+# The stock Scuttlebutt peers have a lock file of their own.
+ssb_stamp=tests/ssb/node_modules/.installed
+if { [ "$1" = test ] || [ "$1" = bench ]; } && ! cmp -s tests/ssb/package-lock.json "$ssb_stamp"; then
+  printf 'setup: installing stock Scuttlebutt peers\n'
+  npm ci --prefix tests/ssb --ignore-scripts --loglevel=error >&2 ||
+    fail "npm ci failed in tests/ssb (is the npm registry reachable?)"
+  cp tests/ssb/package-lock.json "$ssb_stamp"
+fi
 
 # npm packages, by the lock file; again only when it changed. The demo needs no test tools.
 workspaces=(--workspace clients/js --workspace web --workspace examples/browser_editor --workspace examples/todo)

@@ -1,1 +1,1 @@
-syncline_layer(simulation SOURCES channel.cpp disk.cpp network.cpp world.cpp)
+syncline_layer(simulation SOURCES channel.cpp disk.cpp network.cpp stream_network.cpp world.cpp)

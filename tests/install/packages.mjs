@@ -22,8 +22,8 @@ const installed = join(root, "usr/bin/syncline");
 copySources("examples", work);
 
 test("the packages declare their dependencies, and their files belong to root", () => {
-  assert.match(field(debs.command, "Depends"), /libsqlite3-0.*libssl3/);
-  assert.match(field(debs.library, "Depends"), /libsqlite3-dev/);
+  assert.match(field(debs.command, "Depends"), /libsodium23.*libsqlite3-0.*libssl3/);
+  assert.match(field(debs.library, "Depends"), /libsqlite3-dev.*libsodium-dev/);
   for (const deb of Object.values(debs)) {
     assert.ok(output(installed, ["--version"]).includes(field(deb, "Version")));
     for (const line of output("dpkg-deb", ["--contents", deb]).trimEnd().split("\n")) {

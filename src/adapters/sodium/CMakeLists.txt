@@ -1,0 +1,1 @@
+syncline_layer(adapters_sodium SOURCES sodium_crypto.cpp LINK sodium)

@@ -1,0 +1,11 @@
+syncline_test(unit_ssb LABEL unit
+  SOURCES
+    codec_test.cpp
+    crypto_test.cpp
+    handshake_test.cpp
+    keys_test.cpp
+    node_test.cpp
+    ebt_test.cpp
+  LINK syncline::adapters_sodium syncline::simulation)
+# The published test vectors are npm packages.
+target_compile_definitions(unit_ssb PRIVATE SYNCLINE_SSB_MODULES="${PROJECT_SOURCE_DIR}/tests/ssb/node_modules")
