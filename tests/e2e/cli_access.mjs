@@ -52,7 +52,7 @@ test("accept fails where nothing is to be accepted", async () => {
   await ok(["create", url, ...as("alice")]);
   await ok(["transfer", url, "hyperty://example.org/bob", ...as("alice")]);
   await ok(["transfer", url, "--take-back", ...as("alice")]);
-  await fails(["accept", url, ...as("bob")], /not offered/);
+  await fails(["accept", url, ...as("bob")], /not currently offered/);
   await ok(["invite", url, "hyperty://example.org/bob", ...as("alice")]);
   await ok(["accept", url, ...as("bob")]);
 });

@@ -59,7 +59,7 @@ class YjsClient final : private transport::ConnectionEvents {
     const auto found = map_.get("n");
     return found ? crdt::to_json(*found).as<std::size_t>() : 0;
   }
-  /// Updates that others made.
+  /// The last number that another client wrote. Frames do not tell, since a hub may merge updates.
   std::size_t heard() const { return heard_; }
 
   /// Runs the loop until then. Throws what the connection ended with.
@@ -100,7 +100,7 @@ class YjsClient final : private transport::ConnectionEvents {
     }
     (void)doc_.apply_update_v1(sync->payload).value();
     if (sync->step == y::Sync::kStep2) synced_ = true;
-    if (sync->step == y::Sync::kUpdate) ++heard_;
+    if (sync->step == y::Sync::kUpdate) heard_ = number();
   }
   void on_drained() override {}
   void on_closed(const transport::Close& close) override {
@@ -183,7 +183,7 @@ Load updates(const LoadOptions& options) {
   };
   const auto began = Clock::now();
   for (std::size_t sent = 0; sent < options.operations;) {
-    writers[sent % kRooms]->change(sent + 1);
+    writers[sent % kRooms]->change(sent / kRooms + 1);
     ++sent;
     writers.front()->wait([&] { return sent - heard() < options.in_flight; });
   }

@@ -50,7 +50,7 @@ TEST_F(HostTest, TheThreeFlowsOfTheSeed) {
   ASSERT_EQ(heard.size(), 1u);
   EXPECT_EQ(heard[0].by, kAlice);
   EXPECT_EQ(sequence_,
-            (std::vector<std::string>{"alice -> update", "alice <- ack", "bob <- updated"}));
+            (std::vector<std::string>{"alice -> update", "bob <- updated", "alice <- ack"}));
 
   const Handle alice_watches = mine.observe([&](const Changes& changes) { heard = changes; });
   theirs["steps"].push_back("buy timber");
