@@ -116,7 +116,10 @@ Result<void> Foresight::judge(const crdt::TreeTouch& touch, ID since, const Auth
   if (touch.key)
     place.steps.push_back({.key = *touch.key, .item = value_of(*touch.type, *touch.key)});
   const auto is_new = [&](const Step& step) {
-    return step.item && step.item->client == since.client && step.item->clock >= since.clock;
+    if (!step.item) return false;
+    return step.item->client == since.client
+               ? step.item->clock >= since.clock
+               : crdt::is_new_hot_write(touch.type->doc(), *step.item);
   };
   if (std::ranges::any_of(place.steps, is_new)) return {};
   if (touch.type->kind() != crdt::TypeKind::kArray) return judge(touch, place, known, url);

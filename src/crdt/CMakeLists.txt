@@ -50,6 +50,11 @@ syncline_layer(crdt SOURCES
   memory_estimate.cpp
   pending_structs.cpp
   struct.cpp
+  hot_keys.cpp
+  id_map.cpp
+  reapply.cpp
+  rewrite.cpp
+  squash.cpp
   LINK lz4 zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

@@ -51,6 +51,22 @@ void Doc::continue_client(const Doc& earlier) {
   engine_->set_client(client);
 }
 
+void Doc::use_hot_keys() {
+  Engine& engine = engine_.as_it_is();
+  if (engine.hot_keys == nullptr) engine.hot_keys = std::make_unique<HotKeys>(engine.client);
+}
+
+void Doc::continue_hot_keys(const Doc& earlier, DroppedWrites dropped) {
+  if (const HotKeys* const hot = earlier.engine_->hot_keys.get())
+    engine_->hot_keys =
+        std::make_unique<HotKeys>(hot->continued(earlier.engine_->store, engine_->store, dropped));
+}
+
+bool Doc::writes_under(ClientId id) const {
+  return id == client() ||
+         (engine_->hot_keys != nullptr && engine_->hot_keys->owns(engine_->store.index_of(id)));
+}
+
 const DocOptions& Doc::options() const { return engine_.as_it_is().options; }
 
 Result<SharedType*> Doc::root(std::string_view name, TypeKind kind) {
@@ -347,6 +363,11 @@ Result<void> Array::insert(std::size_t index, std::vector<Input> values) {
 Result<void> Array::push(std::vector<Input> values) {
   TypeState& state = state_of(*type_);
   return state.engine.list_push(state, std::move(values));
+}
+
+void Array::replace(std::size_t index, Input value) {
+  TypeState& state = state_of(*type_);
+  state.engine.list_replace(state, index, std::move(value));
 }
 
 Result<void> Array::remove(std::size_t index, std::size_t length) {

@@ -62,6 +62,9 @@ class Transaction {
 /// Whether Applied::update is wanted.
 enum class Relay { kNo, kYes };
 
+/// Whether local writes that a replacing document lacks may have left the process.
+enum class DroppedWrites { kUnsent, kMaybeSent };
+
 /// What applying an update did.
 struct Applied {
   /// What became part of the document, re-encoded as v1: what a room relays and logs. Empty where
@@ -96,6 +99,14 @@ class Doc {
   /// Takes over the client id of a document whose place this one takes. REQUIRES: that id's clock
   /// is the same in both, so that no id is made twice; no open transaction.
   void continue_client(const Doc& earlier);
+  /// From now on, writes keys that are overwritten often under client IDs of their own, so that the
+  /// document does not grow with its age (hot_keys.hpp).
+  void use_hot_keys();
+  /// The same with the IDs of `earlier`, whose place this document takes. Does nothing if `earlier`
+  /// has no hot keys.
+  void continue_hot_keys(const Doc& earlier, DroppedWrites dropped);
+  /// Whether `client` is this document's client ID, or that of one of its hot keys.
+  bool writes_under(ClientId client) const;
   const DocOptions& options() const;
 
   /// The root of that name, defined with this kind if it has none yet. Error kSchema where it has

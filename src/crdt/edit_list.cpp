@@ -97,6 +97,19 @@ Result<void> Engine::list_push(TypeState& of, std::vector<Input> values) {
   return done;
 }
 
+void Engine::list_replace(TypeState& of, std::size_t index, Input&& value) {
+  change([&](RunningTransaction& transaction) {
+    Ref old = end_at(transaction, find_position(of, index));
+    if (const std::uint64_t length = store[old].length(); length > 1)
+      old = split(transaction, old, length - 1);
+    // Behind the old element, so that the tombstones of one position are consecutive.
+    Ref made = kNone;
+    insert_input(transaction, {of.index, kNone, old, store[old].right}, std::move(value), made,
+                 writer_after(old));
+    delete_item(transaction, old);
+  });
+}
+
 Result<void> Engine::list_remove(TypeState& of, std::size_t index, std::size_t length) {
   if (length == 0) return {};
   const std::uint64_t held = of.length;

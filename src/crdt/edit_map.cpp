@@ -50,11 +50,11 @@ Value subdoc_options(const Value& given) {
 }  // namespace
 
 SharedType* Engine::insert_input(RunningTransaction& transaction, const Spot& spot, Input&& input,
-                                 Ref& made) {
+                                 Ref& made, ClientIndex writer) {
   if (auto* new_type = std::get_if<Boxed<NewType>>(&input.content)) {
-    return insert_type(transaction, spot, std::move(**new_type), made);
+    return insert_type(transaction, spot, std::move(**new_type), made, writer);
   }
-  made = new_item(spot);
+  made = writer == kNone ? new_item(spot) : new_item(spot, writer);
   Item& item = store[made];
   if (auto* boxed = std::get_if<Boxed<Subdoc>>(&input.content)) {
     Subdoc& subdoc = **boxed;
@@ -79,8 +79,8 @@ SharedType* Engine::insert_input(RunningTransaction& transaction, const Spot& sp
 }
 
 TypeState* Engine::insert_type(RunningTransaction& transaction, const Spot& spot, NewType&& made,
-                               Ref& ref) {
-  ref = new_item(spot);
+                               Ref& ref, ClientIndex writer) {
+  ref = writer == kNone ? new_item(spot) : new_item(spot, writer);
   TypeState& state = make_type(made.kind, std::move(made.name));
   Item& item = store[ref];
   item.kind = StructKind::kType;
@@ -110,9 +110,14 @@ TypeState* Engine::insert_type(RunningTransaction& transaction, const Spot& spot
 // before. Where it is plain that it would end so, that is made at once and nothing is left to tidy
 // up, as with keystrokes (typing.cpp): the document is the same to the byte.
 bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, Value* old) {
-  if (open_ != nullptr || value.kind() == Value::Kind::kBinary) return false;
+  // A document with hot keys has no observer that begins inside a transaction.
+  if ((open_ != nullptr && hot_keys == nullptr) || value.kind() == Value::Kind::kBinary)
+    return false;
   // Nobody can come between the change and its end who would want to be told what was there.
-  if (queued_ != 0 || callbacks != nullptr || !options.gc || !unobserved(of)) return false;
+  if (queued_ != (open_ != nullptr ? 1U : 0U) || callbacks != nullptr || !options.gc ||
+      !unobserved(of)) {
+    return false;
+  }
   const Ref ref = of.map.get(find_key(key));
   if (ref == kNone) return false;
   const Item& now = store[ref];
@@ -124,11 +129,14 @@ bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, 
   if (again) {
     const Item& tombstone = store[now.left];
     const Client& owner = store.client(now.client());
+    const bool mine = owner.id == client || (hot_keys != nullptr && hot_keys->owns(now.client()));
     const bool last_of_mine =
-        owner.id == client && now.end() == owner.end && now.content() + 1 == owner.values.size();
+        mine && now.end() == owner.end && now.content() + 1 == owner.values.size();
     if (!last_of_mine || tombstone.kind != StructKind::kDeleted || tombstone.keep ||
         tombstone.redone)
       return false;
+  } else if (hot_keys != nullptr) {
+    return false;  // map_set() chooses the client.
   }
   if (old != nullptr) {
     *old = store.value(now, 0);
@@ -136,8 +144,8 @@ bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, 
   }
   change([&](RunningTransaction& transaction) {
     typing.forget_caret();
-    const ClientIndex own = store.intern(client);
-    transaction.note_in_place(of);
+    const ClientIndex own = again ? now.client() : store.intern(client);
+    if (transaction.in_place == nullptr) transaction.note_in_place(of);
     transaction.touch(own, store.client(own).end);
     transaction.add_deleted(now.client(), now.clock(), 1);
     again ? move_value_on(ref, value) : put_value_behind(of, ref, value);
@@ -178,8 +186,9 @@ SharedType* Engine::map_set(TypeState& of, std::string_view key, Input&& value) 
   change([&](RunningTransaction& transaction) {
     const KeyIndex index = intern_key(key);
     Ref item = kNone;
-    made = insert_input(transaction, {of.index, index, of.map.get(index), kNone}, std::move(value),
-                        item);
+    const Ref last = of.map.get(index);
+    made = insert_input(transaction, {of.index, index, last, kNone}, std::move(value), item,
+                        writer_after(last));
   });
   return made;
 }

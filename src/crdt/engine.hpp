@@ -35,6 +35,7 @@
 #include "base/seldom.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/event.hpp"
+#include "crdt/hot_keys.hpp"
 #include "crdt/key_table.hpp"
 #include "crdt/running_transaction.hpp"
 #include "crdt/snapshot.hpp"
@@ -143,6 +144,10 @@ class Engine {
   /// The same after its body threw `error`, which goes before theirs.
   [[noreturn]] void close_and_throw(std::exception_ptr error);
   bool in_transaction() const { return open_ != nullptr; }
+  /// Whether the open transaction has made a unit of one of this document's clients.
+  bool is_new(Unit unit) const {
+    return open_ != nullptr && unit.clock >= open_->before(unit.client);
+  }
   /// Where Yjs opens a transaction that changes nothing: an undo manager of the whole document
   /// makes a step of it. Nobody else is told of it here.
   void pass_empty_transaction() {
@@ -294,10 +299,18 @@ class Engine {
 
   // edit_map.cpp, edit_list.cpp, edit_text.cpp
   /// Puts what a user gave into a place; `made` is its item. Returns the type that was made.
+  /// `writer`: the client of that item, or kNone for the main one, which writes a type's content.
   SharedType* insert_input(RunningTransaction& transaction, const Spot& spot, Input&& input,
-                           Ref& made);
+                           Ref& made, ClientIndex writer = kNone);
   TypeState* insert_type(RunningTransaction& transaction, const Spot& spot, NewType&& made,
-                         Ref& item);
+                         Ref& item, ClientIndex writer = kNone);
+  /// Null unless Doc::use_hot_keys() was called.
+  std::unique_ptr<HotKeys> hot_keys;
+  /// Returns the client for the item that overwrites `last`, or kNone for the main one.
+  ClientIndex writer_after(Ref last) {
+    return hot_keys == nullptr || last == kNone ? kNone
+                                                : hot_keys->writer_after(store, client, last);
+  }
   /// The item that ends before an index of a list; splits the one that goes on there.
   Ref left_of(RunningTransaction& transaction, TypeState& type, std::size_t index);
   SharedType* map_set(TypeState& type, std::string_view key, Input&& value);
@@ -308,6 +321,7 @@ class Engine {
   void map_remove(TypeState& type, std::string_view key);
   Result<void> list_insert(TypeState& type, std::size_t index, std::vector<Input> values);
   Result<void> list_push(TypeState& type, std::vector<Input> values);
+  void list_replace(TypeState& type, std::size_t index, Input&& value);
   Result<void> list_remove(TypeState& type, std::size_t index, std::size_t length);
   /// Without attributes: with those of the text before it.
   void text_insert(TypeState& type, std::size_t index, std::string_view text,

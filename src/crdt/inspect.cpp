@@ -241,6 +241,13 @@ std::vector<Clock> second_halves(const Doc& doc, ID id) {
   return halves;
 }
 
+bool is_new_hot_write(const Doc& doc, ID unit) {
+  const Engine& engine = inside(doc);
+  const ClientIndex client = engine.store.index_of(unit.client);
+  return engine.hot_keys != nullptr && engine.hot_keys->owns(client) &&
+         engine.is_new({client, unit.clock});
+}
+
 Clock clock_of(const Doc& doc, ClientId client) { return inside(doc).store.state(client); }
 
 StateVector clocks_of(const Doc& doc, const Update& update) {

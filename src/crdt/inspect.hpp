@@ -93,6 +93,8 @@ std::vector<Struct> structs_of(const Doc& doc, ID from, Clock end);
 /// Of the characters in the struct that holds a unit, those that take two units: their second ones.
 /// What is put before one of them breaks the character.
 std::vector<Clock> second_halves(const Doc& doc, ID id);
+/// Whether the open transaction has written `unit` under the ID of a hot key.
+bool is_new_hot_write(const Doc& doc, ID unit);
 /// The next clock of a client.
 Clock clock_of(const Doc& doc, ClientId client);
 /// The same of all clients that wrote something in an update.

@@ -33,7 +33,7 @@ Ref Redo::copy(Ref ref) {
   const std::optional<Engine::Spot> spot = spot_of(ref, parent);
   if (!spot) return kNone;
   const Ref made = engine_.new_item(*spot);
-  copy_content(ref, made);
+  copy_content(engine_, store_[ref], engine_, store_[made]);
   engine_.note_redone(ref, store_[made].first());
   engine_.keep(made, true);
   engine_.integrate(transaction_, made);
@@ -80,37 +80,37 @@ Ref Redo::copied_in(Ref ref, TypeIndex parent) {
   return ref;
 }
 
-void Redo::copy_content(Ref from_ref, Ref to_ref) {
-  const Item& from = store_[from_ref];
-  Item& to = store_[to_ref];
+void copy_content(const Engine& source, const Item& from, Engine& target, Item& to) {
   // The arena that a content is read from may be the one that grows: copies first.
   switch (from.kind) {
     case StructKind::kString:
-      return store_.set_string(to, std::string(store_.text(from)));
+      return target.store.set_string(to, std::string(source.store.text(from)));
     case StructKind::kAny: {
       std::vector<Value> values;
-      store_.each_value(from, 0, [&](Value&& value) { values.push_back(std::move(value)); });
-      return store_.set_values(to, values);
+      source.store.each_value(from, 0, [&](Value&& value) { values.push_back(std::move(value)); });
+      return target.store.set_values(to, values);
     }
     case StructKind::kJson: {
       Content content;
-      store_.each_value(from, 0, [&](const Value& json) { content.json.push_back(json.string()); });
-      return store_.set_content(to, from.kind, from.length(), std::move(content));
+      source.store.each_value(from, 0,
+                              [&](const Value& json) { content.json.push_back(json.string()); });
+      return target.store.set_content(to, from.kind, from.length(), std::move(content));
     }
     case StructKind::kType: {
-      const TypeState& held = engine_.type(static_cast<TypeIndex>(from.content()));
-      to.set_content(engine_.make_type(held.type_kind, held.name).index);
-      return store_.set_content(to, from.kind, 1, {});
+      const TypeState& held = source.type(static_cast<TypeIndex>(from.content()));
+      to.set_content(target.make_type(held.type_kind, held.name).index);
+      return target.store.set_content(to, from.kind, 1, {});
     }
     case StructKind::kBinary:
     case StructKind::kEmbed:
     case StructKind::kFormat:
     case StructKind::kDoc:
-      return store_.set_content(to, from.kind, from.length(), Content(store_.box(from)));
+      return target.store.set_content(to, from.kind, from.length(),
+                                      Content(source.store.box(from)));
     case StructKind::kDeleted:
     case StructKind::kGC:
     case StructKind::kSkip:
-      return store_.set_content(to, StructKind::kDeleted, from.length(), {});
+      return target.store.set_content(to, StructKind::kDeleted, from.length(), {});
   }
 }
 

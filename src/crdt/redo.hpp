@@ -17,6 +17,10 @@
 
 namespace syncline::crdt {
 
+/// Gives the new item `to` of `target` the content of `from` of `source`; a type's copy is empty.
+/// Both engines may be the same.
+void copy_content(const Engine& source, const Item& from, Engine& target, Item& to);
+
 /// What one step of an undo manager brings back. Valid during its transaction.
 class Redo {
  public:
@@ -51,7 +55,6 @@ class Redo {
     const Unit copy = engine_.redone_of(item);
     return engine_.clean_start(transaction_, copy.client, copy.clock);
   }
-  void copy_content(Ref from, Ref to);
 
   Engine& engine_;
   StructStore& store_;

@@ -147,6 +147,10 @@ void Engine::clean_up(RunningTransaction& transaction, std::exception_ptr& error
       break;
     }
   }
+  if (!transaction.local() && hot_keys != nullptr) {
+    for (const auto& touched : transaction.touched_clients())
+      if (touched.after != touched.before) hot_keys->give_up(touched.client);
+  }
   tell(&Callbacks::after_cleanup, transaction, error);
   tell_update(transaction, error);
   tell_subdocs(transaction, error);

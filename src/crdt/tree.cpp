@@ -397,13 +397,7 @@ Result<void> Tree::put(const Slot& slot, Input&& input) {
     Map(*slot.holder).set(slot.key(), std::move(input));
     return {};
   }
-  root_->doc().transact([&](Transaction&) {
-    Array list(*slot.holder);
-    SYNCLINE_CHECK(list.remove(slot.index(), 1).ok(), "the element was found");
-    std::vector<Input> inputs;
-    inputs.push_back(std::move(input));
-    SYNCLINE_CHECK(list.insert(slot.index(), std::move(inputs)).ok(), "the value was checked");
-  });
+  Array(*slot.holder).replace(slot.index(), std::move(input));
   return {};
 }
 

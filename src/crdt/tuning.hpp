@@ -53,4 +53,13 @@ inline constexpr std::size_t kArenaWaste = 16384;
 inline constexpr std::size_t kValuesWaste = 128;
 inline constexpr std::size_t kWastePerStruct = 8;
 
+/// A key is hot after this many overwrites in a row under the document's main client ID.
+inline constexpr std::size_t kHotOverwrites = 3;
+/// How many of a key's last items are searched for its client ID.
+inline constexpr std::size_t kHotSearchItems = 8;
+/// Client IDs for hot keys in one document. Past it: further keys are written under the main ID.
+inline constexpr std::size_t kHotKeysMax = 16'384;
+/// The fewest requests for such an ID between two searches for unused ones.
+inline constexpr std::size_t kHotSweepPauseMin = 16;
+
 }  // namespace syncline::crdt::tuning

@@ -160,8 +160,8 @@ class Map {
 
   /// Sets an entry. Returns the shared type made by a NewType, else nullptr.
   SharedType* set(std::string_view key, Input value);
-  /// Sets an entry that holds another plain value, which goes to `old`; outside a transaction, and
-  /// only where that costs next to nothing. False: nothing was done.
+  /// Sets an entry that holds another plain value, which goes to `old`, but only where that costs
+  /// next to nothing. False: nothing was done.
   bool overwrite(std::string_view key, const Value& value, Value& old);
   void remove(std::string_view key);
 
@@ -187,6 +187,9 @@ class Array {
   Result<void> push(std::vector<Input> values);
   /// Past the end: deletes what there is, then reports kTooLarge ("out_of_range"), as Yjs does.
   Result<void> remove(std::size_t index, std::size_t length);
+  /// Deletes one element and inserts `value` in its place. REQUIRES: index < size(), and insert()
+  /// accepts `value`.
+  void replace(std::size_t index, Input value);
 
  private:
   SharedType* type_;

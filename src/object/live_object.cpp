@@ -38,6 +38,7 @@ LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<cr
       events_(events),
       delivery_(this->url().empty() ? "a local object" : this->url()) {
   adopt(std::move(doc));
+  doc_->use_hot_keys();
 }
 
 LiveObject::~LiveObject() = default;
@@ -281,6 +282,10 @@ void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& caus
     before_elsewhere.push_back(doc_->find_root(watched.name)->to_json());
   }
   const std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
+  // A new main client ID means that the old ones may be rejected or in use elsewhere.
+  if (doc_->client() == old->client())
+    doc_->continue_hot_keys(*old, crdt::DroppedWrites::kMaybeSent);
+  doc_->use_hot_keys();
   ++replaced_;
   watch_other_roots_again(before_elsewhere, cause);
   if (delivery_.wanted()) {
@@ -336,7 +341,8 @@ std::optional<Error> LiveObject::undo_violation() {
   made_ = nullptr;
   delivery_.discard();
   for (OtherRoot& watched : other_roots_) watched.watching.reset();
-  adopt(guard_->restored(doc_->client()));
+  const std::unique_ptr<crdt::Doc> violating = adopt(guard_->restored(doc_->client()));
+  doc_->continue_hot_keys(*violating, crdt::DroppedWrites::kUnsent);
   for (OtherRoot& watched : other_roots_) watch_root(watched);
   return violation->error(url());
 }

@@ -31,6 +31,8 @@ syncline_test(unit_crdt LABEL unit
     client_map_test.cpp
     struct_test.cpp
     remote_overwrite_test.cpp
+    hot_keys_test.cpp
+    compaction_test.cpp
   LINK syncline::crdt)
 target_compile_definitions(unit_crdt PRIVATE
   SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
@@ -42,7 +44,7 @@ syncline_example(crdt_readme ${PROJECT_SOURCE_DIR}/src/crdt/README.md LINK syncl
 
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
 syncline_fuzz_replay(relative_position LABEL unit LINK syncline::crdt)
-foreach(target snapshot state_vector stored_state update_v1 update_v2)
+foreach(target id_map snapshot state_vector stored_state update_v1 update_v2)
   syncline_fuzz_replay(${target} LABEL unit LINK syncline::crdt)
 endforeach()
 syncline_fuzz_replay(engine_lines LABEL unit LINK syncline_json_lines)

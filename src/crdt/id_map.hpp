@@ -1,0 +1,50 @@
+// IdMap: the IDs that the units of a document have after a compaction has rewritten it.
+// docs/reference/protocol.md specifies the encoding.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "crdt/id.hpp"
+
+namespace syncline::crdt {
+
+/// Covers the units that the old document had. Deleted ones have no new ID. Value type.
+class IdMap {
+ public:
+  /// `length` old units from `clock` on, which have consecutive new IDs from `to` on.
+  struct Run {
+    Clock clock = 0;
+    std::uint64_t length = 0;
+    ID to;
+
+    Clock end() const { return clock + length; }
+    friend bool operator==(const Run&, const Run&) = default;
+  };
+  using Runs = std::map<ClientId, std::vector<Run>>;
+
+  IdMap() = default;
+  /// `clocks`: the old document's state vector. `runs`: by old client, disjoint, in any order.
+  IdMap(StateVector clocks, Runs runs);
+
+  const StateVector& clocks() const { return clocks_; }
+  /// Returns the parts of `range` that have new IDs, in order.
+  std::vector<Run> runs_in(const IdRange& range) const;
+  /// Returns the map for this compaction followed by `next`.
+  IdMap then(const IdMap& next) const;
+
+  Bytes encode() const;
+  /// Error: kMalformed.
+  static Result<IdMap> decode(ByteView bytes);
+
+  friend bool operator==(const IdMap&, const IdMap&) = default;
+
+ private:
+  StateVector clocks_;
+  /// Each client's runs are sorted and not empty.
+  Runs runs_;
+};
+
+}  // namespace syncline::crdt

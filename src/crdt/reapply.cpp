@@ -1,0 +1,242 @@
+#include "crdt/reapply.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "crdt/engine.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/schedule.hpp"
+
+namespace syncline::crdt {
+namespace {
+
+/// FNV-1a, 32 bits.
+std::uint32_t hash_incarnation(std::string_view text) {
+  std::uint32_t hash = 0x811c9dc5;
+  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x01000193;
+  return hash;
+}
+
+/// Returns the item that holds a unit; null if the unit is unknown or collected.
+const Item* find_item(Doc& doc, const std::optional<ID>& id) {
+  const StructStore& store = engine_of(doc).store;
+  if (!id || id->clock >= store.state(id->client)) return nullptr;
+  const Item& item = store[store.find(store.index_of(id->client), id->clock)];
+  return item.is_gc() ? nullptr : &item;
+}
+
+ID last_id(const StructStore& store, Ref item) { return store.id_of(store[item].last()); }
+
+/// Returns the items of `update`, each after those that it refers to.
+std::vector<Struct> in_causal_order(Update& update) {
+  struct Collector {
+    /// The next clock of each client of the update. All other units count as known.
+    ClientMap<Clock> clocks;
+    std::vector<Struct> items;
+
+    Clock state(ClientId client) const {
+      const auto found = clocks.find(client);
+      return found != clocks.end() ? found->second : ~Clock{0};
+    }
+    void apply(Struct& item, std::uint64_t /*offset*/) {
+      clocks[item.id.client] = item.id.clock + item.length;
+      if (item.is_item()) items.push_back(item);
+    }
+  } collector;
+  for (auto& [client, structs] : update.structs) {
+    if (!structs.empty()) collector.clocks[client] = structs.front().id.clock;
+    for (Struct& item : structs)
+      if (item.kind == StructKind::kSkip) item.kind = StructKind::kGC;
+  }
+  Schedule(collector, update.structs).run();
+  return std::move(collector.items);
+}
+
+}  // namespace
+
+/// A place in the new document: under `key`, or else in the list behind `left`.
+struct Reapplier::Target {
+  SharedType* parent = nullptr;
+  std::optional<std::string> key;
+  std::optional<ID> left;
+
+  /// Gives `item` the origins, or else the parent and key, of this place.
+  void anchor(Struct& item) const {
+    const TypeState& type = state_of(*parent);
+    const StructStore& store = type.engine.store;
+    item.origin = left;
+    item.right_origin.reset();
+    item.holder.reset();
+    item.has_key = key.has_value();
+    if (key) {
+      const Ref value = type.map.get(type.engine.find_key(*key));
+      if (value != kNone) item.origin = last_id(store, value);
+    } else if (const Item* const neighbour = find_item(parent->doc(), left);
+               neighbour != nullptr && left->clock + 1 < neighbour->end()) {
+      item.right_origin = ID{left->client, left->clock + 1};
+    } else if (const Ref right = neighbour != nullptr ? neighbour->right : type.first;
+               right != kNone) {
+      item.right_origin = store.id_of(store[right]);
+    }
+    const bool names_parent = !item.origin && !item.right_origin;
+    if (names_parent && !type.is_root()) item.holder = type.holder_id;
+    using Name = std::optional<std::string_view>;
+    item.set_root(names_parent && type.is_root() ? Name(type.name) : std::nullopt);
+    item.set_key(names_parent && key ? Name(*key) : std::nullopt);
+  }
+};
+
+Reapplier::Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::string_view incarnation)
+    : before_(before), doc_(doc), ids_(ids), shift_(hash_incarnation(incarnation)) {}
+
+ClientId Reapplier::derived_client(ClientId old) const {
+  // Adding a constant keeps the IDs of hot keys consecutive.
+  return static_cast<std::uint32_t>(old + shift_);
+}
+
+std::vector<IdMap::Run> Reapplier::runs_in(const IdRange& range) const {
+  std::vector<IdMap::Run> runs = ids_.runs_in(range);
+  const Clock hub_end = ids_.clocks().get(range.client);
+  const Clock from = std::max(range.clock, hub_end);
+  if (const Clock end = range.clock + range.length; from < end)
+    runs.push_back({from, end - from, {derived_client(range.client), from - hub_end}});
+  return runs;
+}
+
+std::optional<ID> Reapplier::new_id(ID old) const {
+  const std::vector<IdMap::Run> runs = runs_in({old.client, old.clock, 1});
+  return runs.empty() ? std::nullopt : std::optional(runs.front().to);
+}
+
+Bytes Reapplier::reapply(Update update) {
+  Bytes made;
+  const Handle listening =
+      doc_.on_update([&made](const Bytes& bytes, Transaction&) { made = bytes; });
+  doc_.transact([&](Transaction&) {
+    for (Struct& item : in_causal_order(update)) insert(std::move(item));
+    remove(update.deletes);
+  });
+  return made;
+}
+
+void Reapplier::insert(Struct item) {
+  if (item.kind == StructKind::kDeleted) return;
+  const auto [old_client, old_clock] = item.id;
+  const Clock hub_end = ids_.clocks().get(old_client);
+  const ClientId client = derived_client(old_client);
+  const Clock next = clock_of(doc_, client);
+  // The hub may have the first units, under their old or their derived IDs.
+  const std::uint64_t known = std::max(hub_end + next, old_clock) - old_clock;
+  if (known >= item.length) return;
+  const std::optional<Target> target = target_of(item, {old_client, old_clock + known});
+  if (!target) return;
+
+  if (known > 0) wire::drop_front(item, known);
+  item.id = {client, old_clock + known - hub_end};
+  target->anchor(item);
+  Update update;
+  std::vector<Struct>& structs = update.structs[client];
+  if (item.id.clock > next)
+    structs.push_back({.id = {client, next}, .length = item.id.clock - next});
+  structs.push_back(std::move(item));
+  doc_.apply(std::move(update));
+}
+
+void Reapplier::remove(const DeleteSet& deletes) {
+  DeleteSet::ByClient ranges;
+  for (const auto& [client, old_ranges] : deletes.ranges())
+    for (const IdSet::Range& range : old_ranges)
+      for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
+        if (const Clock known = clock_of(doc_, run.to.client); run.to.clock < known)
+          ranges[run.to.client].push_back(
+              {run.to.clock, std::min(run.length, known - run.to.clock)});
+  doc_.apply({.structs = {}, .deletes = DeleteSet::of(std::move(ranges))});
+}
+
+std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id) {
+  const Item* const old = find_item(before_, id);
+  if (old == nullptr) return target_in_deleted_type(item);
+  const Engine& engine = engine_of(before_);
+  const TypeState& old_parent = engine.type(old->parent);
+  SharedType* const parent =
+      old_parent.is_root() ? &engine_of(doc_).root(old_parent.name) : type_of(old_parent.holder_id);
+  if (parent == nullptr) return std::nullopt;
+  if (old->key() == kNone) return Target{parent, std::nullopt, nearest_left(id, *parent)};
+  // Setting a key displaces the hub's value, so the key's final value must be one still to come.
+  const Ref last = old_parent.map.get(old->key());
+  const ID final_id = last_id(engine.store, last);
+  const bool comes = engine.store[last].deleted
+                         ? engine.is_deleted(old_parent)
+                         : final_id.clock >= ids_.clocks().get(final_id.client) &&
+                               find_item(doc_, new_id(final_id)) == nullptr;
+  if (!comes) return std::nullopt;
+  return Target{parent, std::string(engine.key_text(old->key())), std::nullopt};
+}
+
+std::optional<Reapplier::Target> Reapplier::target_in_deleted_type(const Struct& item) {
+  Engine& engine = engine_of(doc_);
+  if (!item.origin && !item.right_origin) {
+    SharedType* const parent = item.holder ? type_of(*item.holder) : nullptr;
+    if (parent == nullptr) return std::nullopt;
+    return Target{parent, std::optional<std::string>(item.key()), std::nullopt};
+  }
+  const std::optional<ID> beside = new_id(item.origin ? *item.origin : *item.right_origin);
+  const Item* const neighbour = find_item(doc_, beside);
+  if (neighbour == nullptr || engine.is_deleted(engine.type(neighbour->parent)))
+    return std::nullopt;
+  Target target{&engine.type(neighbour->parent), std::nullopt, std::nullopt};
+  if (neighbour->key() != kNone) {
+    target.key = engine.key_text(neighbour->key());
+  } else if (item.origin) {
+    target.left = beside;
+  }
+  return target;
+}
+
+std::optional<ID> Reapplier::nearest_left(ID id, const SharedType& list) const {
+  const StructStore& old_store = engine_of(before_).store;
+  const StructStore& store = engine_of(doc_).store;
+  const Ref start = old_store.find(old_store.index_of(id.client), id.clock);
+  for (Ref ref = start; ref != kNone; ref = old_store[ref].left) {
+    IdRange units = old_store.range_of(old_store[ref]);
+    if (ref == start) units.length = id.clock - units.clock;
+    std::vector<IdMap::Run> runs = runs_in(units);
+    for (; !runs.empty(); runs.pop_back()) {
+      const ID first = runs.back().to;
+      Clock end = std::min(first.clock + runs.back().length, store.state(first.client));
+      while (end > first.clock) {
+        const Item& found = store[store.find(store.index_of(first.client), end - 1)];
+        if (found.parent == as_it_is(list).index) return ID{first.client, end - 1};
+        end = found.clock();
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+SharedType* Reapplier::type_of(ID old_holder) {
+  const Item* const holder = find_item(doc_, new_id(old_holder));
+  if (holder == nullptr || holder->deleted || holder->kind != StructKind::kType) return nullptr;
+  return &engine_of(doc_).type(static_cast<TypeIndex>(holder->content()));
+}
+
+IdSet Reapplier::lost(const IdSet& units) const {
+  IdSet absent;
+  all_parts(before_, units, [&](const UnitView* old, const IdRange& part) {
+    if (old == nullptr || old->deleted) return true;
+    absent.add(part.client, part.clock, part.length);
+    for (const IdMap::Run& run : runs_in(part))
+      all_parts(doc_, IdRange{run.to.client, run.to.clock, run.length},
+                [&](const UnitView* unit, const IdRange& copy) {
+                  if (unit != nullptr && !unit->is_gc())
+                    absent.remove(part.client, run.clock + (copy.clock - run.to.clock),
+                                  copy.length);
+                  return true;
+                });
+    return true;
+  });
+  return absent;
+}
+
+}  // namespace syncline::crdt

@@ -1,0 +1,102 @@
+#include "crdt/rewrite.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "crdt/engine.hpp"
+#include "crdt/redo.hpp"
+
+namespace syncline::crdt {
+namespace {
+
+/// About the size of an encoded ID.
+constexpr std::size_t kEncodedIdBytes = 7;
+/// A struct's info byte, parent flag and length.
+constexpr std::size_t kStructHeaderBytes = 3;
+
+/// Whether a list item would become one struct with the live item before it.
+bool joins_left(const StructStore& store, const Item& item) {
+  if (item.kind != StructKind::kString && item.kind != StructKind::kAny) return false;
+  Ref left = item.left;
+  while (left != kNone && store[left].deleted) left = store[left].left;
+  return left != kNone && store[left].kind == item.kind;
+}
+
+/// The encoded size of a live item, without text and values, which the arenas hold.
+std::size_t encoded_overhead(const Engine& engine, const Item& item) {
+  const StructStore& store = engine.store;
+  if (item.key() == kNone && joins_left(store, item)) return 0;
+  const TypeState& parent = engine.type(item.parent);
+  std::size_t bytes = kStructHeaderBytes;
+  if (item.key() == kNone) {
+    bytes += kEncodedIdBytes;
+  } else {
+    bytes += engine.key_text(item.key()).size() + 1 +
+             (parent.is_root() ? parent.name.size() + 1 : kEncodedIdBytes);
+  }
+  if (item.kind == StructKind::kType) {
+    bytes += engine.type(static_cast<TypeIndex>(item.content())).name.size();
+  } else if (item.kind == StructKind::kBinary || item.kind == StructKind::kEmbed ||
+             item.kind == StructKind::kFormat || item.kind == StructKind::kDoc) {
+    const Content& content = store.box(item);
+    bytes += content.text.size() + content.bytes.size();
+    for (const std::string& json : content.json) bytes += json.size();
+  }
+  return bytes;
+}
+
+}  // namespace
+
+void rewrite(const Doc& from, Doc& to, FunctionRef<void(const IdRange& units, ID copy)> copied) {
+  const Engine& source = engine_of(const_cast<Doc&>(from));
+  Engine& target = engine_of(to);
+  // Pairs of an old type and its copy. Types nest as deep as an update says, hence no recursion.
+  std::vector<std::pair<TypeIndex, TypeIndex>> waiting;
+  for (const TypeIndex index : source.roots()) {
+    const TypeState& root = source.type(index);
+    SYNCLINE_CHECK(to.root(root.name, root.type_kind).ok(), "the new document has no roots yet");
+    waiting.emplace_back(index, target.root(root.name).index);
+  }
+  target.change([&](RunningTransaction& transaction) {
+    const auto copy = [&](Ref ref, const Engine::Spot& spot) {
+      const Item& old = source.store[ref];
+      const Ref made = target.new_item(spot);
+      copy_content(source, old, target, target.store[made]);
+      target.integrate(transaction, made);
+      copied(source.store.range_of(old), target.store.id_of(target.store[made]));
+      if (old.kind == StructKind::kType)
+        waiting.emplace_back(old.content(), target.store[made].content());
+      return made;
+    };
+    for (std::size_t next = 0; next < waiting.size(); ++next) {
+      const auto [old_type, new_type] = waiting[next];
+      const TypeState& type = source.type(old_type);
+      Ref left = kNone;
+      for (Ref ref = type.first; ref != kNone; ref = source.store[ref].right)
+        if (!source.store[ref].deleted) left = copy(ref, {new_type, kNone, left, kNone});
+      for (const KeyMap::Entry& entry : type.map.entries())
+        if (!source.store[entry.item].deleted)
+          copy(entry.item, {new_type, target.intern_key(source.key_text(entry.key)), kNone, kNone});
+    }
+  });
+}
+
+Usage usage_of(const Doc& doc) {
+  const Engine& engine = engine_of(const_cast<Doc&>(doc));
+  Usage usage;
+  for (const auto& [id, index] : engine.store.clients()) {
+    const Client& client = engine.store.client(index);
+    usage.content_bytes +=
+        client.text.size() - client.text_wasted + client.values.bytes() - client.values_wasted;
+  }
+  engine.store.items().each([&](const Item& item) {
+    if (item.deleted) {
+      usage.tombstone_bytes += sizeof(Item);
+    } else if (!item.is_gc()) {  // A free slot reads as a live GC.
+      usage.content_bytes += encoded_overhead(engine, item);
+    }
+  });
+  return usage;
+}
+
+}  // namespace syncline::crdt
