@@ -102,6 +102,19 @@ void add_info(CommandLine& line) {
   add_caller(sub, to.caller);
 }
 
+void add_compact(CommandLine& line) {
+  auto [sub, to] = line.add<Compact>(
+      "compact", "Rewrite an object to the size of its content; Yjs clients must reload",
+      "  syncline compact comm://local/board\n"
+      "  syncline compact comm://local/board --auto on");
+  add_object(sub, to.object);
+  sub.add_option("--auto", to.automatic,
+                 "Instead, turn the hub's automatic compaction of this object on or off")
+      ->type_name("on|off");
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
+}
+
 void add_export(CommandLine& line) {
   auto [sub, to] = line.add<Export>("export", "Write a whole object to a file",
                                     "  syncline export comm://local/board > board.json\n"
@@ -172,6 +185,7 @@ void add_object_commands(CommandLine& line) {
   add_watch(line);
   add_list(line);
   add_info(line);
+  add_compact(line);
   add_export(line);
   add_import(line);
   add_parked(line);

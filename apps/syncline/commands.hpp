@@ -117,6 +117,13 @@ struct Info {
   std::string object;
   bool json = false;
 };
+struct Compact {
+  Caller caller;
+  std::string object;
+  /// "on" or "off"; empty compacts the object now.
+  std::string automatic;
+  bool json = false;
+};
 struct Export {
   Caller caller;
   std::string object;
@@ -241,6 +248,7 @@ int run(const Delete& arguments);
 int run(const Watch& arguments);
 int run(const List& arguments);
 int run(const Info& arguments);
+int run(const Compact& arguments);
 int run(const Export& arguments);
 int run(const Import& arguments);
 int run(const Invite& arguments);
@@ -262,10 +270,10 @@ struct Finished {
   int status = kDone;
 };
 
-using Command =
-    std::variant<Finished, Hub, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
-                 Delete, Watch, List, Info, Export, Import, Invite, Kick, Transfer, Accept, Decline,
-                 Access, Execute, Event, PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
+using Command = std::variant<Finished, Hub, Check, Backup, Restore, Token, Demo, DemoPartner,
+                             Create, Get, Set, Delete, Watch, List, Info, Compact, Export, Import,
+                             Invite, Kick, Transfer, Accept, Decline, Access, Execute, Event,
+                             PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

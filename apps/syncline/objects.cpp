@@ -185,4 +185,22 @@ int run(const Info& arguments) {
   return kDone;
 }
 
+int run(const Compact& arguments) {
+  const std::string url = object_url(arguments.object);
+  const std::string& automatic = arguments.automatic;
+  if (!automatic.empty() && automatic != "on" && automatic != "off")
+    throw Usage{"invalid --auto " + Value(automatic).to_json() + ": expected on or off"};
+  ask_hub(arguments.caller, [&](Client& hub) {
+    if (!automatic.empty())
+      return hub.request([&](sync::Syncer& syncer, sync::Done<void> done) {
+        syncer.set_auto_compact(url, automatic == "on", std::move(done));
+      });
+    const Value sizes = hub.compact(url);
+    if (arguments.json) return print(encoding::write_json(sizes) + "\n");
+    print("compacted " + url + " from " + cell(sizes.find("bytes_before")) + " to " +
+          cell(sizes.find("bytes_after")) + " bytes\n");
+  });
+  return kDone;
+}
+
 }  // namespace syncline::command

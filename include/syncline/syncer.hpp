@@ -122,6 +122,12 @@ struct TransferOptions {
   std::uint64_t if_epoch = 0;
 };
 
+/// The stored size of an object before and after Syncer::compact().
+struct CompactResult {
+  std::uint64_t bytes_before = 0;
+  std::uint64_t bytes_after = 0;
+};
+
 /// Somebody lets this identity read an object.
 struct InvitationNotice {
   std::string url{};
@@ -240,6 +246,12 @@ class Syncer {
   /// (docs/guides/access.md). `if_epoch`: only while the object has that epoch; 0: whatever it has.
   /// Errors: kDenied, kMalformed, kConflict ("epoch").
   Pending<Unit> set_access(const std::string& url, Value access, std::uint64_t if_epoch = 0);
+  /// Rewrites an object to the size of its content. Open copies carry on by themselves; Yjs clients
+  /// must reload (docs/guides/high-rate-data.md). Needs the right `administer`. Errors: kDenied,
+  /// kNotFound; kMalformed "unknown_message" from a hub of version 0.1.
+  Pending<CompactResult> compact(const std::string& url);
+  /// Lets the hub compact an object whenever most of it is history. Errors: as compact().
+  Pending<Unit> set_auto_compact(const std::string& url, bool enabled);
   /// Has a method of an object carried out by its owner's program, and brings the result. Errors:
   /// kDenied, kUnavailable (nobody there handles it), kTimeout, and what the method failed with.
   Pending<Value> execute(const std::string& url, const std::string& method, Value parameters = {});

@@ -12,6 +12,8 @@ inline constexpr const char* kSubprotocol = "syncline.v1";
 
 /// The feature of a host that accepts a frame from a client as Piece messages.
 inline constexpr std::string_view kUploads = "uploads";
+/// The feature of a host that accepts `compact` and `id_map`.
+inline constexpr std::string_view kCompaction = "compaction";
 
 Bytes encode(const Body& body);
 

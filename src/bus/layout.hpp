@@ -136,6 +136,14 @@ SYNCLINE_LAYOUT(Heard, 24, "heard") {
   io("what", m.what);
   io("by", m.by);
 }
+SYNCLINE_LAYOUT(Compact, 25, "compact") {
+  io("url", m.url);
+  io("mode", m.mode);
+}
+SYNCLINE_LAYOUT(IdMapRequest, 26, "id_map") {
+  io("url", m.url);
+  io("incarnation", m.incarnation);
+}
 
 SYNCLINE_LAYOUT(Flow, 0, "flow") {}
 SYNCLINE_LAYOUT(Internal, 0, "internal") {}

@@ -211,6 +211,22 @@ struct Execute {
   std::string method;
   Value parameters;
 };
+/// Rewrites an object to the size of its content, or turns automatic compaction on or off.
+struct Compact {
+  static constexpr std::uint64_t kNow = 0;
+  static constexpr std::uint64_t kAutoOn = 1;
+  static constexpr std::uint64_t kAutoOff = 2;
+
+  RequestId request = 0;
+  std::string url;
+  std::uint64_t mode = kNow;
+};
+/// Asks which IDs the units of an earlier incarnation have after the compactions since.
+struct IdMapRequest {
+  RequestId request = 0;
+  std::string url;
+  std::string incarnation;
+};
 struct Ping {
   std::uint64_t nonce = 0;
 };
@@ -391,7 +407,7 @@ using Bodies =
                  HandleActions, Answer, Execute, Ping, Pong, Flow, Internal, Unknown, Welcome,
                  Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
                  Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
-                 Unsubscribed, Deleted, Piece>;
+                 Unsubscribed, Deleted, Piece, Compact, IdMapRequest>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.

@@ -210,7 +210,7 @@ void SyncApiSession::welcome(bus::RequestId request) {
                     .identity = who_.identity,
                     .session = name_,
                     .limits = std::move(limits),
-                    .features = {std::string(bus::kUploads)}});
+                    .features = {std::string(bus::kUploads), std::string(bus::kCompaction)}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/verdict.hpp"
+#include "bus/incarnation.hpp"
 #include "crdt/awareness_codec.hpp"
 #include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
@@ -273,10 +274,10 @@ void YSession::deliver(const bus::Message& message) {
     if (unsubscribed->reason == "shutdown" || unsubscribed->reason == "created") {
       close(transport::kCloseRestart, unsubscribed->reason);
     } else {
-      end_with(unsubscribed->code, unsubscribed->reason);
+      end_with({unsubscribed->code, unsubscribed->reason, unsubscribed->reason});
     }
   } else if (std::holds_alternative<bus::Deleted>(message.body)) {
-    end_with(Code::kGone, "deleted");
+    end_with({Code::kGone, "deleted"});
   }
 }
 
@@ -285,7 +286,7 @@ void YSession::answered(const bus::Body& answer) {
   const auto* subscribed = std::get_if<bus::Subscribed>(&answer);
   const bool opens = state_ == State::kSubscribing;
   if (const auto* refused = std::get_if<bus::Refused>(&answer)) {
-    if (connected_) return end_with(refused->code, refused->message);
+    if (connected_) return end_with({refused->code, refused->reason, refused->message});
     if (early_writes_)
       log_rejection("dropped the updates of a Yjs client that had left", refused->message);
     return end();
@@ -373,7 +374,7 @@ void YSession::refused(const bus::UpdateRefused& refused) {
   // It knows that it only reads, or deletions follow that put its copy right.
   const bool knows = forbidden && request_.is_hocuspocus() &&
                      (!*writes_ || refused.correction == bus::Correction::kDeletes);
-  if (!gap && !repeated && !knows) return end_with(refused.code, refused.message);
+  if (!gap && !repeated && !knows) return end_with({refused.code, refused.reason, refused.message});
   if (!request_.is_hocuspocus()) return warn({refused.code, refused.reason, refused.message});
   log_rejection("left out an update of a Yjs client", refused.message);
 }
@@ -391,9 +392,11 @@ void YSession::log_rejection(const std::string& what, const std::string& why) {
 }
 
 /// y-websocket clients stop for good at 4400 to 4499, and come back after every other code.
-void YSession::end_with(Code code, const std::string& reason) {
+void YSession::end_with(const Error& why) {
+  if (why.reason() == bus::kCompacted)
+    return close(4410, "the document was compacted: discard this copy and load it again");
   const auto close_code = [&]() -> std::uint16_t {
-    switch (code) {
+    switch (why.code()) {
       case Code::kMalformed:
       case Code::kSchema:
         return 4400;
@@ -416,7 +419,7 @@ void YSession::end_with(Code code, const std::string& reason) {
     }
     return transport::kCloseTryLater;
   };
-  close(close_code(), reason);
+  close(close_code(), why.message());
 }
 
 // ---- the end ----

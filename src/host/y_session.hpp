@@ -86,7 +86,7 @@ class YSession final : public Session, private transport::ConnectionEvents {
   /// Tells the client and the log that a message was left out. Once per `why.reason()`.
   void warn(const Error& why);
   void log_rejection(const std::string& what, const std::string& why);
-  void end_with(Code code, const std::string& reason);
+  void end_with(const Error& why);
   void end();
 
   const SessionPorts& ports_;

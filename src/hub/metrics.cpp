@@ -66,6 +66,12 @@ std::string metrics_text(const Shards& shards, std::size_t connections) {
   page.add(sum_over(shards, &host::HostStatistics::sessions));
   page.begin("objects_loaded", "gauge", "Objects in memory.");
   page.add(sum_over(shards, &host::HostStatistics::objects_loaded));
+  page.begin("objects_nearly_full", "gauge",
+             "Objects in memory at 80 % of the size limit or more. The log names them; run "
+             "`syncline compact` on each.");
+  page.add(total(&room::Counters::objects_nearly_full));
+  page.begin("compactions_total", "counter", "Compactions, requested or automatic.");
+  page.add(total(&room::Counters::compactions));
   page.begin("updates_total", "counter", "Changes of objects that were taken.");
   page.add(total(&room::Counters::updates));
   page.begin("update_bytes_total", "counter", "Bytes of these changes.");

@@ -142,6 +142,21 @@ Result<void> remove(RestCall& call, const RestRequest& request) {
   return write(call, request, bus::Delete{.request = kRequest, .url = request.url});
 }
 
+Result<void> compact(RestCall& call, const RestRequest& request) {
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"auto"}));
+  SYNCLINE_TRY_ASSIGN(automatic, field<bool>(fields, "auto", false));
+  bus::Compact message{.request = kRequest, .url = request.url};
+  if (fields.find("auto") != nullptr) {
+    message.mode = automatic ? bus::Compact::kAutoOn : bus::Compact::kAutoOff;
+    return write(call, request, std::move(message));
+  }
+  call.send(std::move(message), request.precondition,
+            on<bus::ValueReply>(call, [&call](const bus::ValueReply& reply) {
+              call.answer(json_response(reply.value));
+            }));
+  return {};
+}
+
 // ---- content as JSON ----------------------------------------------------------------------------
 
 Result<void> read(RestCall& call, const RestRequest& request) {
@@ -413,6 +428,7 @@ constexpr std::array kRoutes = {
     Route{"GET", "update", fetch, Conditions::kAll},
     Route{"POST", "update", import, Conditions::kAll},
     Route{"PUT", "access", set_access, Conditions::kAll},
+    Route{"POST", "compact", compact, Conditions::kAll},
     Route{"POST", "invite", invite},
     Route{"POST", "kick", kick},
     Route{"POST", "transfer", transfer},

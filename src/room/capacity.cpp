@@ -1,6 +1,10 @@
 #include "room/capacity.hpp"
 
+#include <algorithm>
+
+#include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
+#include "crdt/rewrite.hpp"
 #include "room/edits.hpp"
 #include "room/tuning.hpp"
 
@@ -9,7 +13,7 @@ namespace syncline::room {
 Error object_full(const std::string& url, std::size_t limit) {
   return {Code::kTooLarge, "object_full",
           url + " would exceed the object size limit of " + std::to_string(limit) +
-              " bytes: delete content, or split it across objects"};
+              " bytes: compact it, delete content, or split it across objects"};
 }
 
 Result<void> check_initial_size(const crdt::Update& state, const std::string& url,
@@ -57,6 +61,25 @@ bool Capacity::has_room(const crdt::Doc& doc, std::size_t bytes) {
     added_ = 0;
   }
   return fits();
+}
+
+bool Capacity::is_nearly_full(const crdt::Doc& doc) {
+  const std::size_t threshold = limit_ / 100 * kNearlyFullPercent;
+  // Only a change of the answer is worth a measurement.
+  if (!measured_ || (*measured_ < threshold && *measured_ + added_ >= threshold)) {
+    measured_ = doc.bytes();
+    added_ = 0;
+  }
+  return *measured_ >= threshold;
+}
+
+bool Capacity::compaction_pays(const crdt::Doc& doc) {
+  const std::size_t structs = crdt::items_in(doc);
+  if (structs < recount_at_structs_) return false;
+  recount_at_structs_ = structs + structs / 16 + 1;
+  const std::size_t tombstones = crdt::usage_of(doc).tombstone_bytes;
+  return tombstones >= std::min(kAutoCompactBytes, limit_ / 8) &&
+         (tombstones >= doc.bytes() / 2 || is_nearly_full(doc));
 }
 
 }  // namespace syncline::room

@@ -31,6 +31,13 @@ class Capacity {
 
   /// Whether `doc` can grow by `bytes`.
   bool has_room(const crdt::Doc& doc, std::size_t bytes);
+  /// Whether `doc` takes kNearlyFullPercent of the limit or more.
+  bool is_nearly_full(const crdt::Doc& doc);
+
+  /// Whether `doc` has enough tombstones for an automatic compaction. They are counted again only
+  /// after it has grown by a fraction, or after recheck_tombstones().
+  bool compaction_pays(const crdt::Doc& doc);
+  void recheck_tombstones() { recount_at_structs_ = 0; }
 
  private:
   std::optional<std::size_t> reserve(const crdt::Doc& doc, std::size_t added,
@@ -40,6 +47,7 @@ class Capacity {
   std::optional<std::size_t> measured_;
   /// Estimated bytes of the writes since the document was measured.
   std::size_t added_ = 0;
+  std::size_t recount_at_structs_ = 0;
 };
 
 }  // namespace syncline::room

@@ -53,6 +53,9 @@ struct Counters {
   Durations stored;
   /// Decisions that the storage could not take: nothing of them holds.
   std::uint64_t not_stored = 0;
+  std::uint64_t compactions = 0;
+  /// Loaded objects at kNearlyFullPercent of the size limit or more.
+  std::uint64_t objects_nearly_full = 0;
 };
 
 }  // namespace syncline::room

@@ -36,7 +36,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
           return {.action = Action::kInvite};
         else if constexpr (std::is_same_v<M, bus::Subscribe> || std::is_same_v<M, bus::Update> ||
                            std::is_same_v<M, bus::HandleActions> ||
-                           std::is_same_v<M, bus::Answer> || std::is_same_v<M, bus::Lacks>)
+                           std::is_same_v<M, bus::Answer> || std::is_same_v<M, bus::Lacks> ||
+                           std::is_same_v<M, bus::IdMapRequest>)
           return {.action = Action::kSubscribe};
         else if constexpr (std::is_same_v<M, bus::Presence>)
           return {.action = Action::kPresence};
@@ -50,7 +51,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
           return {.action = Action::kDelete};
         else if constexpr (std::is_same_v<M, bus::Execute>)
           return {.action = Action::kExecute, .method = body.method};
-        else if constexpr (std::is_same_v<M, bus::SetAccess> || std::is_same_v<M, bus::Kick>)
+        else if constexpr (std::is_same_v<M, bus::SetAccess> || std::is_same_v<M, bus::Kick> ||
+                           std::is_same_v<M, bus::Compact>)
           return {.action = Action::kAdminister};
         else
           return {.known = false};

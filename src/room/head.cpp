@@ -13,7 +13,10 @@ using encoding::Writer;
 /// 1 had no offers of ownership, and nobody was kicked; 2 no offers of an owner who leaves, and
 /// forgot who said no; 3 forgot what was deleted before; 4 knew of no subdocuments; 5 forgot whose
 /// refused values replaced others; 6 forgot which requests had made deleted objects.
-constexpr std::uint64_t kFormat = 7;
+constexpr std::uint64_t kPlainFormat = 7;
+/// Adds `auto_compact`. Only objects that use compaction have it, so older versions read the
+/// others.
+constexpr std::uint64_t kFormat = 8;
 
 /// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
 std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
@@ -77,6 +80,17 @@ void Head::succeed(const Head& tombstone) {
   if (buried_nonces.size() > kBuriedNonces) buried_nonces.erase(buried_nonces.begin());
 }
 
+void Head::bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired) {
+  const auto add = [this](crdt::ClientId client, crdt::Clock clock) {
+    if (buried.size() < kBuriedClients) buried.set(client, clock);
+  };
+  // The IDs of hot keys are consecutive, and come last.
+  for (const auto& [client, clock] : clocks.clocks())
+    if (clocks.get(client - 1) == 0) add(client, clock);
+  for (const crdt::ClientId client : retired) add(client, 1);
+  for (const auto& [client, clock] : clocks.clocks()) add(client, clock);
+}
+
 bool Head::buries(const std::string& create_nonce) const {
   if (create_nonce.empty()) return false;
   return (deleted_ms && create_nonce == nonce) ||
@@ -127,7 +141,8 @@ bus::Declined Head::told(const Declined& no) const {
 
 Bytes Head::encode() const {
   Writer writer;
-  writer.var_uint(kFormat);
+  const bool compacts = auto_compact || is_compacted();
+  writer.var_uint(compacts ? kFormat : kPlainFormat);
   writer.var_string(url);
   writer.var_string(owner);
   writer.any((parent ? access::Rules::closed() : rules).print());
@@ -180,6 +195,7 @@ Bytes Head::encode() const {
   }
   writer.var_uint(buried_nonces.size());
   for (const std::string& one : buried_nonces) writer.var_string(one);
+  if (compacts) writer.u8(auto_compact ? 1 : 0);
   return writer.take();
 }
 
@@ -255,6 +271,7 @@ Result<Head> Head::decode(ByteView bytes) {
   const std::uint64_t nonces = format > 6 ? reader.var_uint() : 0;
   for (std::uint64_t i = 0; i < nonces && !reader.failed(); ++i)
     head.buried_nonces.emplace_back(reader.var_string());
+  head.auto_compact = format > 7 && read_flag(reader);
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

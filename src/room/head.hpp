@@ -12,6 +12,7 @@
 
 #include "access/identity.hpp"
 #include "access/rules.hpp"
+#include "bus/incarnation.hpp"
 #include "bus/message.hpp"
 #include "crdt/id.hpp"
 #include "room/holders.hpp"
@@ -82,7 +83,8 @@ struct Head {
   access::Rules rules;
   /// Counts changes of rules, owner and schema.
   std::uint64_t epoch = 1;
-  /// Drawn at creation: positions of another incarnation mean nothing here.
+  /// Drawn at creation, and changed by each compaction (bus/incarnation.hpp). Positions of another
+  /// incarnation mean nothing here.
   std::string incarnation;
   std::int64_t created_ms = 0;
   Value schema;
@@ -95,6 +97,7 @@ struct Head {
   /// invited again. See find_kicked.
   std::map<std::string, std::string> kicked;
   bool durable = true;
+  bool auto_compact = false;
   /// Log records up to this one belong to earlier incarnations.
   std::uint64_t base_seq = 0;
   /// Units that were refused while the rest of their update was taken (verdicts by path): refused
@@ -130,7 +133,11 @@ struct Head {
   void succeed(const Head& tombstone);
   /// Whether the create with this nonce made an object here that was deleted.
   bool buries(const std::string& create_nonce) const;
-  Origin origin() const { return {url, incarnation}; }
+  /// Remembers the writers of the object that is being deleted: those with `clocks`, and the
+  /// `retired` ones from before its compactions.
+  void bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired);
+  bool is_compacted() const { return bus::compactions_of(incarnation) > 0; }
+  Origin origin() const { return {url, std::string(bus::base_of(incarnation))}; }
   std::shared_ptr<const Heritage> for_subdocuments() const;
   /// Has these from its parent. REQUIRES: parent.
   void inherit(std::shared_ptr<const Heritage> rights);

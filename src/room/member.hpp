@@ -88,6 +88,8 @@ struct Member {
   std::optional<std::size_t> left_out_bytes;
   /// It subscribed with a document that had content.
   bool had_content = false;
+  /// It subscribed before a compaction, and is removed once that is durable.
+  bool outdated = false;
 };
 
 }  // namespace syncline::room

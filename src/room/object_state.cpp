@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "crdt/inspect.hpp"
+#include "crdt/rewrite.hpp"
 #include "object/client_id.hpp"
 #include "room/tuning.hpp"
 
@@ -11,7 +12,9 @@ namespace syncline::room {
 namespace {
 
 /// 1 had the document's state as an update, 2 no holders of client ids.
-constexpr std::uint64_t kSnapshotFormat = 3;
+constexpr std::uint64_t kPlainSnapshotFormat = 3;
+/// Adds the compaction history; written only for objects that have one.
+constexpr std::uint64_t kSnapshotFormat = 4;
 
 /// A room writes nothing that no member wrote, so it leaves formats to them.
 std::unique_ptr<crdt::Doc> make_doc(Random& random) {
@@ -38,6 +41,7 @@ Result<void> read_snapshot(ByteView bytes, ObjectState& state) {
                                          std::to_string(format) + "): run that version");
   state.authorship = access::Authorship::read(reader);
   if (format > 2) state.head.holders.add_stored(Holders::read(reader));
+  if (format > 3) state.compactions = CompactionHistory::read(reader);
   const ByteView document = reader.var_bytes();
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the document");
   if (reader.failed()) return damaged(state.head, "snapshot", reader.error().message());
@@ -59,6 +63,21 @@ Result<void> read_record(const storage::Record& record, ObjectState& state) {
   state.unfolded_bytes += record.bytes.size();
   ++state.unfolded_updates;
   return {};
+}
+
+/// Until a compacted object is folded, the first record of its incarnation is its snapshot. Reads
+/// that record if so. Returns the sequence number after which records are updates.
+Result<std::uint64_t> read_compaction(const storage::Stored& stored, ObjectState& state) {
+  const std::uint64_t base = state.head.base_seq;
+  if (!state.head.is_compacted() || stored.upto > base) return base;
+  const auto record = std::ranges::find_if(stored.tail, [base](const storage::Record& one) {
+    return one.kind == storage::RecordKind::kUpdate && one.seq > base;
+  });
+  if (record == stored.tail.end())
+    return damaged(state.head, "log", "the state after its compaction is missing");
+  SYNCLINE_TRY(read_snapshot(record->bytes, state));
+  state.snapshot_bytes = record->bytes.size();
+  return state.seq = record->seq;
 }
 
 /// The tail and the wire format rely on ascending sequence numbers below 2^53.
@@ -91,6 +110,8 @@ std::uint64_t ObjectState::next_seq(Random& random) {
 }
 
 bool ObjectState::fold_due() const {
+  // The fold drops the snapshot and the log from before a compaction.
+  if (folded_upto <= head.base_seq && head.is_compacted()) return true;
   if (unfolded_updates > 0 && head.holders.fresh() >= kFoldHolders) return true;
   if (unfolded_updates < kFoldUpdates && unfolded_bytes < kFoldBytes) return false;
   const std::size_t logged = unfolded_bytes + unfolded_updates * kFoldBytesPerUpdate;
@@ -110,7 +131,34 @@ Result<void> ObjectState::guard_schema() {
 void ObjectState::take_back(Random& random) {
   std::unique_ptr<crdt::Doc> before = guard->restored(object::draw_client_id(random));
   guard->watch(*before);
+  before->continue_hot_keys(*doc, crdt::DroppedWrites::kUnsent);
   doc = std::move(before);
+}
+
+void ObjectState::compact(Random& random) {
+  std::unique_ptr<crdt::Doc> copy = make_doc(random);
+  access::Authorship authors;
+  crdt::IdMap::Runs runs;
+  crdt::rewrite(*doc, *copy, [&](const crdt::IdRange& units, crdt::ID to) {
+    runs[units.client].push_back({units.clock, units.length, to});
+    const crdt::Clock end = units.clock + units.length;
+    for (crdt::ID unit{units.client, units.clock}; unit.clock < end;) {
+      const std::uint64_t length = authorship.same_author_until(unit, end) - unit.clock;
+      if (const auto author = authorship.author_of(unit))
+        authors.record(to.client, to.clock, to.clock + length, *author);
+      unit.clock += length;
+      to.clock += length;
+    }
+  });
+  compactions.add(head.incarnation, crdt::IdMap(doc->state_vector(), std::move(runs)));
+  authorship = std::move(authors);
+  head.holders = {};
+  if (guard) guard->watch(*copy);
+  doc = std::move(copy);
+}
+
+bool ObjectState::is_retired(crdt::ClientId client) const {
+  return compactions.is_retired(client) && crdt::clock_of(*doc, client) == 0;
 }
 
 ObjectState make_state(Head head, Random& random) {
@@ -137,10 +185,11 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
   state.just_loaded = true;
   state.seq = std::max(base, stored.upto);
   state.folded_upto = state.seq;
+  SYNCLINE_TRY_ASSIGN(first, read_compaction(stored, state));
   state.tail = Tail(state.seq);
   bool kept = false;  // from before the fold
   for (const storage::Record& record : stored.tail) {
-    if (record.kind != storage::RecordKind::kUpdate || record.seq <= base) continue;
+    if (record.kind != storage::RecordKind::kUpdate || record.seq <= first) continue;
     if (const std::optional<crdt::ClientId> client = Holders::client_in(record.bytes)) {
       if (record.seq > stored.upto) state.head.holders.add_logged(*client, record.author);
       continue;
@@ -169,9 +218,10 @@ std::uint64_t last_seq(const storage::Stored& stored) {
 
 Bytes encode_snapshot(const ObjectState& state) {
   encoding::Writer writer;
-  writer.var_uint(kSnapshotFormat);
+  writer.var_uint(state.compactions.empty() ? kPlainSnapshotFormat : kSnapshotFormat);
   state.authorship.write(writer);
   state.head.holders.write_all(writer);
+  if (!state.compactions.empty()) state.compactions.write(writer);
   writer.var_bytes(state.doc->encode_stored_state());
   return writer.take();
 }

@@ -9,6 +9,7 @@
 #include "base/executor.hpp"
 #include "crdt/doc.hpp"
 #include "object/schema_guard.hpp"
+#include "room/compaction_history.hpp"
 #include "room/head.hpp"
 #include "room/tail.hpp"
 #include "storage/storage.hpp"
@@ -25,6 +26,7 @@ struct ObjectState {
   /// Of objects with a schema.
   std::unique_ptr<object::SchemaGuard> guard;
   access::Authorship authorship;
+  CompactionHistory compactions;
   Tail tail;
   /// Of the newest update.
   std::uint64_t seq = 0;
@@ -56,6 +58,11 @@ struct ObjectState {
   /// Takes back what was applied since guard->keep(): the document is made anew without it.
   /// REQUIRES: guard.
   void take_back(Random& random);
+  /// Replaces the document by a copy without tombstones, and updates the authorship, the holders
+  /// and `compactions`. The caller then changes the incarnation.
+  void compact(Random& random);
+  /// Whether `client` wrote only before a compaction.
+  bool is_retired(crdt::ClientId client) const;
 };
 
 /// An object that does not exist yet.
@@ -67,7 +74,7 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random);
 /// The newest sequence number that was ever given out for a stored object.
 std::uint64_t last_seq(const storage::Stored& stored);
 
-/// The snapshot that a fold stores: authorship, holders of client ids, and document.
+/// The snapshot that a fold stores: authorship, holders of client ids, compactions, and document.
 Bytes encode_snapshot(const ObjectState& state);
 
 }  // namespace syncline::room

@@ -6,6 +6,7 @@
 #include "access/warnings.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "crdt/rewrite.hpp"
 #include "encoding/json.hpp"
 #include "room/edits.hpp"
 #include "room/precondition.hpp"
@@ -22,6 +23,7 @@ bool needs_structs(const bus::Message& message) {
   if (const auto* update = std::get_if<bus::Update>(&message.body))
     return update->update && update->update->size() > 2;
   return std::holds_alternative<bus::SetAccess>(message.body) ||
+         std::holds_alternative<bus::Compact>(message.body) ||
          std::holds_alternative<bus::Invite>(message.body) ||
          std::holds_alternative<bus::Kick>(message.body) ||
          std::holds_alternative<bus::Transfer>(message.body);
@@ -42,6 +44,11 @@ Error unsubscribed(const std::string& url) {
           "this session is not subscribed to " + url + ": subscribe again"};
 }
 
+Error outdated_copy(const std::string& url, Code code) {
+  return {code, bus::kCompacted,
+          "this copy is from before " + url + " was compacted, and would duplicate its content"};
+}
+
 Room::Room(Ports ports, RoomEvents& events, ObjectState state)
     : ports_(ports),
       events_(events),
@@ -57,6 +64,7 @@ Room::Room(Ports ports, RoomEvents& events, ObjectState state)
 }
 
 Room::~Room() {
+  if (nearly_full_) --ports_.counters.objects_nearly_full;
   if (ports_.workers == nullptr || jobs_.running() || !is_large()) return;
   // Freeing a large document takes long too.
   state_.guard.reset();
@@ -153,6 +161,10 @@ void Room::dispatch(const bus::Message& message) {
           decline(message, body);
         else if constexpr (std::is_same_v<M, bus::Heard>)
           heard(message, body);
+        else if constexpr (std::is_same_v<M, bus::Compact>)
+          compact(message, body);
+        else if constexpr (std::is_same_v<M, bus::IdMapRequest>)
+          id_map(message, body);
         else if constexpr (std::is_same_v<M, bus::Create>)
           create_again(message, body);
         else if constexpr (std::is_same_v<M, bus::Flow>)
@@ -217,11 +229,14 @@ void Room::create_again(const bus::Message& message, const bus::Create& request)
 
 void Room::answer_created(const bus::Message& message) {
   const MemberId id = join(message).id;
+  // The creator's copy has the first IDs, even if it repeats its request after a compaction.
+  const bus::Position created =
+      state_.head.is_compacted() ? bus::Position{state_.head.origin().incarnation, 0} : position();
   say(message.from, bus::Created{.request = bus::request_of(message.body),
                                  .epoch = state_.head.epoch,
                                  .access = state_.head.rules.print(),
                                  .owner = state_.head.owner,
-                                 .position = position()});
+                                 .position = created});
   activate(id);
 }
 
@@ -235,6 +250,9 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
     if (!decoded.ok()) return refuse(message, decoded.error());
     theirs = std::move(*decoded);
   }
+  const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first); };
+  if (message.plain && std::ranges::any_of(theirs.clocks(), is_retired))
+    return refuse(message, outdated_copy(url(), Code::kGone));
   bus::Subscribed answer{.request = request.request,
                          .access = head.rules.print(),
                          .owner = head.owner,
@@ -248,7 +266,8 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   const auto& since = request.since;
   const bool current = since && since->incarnation == head.incarnation && since->seq == state_.seq;
   const bool resumes = since && since->incarnation == head.incarnation &&
-                       since->seq <= state_.seq && state_.tail.covers(since->seq);
+                       since->seq <= state_.seq && state_.tail.covers(since->seq) &&
+                       (since->seq > head.base_seq || !head.is_compacted());
   answer.complete = current || resumes;
   const bool had_content = !theirs.empty();
   if (current) return answer_subscribed(message, std::move(answer), had_content);
@@ -410,19 +429,19 @@ void Room::describe(const bus::Message& message, const bus::Describe& request) {
   with_document(
       is_large(), message,
       [this](const bus::Message&) {
-        return std::pair(encoded_.get(state_)->size(), describe_roots(*state_.doc));
+        return Extent{.bytes = encoded_.get(state_)->size(),
+                      .content_bytes = crdt::usage_of(*state_.doc).content_bytes,
+                      .roots = describe_roots(*state_.doc)};
       },
-      [this, id = request.request](const bus::Message& asked,
-                                   std::pair<std::size_t, Value> content) {
+      [this, id = request.request](const bus::Message& asked, Extent extent) {
         keep_encoded_state();
         say(asked.from, bus::ValueReply{.request = id,
-                                        .value = description(asked.identity, content.first,
-                                                             std::move(content.second)),
+                                        .value = description(asked.identity, std::move(extent)),
                                         .version = version_of(state_)});
       });
 }
 
-Value Room::description(const std::string& identity, std::size_t bytes, Value roots) const {
+Value Room::description(const std::string& identity, Extent extent) const {
   const Head& head = state_.head;
   Value::Object clocks;
   const crdt::StateVector state_vector = state_.doc->state_vector();
@@ -450,9 +469,11 @@ Value Room::description(const std::string& identity, std::size_t bytes, Value ro
                              {"offered_to", offered ? Value(head.offered->to) : Value()},
                              {"declined", std::move(declined)},
                              {"subscribers", subscribers_.size()},
-                             {"bytes", bytes},
+                             {"bytes", extent.bytes},
+                             {"content_bytes", std::min(extent.content_bytes, extent.bytes)},
+                             {"auto_compact", head.auto_compact},
                              {"state_vector", std::move(clocks)},
-                             {"roots", std::move(roots)}});
+                             {"roots", std::move(extent.roots)}});
   const access::Warnings warnings = access::warnings_of(head.rules, ports_.policy);
   if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
   return out;
@@ -463,9 +484,7 @@ Value Room::description(const std::string& identity, std::size_t bytes, Value ro
 void Room::remove(const bus::Message& message, const bus::Delete& request) {
   life_ = Life::kDeleted;
   state_.head.deleted_ms = ports_.clock.wall_ms();
-  const crdt::StateVector written = state_.doc->state_vector();
-  for (const auto& [client, clock] : written.clocks())
-    if (state_.head.buried.size() < kBuriedClients) state_.head.buried.set(client, clock);
+  state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
   log_head(message.identity);
   say(message.from, bus::Done{.request = request.request});
   log_.outputs().push(ActionOutput{[this] {

@@ -64,6 +64,8 @@ class RoomEvents {
 
 /// What a session is told that has to be subscribed for what it asks.
 Error unsubscribed(const std::string& url);
+/// The error for a state or an update from before a compaction.
+Error outdated_copy(const std::string& url, Code code);
 
 /// Identity; owned by shared_ptr, since storage and timers call back. Thread: the executor.
 class Room final : public std::enable_shared_from_this<Room>, private RoomLog::Events {
@@ -170,8 +172,22 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   void create_again(const bus::Message& message, const bus::Create& request);
   void flow(const bus::Message& message, const bus::Flow& flow);
   void answer_created(const bus::Message& message);
+  struct Extent {
+    std::size_t bytes = 0;
+    std::size_t content_bytes = 0;
+    Value roots;
+  };
   /// As `identity` sees it.
-  Value description(const std::string& identity, std::size_t bytes, Value roots) const;
+  Value description(const std::string& identity, Extent extent) const;
+
+  // Compaction and growth (room_compaction.cpp).
+  void compact(const bus::Message& message, const bus::Compact& request);
+  /// Calls `done`, unless it is null, with the reply to `compact`. REQUIRES: as with_document().
+  void start_compaction(std::string author, std::function<void(Value sizes)> done);
+  void finish_compaction(Bytes snapshot, const std::string& author);
+  void id_map(const bus::Message& message, const bus::IdMapRequest& request);
+  /// After writes: compacts the object if that is due, or reports that it is nearly full.
+  void watch_growth();
 
   // Who is asked to come, and who owns it (room_people.cpp).
   void invite(const bus::Message& message, const bus::Invite& invite);
@@ -341,6 +357,9 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   /// The units of a loaded document whose structs may not have been read yet; 0 once they have.
   std::uint64_t unread_units_ = 0;
   bool large_ = false;
+  /// The document has changed since watch_growth() ran.
+  bool written_ = false;
+  bool nearly_full_ = false;
 
   enum class Life { kOpen, kClosing, kDeleted, kReplaced, kFailed };
   Life life_ = Life::kOpen;

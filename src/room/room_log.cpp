@@ -45,6 +45,25 @@ void RoomLog::append_head(const std::string& author) {
   if (state_.head.durable) append({head_record(author)}, 0);
 }
 
+void RoomLog::append_compaction(Bytes snapshot, const std::string& author) {
+  state_.head.base_seq = state_.seq;
+  state_.next_seq(ports_.random);
+  // Clients resume from this number. It is never sent: the entry is dropped on its release.
+  state_.tail.push({state_.seq, author, share({}), 0});
+  fold_.holders = 0;
+  head_changed_ = state_.owner_changed = false;
+  if (!state_.head.durable) return;
+  std::vector<storage::Record> records;
+  records.push_back({.object = state_.head.url,
+                     .seq = state_.seq,
+                     .kind = storage::RecordKind::kUpdate,
+                     .author = author,
+                     .time_ms = ports_.clock.wall_ms(),
+                     .bytes = std::move(snapshot)});
+  records.push_back(head_record(author));
+  append(std::move(records), 0);
+}
+
 void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {
   Holders& holders = state_.head.holders;
   if (holders.size() < kHeadHolders) {

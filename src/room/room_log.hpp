@@ -42,6 +42,9 @@ class RoomLog {
   /// head if that has changed. `from`: the member that already has the update, or 0.
   void append_update(Bytes update, const std::string& author, MemberId from);
   void append_head(const std::string& author);
+  /// Appends the head of a new incarnation together with its `snapshot`, under the next sequence
+  /// number. Earlier records no longer count.
+  void append_compaction(Bytes snapshot, const std::string& author);
   /// Makes `author` the holder of `client`. REQUIRES: the next append is an update by `author`.
   void add_holder(crdt::ClientId client, const std::string& author);
   /// Makes the next append include the head.

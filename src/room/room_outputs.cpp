@@ -22,6 +22,10 @@ void Room::finish_turn() {
   for (bool more = true; more;) {
     jobs_.run_deferred();
     flush();
+    if (life_ == Life::kOpen && jobs_.free() && std::exchange(written_, false)) {
+      watch_growth();
+      flush();
+    }
     if (life_ == Life::kOpen && jobs_.free() && log_.fold_due()) {
       start_fold();
       flush();

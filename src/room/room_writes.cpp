@@ -5,6 +5,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "crdt/update_stream.hpp"
+#include "crdt/wire.hpp"
 #include "room/deletions.hpp"
 #include "room/drawn_random.hpp"
 #include "room/edits.hpp"
@@ -48,7 +49,7 @@ crdt::IdSet collected(const crdt::Update& update, const crdt::StateVector& befor
 
 void Room::update(const bus::Message& message, const bus::Update& update) {
   Member* const member = subscribers_.find(message.from);
-  if (member == nullptr) return refuse(message, unsubscribed(url()));
+  if (member == nullptr || member->outdated) return refuse(message, unsubscribed(url()));
   renew_verdict(*member);
   // The view stays valid on a worker: the copy of the message shares the buffer.
   const ByteView bytes = update.update ? ByteView(*update.update) : ByteView();
@@ -134,6 +135,12 @@ std::set<crdt::ClientId> Room::reserve_shown_ids(const crdt::Update& update, con
 }
 
 Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update update) {
+  const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first); };
+  if (!state_.compactions.empty() && std::ranges::any_of(update.structs, is_retired)) {
+    const Code code = member.plain ? Code::kGone : Code::kConflict;
+    return {.outcome = Judgement::Outcome::kRefused,
+            .refusal = refusal_for(outdated_copy(url(), code))};
+  }
   const std::set<crdt::ClientId> others = reserve_shown_ids(update, member);
   return judge(
       std::move(update), *state_.doc, state_.head, state_.authorship,
@@ -334,8 +341,7 @@ Room::EditResult Room::integrate_edit(const bus::Message& message,
     if (refusal && !reads) return {unseen, ""};
     if (refusal) return {Error(refusal->code, refusal->reason, refusal->message), refusal->rule};
   }
-  const crdt::ClientId client = state_.doc->client();
-  const crdt::Clock before = crdt::clock_of(*state_.doc, client);
+  state_.doc->use_hot_keys();
   Result<Bytes> update = apply_edit(*state_.doc, request);
   const auto unfit = [&] {
     return Error(Code::kSchema, "schema",
@@ -345,9 +351,12 @@ Room::EditResult Room::integrate_edit(const bus::Message& message,
   if (!update.ok()) return {reads ? update.error() : unfit()};
   if (const auto violation = take_back_violation(random))
     return {reads ? violation->error(url()) : unfit(), ""};
-  // Made here, under the room's own client id, and recorded under the caller.
+  // Made here, under the room's own client IDs, and recorded under the caller.
   if (!update->empty())
-    state_.authorship.record(client, before, crdt::clock_of(*state_.doc, client), message.identity);
+    state_.authorship.record(
+        crdt::wire::read_by_client(*update, crdt::UpdateFormat::kV1, crdt::wire::Bounds::kOwn)
+            .value(),
+        {}, message.identity);
   return {std::move(update)};
 }
 
@@ -445,6 +454,7 @@ void Room::retry_parked() {
 void Room::log_update(Bytes update, const std::string& author, MemberId from) {
   log_.append_update(std::move(update), author, from);
   state_.tail.trim(subscribers_.released());
+  written_ = true;
 }
 
 void Room::log_head(const std::string& author) {

@@ -14,6 +14,7 @@ struct StateChunks::Pass {
   ByteView previous;
   const crdt::DeleteSet deletes = doc.delete_set();
   encoding::Writer out = {};
+  std::size_t structs_written = 0;
 
   std::uint64_t deleted_units(crdt::ClientId client, crdt::Clock from, crdt::Clock to) const {
     std::uint64_t units = 0;
@@ -55,6 +56,7 @@ struct StateChunks::Pass {
     }
     std::size_t structs = 0;
     for (const Chunk& chunk : chunks) structs += chunk.structs;
+    structs_written += structs;
     out.var_uint(structs);
     out.var_uint(client);
     out.var_uint(0);
@@ -75,6 +77,13 @@ Bytes StateChunks::encode(const crdt::Doc& doc, ByteView previous) {
   pass.out.var_uint(clocks.size());
   for (const auto& [client, end] : clocks.clocks())
     pass.write_section(client, end, chunks_[client]);
+  // Tombstones that the document has joined stay apart in their chunks, until all are encoded
+  // again.
+  const std::size_t structs = crdt::items_in(doc);
+  if (pass.structs_written > structs + structs / kStateSlackShare) {
+    chunks_.clear();
+    return encode(doc, {});
+  }
   pass.deletes.write_v1(pass.out);
   return pass.out.take();
 }

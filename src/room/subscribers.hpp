@@ -50,6 +50,8 @@ class Subscribers {
   void skip_rejected(MemberId author, std::uint64_t sequence);
   /// Sends the changes that were released since the last call, then the acknowledgements.
   void deliver();
+  /// Releases the changes up to `seq` without sending them. REQUIRES: no member is active.
+  void skip_to(std::uint64_t seq) { released_ = delivered_ = seq; }
 
   /// Starts the fan-out to `member`, which has everything up to `position`.
   static void activate(Member& member, std::uint64_t position);

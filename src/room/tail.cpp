@@ -63,6 +63,12 @@ SharedBytes without_deleted(SharedBytes bytes, const crdt::Doc& doc) {
   return changed ? share(crdt::encode_update_v1(*update)) : std::move(bytes);
 }
 
+void Tail::drop_upto(std::uint64_t seq) {
+  while (!entries_.empty() && entries_.front().seq <= seq)
+    bytes_ -= entries_.pop_front().update->size();
+  after_ = std::max(after_, seq);
+}
+
 void Tail::trim(std::uint64_t keep_after) {
   while (!entries_.empty() && entries_.front().seq <= keep_after &&
          (entries_.size() > kTailUpdates || bytes_ > kTailBytes)) {

@@ -47,6 +47,8 @@ class Tail {
 
   /// Drops the oldest beyond kTailUpdates and kTailBytes, but nothing after `keep_after`.
   void trim(std::uint64_t keep_after);
+  /// Drops the entries up to `seq`, a number that this log gave out.
+  void drop_upto(std::uint64_t seq);
 
   bool empty() const { return entries_.empty(); }
   std::size_t size() const { return entries_.size(); }

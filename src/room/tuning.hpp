@@ -30,6 +30,9 @@ inline constexpr std::size_t kKeptStateBytesMin = std::size_t{16} << 10;
 inline constexpr Duration kKeptStateFor = std::chrono::minutes(1);
 /// Units in one chunk of a kept state. An edit makes the next joiner encode one chunk again.
 inline constexpr std::uint64_t kStateChunkUnits = 2048;
+/// A kept state may have this fraction more structs than its document. Past it: it is encoded
+/// again.
+inline constexpr std::size_t kStateSlackShare = 32;
 
 // ---- workers
 
@@ -116,6 +119,21 @@ inline constexpr std::size_t kImportSlackShare = 8;
 /// else waits meanwhile. Past it: 413.
 inline constexpr std::size_t kEditValues = 1'000'000;
 
+// ---- compaction
+
+/// From this share of the size limit on, an object is reported in the log and the metrics.
+inline constexpr std::size_t kNearlyFullPercent = 80;
+/// Automatic compaction waits for tombstones that take this much memory, or an eighth of the size
+/// limit. The most hot keys of one writer stay below it, so they never cause a compaction.
+inline constexpr std::size_t kAutoCompactBytes = std::size_t{4} << 20;
+/// The ID maps that an object keeps, and their bytes; the newest is always kept. Past either: the
+/// offline edits of clients that old become rejected edits.
+inline constexpr std::size_t kIdMaps = 256;
+inline constexpr std::size_t kIdMapsBytes = std::size_t{256} << 10;
+/// Runs of client IDs from before compactions, about 4 bytes each. Past it: the next compaction
+/// forgets all but its own, and the content of a Yjs client that old is accepted as new.
+inline constexpr std::size_t kRetiredRuns = 100'000;
+
 // ---- nesting
 
 /// Steps from the top of an object to a shared type in it. Past it: 400. As many as there may be to
@@ -145,7 +163,8 @@ inline constexpr std::size_t kRefusedRanges = 2000;
 /// Of them, those from one identity, so that nobody uses them up for all.
 inline constexpr std::size_t kRefusedRangesOfOne = 500;
 /// Clients of deleted objects whose clocks the head of a new one at the same URL remembers, a few
-/// bytes each. Of more, those with the smallest ids are forgotten: what they bring back is taken.
+/// bytes each. Past it: the IDs of hot keys are forgotten first; a copy that has them also has
+/// their writer's main ID. A copy with none of the remembered IDs is accepted.
 inline constexpr std::size_t kBuriedClients = 2000;
 
 /// Earlier objects at a URL whose create is known when it is repeated; every head carries them.

@@ -5,6 +5,7 @@ syncline_layer(sync SOURCES
   link.cpp
   outbox.cpp
   replica.cpp
+  replica_compaction.cpp
   replica_kept.cpp
   replica_rebuild.cpp
   replica_store.cpp

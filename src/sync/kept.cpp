@@ -10,6 +10,8 @@
 #include "crdt/stored_state.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/lib0.hpp"
+#include "sync/outbox.hpp"
+#include "sync/tuning.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -411,6 +413,25 @@ Bytes fold_base(const Kept& kept) {
   return whole.encode_stored_state();
 }
 
+/// Returns a large queue merged as an outbox merges it, without overwritten values.
+std::deque<Made> shortened(const std::deque<Made>& queue) {
+  std::size_t bytes = 0;
+  for (const Made& made : queue) bytes += made.update->size();
+  if (bytes < tuning::kSquashFromBytes) return queue;
+  Outbox outbox;
+  std::uint64_t number = queue.front().number - 1;
+  for (const Made& made : queue) {
+    const std::uint64_t changes = made.number - std::exchange(number, made.number);
+    made.relayed ? outbox.push_relayed(made.update, changes) : outbox.push(made.update, changes);
+  }
+  outbox.merge();
+  std::deque<Made> merged;
+  number = queue.front().number - 1;
+  for (const Outbox::Entry& entry : outbox.entries())
+    merged.push_back({number += entry.changes, entry.relayed, entry.update});
+  return merged;
+}
+
 }  // namespace
 
 Bytes Kept::encode_snapshot() const {
@@ -425,8 +446,9 @@ Bytes Kept::encode_snapshot() const {
   if (first) writer.var_bytes(*first);
   writer.var_uint(position);
   writer.var_uint(made);
-  writer.var_uint(queue.size());
-  for (const Made& one : queue) write_made(writer, one);
+  const std::deque<Made> queued = shortened(queue);
+  writer.var_uint(queued.size());
+  for (const Made& one : queued) write_made(writer, one);
   writer.var_uint(last_parked);
   writer.var_uint(parked.size());
   for (const auto& [id, edit] : parked) {

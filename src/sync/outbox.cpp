@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "crdt/squash.hpp"
 #include "crdt/update.hpp"
 #include "sync/tuning.hpp"
 
@@ -13,9 +14,13 @@ namespace syncline::sync {
 void Outbox::push(SharedBytes update, std::uint64_t changes) {
   bytes_ += update->size();
   changes_ += changes;
-  unmerged_ = update->size() < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
+  const std::size_t bytes = update->size();
+  unmerged_bytes_ = (unmerged_ > 0 ? unmerged_bytes_ : 0) + bytes;
+  unmerged_ = bytes < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
   entries_.push_back({.update = std::move(update), .changes = changes});
-  if (unmerged_ >= tuning::kMergeUpdates) merge_unsent();
+  if (unmerged_ >= tuning::kMergeUpdates ||
+      (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
+    merge_unsent();
 }
 
 void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
@@ -44,7 +49,10 @@ const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {
   if (sent_ == entries_.size()) return nullptr;
   Entry& entry = entries_[sent_++];
   entry.sequence = sequence;
-  unmerged_ = std::min(unmerged_, entries_.size() - sent_);
+  if (unmerged_ > entries_.size() - sent_) {
+    unmerged_ = entries_.size() - sent_;
+    unmerged_bytes_ -= std::min(unmerged_bytes_, entry.update->size());
+  }
   return &entry;
 }
 
@@ -111,6 +119,12 @@ void Outbox::merge_unsent() {
   std::reverse(updates.begin(), updates.end());
   Result<Bytes> merged = crdt::merge_updates_v1(updates);
   SYNCLINE_CHECK(merged.ok(), "an update of our own document cannot be read");
+  if (bytes_ >= tuning::kSquashFromBytes) {
+    *merged = crdt::squash_update_v1(*merged);
+    // Overwrites shrink to their last values, which the next merge drops in turn.
+    unmerged_ = merged->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4) ? 1 : 0;
+    unmerged_bytes_ = merged->size();
+  }
   entries_.erase(entries_.end() - static_cast<std::ptrdiff_t>(taken), entries_.end());
   bytes_ = bytes_ - bytes + merged->size();
   entries_.push_back({.update = share(std::move(*merged)), .changes = changes});

@@ -31,7 +31,8 @@ class Outbox {
     std::uint64_t sequence = 0;
   };
 
-  /// Appends what this replica made; a long run of unsent entries is merged.
+  /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
+  /// loses the values that it overwrites itself.
   /// `changes`: how many local transactions are in it.
   void push(SharedBytes update, std::uint64_t changes = 1);
   /// Appends what came from elsewhere (an imported document), however large.
@@ -76,6 +77,7 @@ class Outbox {
   std::uint64_t changes_ = 0;
   std::size_t missing_ = 0;   // of the entries
   std::size_t unmerged_ = 0;  // the last entries that were pushed and never merged
+  std::size_t unmerged_bytes_ = 0;
 };
 
 }  // namespace syncline::sync

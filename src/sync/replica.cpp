@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/log.hpp"
+#include "bus/incarnation.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -183,7 +184,7 @@ void Replica::subscribe(Want want) {
   before_.reset();
   // Writing may go on during a rebuild.
   const bool asks = context_->conflict_hook() && !outbox_.empty();
-  if (journal_ && (want_ == Want::kRebuild || asks)) {
+  if (journal_ && (want_ == Want::kRebuild || asks || compacted_)) {
     recall([this] { request_subscription(); });
   } else {
     request_subscription();
@@ -192,9 +193,11 @@ void Replica::subscribe(Want want) {
 
 void Replica::request_subscription() {
   bus::Subscribe request{.url = url_};
-  if (want_ == Want::kResume) request.since = position_;
-  request.state_vector =
-      (want_ == Want::kRebuild ? crdt::StateVector() : live_->doc().state_vector()).encode();
+  compaction_.reset();
+  if (compacted_) request_id_map();
+  const bool whole = want_ == Want::kRebuild || compacted_;
+  if (!whole && want_ == Want::kResume) request.since = position_;
+  request.state_vector = (whole ? crdt::StateVector() : live_->doc().state_vector()).encode();
   context_->request(
       std::move(request), Repeat::kNo,
       [weak = weak_from_this(), attempt = attempt_, asked = want_](Result<Answer> answer) {
@@ -256,8 +259,17 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
   epoch_ = subscribed.epoch;
   learn_rules(subscribed.access, subscribed.may_write);
   SYNCLINE_TRY_ASSIGN(room, crdt::StateVector::decode(subscribed.state_vector));
-  if (position_ && asked != Want::kRebuild &&
-      position_->incarnation != subscribed.position.incarnation) {
+  const std::string& incarnation = subscribed.position.incarnation;
+  const bool replaced = position_ && position_->incarnation != incarnation;
+  const bool compacted =
+      replaced && bus::base_of(position_->incarnation) == bus::base_of(incarnation);
+  if (compacted && (!compaction_ || compaction_->to != incarnation)) {
+    // Without a reply to a request for the map, asking again at once could loop.
+    std::exchange(compacted_, true) && !compaction_ ? subscribe_later(want_) : subscribe(want_);
+    return {};
+  }
+  if (!compacted) compacted_ = false;
+  if (replaced && !compacted && asked != Want::kRebuild) {
     // The state of an older incarnation is never merged into a newer one. The position stays that
     // of the state that is here until the other one has taken its place.
     refused_ = Error(Code::kGone, "recreated", url_ + " was deleted and made anew");
@@ -269,8 +281,9 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
   if (position_ && (position_->seq > subscribed.position.seq ||
                     (asked == Want::kResume && !subscribed.complete)))
     room_went_back_ = true;
-  if (!empty_ && asked == Want::kRebuild) {
-    SYNCLINE_TRY(rebuild(subscribed));
+  if (compacted || (!empty_ && asked == Want::kRebuild)) {
+    if (compacted && compaction_->ids && !weigh(subscribed, compaction_->ids->clocks())) return {};
+    SYNCLINE_TRY(compacted ? follow_compaction(subscribed) : rebuild(subscribed));
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema);
@@ -460,7 +473,8 @@ void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
     end(why);
   } else {
     leave_channel();
-    subscribe_later(Want::kResume);
+    compacted_ = compacted_ || why.reason() == bus::kCompacted;
+    compacted_ ? subscribe(Want::kResume) : subscribe_later(Want::kResume);
   }
 }
 
@@ -515,23 +529,23 @@ namespace {
 /// Who made what: recorded where it came from others, and one's own.
 class KnownAuthors final : public access::Authors {
  public:
-  KnownAuthors(const access::Authorship& recorded, crdt::ClientId own, std::string_view identity)
+  KnownAuthors(const access::Authorship& recorded, const crdt::Doc& own, std::string_view identity)
       : recorded_(recorded), own_(own), identity_(identity) {}
   std::optional<std::string_view> author_of(crdt::ID unit) const override {
-    if (unit.client == own_) return identity_;
+    if (own_.writes_under(unit.client)) return identity_;
     return recorded_.author_of(unit);
   }
 
  private:
   const access::Authorship& recorded_;
-  const crdt::ClientId own_;
+  const crdt::Doc& own_;
   const std::string_view identity_;
 };
 
 }  // namespace
 
 Result<void> Replica::may_edit(const crdt::TreeTouch& touch, crdt::ID since) {
-  const KnownAuthors known(authors_, live_->doc().client(), context_->identity());
+  const KnownAuthors known(authors_, live_->doc(), context_->identity());
   return foresight_->judge(touch, since, known, url_);
 }
 

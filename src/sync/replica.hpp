@@ -19,6 +19,7 @@
 #include "access/authorship.hpp"
 #include "access/foresight.hpp"
 #include "bus/message.hpp"
+#include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
 #include "sync/journal.hpp"
 #include "sync/outbox.hpp"
@@ -249,6 +250,20 @@ class Replica final : public object::LiveObjectEvents,
   /// `lost`: as ParkedEdit has it.
   void park(Changes changes, const Error& why, SharedBytes lost = nullptr);
 
+  // After a compaction (replica_compaction.cpp).
+  /// The hub's reply to `id_map`.
+  struct Compaction {
+    /// The hub's incarnation.
+    std::string to;
+    /// Leads from this replica's document to `to`; nullopt if the hub has no such map.
+    std::optional<crdt::IdMap> ids;
+    /// The hub was restored from a backup, and never knew this replica's incarnation.
+    bool restored = false;
+  };
+  void request_id_map();
+  /// Replaces the document by the hub's, and reapplies or parks each queued update.
+  Result<void> follow_compaction(const bus::Subscribed& subscribed);
+
   // With a journal (replica_kept.cpp).
   Facts facts() const;
   void keep(std::vector<JournalEntry> entries);
@@ -274,7 +289,8 @@ class Replica final : public object::LiveObjectEvents,
   void hold(const Error& why);
   void hold_no_more();
   Resolution ask(const Conflict& conflict);
-  /// Asks about every place that both sides changed. False: not decided, and held.
+  /// Asks about every place that both sides changed. False: not decided, and held. `room`: the
+  /// hub's clocks, in the IDs of this replica's document.
   bool weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room);
   void put_wanted();
   std::vector<JournalEntry> queued() const;
@@ -290,6 +306,11 @@ class Replica final : public object::LiveObjectEvents,
   bus::Channel channel_ = 0;
   std::uint64_t last_sequence_ = 0;
   std::optional<bus::Position> position_;
+  /// The document here predates a compaction, so subscriptions ask for the ID map and the whole
+  /// state.
+  bool compacted_ = false;
+  /// Of the attempt that is under way.
+  std::unique_ptr<Compaction> compaction_;
   std::string owner_;
   std::string may_write_ = "all";
   std::uint64_t epoch_ = 0;

@@ -416,11 +416,11 @@ void Replica::drop(std::function<void(Result<void>)> done) {
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room) {
   if (std::exchange(keeps_all_, false)) wanted_ = {{Path(), value_of(live_->doc())}};
   if (!before_ || decided_ || outbox_.empty() || !context_->conflict_hook()) return true;
-  Kept kept = std::move(*before_);
-  before_.reset();
+  Kept kept = compacted_ ? *before_ : *std::exchange(before_, std::nullopt);
   take_accepted(kept, room);
   const auto base = base_document(kept, 0);
-  const auto remote = base_document(kept, 0);
+  // After a compaction the hub has sent its whole state, under other IDs.
+  const auto remote = base_document(compacted_ ? Kept() : kept, 0);
   for (const bus::Part& part : subscribed.missing)
     if (!remote->apply_update_v1(*part.update).ok()) return true;  // apply() will say so.
   const std::vector<Path> places =

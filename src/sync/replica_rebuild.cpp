@@ -63,16 +63,6 @@ struct Untaken {
   }
 };
 
-/// A document without these units.
-std::unique_ptr<crdt::Doc> without(const crdt::Doc& doc, const crdt::IdSet& units) {
-  auto rest = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0});
-  rest->load_own_state(doc.encode_state_as_update_v1());
-  crdt::Update deletion;
-  deletion.deletes = units;
-  rest->apply(std::move(deletion));
-  return rest;
-}
-
 /// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
 /// something is an update.
 Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
@@ -87,12 +77,6 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
   }
   std::ranges::move(added, std::back_inserter(removed));
   return removed;
-}
-
-crdt::Update decoded(const Bytes& own) {
-  Result<crdt::Update> update = crdt::decode_update_v1(own);
-  SYNCLINE_CHECK(update.ok(), "an update of our own document cannot be read");
-  return *std::move(update);
 }
 
 /// Lets an update use up the ids that it leaves out, from what a document has on: the room refused

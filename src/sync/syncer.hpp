@@ -170,6 +170,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Gives an object another rule set: a preset's name or rules. `if_epoch`: only if the object
   /// has that epoch still (409 "epoch"); 0: whatever it has.
   void set_access(const std::string& url, Value access, std::uint64_t if_epoch, Done<void> done);
+  /// Rewrites an object to the size of its content. The value has `bytes_before` and `bytes_after`.
+  void compact(const std::string& url, Done<Value> done);
+  void set_auto_compact(const std::string& url, bool enabled, Done<void> done);
 
   /// Without a copy: the room answers.
   void read(const std::string& url, Place place, Done<Value> done);

@@ -316,6 +316,17 @@ void Syncer::set_access(const std::string& url, Value access, std::uint64_t if_e
                     Repeat::kNo, once_in_force(url, std::move(done)));
 }
 
+void Syncer::compact(const std::string& url, Done<Value> done) {
+  once_shared(url, [this, url, done = std::move(done)](const Result<void>& shared) {
+    shared.ok() ? request_value(bus::Compact{.url = url}, Repeat::kNo, done) : done(shared.error());
+  });
+}
+
+void Syncer::set_auto_compact(const std::string& url, bool enabled, Done<void> done) {
+  const std::uint64_t mode = enabled ? bus::Compact::kAutoOn : bus::Compact::kAutoOff;
+  request_of_shared(bus::Compact{.url = url, .mode = mode}, Repeat::kYes, std::move(done));
+}
+
 void Syncer::read(const std::string& url, Place place, Done<Value> done) {
   request_value(bus::Read{.url = url,
                           .root = std::move(place.root),

@@ -1,8 +1,11 @@
 // The trees of documents, as a replica compares them: what is there, and what differs.
 #pragma once
 
+#include <memory>
 #include <optional>
+#include <utility>
 
+#include "base/check.hpp"
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
 #include "object/net_changes.hpp"
@@ -35,6 +38,23 @@ inline Changes difference(crdt::Doc& from, crdt::Doc& to) {
   crdt::SharedType* const after = tree_of(to);
   if (before == nullptr || after == nullptr) return {};
   return object::difference(*before, *after);
+}
+
+/// A document without these units.
+inline std::unique_ptr<crdt::Doc> without(const crdt::Doc& doc, const crdt::IdSet& units) {
+  auto rest = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0});
+  rest->load_own_state(doc.encode_state_as_update_v1());
+  crdt::Update deletion;
+  deletion.deletes = units;
+  rest->apply(std::move(deletion));
+  return rest;
+}
+
+/// REQUIRES: this process encoded `own`.
+inline crdt::Update decoded(const Bytes& own) {
+  Result<crdt::Update> update = crdt::decode_update_v1(own);
+  SYNCLINE_CHECK(update.ok(), "an update of our own document cannot be read");
+  return *std::move(update);
 }
 
 }  // namespace syncline::sync

@@ -71,6 +71,9 @@ inline constexpr std::size_t kUpdateBytesMax = transport::tuning::kMessageBytesM
 inline constexpr std::size_t kUploadPieceBytes = 256 * 1024;
 /// Merged updates stay below this, far from the frame limit. Past it: the next one begins.
 inline constexpr std::size_t kMergeBytesMax = 1024 * 1024;
+/// From this size of the queue on, merged updates drop the values that they overwrite themselves.
+/// A writer that overwrites the same keys offline then stays near it.
+inline constexpr std::size_t kSquashFromBytes = 256 * 1024;
 /// Bytes queued on the syncer's connection before it stops sending updates until they left.
 inline constexpr std::size_t kSendAheadBytes = 4 * 1024 * 1024;
 

@@ -148,6 +148,11 @@ Value Client::describe(const std::string& url) {
       .get(kAnyTime);
 }
 
+Value Client::compact(const std::string& url) {
+  return ask<Value>(runtime_, [&](auto done) { syncer_->compact(url, std::move(done)); })
+      .get(kAnyTime);
+}
+
 std::vector<bus::Entry> Client::list(const std::string& glob) {
   std::vector<bus::Entry> all;
   for (;;) {

@@ -44,6 +44,8 @@ class Client {
 
   Value read(const std::string& url, const sync::Place& place = {});
   Value describe(const std::string& url);
+  /// Returns `bytes_before` and `bytes_after`.
+  Value compact(const std::string& url);
   /// All objects that match, however many answers that takes.
   std::vector<bus::Entry> list(const std::string& glob);
   void edit(const std::string& url, const sync::Place& place, std::vector<bus::EditOp> ops);

@@ -243,6 +243,26 @@ Pending<Unit> Syncer::set_access(const std::string& url, Value access, std::uint
   });
 }
 
+Pending<CompactResult> Syncer::compact(const std::string& url) {
+  return ask<CompactResult>(impl_->runtime, [&](auto done) {
+    impl_->syncer->compact(url, [done = std::move(done)](const Result<Value>& sizes) {
+      if (!sizes.ok()) return done(sizes.error());
+      const auto size = [&](const char* name) {
+        const Value* const bytes = sizes->is_object() ? sizes->find(name) : nullptr;
+        return bytes != nullptr && bytes->is_number() ? static_cast<std::uint64_t>(bytes->number())
+                                                      : 0;
+      };
+      done(CompactResult{size("bytes_before"), size("bytes_after")});
+    });
+  });
+}
+
+Pending<Unit> Syncer::set_auto_compact(const std::string& url, bool enabled) {
+  return ask<Unit>(impl_->runtime, [&](auto done) {
+    impl_->syncer->set_auto_compact(url, enabled, unit(std::move(done)));
+  });
+}
+
 Pending<Unit> Syncer::flush() {
   return ask<Unit>(impl_->runtime, [&](auto done) { impl_->syncer->flush(unit(std::move(done))); });
 }

@@ -2,6 +2,7 @@
 syncline_e2e(cli_access)
 syncline_e2e(cli_arguments)
 syncline_e2e(cli_bench)
+syncline_e2e(cli_compact)
 syncline_e2e(cli_objects)
 syncline_e2e(cli_hub)
 syncline_e2e(cli_storage)

@@ -2,6 +2,7 @@
 # SYNCLINE_SIM_SECONDS; one seed, with its trace: SYNCLINE_SIM_SEED.
 syncline_test(sim_offline LABEL sim TIMEOUT 600
   SOURCES catch_up_test.cpp conflicts_test.cpp lifecycle_test.cpp offline_test.cpp refusals_test.cpp rules_test.cpp slow_reader_test.cpp
+          compaction_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp

@@ -1,0 +1,157 @@
+// How a replica carries on after the hub has compacted its object.
+//
+// A compaction gives every unit a new ID. The replica takes the hub's state and reapplies each
+// queued update through the hub's ID map. What has lost its place becomes a rejected edit.
+#include <algorithm>
+#include <deque>
+#include <iterator>
+#include <utility>
+
+#include "base/log.hpp"
+#include "bus/incarnation.hpp"
+#include "crdt/reapply.hpp"
+#include "object/client_id.hpp"
+#include "sync/replica.hpp"
+#include "sync/trees.hpp"
+
+namespace syncline::sync {
+namespace {
+
+using Queue = std::deque<Outbox::Entry>;
+
+struct Reapplied {
+  /// The queue for the new document.
+  std::vector<Outbox::Entry> queue;
+  /// The writes that the new document lacks, apart from rejected ones.
+  Changes lost;
+};
+
+/// Reapplies the entries of `queue` that the hub has not rejected on `doc`.
+Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
+                        const crdt::IdMap& ids, const std::string& incarnation) {
+  Reapplied out;
+  crdt::Reapplier reapplier(before, doc, ids, incarnation);
+  // This includes acknowledged units that the hub lost when it was restored from a backup.
+  crdt::IdSet written;
+  const crdt::StateVector clocks = before.state_vector();
+  for (const auto& [client, clock] : clocks.clocks())
+    if (const crdt::Clock known = ids.clocks().get(client); known < clock)
+      written.add(client, known, clock - known);
+  for (const Outbox::Entry& entry : queue) {
+    crdt::Update update = decoded(*entry.update);
+    for (const auto& [client, structs] : update.structs) {
+      const crdt::Clock from = structs.front().id.clock;
+      const std::uint64_t length = structs.back().id.clock + structs.back().length - from;
+      entry.refused ? written.remove(client, from, length) : written.add(client, from, length);
+    }
+    if (entry.refused) continue;
+    if (Bytes again = reapplier.reapply(std::move(update)); !again.empty())
+      out.queue.push_back({.update = share(std::move(again)), .changes = entry.changes});
+  }
+  if (const crdt::IdSet lost = reapplier.lost(written); !lost.empty())
+    out.lost = difference(*without(before, lost), before);
+  return out;
+}
+
+}  // namespace
+
+void Replica::request_id_map() {
+  // The room answers in order, so the reply comes before that to the subscription.
+  context_->request(
+      bus::IdMapRequest{.url = url_, .incarnation = position_->incarnation}, Repeat::kNo,
+      [weak = weak_from_this(), attempt = attempt_](const Result<Answer>& answer) {
+        const auto self = weak.lock();
+        const auto* const reply =
+            answer.ok() ? std::get_if<bus::ValueReply>(&answer->body) : nullptr;
+        if (!self || self->attempt_ != attempt || !reply || !reply->value.is_object()) return;
+        const Value* const to = reply->value.find("incarnation");
+        const Value* const map = reply->value.find("map");
+        const Value* const restored = reply->value.find("restored");
+        if (to == nullptr || !to->is_string()) return;
+        Compaction compaction{.to = to->string(),
+                              .ids = std::nullopt,
+                              .restored = restored != nullptr && *restored == Value(true)};
+        if (map != nullptr && map->kind() == Value::Kind::kBinary) {
+          Result<crdt::IdMap> ids = crdt::IdMap::decode(map->binary());
+          if (!ids.ok()) return log::warning("sync", self->url_ + ": " + ids.error().message());
+          compaction.ids = *std::move(ids);
+        }
+        self->compaction_ = std::make_unique<Compaction>(std::move(compaction));
+      });
+}
+
+Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
+  auto doc = std::make_unique<crdt::Doc>(
+      crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
+  for (const bus::Part& part : subscribed.missing) {
+    SYNCLINE_TRY_ASSIGN(applied, doc->apply_update_v1(*part.update));
+    if (applied.pending) return Error(Code::kMalformed, "the hub sent an incomplete state");
+  }
+  const SharedBytes hub_state = journal_ ? share(doc->encode_state_as_update_v1()) : nullptr;
+  const std::unique_ptr<Compaction> compaction = std::move(compaction_);
+  const Queue queue = outbox_.take();
+  crdt::Doc& before = live_->doc();
+
+  Reapplied reapplied;
+  Error why_lost(Code::kConflict, bus::kCompacted,
+                 "writes were undone because their place is gone since " + url_ + " was compacted");
+  if (compaction->ids) {
+    reapplied = reapply_queue(queue, before, *doc, *compaction->ids, compaction->to);
+  } else if (compaction->restored) {
+    reapplied.lost = difference(*doc, before);
+    why_lost = Error(Code::kGone, "lost",
+                     "the hub was restored to a state from before " + url_ + " was compacted");
+  }
+  // Entries that the hub has rejected, or that it can no longer translate.
+  const bool too_old = !compaction->ids && !compaction->restored;
+  Error why_rejected = std::exchange(refused_, std::nullopt).value_or(why_lost);
+  if (too_old)
+    why_rejected = Error(Code::kConflict, bus::kCompacted,
+                         url_ + " was compacted too often since this copy was in sync");
+  std::uint64_t rejected_count = 0;
+  Kept kept = std::exchange(before_, std::nullopt).value_or(Kept());
+  kept.queue.clear();
+  for (const Outbox::Entry& entry : queue) {
+    if (too_old || (entry.refused && compaction->ids)) {
+      rejected_count += entry.changes;
+      kept.queue.push_back({.relayed = entry.relayed, .update = entry.update});
+    } else {
+      kept.base.push_back(entry.update);
+    }
+  }
+  Changes rejected = journal_ && rejected_count > 0 ? find_unsent(kept) : Changes();
+
+  compacted_ = room_went_back_ = missing_ = false;
+  want_ = Want::kResume;
+  position_ = subscribed.position;
+  rebuild_cause_.clear();
+  not_taken_back_.reset();
+  authors_ = {};
+  // Entries that needed no update count as settled, ahead of earlier ones.
+  stand_ins_ = made_;
+  requeue(reapplied.queue);
+  const auto self = shared_from_this();
+  const Journal::Batch batch(journal_);
+  if (journal_) {
+    std::vector<JournalEntry> entries{Reset{.position = position_->seq, .state = hub_state}};
+    std::ranges::move(queued(), std::back_inserter(entries));
+    keep(std::move(entries));
+    // After a crash and a further compaction, the old queue would be reapplied a second time.
+    if (!outbox_.empty()) send_once_kept();
+  }
+  live_->replace(std::move(doc), bus::kCompacted);
+
+  const auto report = [this](Changes changes, std::uint64_t count, const Error& why) {
+    if (context_ == nullptr) return;
+    if (!changes.empty() && journal_) return park(std::move(changes), why);
+    if (count > 0 && !journal_)
+      context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
+                                        why.message() + " (" + changes_text(count) + " undone)"));
+  };
+  const std::size_t lost_count = reapplied.lost.size();
+  report(std::move(rejected), rejected_count, why_rejected);
+  report(std::move(reapplied.lost), lost_count, why_lost);
+  return {};
+}
+
+}  // namespace syncline::sync
