@@ -19,7 +19,9 @@ const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
 const clientJob = 'js_client'
 // Measured by hub/run.sh, likewise.
 const hubJob = 'hub'
-const jobNames = [...Object.keys(jobs), clientJob, hubJob]
+// Measured by game/run.sh, in one long round.
+const gameJob = 'game'
+const jobNames = [...Object.keys(jobs), clientJob, hubJob, gameJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -129,6 +131,11 @@ mkdirSync(`${out}/traces`, { recursive: true })
 if (given.jobs.includes(hubJob)) {
   execFileSync('bench/hub/run.sh', ['--rounds', String(given.rounds)], { stdio: 'inherit' })
   given.jobs = given.jobs.filter(job => job !== hubJob)
+  if (given.jobs.length === 0) process.exit(0)
+}
+if (given.jobs.includes(gameJob)) {
+  execFileSync('bench/game/run.sh', { stdio: 'inherit' })
+  given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
 if (given.jobs.includes(clientJob)) {

@@ -43,6 +43,12 @@ export function serverKinds(syncline: string): ServerKind[] {
   ];
 }
 
+/** The resident size of a process now (`VmRSS`) or at its peak (`VmHWM`), in bytes. */
+export function memoryOf(pid: number, field: "VmRSS" | "VmHWM"): number {
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  return 1024 * Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]);
+}
+
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
@@ -81,10 +87,8 @@ export class Server {
     return readdirSync(tasks).reduce((sum, task) => sum + nanoseconds(task), 0) / 1000;
   }
 
-  /** The resident size now (`VmRSS`) or at its peak (`VmHWM`), in bytes. */
   memory(field: "VmRSS" | "VmHWM"): number {
-    const status = readFileSync(`/proc/${this.child.pid}/status`, "utf8");
-    return 1024 * Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]);
+    return memoryOf(this.child.pid!, field);
   }
 
   /** Waits until the server has used less than 2 ms of CPU time in 100 ms, or for 5 s. */
