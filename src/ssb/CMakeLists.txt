@@ -15,4 +15,13 @@ syncline_layer(ssb SOURCES
   ebt_binary.cpp
   ebt_classic.cpp
   ebt_session.cpp
-  ebt_sources.cpp)
+  ebt_sources.cpp
+  blob_exchange.cpp
+  blob_store.cpp
+  blob_transfer.cpp
+  classic.cpp
+  feed_store.cpp
+  history_streams.cpp
+  invite_redemption.cpp
+  lan.cpp
+  message.cpp)

@@ -33,11 +33,13 @@ class Classic {
 
   /// True once `peer` has stated the length of its copy of `feed`, and ours is at least as long. A
   /// restored backup forks its own feed if it publishes before that, so wait for it with a pub.
+  /// A peer without EBT never states a length.
   bool caught_up(const PublicKey& peer, const PublicKey& feed) const;
 
   /// Redeems a pub's invite, follows the pub, and publishes the customary `contact` and `pub`
-  /// messages. The caller then dials `invite.pub`. `done` runs once, in a later turn, unless the
-  /// handle ends first. Errors: kUnavailable, kTimeout, kDenied (the invite is used up).
+  /// messages. The caller then dials `invite.pub`. If the pub follows this feed already, nothing is
+  /// published. `done` runs once, in a later turn, unless the handle ends first. Errors:
+  /// kUnavailable, kTimeout, kDenied (the invite is used up).
   Handle accept_invite(const Invite& invite, std::function<void(Result<void>)> done);
 
  private:

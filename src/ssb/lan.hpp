@@ -37,7 +37,8 @@ class Lan {
     Handle dialing;
   };
 
-  void announce();
+  /// Returns whether there was a subnet to announce on.
+  bool announce();
   void receive(ByteView datagram, const std::string& sender_host);
 
   Node& node_;

@@ -29,8 +29,9 @@ struct Message {
 };
 
 /// Signs the message that follows `tip`. `content` is an object whose `type` has 3 to 52
-/// characters. Errors: kMalformed; kTooLarge if the message, as indented JSON, exceeds 8,192 UTF-16
-/// code units. About 5,700 bytes fit into one base64 string.
+/// characters, without lone surrogates or `__proto__` keys. Errors: kMalformed; kTooLarge if the
+/// message, as indented JSON, exceeds 8,192 UTF-16 code units. About 5,700 bytes fit into one
+/// base64 string.
 Result<Message> sign_message(const Crypto& crypto, const KeyPair& author, const FeedTip& tip,
                              std::int64_t timestamp_ms, Value content);
 
@@ -39,5 +40,9 @@ Result<Message> sign_message(const Crypto& crypto, const KeyPair& author, const 
 /// follow `tip`), kUnauthenticated (wrong signature).
 Result<Message> verify_message(const Crypto& crypto, Value value, const FeedTip& tip,
                                const std::optional<Key>& hmac_key = std::nullopt);
+
+/// Reads a message that was verified before it was stored. Checks only its form. Errors:
+/// kMalformed, kTooLarge.
+Result<Message> restore_message(const Crypto& crypto, std::string_view json);
 
 }  // namespace syncline::ssb

@@ -78,10 +78,14 @@ inline constexpr unsigned kSummaryDepthMax = 3;
 
 /// The protocol's limit of a message, in UTF-16 code units of indented JSON.
 inline constexpr std::size_t kMessageUnitsMax = 8192;
+/// A message in any JSON layout. A larger one is rejected without being parsed.
+inline constexpr std::size_t kMessageBytesMax = 8 * kMessageUnitsMax;
 /// The messages of followed feeds are held in memory. Past this total, more are rejected.
-inline constexpr std::size_t kFeedBytesMax = std::size_t{1} << 30;
+inline constexpr std::size_t kFeedBytesMax = std::size_t{512} << 20;
 /// With this much waiting for the disk, the sender of further messages is paused.
 inline constexpr std::size_t kUnstoredBytesMax = std::size_t{4} << 20;
+/// After a failed write, no messages are fetched for this long.
+inline constexpr Duration kStorageRest = std::chrono::seconds(5);
 /// A listener waits this long for the dialer to start classic replication, then starts it itself.
 inline constexpr Duration kClassicStartDelay = std::chrono::seconds(1);
 /// The largest blob that stock peers fetch. A larger one is rejected.

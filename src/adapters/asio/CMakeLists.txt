@@ -1,5 +1,6 @@
 syncline_layer(adapters_asio SOURCES
   asio_library.cpp
+  broadcast.cpp
   executor.cpp
   network.cpp
   stream.cpp

@@ -6,6 +6,14 @@ syncline_test(unit_ssb LABEL unit
     keys_test.cpp
     node_test.cpp
     ebt_test.cpp
+    classic_test.cpp
+    lan_test.cpp
+    message_test.cpp
   LINK syncline::adapters_sodium syncline::simulation)
 # The published test vectors are npm packages.
 target_compile_definitions(unit_ssb PRIVATE SYNCLINE_SSB_MODULES="${PROJECT_SOURCE_DIR}/tests/ssb/node_modules")
+
+include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
+foreach(target ssb_handshake ssb_frames ssb_text ssb_methods)
+  syncline_fuzz_replay(${target} LABEL unit LINK syncline::adapters_sodium syncline::simulation)
+endforeach()

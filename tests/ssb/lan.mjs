@@ -1,0 +1,67 @@
+// LAN discovery between two network namespaces that are joined by a veth pair.
+//
+// The script starts itself again in a new namespace, so no datagram reaches a real interface.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { readlinkSync } from "node:fs";
+import process from "node:process";
+import { test } from "node:test";
+import { startDriver } from "./driver.mjs";
+import { pull, startStock, until } from "./stock.mjs";
+
+const SKIPPED = 77;
+const namespaceOf = (pid) => readlinkSync(`/proc/${pid}/ns/net`);
+const [, script, driverPath, outerNamespace] = process.argv;
+process.env.PATH += ":/usr/sbin:/sbin";
+
+if (!outerNamespace) {
+  const unshare = ["--user", "--map-root-user", "--net"];
+  if (spawnSync("unshare", [...unshare, "ip", "link", "add", "type", "veth"]).status !== 0) {
+    console.log("skipped: cannot create a network namespace with a veth pair on this machine");
+    process.exit(SKIPPED);
+  }
+  const args = [...unshare, process.execPath, script, driverPath, namespaceOf("self")];
+  process.exit(spawnSync("unshare", args, { stdio: "inherit" }).status ?? 1);
+}
+assert.notEqual(namespaceOf("self"), outerNamespace);
+assert.deepEqual(JSON.parse(execFileSync("ip", ["-json", "address"])).filter((it) => it.flags.includes("UP")), []);
+
+/** Configures one end of the pair. ssb-lan sends nothing if the interface has an IPv6 address. */
+function bringUp(pid, device, host) {
+  const input = `link set lo up
+    link set ${device} addrgenmode none
+    address add ${host}/24 dev ${device}
+    link set ${device} up`;
+  execFileSync("nsenter", ["--target", `${pid}`, "--net", "ip", "-batch", "-"], { input });
+}
+
+test("Syncline peers and ssb-lan discover each other", async (t) => {
+  const far = await startDriver({ wrapper: ["unshare", "--net"] });
+  assert.notEqual(namespaceOf(far.pid), namespaceOf("self"));
+  execFileSync("ip", ["link", "add", "near", "type", "veth", "peer", "name", "far", "netns", `${far.pid}`]);
+  bringUp(process.pid, "near", "10.77.0.1");
+  bringUp(far.pid, "far", "10.77.0.2");
+
+  const near = await startDriver();
+  const stranger = await startDriver({ network: Buffer.alloc(32, 1).toString("base64") });
+  const stock = await startStock({ host: "10.77.0.1", lan: true });
+  // The pair disappears with `far`, and the stock peer needs it to close its connection.
+  for (const peer of [stock, near, stranger, far]) t.after(() => peer.stop());
+  const discovered = [];
+  pull(stock.ssb.lan.discoveredPeers(), pull.drain((it) => discovered.push(it)));
+  stock.ssb.lan.start();
+  const addresses = [];
+  for (const driver of [stranger, near, far]) {
+    addresses.push(await driver.run("listen", "0.0.0.0:0"));
+    await driver.run("lan");
+  }
+
+  await until("connections across the pair", async () => {
+    const peers = await far.run("connections");
+    return peers.includes(near.id) && peers.includes(stock.id);
+  });
+  const address = addresses.at(-1).replace("0.0.0.0", "10.77.0.2");
+  await until("a verified announcement", () => discovered.some((it) => it.address === address && it.verified));
+  assert.deepEqual(await stranger.run("connections"), []);
+  assert.equal(stranger.log, "");
+});
