@@ -27,3 +27,4 @@ echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.
 npm run --silent build --workspace clients/js
 npm run --silent typecheck --workspaces --if-present
+node_modules/.bin/tsc --project bench/gossip --noEmit
