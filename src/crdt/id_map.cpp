@@ -6,6 +6,13 @@
 namespace syncline::crdt {
 namespace {
 
+/// FNV-1a, 32 bits.
+std::uint32_t hash_incarnation(std::string_view text) {
+  std::uint32_t hash = 0x811c9dc5;
+  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x01000193;
+  return hash;
+}
+
 /// Sorts `runs`, and joins those that continue each other on both sides.
 void join_runs(std::vector<IdMap::Run>& runs) {
   std::sort(runs.begin(), runs.end(),
@@ -24,6 +31,10 @@ void join_runs(std::vector<IdMap::Run>& runs) {
 }
 
 }  // namespace
+
+std::uint32_t client_shift(std::string_view from_incarnation, std::string_view to_incarnation) {
+  return hash_incarnation(to_incarnation) - hash_incarnation(from_incarnation);
+}
 
 IdMap::IdMap(StateVector clocks, Runs runs) : clocks_(std::move(clocks)), runs_(std::move(runs)) {
   std::erase_if(runs_, [](const auto& entry) { return entry.second.empty(); });
@@ -46,7 +57,7 @@ std::vector<IdMap::Run> IdMap::runs_in(const IdRange& range) const {
   return parts;
 }
 
-IdMap IdMap::then(const IdMap& next) const {
+IdMap IdMap::then(const IdMap& next, std::uint32_t shift) const {
   Runs both;
   for (const auto& [client, runs] : runs_) {
     std::vector<Run>& composed = both[client];
@@ -54,7 +65,17 @@ IdMap IdMap::then(const IdMap& next) const {
       for (const Run& part : next.runs_in({run.to.client, run.to.clock, run.length}))
         composed.push_back({run.clock + (part.clock - run.to.clock), part.length, part.to});
   }
-  return {clocks_, std::move(both)};
+  // Any client of `next` may be a reapplied one. The others add entries that no copy asks for.
+  StateVector clocks = clocks_;
+  for (const auto& [derived, length] : next.clocks_.clocks()) {
+    const ClientId client = static_cast<std::uint32_t>(derived - shift);
+    const Clock end = clocks_.get(client);
+    if (derived > UINT32_MAX || length > encoding::kMaxSafeInteger - end) continue;
+    clocks.set(client, end + length);
+    for (const Run& part : next.runs_in({derived, 0, length}))
+      both[client].push_back({end + part.clock, part.length, part.to});
+  }
+  return {std::move(clocks), std::move(both)};
 }
 
 Bytes IdMap::encode() const {

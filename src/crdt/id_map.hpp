@@ -4,12 +4,17 @@
 
 #include <cstdint>
 #include <map>
+#include <string_view>
 #include <vector>
 
 #include "base/bytes.hpp"
 #include "crdt/id.hpp"
 
 namespace syncline::crdt {
+
+/// A unit that never reached the hub is reapplied under its old client ID plus this number, modulo
+/// 2^32. The result is the same whether a client follows two compactions one by one or at once.
+std::uint32_t client_shift(std::string_view from_incarnation, std::string_view to_incarnation);
 
 /// Covers the units that the old document had. Deleted ones have no new ID. Value type.
 class IdMap {
@@ -32,8 +37,9 @@ class IdMap {
   const StateVector& clocks() const { return clocks_; }
   /// Returns the parts of `range` that have new IDs, in order.
   std::vector<Run> runs_in(const IdRange& range) const;
-  /// Returns the map for this compaction followed by `next`.
-  IdMap then(const IdMap& next) const;
+  /// Returns the map for this compaction followed by `next`. It also covers the units that clients
+  /// have reapplied between the two, with `shift` from client_shift().
+  IdMap then(const IdMap& next, std::uint32_t shift) const;
 
   Bytes encode() const;
   /// Error: kMalformed.

@@ -11,13 +11,6 @@
 namespace syncline::crdt {
 namespace {
 
-/// FNV-1a, 32 bits.
-std::uint32_t hash_incarnation(std::string_view text) {
-  std::uint32_t hash = 0x811c9dc5;
-  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x01000193;
-  return hash;
-}
-
 /// Returns the item that holds a unit; null if the unit is unknown or collected.
 const Item* find_item(Doc& doc, const std::optional<ID>& id) {
   const StructStore& store = engine_of(doc).store;
@@ -87,8 +80,8 @@ struct Reapplier::Target {
   }
 };
 
-Reapplier::Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::string_view incarnation)
-    : before_(before), doc_(doc), ids_(ids), shift_(hash_incarnation(incarnation)) {}
+Reapplier::Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift)
+    : before_(before), doc_(doc), ids_(ids), shift_(shift) {}
 
 ClientId Reapplier::derived_client(ClientId old) const {
   // Adding a constant keeps the IDs of hot keys consecutive.

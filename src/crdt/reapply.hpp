@@ -1,13 +1,12 @@
 // Reapplier: repeats a client's unacknowledged updates on a compacted document, unit by unit.
 //
-// A unit that never reached the hub gets an ID that follows from its old ID and the new
-// incarnation. So a data file that is restored from a backup does not repeat an edit. The
+// A unit that never reached the hub gets an ID that follows from its old ID and the two
+// incarnations. So a data file that is restored from a backup does not repeat an edit. The
 // JavaScript client derives the same IDs (clients/js/src/compaction/).
 #pragma once
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 #include <vector>
 
 #include "crdt/doc.hpp"
@@ -18,9 +17,9 @@ namespace syncline::crdt {
 /// Identity. Thread: the documents'.
 class Reapplier {
  public:
-  /// `before` has applied all updates. `doc` has the hub's state of `incarnation`, and `ids` leads
-  /// from one to the other. All three must outlive this.
-  Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::string_view incarnation);
+  /// `before` has applied all updates. `doc` has the hub's state, and `ids` leads from one to the
+  /// other. All three must outlive this. `shift`: see client_shift().
+  Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift);
 
   /// Makes the parts of `update` that `doc` lacks, in one transaction. Returns the update of that
   /// transaction, which is empty if nothing was left to do. A map entry replaces the hub's value.

@@ -43,7 +43,8 @@ Value CompactionHistory::id_map_reply(const std::string& from, const std::string
   Result<crdt::IdMap> ids = crdt::IdMap::decode(step->ids);
   while (ids.ok() && ++step != steps_.end()) {
     const Result<crdt::IdMap> next = crdt::IdMap::decode(step->ids);
-    ids = next.ok() ? Result<crdt::IdMap>(ids->then(*next)) : next;
+    ids = next.ok() ? Result<crdt::IdMap>(ids->then(*next, crdt::client_shift(from, step->from)))
+                    : next;
   }
   if (ids.ok()) reply.set("map", Value(ids->encode()));
   return reply;

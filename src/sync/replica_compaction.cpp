@@ -28,9 +28,9 @@ struct Reapplied {
 
 /// Reapplies the entries of `queue` that the hub has not rejected on `doc`.
 Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
-                        const crdt::IdMap& ids, const std::string& incarnation) {
+                        const crdt::IdMap& ids, std::uint32_t shift) {
   Reapplied out;
-  crdt::Reapplier reapplier(before, doc, ids, incarnation);
+  crdt::Reapplier reapplier(before, doc, ids, shift);
   // This includes acknowledged units that the hub lost when it was restored from a backup.
   crdt::IdSet written;
   const crdt::StateVector clocks = before.state_vector();
@@ -96,7 +96,8 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   Error why_lost(Code::kConflict, bus::kCompacted,
                  "writes were undone because their place is gone since " + url_ + " was compacted");
   if (compaction->ids) {
-    reapplied = reapply_queue(queue, before, *doc, *compaction->ids, compaction->to);
+    reapplied = reapply_queue(queue, before, *doc, *compaction->ids,
+                              crdt::client_shift(position_->incarnation, compaction->to));
   } else if (compaction->restored) {
     reapplied.lost = difference(*doc, before);
     why_lost = Error(Code::kGone, "lost",
@@ -136,8 +137,6 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
     std::vector<JournalEntry> entries{Reset{.position = position_->seq, .state = hub_state}};
     std::ranges::move(queued(), std::back_inserter(entries));
     keep(std::move(entries));
-    // After a crash and a further compaction, the old queue would be reapplied a second time.
-    if (!outbox_.empty()) send_once_kept();
   }
   live_->replace(std::move(doc), bus::kCompacted);
 

@@ -37,9 +37,10 @@ for (const [name, connect] of Object.entries({ "y-websocket": yWebsocket, Hocusp
     const doc = new Y.Doc();
     Y.applyUpdate(doc, stale);
     const returning = connect(t, hub.url, name, { doc });
-    await until(() => returning.closes.length > 0, "the rejection of the old copy");
+    returning.on("authenticationFailed", ({ reason }) => reasons.push(reason));
+    await until(() => returning.closes.length > 0 || reasons.length > 1, "the rejection of the old copy");
     if (connect === yWebsocket) assert.deepEqual([writer.closes[0], returning.closes[0]], [4410, 4410]);
-    else assert.match(reasons[0], /compacted/);
+    else for (const reason of reasons) assert.match(reason, /compacted/);
 
     const file = join(temporaryDirectory(), "old.yjs");
     writeFileSync(file, stale);

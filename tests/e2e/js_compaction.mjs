@@ -4,7 +4,7 @@ import { copyFileSync, cpSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { fileStorage } from "@syncline/client/file-storage";
 import "@syncline/client/object-observe";
 import * as prng from "lib0/prng";
@@ -88,7 +88,8 @@ test("online writers lose and repeat nothing during compactions", async () => {
   const writing = (async () => {
     for (; compacting; ++count) {
       writers.forEach(({ value }, writer) => value.log.push([writer, (value.x = value.y = count)]));
-      await (count % 4 === 0 ? owner.ping() : nextTurn());
+      // The pause keeps the log short on a slow machine.
+      await (count % 4 === 0 ? sleep(count / 10) : nextTurn());
     }
   })();
   for (let round = 0; round < 6; ++round) {
@@ -169,7 +170,7 @@ test("formats, embeds and XML in other roots are reapplied", async () => {
 
 test("an edit whose acknowledgement was lost is not applied again", async () => {
   const { theirs, alice, mine, refusals } = await shared({ list: ["old"] });
-  alice.socket.pause();
+  alice.socket.removeAllListeners("message");
   mine.value.list.splice(0, 1, { tags: ["sent"] });
   await holds(theirs, ({ list }) => list[0].tags, "the edit");
   await alice.goOffline();

@@ -139,7 +139,7 @@ for (const online of [true, false]) {
       if (online) await writer.flush();
       // Offline, the size rises and falls between two merges.
       let peak = 0;
-      for (let frame = 0; !online && frame < 10; ++frame) {
+      for (let frame = 0; !online && frame < 20; ++frame) {
         everything(object, -frame - 0.5);
         await writer.save();
         peak = Math.max(peak, [...(await fileStorage(file).read(url)).values()].reduce((sum, { length }) => sum + length, 0));
@@ -149,7 +149,8 @@ for (const online of [true, false]) {
       await session(file).goOnline();
       assert.deepEqual(await alice.read(url), object.toJSON());
     }
-    assertFlat(...peaks);
+    // A file keeps up to 4 KiB of old records, and the queue as much of overwritten values.
+    assertFlat(peaks[0] + 4096, peaks[1]);
   });
 }
 

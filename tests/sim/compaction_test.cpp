@@ -134,12 +134,16 @@ TEST_F(CompactionSim, ARestoredDataFileDoesNotRepeatAnEdit) {
   const storage::Contents backup = alice.disk->durable();
   compact(bob);
   const Value content = Value::object({{"list", Value::array({"once"})}});
-  expect_everywhere(content);
-  alice.node->crash();
-  alice.disk->restore(backup);
-  alice.node->restart();
-  alice->subscribe();
-  expect_everywhere(content);
+  for (int round = 0; round < 3; ++round) {
+    expect_everywhere(content);
+    alice.node->crash();
+    alice.disk->restore(backup);
+    alice.node->restart();
+    alice->subscribe();
+    expect_everywhere(content);
+    compact(bob);
+  }
+  EXPECT_TRUE(alice->syncer->parked().empty());
 }
 
 TEST_F(CompactionSim, ContentIsParkedIfTheHubIsRestoredToBeforeItsCompaction) {

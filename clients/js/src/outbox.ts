@@ -84,12 +84,6 @@ export class Outbox {
     return taken;
   }
 
-  /** Removes and returns the items that hold only updates with numbers below `first`. */
-  takeBelow(first: number): Queued[] {
-    const ends = new Map(this.items.map((item, at) => [item, this.items[at + 1]?.number ?? this.last + 1]));
-    return this.take((item) => item.number !== 0 && item.number < first && ends.get(item)! <= first);
-  }
-
   /** Merges the unsent updates. Returns whether there are fewer now. */
   mergeUnsent(bytesMax: number): boolean {
     const { unsent } = this;

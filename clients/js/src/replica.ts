@@ -68,8 +68,6 @@ export class Replica {
   /** The pending subscription asks for the hub's whole state. */
   private whole = false;
   private applying = false;
-  /** Nothing is sent until this write to the storage has ended. */
-  private saving: Promise<void> | null = null;
   private retries = 0;
   private retry: ReturnType<typeof setTimeout> | undefined;
 
@@ -120,8 +118,7 @@ export class Replica {
   /** Continues from the storage. Edits that another tab has stored may be added at any time. */
   restore({ metadata, incarnation, creation, base, edits, firstLeft }: StoredCopy): void {
     this.host.seal();
-    const handled = this.compaction && firstLeft !== undefined ? this.outbox.takeBelow(firstLeft) : [];
-    for (const { update } of handled) this.compaction!.handled.push(update);
+    if (this.compaction && firstLeft !== undefined) this.compaction.firstUnhandled = Math.min(firstLeft, this.outbox.last + 1);
     if (creation) this.propose(creation);
     if (metadata) this.rights.learn(metadata);
     if (incarnation) this.markIncarnation(this.doc, incarnation);
@@ -142,7 +139,7 @@ export class Replica {
 
   /** Takes the hub's answer to `id_map`. */
   mapped({ incarnation, map, restored = false }: { incarnation: string; map: Uint8Array | null; restored?: boolean }): void {
-    Object.assign(this.compaction!, { to: incarnation, ids: map && new IdMap(map, incarnation), restored });
+    Object.assign(this.compaction!, { to: incarnation, ids: map && new IdMap(map, this.compaction!.from, incarnation), restored });
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -278,7 +275,7 @@ export class Replica {
   }
 
   private sendQueue(): void {
-    if (this.channel === 0 || this.saving) return;
+    if (this.channel === 0) return;
     // A schema accepts or rejects an update as a whole, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
     const { unsent } = this.outbox;
@@ -438,21 +435,8 @@ export class Replica {
     }
     this.replaceDocument(message, "compacted", (doc, base) => {
       for (const update of base) Y.applyUpdate(doc, update);
-      const translate = carryOver(compaction, { url, outbox, recovery }, before, doc);
-      // After a crash and a further compaction, the edits' old records would be reapplied a second time.
-      if (journal && outbox.items.length > 0) this.sendWhenSaved(journal);
-      return translate;
+      return carryOver(compaction, { url, outbox, recovery }, before, doc);
     });
-  }
-
-  private sendWhenSaved(journal: Journal): void {
-    const send = (): void => {
-      if (this.saving !== saving) return;
-      this.saving = null;
-      this.sendQueue();
-    };
-    const saving = Promise.resolve().then(() => journal.save()).then(send, send);
-    this.saving = saving;
   }
 
   // ---- Rejections ----

@@ -224,7 +224,7 @@ export function firstEndingAfter(ranges: { clock: number; len: number }[], clock
 }
 
 /** Whether one of the ranges contains `id`. */
-export function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
+function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
   return ranges.some((range) => range.client === client && range.from <= clock && clock < range.to);
 }
 

@@ -108,11 +108,11 @@ TEST(Reapplier, RepeatsRandomEditsOnceAcrossTwoCompactions) {
                 queue.begin() + static_cast<std::ptrdiff_t>(chance.pick(received + 1)));
     const Rewritten first(hub, 3);
     Rewritten second(first.doc, 4);
-    const IdMap ids = first.ids.then(second.ids);
+    const IdMap ids = first.ids.then(second.ids, 1000);
 
     Doc client({.client = 5, .cleanup = false});
     client.apply_update_v1(second.doc.encode_state_as_update_v1()).value();
-    Reapplier reapplier(writer.doc, client, ids, "base.2.tag");
+    Reapplier reapplier(writer.doc, client, ids, 2000);
     for (const Bytes& update : queue)
       if (const Bytes again = reapplier.reapply(decode_update_v1(update).value()); !again.empty())
         EXPECT_FALSE(second.doc.apply_update_v1(again).value().pending);
@@ -130,7 +130,7 @@ TEST(Reapplier, RepeatsRandomEditsOnceAcrossTwoCompactions) {
     EXPECT_TRUE(reapplier.lost(all).empty());
 
     // A second client with the same queue, as after a restored backup, adds nothing.
-    Reapplier again(writer.doc, second.doc, ids, "base.2.tag");
+    Reapplier again(writer.doc, second.doc, ids, 2000);
     for (const Bytes& update : queue) (void)again.reapply(decode_update_v1(update).value());
     EXPECT_EQ(content_of(second.doc), content);
   });
@@ -155,7 +155,7 @@ TEST(Reapplier, KeepsFormatsAndReportsWritesWhosePlaceIsGone) {
   text.remove(1, 2);
 
   Rewritten compacted(hub, 3);
-  Reapplier reapplier(writer, compacted.doc, compacted.ids, "base.1.tag");
+  Reapplier reapplier(writer, compacted.doc, compacted.ids, 1000);
   (void)reapplier.reapply(decode_update_v1(writer.encode_state_as_update_v1(sent)).value());
   EXPECT_EQ(content_of(compacted.doc).items()[3], content_of(writer).items()[3]);
   IdSet unsent;

@@ -23,17 +23,17 @@ export interface Compaction {
   ids: IdMap | null;
   /** The hub never knew `from`: it was restored from a backup, and may lack any of the content. */
   restored: boolean;
-  /** The updates that another tab has already carried over. */
-  handled: Uint8Array[];
+  /** Another tab has carried over the queued updates with lower numbers, and reported their losses. */
+  firstUnhandled: number;
 }
 
 export function compactionOf(from: string): Compaction {
-  return { from, to: "", ids: null, restored: false, handled: [] };
+  return { from, to: "", ids: null, restored: false, firstUnhandled: 0 };
 }
 
 /** Reapplies the edits of `before` on `doc`, which has the hub's state. Returns the map from old IDs to new ones. */
 export function carryOver(
-  { ids, restored, handled }: Compaction,
+  { ids, restored, firstUnhandled }: Compaction,
   { url, outbox, recovery }: { url: string; outbox: Outbox; recovery: Recovery },
   before: Y.Doc,
   doc: Y.Doc,
@@ -42,12 +42,13 @@ export function carryOver(
   const { answered, rejected } = recovery.cancel();
   const all = outbox.take(() => true);
   const edits = [...answered, ...all].filter(({ refused }) => !refused).sort((a, b) => a.number - b.number);
+  const unhandled = edits.filter((item, at) => item.number === 0 || (edits[at + 1]?.number ?? outbox.last + 1) > firstUnhandled);
   if (!ids) {
     if (restored) {
       report("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`, writesOf(stateOf(before), before));
     } else {
       const message = `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`;
-      report("compacted", message, edits.flatMap(({ update }) => writesOf(update, before)));
+      report("compacted", message, unhandled.flatMap(({ update }) => writesOf(update, before)));
     }
     // Views stay attached to equal content.
     const rebase = new Rebase(before, doc);
@@ -55,7 +56,7 @@ export function carryOver(
     return rebase.translate;
   }
 
-  const reapplier = new Reapplier(before, doc, ids, handled.flatMap(idsOf));
+  const reapplier = new Reapplier(before, doc, ids);
   const lostOf = (update: Uint8Array, counts: (id: Y.ID) => boolean = () => true): Write[] => {
     const inserted = (id: Y.ID, length: number): boolean => counts(id) && reapplier.isLost(id, length);
     const { structs } = Y.decodeUpdate(update);
@@ -64,10 +65,10 @@ export function carryOver(
     return any ? writesOf(updateOf(structs, { clients: new Map() }), before, { inserted, deleted: () => false }) : [];
   };
   for (const item of edits) requeue(outbox, item, reapplier.reapply(item.update));
-  report("compacted", `writes were undone because their place was deleted before ${url} was compacted`, edits.flatMap(({ update }) => lostOf(update)));
+  report("compacted", `writes were undone because their place was deleted before ${url} was compacted`, unhandled.flatMap(({ update }) => lostOf(update)));
 
   const accounted = new Map<number, number>();
-  for (const { client, from } of [...edits.map(({ update }) => update), ...rejected, ...handled].flatMap(idsOf)) {
+  for (const { client, from } of [...edits.map(({ update }) => update), ...rejected].flatMap(idsOf)) {
     accounted.set(client, Math.min(from, accounted.get(client) ?? Infinity));
   }
   const beyond = stateOf(before, Y.encodeStateVector(ids.clocks));

@@ -14,15 +14,15 @@ export interface Run {
 
 /**
  * The hub's map covers the units that it had. A unit that never reached it gets an ID that follows
- * from its old ID and the new incarnation, so tabs that reapply the same edit make it only once.
+ * from its old ID and the two incarnations, so tabs that reapply the same edit make it only once.
  */
 export class IdMap {
   private readonly clients = new Map<number, { end: number; runs: Run[] }>();
   private readonly shift: number;
 
-  /** `incarnation` is the one that the map leads to. Throws if `bytes` end early. */
-  constructor(bytes: Uint8Array, incarnation: string) {
-    this.shift = hash(incarnation);
+  /** The map leads from the incarnation `from` to `to`. Throws if `bytes` end early. */
+  constructor(bytes: Uint8Array, from: string, to: string) {
+    this.shift = (hash(to) - hash(from)) >>> 0;
     const decoder = decoding.createDecoder(bytes);
     const read = (): number => decoding.readVarUint(decoder);
     const targets: number[] = [];

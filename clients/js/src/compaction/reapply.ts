@@ -1,7 +1,7 @@
 // Repeats the unacknowledged edits of an old document on the compacted one, unit by unit.
 import * as Y from "yjs";
-import { contains, inOrder, itemAt, updateSince } from "../updates.js";
-import type { Deletions, Ids } from "../updates.js";
+import { inOrder, itemAt, updateSince } from "../updates.js";
+import type { Deletions } from "../updates.js";
 import type { IdMap } from "./id_map.js";
 
 type Type = Y.AbstractType<unknown>;
@@ -14,12 +14,11 @@ interface Target {
 }
 
 export class Reapplier {
-  /** `before` has applied every edit. `doc` has the hub's compacted state. Another tab has reapplied the units `handled`. */
+  /** `before` has applied every edit. `doc` has the hub's compacted state. */
   constructor(
     private readonly before: Y.Doc,
     private readonly doc: Y.Doc,
     private readonly ids: IdMap,
-    private readonly handled: Ids[],
   ) {}
 
   /** Makes the parts of `update` that the new document lacks. Returns their update, or null for none. */
@@ -97,8 +96,6 @@ export class Reapplier {
     for (let item: Y.Item | null = old; item; item = item.left) {
       const { id, length } = item;
       const last = Y.createID(id.client, (item === old ? clock : id.clock + length) - 1);
-      // A further compaction has hidden which units these are, but they stand before the right neighbour.
-      if (last.clock >= this.ids.end(id.client) && !this.find(last) && contains(this.handled, last)) return this.beforeNearestRight(old, list);
       for (const { len, to } of this.ids.runsIn(id.client, id.clock, last.clock + 1).reverse()) {
         for (let end = Math.min(to.clock + len, Y.getState(this.doc.store, to.client)); end > to.clock; ) {
           const unit = Y.createID(to.client, end - 1);
@@ -109,19 +106,6 @@ export class Reapplier {
       }
     }
     return null;
-  }
-
-  /** The ID of the unit before the nearest one to the right of `old` that the new list has. */
-  private beforeNearestRight(old: Y.Item, list: Type): Y.ID | null {
-    for (let item = old.right; item; item = item.right) {
-      for (const { to } of this.ids.runsIn(item.id.client, item.id.clock, item.id.clock + item.length)) {
-        const found = itemAt(this.doc, to);
-        if (found?.parent === list) return to.clock > found.id.clock ? Y.createID(to.client, to.clock - 1) : (found.left?.lastId ?? null);
-      }
-    }
-    let end = list._start;
-    while (end?.right) end = end.right;
-    return end?.lastId ?? null;
   }
 
   private rightOf(left: Y.ID | null, list: Type): Y.ID | null {
