@@ -52,7 +52,7 @@ TEST_F(QueuesTest, WhoWritesWithoutAHubIsStoppedAtTheLimit) {
   std::size_t written = 0;
   try {
     for (; written < 2 * sync::tuning::kOutboxBytesMax; written += kBytes)
-      (*alice_.board)["text"] = std::string(kBytes, written % (2 * kBytes) == 0 ? 'a' : 'b');
+      (*alice_.board)["log"].push_back(std::string(kBytes, 'a'));
     ADD_FAILURE() << "nothing stops it";
   } catch (const Error& error) {
     EXPECT_EQ(error.code(), Code::kTooLarge);
