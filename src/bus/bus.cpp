@@ -93,6 +93,7 @@ void Bus::send(Message message) {
 
 void Bus::deliver(Message message) {
   if (!message.recipients.empty()) return deliver_to_each(std::move(message));
+  if (interceptor_ != nullptr && interceptor_->intercept(message)) return;
   if (holding_ && is_object(message.to) && shard_of(message.to) == shard_)
     return held_.push_back(std::move(message));
   const auto found = attached_.find(message.to);

@@ -27,6 +27,16 @@ class Gate {
   virtual std::string rule(const Message&) const { return {}; }
 };
 
+/// Sees every message that has one recipient, before it is routed.
+class Interceptor {
+ public:
+  virtual ~Interceptor() = default;
+  /// Returns the object that the canonical `url` is an alias of, or else `url`.
+  virtual Address unalias(Address url) const = 0;
+  /// May change `message`. Returns true if it has taken the message, which then is not routed.
+  virtual bool intercept(Message& message) = 0;
+};
+
 using Receiver = std::function<void(Message)>;
 /// Takes a message that has several recipients, without copying it.
 using SharedReceiver = std::function<void(const Message&)>;
@@ -64,6 +74,13 @@ class Bus {
   /// update never reaches it (its sender is no longer subscribed): kUnavailable "unsubscribed".
   void set_resolver(Receiver resolver);
 
+  /// Null removes it.
+  void set_interceptor(Interceptor* interceptor) { interceptor_ = interceptor; }
+  /// The address that replies to a request for the canonical `url` come from.
+  Address unalias(Address url) const {
+    return interceptor_ != nullptr ? interceptor_->unalias(std::move(url)) : url;
+  }
+
   /// Routes a message. What a gate refuses is answered to `from` (Refused, or UpdateRefused for
   /// updates), with the request id, 0 for presence and events; replies to addresses that are gone
   /// are dropped.
@@ -91,6 +108,7 @@ class Bus {
   std::size_t shard_;
   std::size_t shards_;
   Router router_;
+  Interceptor* interceptor_ = nullptr;
   std::deque<Message> queue_;
   std::vector<Message> held_;
   bool holding_ = false;

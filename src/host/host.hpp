@@ -43,6 +43,8 @@ struct HostOptions {
   /// only one. Their storages must share their content, and their other options must be equal.
   std::shared_ptr<ShardGroup> group = {};
   std::size_t shard = 0;
+  /// Shares some objects with other hosts; null: none.
+  room::Replicator* replicator = nullptr;
 };
 
 /// What one host is doing and has done.

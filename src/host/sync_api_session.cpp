@@ -306,8 +306,9 @@ void SyncApiSession::ask_object(bus::Body body, Asked::Kind kind) {
   std::string& url = *bus::url_in(body);
   Result<std::string> canonical = bus::object_url(url);
   if (!canonical.ok()) return refuse(bus::request_of(body), canonical.error());
-  url = *canonical;
-  ask(std::move(*canonical), kind, std::move(body));
+  std::string to = ports_.bus.unalias(std::move(*canonical));
+  url = to;
+  ask(std::move(to), kind, std::move(body));
 }
 
 void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {

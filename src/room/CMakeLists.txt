@@ -3,4 +3,4 @@ syncline_layer(room SOURCES
   room_outputs.cpp room_people.cpp room_questions.cpp room_rights.cpp room_writes.cpp subdocuments.cpp table.cpp table_damage.cpp directory.cpp families.cpp table_subdocuments.cpp tail.cpp
   precondition.cpp capacity.cpp room_log.cpp subscribers.cpp
   encoded_state.cpp job_queue.cpp room_jobs.cpp state_chunks.cpp
-  compaction_history.cpp room_compaction.cpp)
+  compaction_history.cpp room_compaction.cpp replication.cpp room_replication.cpp)

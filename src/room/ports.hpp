@@ -15,6 +15,8 @@
 
 namespace syncline::room {
 
+class Replicator;
+
 /// What rooms are built on. All outlive them.
 struct Ports {
   Executor& executor;
@@ -33,6 +35,8 @@ struct Ports {
   Workers* workers = nullptr;
   /// Work on a document or update of at least this size is such a job.
   std::size_t offload_bytes = kOffloadBytes;
+  /// Null if no object is replicated.
+  Replicator* replicator = nullptr;
 };
 
 }  // namespace syncline::room

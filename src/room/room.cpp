@@ -329,8 +329,10 @@ void Room::leave(const bus::Address& session) {
   const MemberId id = member->id;
   subscribers_.remove(*member);
   if (handlers_.erase(id) != 0) give_up_questions(id);
-  if (presence_.made())
-    relay_presence(session, presence_.make().leave(session, ports_.clock.now()));
+  if (!presence_.made()) return;
+  std::vector<crdt::PresenceState> removed = presence_.make().leave(session, ports_.clock.now());
+  if (log_.replicated()) ports_.replicator->on_presence(url(), removed);
+  relay_presence(session, std::move(removed));
 }
 
 void Room::flow(const bus::Message& message, const bus::Flow& request) {
@@ -359,6 +361,7 @@ void Room::presence(const bus::Message& message, const bus::Presence& frame) {
                                                     : Returning::kIfKnown;
   Presence::Received received = presence_.make().receive(message.from, message.identity, *states,
                                                          ports_.clock.now(), returning);
+  if (log_.replicated()) ports_.replicator->on_presence(url(), received.changed);
   relay_presence(received.raised ? bus::Address() : message.from, std::move(received.changed));
   if (received.over_limit)
     refuse(message,
@@ -397,6 +400,7 @@ void Room::event(const bus::Message& message, const bus::Event& event) {
          heard = bus::Event{.name = event.name, .value = event.value, .by = message.identity}] {
           flush_presence();
           subscribers_.relay(sender, heard);
+          if (log_.replicated()) ports_.replicator->on_event(url(), heard);
         }});
   }
   if (event.request == 0) return;

@@ -29,6 +29,7 @@
 #include "room/ports.hpp"
 #include "room/presence.hpp"
 #include "room/presence_batch.hpp"
+#include "room/replication.hpp"
 #include "room/room_log.hpp"
 #include "room/subdocuments.hpp"
 #include "room/subscribers.hpp"
@@ -100,6 +101,19 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   bool follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by);
   /// These rights hold in `parent` now, and here, if it has them from there.
   void inherit(const Origin& parent, std::shared_ptr<const Heritage> rights);
+
+  // For a replicator (room_replication.cpp). Each REQUIRES: called inside when_free().
+  /// Applies durable updates of other hosts without judging them, then calls `done`, unless the
+  /// room has ended. REQUIRES: it is the last step of the task.
+  void apply_remote(std::vector<bus::Part> updates, std::function<void(Unmerged)> done);
+  void replace_rights(const Heritage& rights);
+  /// Ends all subscriptions once the earlier writes are durable, and unloads the room.
+  void end_replica(ReplicaEnd reason);
+  /// The other host `identity` holds its awareness states as a session does.
+  void add_remote_presence(const std::string& identity,
+                           std::span<const crdt::PresenceState> states);
+  void remove_remote_presence(const std::string& identity);
+  void relay_remote_event(bus::Event event);
 
   /// Nobody subscribed, nothing under way.
   bool idle() const;

@@ -12,6 +12,10 @@
 namespace syncline::room {
 
 void Room::compact(const bus::Message& message, const bus::Compact& request) {
+  if (log_.replicated() && request.mode != bus::Compact::kAutoOff)
+    return refuse(message, Error(Code::kMalformed, "unsupported",
+                                 "a peer:// object does not support compaction: it changes all "
+                                 "ids, which offline peers still build on"));
   if (request.mode == bus::Compact::kNow) {
     say(message.from, bus::Provisional{.request = request.request});
     return start_compaction(message.identity,
@@ -111,8 +115,10 @@ void Room::watch_growth() {
   ++ports_.counters.objects_nearly_full;
   log::warning("room", url() + " has reached " + std::to_string(kNearlyFullPercent) +
                            " % of the object size limit of " + std::to_string(ports_.object_bytes) +
-                           " bytes: run `syncline compact " + url() +
-                           "`, delete content, or raise the limit");
+                           " bytes: " +
+                           (log_.replicated() ? "delete content"
+                                              : "run `syncline compact " + url() +
+                                                    "`, delete content, or raise the limit"));
 }
 
 }  // namespace syncline::room

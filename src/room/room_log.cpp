@@ -3,12 +3,17 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "room/replication.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
 
 RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
-    : ports_(ports), state_(state), events_(events), known_durably_(state.stored) {}
+    : ports_(ports),
+      state_(state),
+      events_(events),
+      known_durably_(state.stored),
+      replicated_(ports.replicator != nullptr && ports.replicator->replicates(state.head.url)) {}
 
 void RoomLog::append_update(Bytes update, const std::string& author, MemberId from) {
   state_.next_seq(ports_.random);
@@ -38,6 +43,12 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
   state_.tail.push({state_.seq, author, std::move(shared), from});
   head_changed_ = state_.owner_changed = false;
   append(std::move(records), bytes);
+}
+
+void RoomLog::add_remote_update(bus::Part update) {
+  state_.next_seq(ports_.random);
+  state_.unfolded_bytes += update.update->size();
+  state_.tail.push({state_.seq, std::move(update.by), std::move(update.update), 0});
 }
 
 void RoomLog::append_head(const std::string& author) {
@@ -142,7 +153,7 @@ bool RoomLog::fold_due() const {
 
 bool RoomLog::can_fold() const {
   return state_.head.durable && state_.stored && !state_.head.deleted_ms &&
-         state_.seq != state_.folded_upto && !failed_;
+         state_.seq != state_.folded_upto && !failed_ && !replicated_;
 }
 
 void RoomLog::begin_fold() {

@@ -41,6 +41,8 @@ class RoomLog {
   /// Gives `update` the next sequence number, adds it to the tail and appends it, together with the
   /// head if that has changed. `from`: the member that already has the update, or 0.
   void append_update(Bytes update, const std::string& author, MemberId from);
+  /// Gives the next sequence number to an update that a replicator has stored already.
+  void add_remote_update(bus::Part update);
   void append_head(const std::string& author);
   /// Appends the head of a new incarnation together with its `snapshot`, under the next sequence
   /// number. Earlier records no longer count.
@@ -52,6 +54,9 @@ class RoomLog {
   bool head_changed() const { return head_changed_; }
   /// Whether the storage has the object's head, durably.
   bool known_durably() const { return known_durably_; }
+
+  /// Whether the storage is a replicator's, which takes no snapshots (replication.hpp).
+  bool replicated() const { return replicated_; }
 
   Outputs& outputs() { return outputs_; }
   const Outputs& outputs() const { return outputs_; }
@@ -102,6 +107,7 @@ class RoomLog {
   bool lingered_ = false;
   bool head_changed_ = false;
   bool known_durably_;
+  const bool replicated_;
   bool durable_posted_ = false;
   bool failed_ = false;
   bool folding_ = false;

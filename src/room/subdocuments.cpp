@@ -62,7 +62,8 @@ Result<void> check_room_of(const crdt::Struct& one, const std::string& object,
 }
 
 void Room::share_rights(const std::vector<std::string>& rooms, const Namer& by) {
-  if (!rooms.empty() && !state_.head.is_public()) events_.on_subdocuments(*this, rooms, by);
+  if (!rooms.empty() && !state_.head.is_public() && !log_.replicated())
+    events_.on_subdocuments(*this, rooms, by);
 }
 
 void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& token) {

@@ -44,6 +44,15 @@ const Room* RoomTable::find(const std::string& url) const {
   return found == rooms_.end() ? nullptr : found->second.room.get();
 }
 
+void RoomTable::with_room(const std::string& url, std::function<void(Room&)> task) {
+  if (const auto found = rooms_.find(url); found != rooms_.end()) {
+    Room& room = *found->second.room;
+    room.when_free([&room, task = std::move(task)] { task(room); });
+  } else if (const auto loading = loading_.find(url); loading != loading_.end()) {
+    loading->second.tasks.push_back(std::move(task));
+  }
+}
+
 void RoomTable::renew_rights() {
   std::vector<std::shared_ptr<Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
@@ -209,6 +218,7 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   const std::shared_ptr<Room> room = attach(std::move(state));
   for (const auto& named : loading.named) join_family(*room, *named);
   on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
+  for (auto& task : loading.tasks) with_room(room->url(), std::move(task));
   for (bus::Message& message : loading.waiting) ports_.bus.send(std::move(message));
 }
 

@@ -41,6 +41,13 @@ class RoomTable final : private RoomEvents {
   std::size_t loaded() const { return rooms_.size(); }
   /// nullptr where the object is not in memory.
   const Room* find(const std::string& url) const;
+  /// Whether the object is in memory or being loaded.
+  bool is_open(const std::string& url) const {
+    return rooms_.contains(url) || loading_.contains(url);
+  }
+  /// Runs `task` in a turn of the object's room, after the load if one is in progress. Drops it if
+  /// the object is not open or the load fails.
+  void with_room(const std::string& url, std::function<void(Room&)> task);
   /// See Storage::writable.
   Result<void> writable() const { return ports_.storage.writable(); }
 
@@ -59,6 +66,8 @@ class RoomTable final : private RoomEvents {
   struct Loading {
     Waiting waiting;
     std::vector<std::shared_ptr<const Naming>> named;
+    /// Of with_room().
+    std::vector<std::function<void(Room&)>> tasks;
     /// Of close(), which waits for subdocuments that were named before.
     std::shared_ptr<void> barrier;
     /// A large create request among `waiting`, and the result of validating it on a worker.
