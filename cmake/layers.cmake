@@ -7,7 +7,7 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt object bus access storage room transport ssb host sync hub
+  base encoding schema crdt object bus access storage room transport ssb peer host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 
 set(SYNCLINE_USES_base "")
@@ -21,6 +21,7 @@ set(SYNCLINE_USES_storage base)
 set(SYNCLINE_USES_room object access storage bus)
 set(SYNCLINE_USES_transport base)
 set(SYNCLINE_USES_ssb encoding storage transport)
+set(SYNCLINE_USES_peer room ssb)
 set(SYNCLINE_USES_host room transport)
 set(SYNCLINE_USES_sync object access bus storage transport)
 set(SYNCLINE_USES_hub host sync)
@@ -29,7 +30,7 @@ set(SYNCLINE_USES_adapters_openssl access transport)
 set(SYNCLINE_USES_adapters_sodium ssb)
 set(SYNCLINE_USES_adapters_sqlite storage)
 set(SYNCLINE_USES_simulation transport storage)
-set(SYNCLINE_USES_syncline hub adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
+set(SYNCLINE_USES_syncline hub peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   string(REPLACE "adapters_" "adapters/" folder ${layer})
@@ -39,7 +40,7 @@ endforeach()
 set(SYNCLINE_PUBLIC_base error handle)
 set(SYNCLINE_PUBLIC_encoding changes value path)
 set(SYNCLINE_PUBLIC_object conflict counter data_object observer set)
-set(SYNCLINE_PUBLIC_syncline described syncer syncline)
+set(SYNCLINE_PUBLIC_syncline described peer syncer syncline)
 
 # syncline_layer(NAME SOURCES file... [LINK lib...] [PUBLIC_LINK lib...])
 #

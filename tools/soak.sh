@@ -28,7 +28,7 @@ done
 make --no-print-directory dev release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
 cmake --preset release -B build/optimised -DSYNCLINE_TESTS=ON >/dev/null
-cmake --build build/optimised -j "$(nproc)" --target sim_convergence property_object
+cmake --build build/optimised -j "$(nproc)" --target sim_convergence sim_peers property_object
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 cmake --preset tsan >/dev/null
@@ -54,6 +54,7 @@ printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --tim
 printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
 printf 'ledger env SYNCLINE_LEDGER_UPDATES=1000000 SYNCLINE_LEDGER_KILLS=50 node tests/e2e/ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
+printf 'SimulationOfPeers build/optimised/tests/sim/sim_peers\n' >>"$plan"
 printf 'Simulation build/optimised/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }

@@ -1,0 +1,48 @@
+// The services and settings that all parts of a peer share.
+#pragma once
+
+#include <functional>
+#include <set>
+
+#include "base/executor.hpp"
+#include "base/log_throttle.hpp"
+#include "peer/names.hpp"
+#include "peer/tuning.hpp"
+#include "storage/storage.hpp"
+
+namespace syncline::room {
+class RoomTable;
+}
+
+namespace syncline::peer {
+
+template <typename T = void>
+using Done = std::function<void(Result<T>)>;
+
+struct StoreOptions {
+  /// Whether to store the objects of other peers without being a member.
+  bool relay = false;
+  /// If not empty, a relay stores only the objects of these owners.
+  std::set<PublicKey> allow = {};
+  std::size_t quota_bytes = tuning::kQuotaBytes;
+  std::size_t checkpoint_entries = tuning::kCheckpointEntries;
+  std::size_t checkpoint_bytes = tuning::kCheckpointBytes;
+};
+
+struct Context {
+  Executor& executor;
+  const Clock& clock;
+  Random& random;
+  ssb::Crypto& crypto;
+  storage::Storage& storage;
+  const ssb::KeyPair keys;
+  const StoreOptions options;
+  /// Set when the peer starts.
+  room::RoomTable* rooms = nullptr;
+  /// Logs what other peers send wrongly.
+  log::Throttle rejections{executor, "peer"};
+
+  const PublicKey& self() const { return keys.public_key; }
+};
+
+}  // namespace syncline::peer

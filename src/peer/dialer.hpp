@@ -1,0 +1,40 @@
+// Dialer: keeps the connections that this peer opens, to given addresses and on the local network.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "ssb/lan.hpp"
+#include "ssb/node.hpp"
+
+namespace syncline::peer {
+
+/// Thread: the node's executor.
+class Dialer {
+ public:
+  explicit Dialer(ssb::Node& node) : node_(node) {}
+
+  void add(const ssb::Address& address);
+  /// Also marks the address as that of a Scuttlebutt pub.
+  void add_pub(const ssb::Address& address);
+  const std::set<ssb::PublicKey>& pubs() const { return pubs_; }
+  /// Errors: those of ssb::Lan::start().
+  Result<void> start_lan(std::unique_ptr<transport::Broadcast> broadcast,
+                         const std::optional<ssb::Address>& listening);
+
+  /// Whether there is a connection, or a way to get one.
+  bool has_sources() const { return !dials_.empty() || lan_ || !node_.connections().empty(); }
+  /// Dials all addresses that are not connected now, instead of after their back-off.
+  void retry_now();
+
+ private:
+  ssb::Node& node_;
+  std::map<ssb::Address, Handle> dials_;
+  std::set<ssb::PublicKey> pubs_;
+  std::optional<ssb::Lan> lan_;
+};
+
+}  // namespace syncline::peer

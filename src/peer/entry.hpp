@@ -1,0 +1,131 @@
+// Entries: the signed records that an object consists of. docs/reference/entries.md specifies the
+// bytes.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/result.hpp"
+#include "peer/names.hpp"
+#include "ssb/logs.hpp"
+
+namespace syncline::peer {
+
+using ssb::Sequence;
+/// Names an object key. A newer key has a larger id.
+using KeyId = std::uint64_t;
+/// The start of an entry's hash. It is all that remains of a pruned entry.
+using Fingerprint = std::array<std::uint8_t, 8>;
+Fingerprint fingerprint_of(const Hash& hash);
+
+/// Ordered: each role includes the earlier ones.
+enum class Role : std::uint8_t { kNone = 0, kReader = 1, kWriter = 2, kOwner = 3 };
+std::string_view name(Role role);
+
+struct LogId {
+  /// The grant that the author writes under; for the owner, the create entry.
+  Hash grant{};
+  /// Drawn at each start, so a restored backup never continues a log.
+  std::array<std::uint8_t, 8> session{};
+
+  friend auto operator<=>(const LogId&, const LogId&) = default;
+};
+
+struct Position {
+  LogId log;
+  Sequence sequence = 0;
+};
+
+/// An object key that only `member` can open.
+struct SealedKey {
+  PublicKey member{};
+  KeyId id = 0;
+  std::array<std::uint8_t, sizeof(ssb::Key) + ssb::kSealBytes> box{};
+};
+
+/// The payload is an encrypted Yjs update, or encrypted nothing.
+struct Data {
+  LogId log;
+  Sequence sequence = 0;
+  /// The entries to apply first. From sequence 2 on, the first is the predecessor in the log.
+  std::vector<Hash> parents;
+  KeyId key = 0;
+};
+struct Create {};
+struct Grant {
+  PublicKey member{};
+  Role role = Role::kReader;
+};
+struct Revoke {
+  PublicKey member{};
+  std::vector<Hash> grants;
+  /// How far the owner had applied the logs of those grants, and the last entries of these logs.
+  std::vector<Position> cut;
+  std::vector<Hash> heads;
+};
+/// Carries only sealed keys.
+struct Keys {};
+/// The payload is the encrypted state that results from the covered entries.
+struct Checkpoint {
+  std::vector<Position> logs;
+  std::vector<Fingerprint> covered;  ///< ascending
+  KeyId key = 0;
+};
+struct Delete {};
+/// Holds two signed headers for one position. It has no signature of its own.
+struct Fork {
+  Position at;
+};
+
+/// The index of an alternative, plus one, is its kind in the format.
+using EntryBody = std::variant<Data, Create, Grant, Revoke, Keys, Checkpoint, Delete, Fork>;
+
+/// The fields that an author chooses.
+struct Header {
+  EntryBody body;
+  /// These two are empty for Data and Fork. All other kinds are signed by the owner.
+  std::string url = {};
+  std::vector<SealedKey> keys = {};
+};
+
+/// Value type; copies share their bytes.
+struct Entry : Header {
+  /// Covers the header and the signature, and through the header the payload.
+  Hash hash{};
+  /// The size of the header with its signature, and of the whole entry.
+  std::size_t header_bytes = 0;
+  std::size_t size = 0;
+  /// The entry as it travels, or only its header while the payload is left to the store.
+  SharedBytes bytes;
+
+  template <typename Kind>
+  const Kind* as() const {
+    return std::get_if<Kind>(&body);
+  }
+  bool is_control() const { return as<Data>() == nullptr; }
+  bool has_payload() const { return bytes->size() == size; }
+  /// REQUIRES: has_payload().
+  ByteView payload() const { return ByteView(*bytes).subspan(header_bytes); }
+};
+
+/// REQUIRES: the body is not a Fork; only Data and Checkpoint have a payload.
+Entry sign_entry(const ssb::Crypto& crypto, const ssb::KeyPair& signer, Header header,
+                 ByteView payload = {});
+/// REQUIRES: two different data entries for one position.
+Entry prove_fork(const ssb::Crypto& crypto, const Entry& one, const Entry& other);
+
+/// Checks the structure and the payload's hash, but no signature. Errors: kMalformed, kTooLarge.
+Result<Entry> decode_entry(const ssb::Crypto& crypto, ByteView bytes);
+/// For a Fork, checks both of its headers.
+bool is_signed_by(const ssb::Crypto& crypto, const Entry& entry, const PublicKey& signer);
+
+/// Joins entries for a store record or a feed message.
+Bytes pack_entries(std::span<const SharedBytes> entries);
+/// Errors: those of decode_entry().
+Result<std::vector<Entry>> unpack_entries(const ssb::Crypto& crypto, ByteView packed);
+
+}  // namespace syncline::peer

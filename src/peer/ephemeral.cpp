@@ -1,0 +1,113 @@
+#include "peer/ephemeral.hpp"
+
+#include <utility>
+
+#include "room/table.hpp"
+
+namespace syncline::peer {
+
+Ephemeral::Ephemeral(Context& context, Objects& objects, Links& links)
+    : context_(context), objects_(objects), links_(links) {
+  links.watch({.on_open =
+                   [this](const PublicKey& neighbour) {
+                     for (const auto& [id, states] : states_) send_local_states(neighbour, id);
+                   },
+               .on_message =
+                   [this](const PublicKey& neighbour, const Message& message) {
+                     if (const auto* presence = std::get_if<Presence>(&message))
+                       receive(neighbour, *presence);
+                     if (const auto* event = std::get_if<Event>(&message))
+                       receive(neighbour, *event);
+                   },
+               .on_closed = [this](const PublicKey& neighbour) { on_closed(neighbour); }});
+}
+
+bool Ephemeral::shares(const PublicKey& neighbour, const Object& object) const {
+  return object.role() != Role::kNone && object.membership().role_of(neighbour) != Role::kNone;
+}
+
+void Ephemeral::send_to_members(const Object& object, const Message& message) {
+  for (const PublicKey& neighbour : links_.neighbours())
+    if (shares(neighbour, object) && !links_.congested(neighbour)) links_.send(neighbour, message);
+}
+
+// ---- from the room ----
+
+void Ephemeral::on_room_opened(const Object& object) {
+  states_.erase(object.id());
+  send_to_members(object, Presence{object.id()});
+}
+
+void Ephemeral::on_presence(const std::string& url, std::span<const crdt::PresenceState> states) {
+  const Object* const object = objects_.find(url);
+  if (object == nullptr || states.empty()) return;
+  States& known = states_[object->id()];
+  std::vector<crdt::PresenceState> own;
+  for (const crdt::PresenceState& state : states) {
+    // Yjs clients repeat the states of others.
+    if (known.remote.contains(state.client)) continue;
+    state.is_null() ? void(known.local.erase(state.client))
+                    : void(known.local[state.client] = state);
+    own.push_back(state);
+  }
+  if (known.local.empty() && known.remote.empty()) states_.erase(object->id());
+  if (!own.empty()) send_to_members(*object, Presence{object->id(), crdt::encode_presence(own)});
+}
+
+void Ephemeral::on_event(const std::string& url, const bus::Event& event) {
+  if (const Object* object = objects_.find(url))
+    send_to_members(*object, Event{object->id(), event.name, event.value});
+}
+
+// ---- from neighbours ----
+
+void Ephemeral::send_local_states(const PublicKey& neighbour, const ObjectId& id) {
+  const auto known = states_.find(id);
+  if (known == states_.end() || !shares(neighbour, *objects_.find(id))) return;
+  std::vector<crdt::PresenceState> own;
+  for (const auto& [client, state] : known->second.local) own.push_back(state);
+  if (!own.empty()) links_.send(neighbour, Presence{id, crdt::encode_presence(own)});
+}
+
+void Ephemeral::receive(const PublicKey& neighbour, const Presence& presence) {
+  const Object* const object = objects_.find(presence.object);
+  if (object == nullptr || !shares(neighbour, *object)) return;
+  if (presence.awareness.empty()) return send_local_states(neighbour, object->id());
+  Result<std::vector<crdt::PresenceState>> states = crdt::decode_presence(presence.awareness);
+  if (!states.ok()) return objects_.report(object->url(), neighbour, states.error());
+  if (!context_.rooms->is_open(object->url())) return;
+  States& known = states_[object->id()];
+  for (const crdt::PresenceState& state : *states) {
+    if (state.is_null()) {
+      known.remote.erase(state.client);
+    } else if (!known.local.contains(state.client) &&
+               known.remote.size() < crdt::kPresenceEntries) {
+      known.remote.emplace(state.client, neighbour);
+    }
+  }
+  context_.rooms->with_room(object->url(),
+                            [identity = identity_of(neighbour), changed = std::move(*states)](
+                                room::Room& room) { room.add_remote_presence(identity, changed); });
+}
+
+void Ephemeral::receive(const PublicKey& neighbour, const Event& event) {
+  const Object* const object = objects_.find(event.object);
+  if (object == nullptr || !shares(neighbour, *object)) return;
+  const bus::Event local{.name = event.name, .value = event.value, .by = identity_of(neighbour)};
+  context_.rooms->with_room(object->url(),
+                            [local](room::Room& room) { room.relay_remote_event(local); });
+}
+
+void Ephemeral::on_closed(const PublicKey& neighbour) {
+  std::vector<ObjectId> affected;
+  for (auto& [id, known] : states_)
+    if (std::erase_if(known.remote, [&](const auto& of) { return of.second == neighbour; }) > 0)
+      affected.push_back(id);
+  for (const ObjectId& id : affected)
+    context_.rooms->with_room(objects_.find(id)->url(),
+                              [identity = identity_of(neighbour)](room::Room& room) {
+                                room.remove_remote_presence(identity);
+                              });
+}
+
+}  // namespace syncline::peer

@@ -1,0 +1,149 @@
+#include "peer/gateway.hpp"
+
+#include <utility>
+
+#include "room/table.hpp"
+
+namespace syncline::peer {
+namespace {
+
+Error unsupported(const std::string& feature, const std::string& advice) {
+  return {Code::kMalformed, "unsupported",
+          "a peer:// object does not support " + feature + ": " + advice};
+}
+
+Error unsupported_rules() {
+  return unsupported("access rules", "use `syncline invite URL IDENTITY --role reader|writer`");
+}
+
+Result<void> check_update_size(std::size_t bytes) {
+  if (bytes <= tuning::kUpdateBytesMax) return {};
+  return Error(Code::kTooLarge, "the update has " + std::to_string(bytes) +
+                                    " bytes, but a peer:// object takes at most " +
+                                    std::to_string(tuning::kUpdateBytesMax) + " at once");
+}
+
+/// Rejects the requests whose effect depends on an order, which peers do not agree on.
+Result<void> check_supported(const bus::Body& body) {
+  if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
+  if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))
+    return unsupported("transfers", "its URL names its owner; export it and import it elsewhere");
+  const auto* const update = std::get_if<bus::Update>(&body);
+  return check_update_size(update != nullptr && update->update ? update->update->size() : 0);
+}
+
+}  // namespace
+
+bus::Bus& Gateway::bus() const { return context_.rooms->ports().bus; }
+
+bool Gateway::intercept(bus::Message& message) {
+  if (auto* list = std::get_if<bus::List>(&message.body)) list->glob = unalias(list->glob);
+  if (!message.to.starts_with(kScheme)) return false;
+  if (const auto* request = std::get_if<bus::Execute>(&message.body);
+      request != nullptr && message.to == kCommandUrl) {
+    run_command(message, *request);
+    return true;
+  }
+  message.to = unalias(std::move(message.to));
+  if (std::string* url = bus::url_in(message.body)) *url = message.to;
+  message.identity = identity_;
+  const Result<bool> handled = handle(message);
+  if (!handled.ok()) bus().refuse(message, handled.error());
+  return !handled.ok() || *handled;
+}
+
+Result<bool> Gateway::handle(bus::Message& message) {
+  SYNCLINE_TRY(check_supported(message.body));
+  // The other messages concern a subscription, whose object is here.
+  if (bus::request_of(message.body) == 0) return false;
+  SYNCLINE_TRY_ASSIGN(owner, owner_of(message.to));
+  if (const auto* create = std::get_if<bus::Create>(&message.body)) {
+    SYNCLINE_TRY(check_create(*create, owner));
+    return false;
+  }
+  if (auto* subscribe = std::get_if<bus::Subscribe>(&message.body)) subscribe->create_open = false;
+  Object* const object = objects_.find(message.to);
+  if (owner != context_.self() && !fetcher_.is_here(message.to)) {
+    SYNCLINE_TRY(hold(message));
+  } else if (const auto* invite = std::get_if<bus::Invite>(&message.body)) {
+    SYNCLINE_TRY(change_member(message, invite->identity, Role::kReader));
+  } else if (const auto* kick = std::get_if<bus::Kick>(&message.body)) {
+    SYNCLINE_TRY(change_member(message, kick->identity, Role::kNone));
+  } else if (std::holds_alternative<bus::Delete>(message.body) && object && object->damaged()) {
+    objects_.discard(*object, reply_to(message));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+Result<void> Gateway::check_create(const bus::Create& request, const PublicKey& owner) const {
+  if (owner != context_.self())
+    return Error(Code::kDenied, "cannot create " + request.url +
+                                    ": it has another peer's key; use peer://self/PATH");
+  if (const Object* object = objects_.find(request.url); object && object->membership().deleted())
+    return Error(Code::kGone, request.url +
+                                  " was deleted, and other peers may remember that: choose "
+                                  "another path");
+  if (request.access != Value("owner") && request.access != Value("private"))
+    return unsupported_rules();
+  if (!request.schema.is_null() && !request.schema.is_undefined())
+    return unsupported("schemas", "concurrent valid edits could merge into an invalid state");
+  if (!request.durable) return unsupported("durable = false", "its entries are always stored");
+  for (const std::string& identity : request.invite) SYNCLINE_TRY(parse_identity(identity));
+  return check_update_size(request.state.size());
+}
+
+Result<void> Gateway::hold(const bus::Message& message) {
+  if (held_ >= tuning::kHeldRequestsMax)
+    return Error(Code::kUnavailable, "busy", "too many requests wait for objects; try again");
+  // It would start another fetch after the one that its subscription waited for has failed.
+  if (std::holds_alternative<bus::Unsubscribe>(message.body) && !fetcher_.is_fetching(message.to))
+    return room::unsubscribed(message.to);
+  ++held_;
+  prolong(message);
+  fetcher_.fetch(message.to, [this, message](const Result<void>& fetched) {
+    --held_;
+    fetched.ok() ? bus().send(message) : bus().refuse(message, fetched.error());
+  });
+  return {};
+}
+
+Result<void> Gateway::change_member(const bus::Message& message, const std::string& identity,
+                                    Role role) {
+  SYNCLINE_TRY_ASSIGN(member, parse_identity(identity));
+  Object* const object = objects_.find(message.to);
+  if (object == nullptr) return room::missing(message.to);
+  // An invitation without a role takes no right away.
+  if (role == Role::kReader) role = std::max(role, object->membership().role_of(member));
+  SYNCLINE_TRY(object->set_role(member, role));
+  object->when_stored(reply_to(message));
+  return {};
+}
+
+void Gateway::run_command(const bus::Message& message, const bus::Execute& request) {
+  prolong(message);
+  execute_(request.method, request.parameters, [this, message](Result<Value> result) {
+    if (!result.ok()) return bus().refuse(message, result.error());
+    bus().send({.from = message.to,
+                .to = message.from,
+                .body = bus::ValueReply{bus::request_of(message.body), std::move(*result)}});
+  });
+}
+
+Done<> Gateway::reply_to(const bus::Message& message) const {
+  return [this, message](const Result<void>& result) {
+    if (!result.ok()) return bus().refuse(message, result.error());
+    bus().send(
+        {.from = message.to, .to = message.from, .body = bus::Done{bus::request_of(message.body)}});
+  };
+}
+
+void Gateway::prolong(const bus::Message& message) const {
+  if (message.plain) return;
+  bus().send({.from = message.to,
+              .to = message.from,
+              .body = bus::Provisional{bus::request_of(message.body)}});
+}
+
+}  // namespace syncline::peer

@@ -1,0 +1,152 @@
+// Object: one replicated object on this peer. It takes entries from the room, the owner's commands
+// and other peers, stores them in group commits, and then tells the room and the network.
+//
+// The ledger is ahead of the disk by the commit in progress and the next one. If a commit fails,
+// the object forgets its memory and reads the store again.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "peer/entry_store.hpp"
+#include "peer/intake.hpp"
+#include "peer/room_view.hpp"
+
+namespace syncline::peer {
+
+class Object;
+
+/// What has become durable.
+struct Change {
+  /// The new control entries.
+  std::vector<Hash> controls = {};
+  LogChanges logs = {};
+  /// The object was read from the store, or is about to be. Anything may have changed.
+  bool reloaded = false;
+
+  bool affects_members() const { return reloaded || !controls.empty(); }
+};
+
+/// Callbacks run in a later turn, unless stated otherwise. Thread: the context's executor.
+class Object {
+ public:
+  using Observer = std::function<void(Object&, const Change&)>;
+
+  /// Makes an object without entries. REQUIRES: `url` is valid for owner_of().
+  Object(Context& context, std::string url, Observer observer);
+  Object(const Object&) = delete;
+  Object& operator=(const Object&) = delete;
+
+  /// Reads the entries from the store. If that fails, the object stays damaged().
+  void load(std::function<void()> done);
+  /// Drops a damaged object from the store.
+  void discard(Done<> done) { store_.discard(std::move(done)); }
+
+  const std::string& url() const { return url_; }
+  const ObjectId& id() const { return id_; }
+  const Ledger& ledger() const { return ledger_; }
+  const Membership& membership() const { return ledger_.membership(); }
+  Role role() const { return membership().role_of(context_.self()); }
+  bool loading() const { return loading_; }
+  const std::optional<Error>& damaged() const { return damage_; }
+  bool ready() const { return !loading_ && !damage_; }
+  /// Whether receive() may be called. False also while the disk is known to be full.
+  bool can_receive() const { return ready() && (!write_failed_ || storage_works()); }
+  /// The bytes of the entries that wait for the next commit.
+  std::size_t unstored_bytes() const { return next_.bytes; }
+
+  // For other peers.
+  Intake receive(std::vector<Entry> entries, Allowance allowance);
+  /// Returns the entry, unless this peer made it and it is not durable yet.
+  const Entry* find_sendable(const Hash& hash) const;
+  /// Runs `task` once all held entries have their payloads, at once if they do. Drops it if the
+  /// object is reloaded first.
+  void with_payloads(std::function<void()> task);
+  /// Calls `done` once all entries that were added so far are durable, or are lost.
+  void when_stored(Done<> done);
+
+  // For the room. The callbacks of write() run in order, and a failure takes all later writes
+  // along.
+  /// Answers with nothing if the object is not created.
+  void read(Done<std::optional<storage::Stored>> done);
+  void write(std::vector<Bytes> updates, Done<> done);
+  /// These two are followed by write(). REQUIRES: ready(), and this peer is the owner.
+  void create(const room::Head& head);
+  void remove() { add_own(author_.remove()); }
+
+  /// Gives `member` a role, or revokes it with Role::kNone. Errors: kDenied unless this peer is the
+  /// owner; kMalformed, kNotFound, kConflict, kGone, kTooLarge, kUnavailable.
+  Result<void> set_role(const PublicKey& member, Role role);
+
+ private:
+  /// The work of one commit.
+  struct Batch {
+    std::vector<SharedBytes> entries;
+    std::size_t bytes = 0;
+    std::set<Hash> own;
+    std::vector<Bytes> updates;
+    std::vector<Done<>> writes;
+    std::vector<Done<>> waiters;
+    std::vector<Done<std::optional<storage::Stored>>> reads;
+    std::optional<storage::Stored> state;
+    Change change;
+    Delivery delivery;
+  };
+
+  bool storage_works() const { return context_.storage.writable().ok(); }
+  void add(Entry entry);
+  void add_own(Entry entry);
+  void loaded(StoredObject stored);
+
+  void schedule_commit();
+  void commit();
+  Result<void> sign_updates(std::vector<Bytes> updates);
+  /// The owner's entries that no command asks for: keys and checkpoints.
+  void maintain();
+  Delivery prepare_delivery(const Batch& batch);
+  /// Returns true if all payloads are here. Otherwise loads them, and then commits again.
+  bool need_payloads();
+  void finish_commit();
+  /// Answers all callbacks with `error`, and forgets all entries.
+  void abort(const Error& error);
+  void mark_damaged(const Error& error);
+  void evict_when_idle();
+
+  Context& context_;
+  const std::string url_;
+  const ObjectId id_;
+  const Observer observer_;
+  Ledger ledger_;
+  Author author_;
+  EntryStore store_;
+  RoomView view_;
+
+  bool loading_ = false;
+  std::optional<Error> damage_;
+  bool write_failed_ = false;
+  Handle reload_;
+
+  Batch next_;
+  std::optional<Batch> committing_;
+  bool commit_posted_ = false;
+  std::optional<room::Head> stored_head_;
+  /// The room has to be rebuilt from the entries.
+  bool conflict_ = false;
+  /// The store holds entries that are pruned.
+  bool rewrite_due_ = false;
+  /// After a checkpoint that was too large: the data bytes at which to try again.
+  std::size_t checkpoint_again_at_ = 0;
+
+  bool evicted_ = false;
+  std::vector<std::function<void()>> payload_waiters_;
+  Duration last_used_{};
+  Handle eviction_;
+  /// Replaced by abort(), which cancels the callbacks that hold it.
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+}  // namespace syncline::peer

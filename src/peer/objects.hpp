@@ -1,0 +1,69 @@
+// Objects: all replicated objects of this peer, and the policy for taking in more.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "peer/object.hpp"
+
+namespace syncline::peer {
+
+/// Thread: the context's executor.
+class Objects {
+ public:
+  using Map = std::map<ObjectId, std::unique_ptr<Object>>;
+
+  explicit Objects(Context& context) : context_(context) {}
+
+  /// Reads all stored objects. A damaged one is logged and does not fail the call.
+  void load(Done<> done) { load_after("", std::move(done)); }
+  /// Reports the changes of all objects. `observer` must stay valid while tasks run.
+  void observe(Object::Observer observer) { observers_.push_back(std::move(observer)); }
+
+  const Map& all() const { return objects_; }
+  /// Both return null if the object is not here.
+  Object* find(const ObjectId& id) const;
+  Object* find(const std::string& url) const { return find(object_id(context_.crypto, url)); }
+  /// Adds the object if it is not here. REQUIRES: `url` is valid for owner_of().
+  Object& open(const std::string& url);
+  /// Drops a damaged object.
+  void discard(Object& object, Done<> done);
+
+  /// Accepts the object at `url` from other peers while the handle lives.
+  Handle want(const std::string& url);
+  const std::map<ObjectId, std::string>& wanted() const { return wanted_; }
+  /// Whether control entries for `url` are accepted.
+  bool accepts(const std::string& url) const;
+  /// Whether this peer takes in and passes on the object's data, as a member or as a relay.
+  bool replicates(const Object& object) const;
+  /// Whether `key` is or was a member of any object.
+  bool knows_member(const PublicKey& key) const;
+
+  /// Verifies and adds entries, and logs rejected ones as coming from `source`. Returns nothing if
+  /// the object is not accepted, or cannot take entries now.
+  std::optional<Intake> receive(const std::string& url, std::vector<Entry> entries,
+                                const PublicKey& source);
+  /// Logs an entry or message that was rejected, and counts it.
+  void report(const std::string& subject, const PublicKey& source, const Error& error);
+  /// The entries that were passed to receive(), including repeated ones.
+  std::uint64_t received() const { return received_; }
+  std::uint64_t rejected() const { return rejected_; }
+
+ private:
+  void load_after(const std::string& after, Done<> done);
+  bool relays(const PublicKey& owner) const;
+  Allowance allowance_for(const Object& object) const;
+
+  Context& context_;
+  Map objects_;
+  std::multimap<PublicKey, const Object*> by_owner_;
+  std::map<ObjectId, std::string> wanted_;
+  std::vector<Object::Observer> observers_;
+  std::uint64_t received_ = 0;
+  std::uint64_t rejected_ = 0;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+}  // namespace syncline::peer

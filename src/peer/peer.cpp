@@ -1,0 +1,129 @@
+#include "peer/peer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.hpp"
+#include "peer/commands.hpp"
+#include "peer/ephemeral.hpp"
+#include "peer/gateway.hpp"
+#include "peer/log_gossip.hpp"
+#include "peer/room_storage.hpp"
+#include "peer/set_gossip.hpp"
+#include "room/table.hpp"
+
+namespace syncline::peer {
+namespace {
+
+std::set<PublicKey> keys_of(const std::vector<ssb::Address>& addresses) {
+  std::set<PublicKey> keys;
+  for (const ssb::Address& address : addresses) keys.insert(address.key);
+  return keys;
+}
+
+}  // namespace
+
+struct Peer::Impl {
+  Impl(ssb::Environment environment, Random& random, storage::Storage& storage, Options given)
+      : options(std::move(given)),
+        context{environment.executor, environment.clock, random, environment.crypto, storage,
+                options.keys,         options.store},
+        node(environment, {.keys = options.keys,
+                           .network_key = options.network_key,
+                           .accept = [this](const PublicKey& key) { return accepts(key); }}) {}
+
+  bool accepts(const PublicKey& key);
+  std::optional<Duration> ask_for(const std::string& url);
+  Result<void> go_online();
+
+  Options options;
+  Context context;
+  ssb::Node node;
+  Settings settings{context.storage};
+  Objects objects{context};
+  ssb::Classic classic{node, context.storage};
+  Dialer dialer{node};
+  Links links{context, objects, node, keys_of(options.connect)};
+  SetGossip sets{context, objects, links};
+  LogGossip logs{context, objects, links, node};
+  Ephemeral ephemeral{context, objects, links};
+  FeedCarrier carrier{context, objects, node, classic, dialer};
+  Fetcher fetcher{context, objects, links, [this](const std::string& url) { return ask_for(url); }};
+  TicketOffice tickets{context, objects, settings, node};
+  std::vector<ssb::Address> addresses;
+  Commands commands{{context, objects, settings, node, classic, links, dialer, carrier, fetcher,
+                     tickets, addresses}};
+  Gateway gateway{context, objects, fetcher,
+                  [this](const std::string& method, const Value& parameters,
+                         const Done<Value>& done) { commands.execute(method, parameters, done); }};
+  RoomStorage room_storage{context, objects,
+                           [this](const Object& object) { ephemeral.on_room_opened(object); }};
+};
+
+bool Peer::Impl::accepts(const PublicKey& key) {
+  const StoreOptions& store = options.store;
+  if (store.relay && (store.allow.empty() || store.allow.contains(key))) return true;
+  const std::vector<PublicKey> followed = classic.feeds().followed();
+  return objects.knows_member(key) || tickets.has_issued(key) ||
+         std::ranges::find(followed, key) != followed.end();
+}
+
+std::optional<Duration> Peer::Impl::ask_for(const std::string& url) {
+  if (!dialer.has_sources()) return std::nullopt;
+  // The owner has rejected this peer's connections until it invited it.
+  dialer.retry_now();
+  sets.ask(object_id(context.crypto, url));
+  carrier.fetch(url);
+  return dialer.pubs().empty() ? tuning::kFetchTimeout : tuning::kPubFetchTimeout;
+}
+
+Result<void> Peer::Impl::go_online() {
+  std::optional<ssb::Address> listening;
+  if (!options.gossip.empty()) {
+    SYNCLINE_TRY_ASSIGN(address, node.listen(options.gossip));
+    listening = address;
+    if (address.host == "0.0.0.0" || address.host == "::")
+      for (const std::string& host : options.hosts)
+        addresses.push_back({host, address.port, address.key});
+    if (addresses.empty()) addresses.push_back(address);
+  }
+  if (options.lan) SYNCLINE_TRY(dialer.start_lan(std::move(options.lan), listening));
+  for (const ssb::Address& address : options.connect) dialer.add(address);
+  for (const ssb::Address& address : settings.owners) dialer.add(address);
+  for (const ssb::Address& address : options.pubs) dialer.add_pub(address);
+  for (const ssb::Address& address : settings.pubs) dialer.add_pub(address);
+  if (!dialer.pubs().empty()) carrier.start();
+  log::info("peer", "identity " + identity_of(context.self()));
+  for (const ssb::Address& address : addresses)
+    log::info("peer", "gossip on " + address.to_string());
+  return {};
+}
+
+Peer::Peer(ssb::Environment environment, Random& random, storage::Storage& storage, Options options)
+    : impl_(std::make_unique<Impl>(environment, random, storage, std::move(options))) {}
+
+Peer::~Peer() = default;
+
+void Peer::start(room::RoomTable& rooms, Done<> done) {
+  Impl& peer = *impl_;
+  peer.context.rooms = &rooms;
+  rooms.ports().bus.set_interceptor(&peer.gateway);
+  const auto then = [done](std::function<void()> next) {
+    return [done, next = std::move(next)](const Result<void>& step) {
+      step.ok() ? next() : done(step);
+    };
+  };
+  const auto go_online = then([&peer, done] { done(peer.go_online()); });
+  const auto load_objects = then([&peer, go_online] { peer.objects.load(go_online); });
+  peer.settings.load(then([&peer, load_objects] { peer.classic.load(load_objects); }));
+}
+
+storage::Storage& Peer::storage() { return impl_->room_storage; }
+room::Replicator& Peer::replicator() { return impl_->ephemeral; }
+const ssb::KeyPair& Peer::keys() const { return impl_->context.keys; }
+Value Peer::status() const { return impl_->commands.status(); }
+Objects& Peer::objects() { return impl_->objects; }
+Links& Peer::links() { return impl_->links; }
+ssb::Node& Peer::node() { return impl_->node; }
+
+}  // namespace syncline::peer

@@ -1,0 +1,49 @@
+// Settings: the local state of a peer that belongs to no object.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "peer/context.hpp"
+#include "peer/entry.hpp"
+#include "ssb/address.hpp"
+
+namespace syncline::peer {
+
+/// The name of the record in the storage.
+inline constexpr const char* kSettingsRecord = "peer:settings";
+
+struct IssuedTicket {
+  /// The public half of the ticket's key.
+  PublicKey key{};
+  std::string url;
+  Role role = Role::kReader;
+  std::optional<PublicKey> used_by = {};
+};
+
+/// Callbacks run in a later turn, unless this object is gone. Thread: the storage's executor.
+class Settings {
+ public:
+  explicit Settings(storage::Storage& storage) : storage_(storage) {}
+
+  /// Errors: those of the storage; kInternal if the record is unreadable.
+  void load(Done<> done);
+  void save(Done<> done);
+
+  /// Oldest first.
+  std::deque<IssuedTicket> tickets;
+  /// The owners and pubs that were joined. They are dialed at every start.
+  std::set<ssb::Address> owners;
+  std::set<ssb::Address> pubs;
+
+ private:
+  Result<void> decode(ByteView bytes);
+
+  storage::Storage& storage_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+}  // namespace syncline::peer

@@ -1,0 +1,106 @@
+// The limits and timings of peers.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+
+#include "base/executor.hpp"
+
+namespace syncline::peer::tuning {
+
+// Entries.
+
+/// A larger entry is rejected. It has to fit into one muxrpc frame.
+inline constexpr std::size_t kEntryBytesMax = std::size_t{32} << 20;
+/// The largest update of a local client, which leaves room for the header. Past it: 413.
+inline constexpr std::size_t kUpdateBytesMax = std::size_t{30} << 20;
+/// Updates that wait for the same commit are merged into entries of about this size.
+inline constexpr std::size_t kMergeBytes = std::size_t{1} << 20;
+/// An entry that names more entries is rejected.
+inline constexpr std::size_t kParentsMax = 16'384;
+/// The members of an object. Each new key is sealed to all of them. Past it: 413.
+inline constexpr std::size_t kMembersMax = 1000;
+/// The forked logs of an object. Further proofs are rejected.
+inline constexpr std::size_t kForksMax = 1000;
+
+// Storage.
+
+/// The owner makes a checkpoint when this many entries or bytes are outside of the last one, and
+/// they are larger than it. The cost of checkpoints is thus in proportion to what is written.
+inline constexpr std::size_t kCheckpointEntries = 2048;
+inline constexpr std::size_t kCheckpointBytes = std::size_t{4} << 20;
+/// After an object has been unused for this long, its payloads are left to the store.
+inline constexpr Duration kEvictAfter = std::chrono::seconds(60);
+/// A payload of at most this size is no larger than its header, and stays in memory.
+inline constexpr std::size_t kResidentPayloadBytes = 256;
+/// With this much of an object waiting for the disk, the peer that sends it is paused.
+inline constexpr std::size_t kUnstoredBytesMax = std::size_t{8} << 20;
+/// The pause between a failed write and reading the object from the store again.
+inline constexpr Duration kReloadDelay = std::chrono::seconds(1);
+/// The default for the bytes that a relay stores per owner. Past it, entries are rejected. Entries
+/// that change members or allow pruning may use as much again.
+inline constexpr std::size_t kQuotaBytes = std::size_t{256} << 20;
+
+// Gossip.
+
+/// The period in which missing entries are looked for.
+inline constexpr Duration kSearchPeriod = std::chrono::milliseconds(500);
+/// While other entries arrive, the search waits for up to this many periods.
+inline constexpr int kBusyPeriodsMax = 8;
+/// The time that a neighbour has to send an entry before another one is asked.
+inline constexpr Duration kWantTimeout = std::chrono::seconds(2);
+/// The longest pause between requests for an entry that no neighbour has announced.
+inline constexpr Duration kSearchPauseMax = std::chrono::seconds(16);
+/// An object's newest entries are announced after it has not changed for this long.
+inline constexpr Duration kQuietPeriod = std::chrono::seconds(2);
+/// The newest entries in one announcement, and the missing ones in one request. The rest waits.
+inline constexpr std::size_t kTipsMax = 1024;
+/// The hashes or objects in one message. A message with more is rejected.
+inline constexpr std::size_t kItemsMax = 200'000;
+/// The hashes that are remembered per object as announced, and per neighbour as requested. Further
+/// ones are ignored.
+inline constexpr std::size_t kPendingHashesMax = 200'000;
+/// The predecessors that are sent along with a requested entry of a revoked or forked log.
+inline constexpr std::size_t kPredecessorsMax = 256;
+/// An answer is sent once it has this size.
+inline constexpr std::size_t kAnswerBytes = std::size_t{1} << 20;
+
+// Fetching and joining.
+
+/// A request for an object that no neighbour offers fails after this time,
+inline constexpr Duration kFetchTimeout = std::chrono::seconds(5);
+/// or after this time if the object may still come through a pub.
+inline constexpr Duration kPubFetchTimeout = std::chrono::seconds(12);
+/// A fetch is complete if nothing was announced and nothing has arrived for this long,
+inline constexpr Duration kFetchQuiet = std::chrono::seconds(2);
+/// or if announced entries have stopped arriving for this long.
+inline constexpr Duration kFetchStall = std::chrono::seconds(20);
+/// The requests that wait for fetches. Past it: 503 "busy".
+inline constexpr std::size_t kHeldRequestsMax = 10'000;
+/// The time for the owner to redeem a ticket.
+inline constexpr Duration kJoinTimeout = std::chrono::seconds(10);
+/// The tickets that an owner remembers. Past it, the oldest becomes invalid.
+inline constexpr std::size_t kTicketsMax = 1000;
+/// A ticket with more text or addresses is malformed.
+inline constexpr std::size_t kTicketBytesMax = 16'384;
+inline constexpr std::size_t kTicketAddressesMax = 16;
+
+// Classic feeds.
+
+/// The least time between two messages about one object.
+inline constexpr Duration kPublishInterval = std::chrono::seconds(5);
+/// A writer also publishes other members' entries that no feed has carried for this long.
+inline constexpr Duration kRepublishAfter = std::chrono::seconds(15);
+/// The time for a pub to send the newer messages of the own feed, before any is appended.
+inline constexpr Duration kOwnFeedQuiet = std::chrono::seconds(2);
+/// Entries up to this size travel in the message itself, more in blobs of kBlobBytes.
+inline constexpr std::size_t kInlineBytesMax = 5400;
+inline constexpr std::size_t kBlobBytes = std::size_t{4} << 20;
+/// A message with more blobs is rejected. They hold two entries of the largest size.
+inline constexpr std::size_t kBlobsMax = 17;
+/// The entries of an object that wait for a grant or a successor. Past it, the oldest are dropped.
+inline constexpr std::size_t kPostponedBytesMax = std::size_t{64} << 20;
+/// The messages in one answer to `feed read`.
+inline constexpr std::size_t kFeedPage = 200;
+
+}  // namespace syncline::peer::tuning

@@ -1,0 +1,287 @@
+// Meshes of peers with partitions, crashes, full disks, restored backups, revocations and a liar.
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+#include <map>
+#include <set>
+
+#include "support/seeds.hpp"
+#include "support/simulated_peers.hpp"
+
+namespace syncline::sim {
+namespace {
+
+using namespace std::chrono_literals;
+using test::SimulatedPeer;
+
+/// Every value that a peer writes starts with this.
+constexpr const char* kPlaintext = "confidential ";
+
+class PeerScenario {
+ public:
+  PeerScenario(std::uint64_t seed, std::size_t size_min, std::size_t size_max) : net_(seed) {
+    const std::size_t size = size_min + random_.below(size_max - size_min + 1);
+    for (std::size_t i = 0; i < size; ++i) add_actor(i, size);
+    for (std::size_t i = 1; i < size; ++i) {
+      // The peers that are never revoked stay connected among themselves.
+      Actor* anchor = &actors_[random_.below(i)];
+      while (anchor->expendable) anchor = &actors_[random_.below(i)];
+      connect(actors_[i], *anchor);
+      if (random_.chance(0.6)) connect(actors_[i], any());
+    }
+  }
+
+  void run() {
+    set_up();
+    for (std::size_t steps = 60 + 4 * actors_.size(); steps > 0; --steps) {
+      step();
+      net_.world.run_for(random_.between(0ms, random_.chance(0.1) ? 3s : 150ms));
+    }
+    heal();
+    check_members();
+    check_relays();
+    if (::testing::Test::HasFailure() && std::getenv("SYNCLINE_SIM_SEED")) std::cout << net_.lines;
+  }
+
+ private:
+  enum class Part { kOwner, kWriter, kReader, kRelay, kLiar };
+  struct Actor {
+    SimulatedPeer& peer;
+    Part part;
+    /// It may be revoked.
+    bool expendable = false;
+    /// The members that it wrote and was told are durable.
+    std::set<std::string> acknowledged = {};
+    storage::Contents backup = {};
+    std::set<std::string> acknowledged_in_backup = {};
+  };
+
+  void add_actor(std::size_t index, std::size_t size) {
+    constexpr Part kParts[] = {Part::kWriter, Part::kWriter, Part::kWriter, Part::kReader,
+                               Part::kRelay};
+    Part part = index == 0 ? Part::kOwner : kParts[random_.below(std::size(kParts))];
+    if (index == size - 1 && random_.chance(0.7)) part = Part::kLiar;
+    SimulatedPeer& peer = net_.add("peer" + std::to_string(index));
+    peer.store = {.relay = part == Part::kRelay, .checkpoint_entries = 5 + random_.below(60)};
+    const bool member = part == Part::kWriter || part == Part::kReader;
+    actors_.push_back({peer, part, part == Part::kLiar || (member && random_.chance(0.35))});
+  }
+
+  static void connect(Actor& one, Actor& other) {
+    if (&one == &other) return;
+    one.peer.connect.push_back(other.peer.address());
+    other.peer.connect.push_back(one.peer.address());
+  }
+
+  Actor& any() { return actors_[random_.below(actors_.size())]; }
+  SimulatedPeer& owner() { return actors_.front().peer; }
+  void note(const std::string& event) { log::info("test", "--- " + event); }
+
+  void start(Actor& actor) {
+    actor.peer.start();
+    if (actor.part != Part::kRelay) return;
+    actor.peer.process->core.links().watch(
+        {.on_message = [](const peer::PublicKey&, const peer::Message& message) {
+          EXPECT_EQ(text_of(peer::encode_message(message)).find(kPlaintext), std::string::npos);
+        }});
+  }
+
+  void set_up() {
+    for (Actor& actor : actors_) start(actor);
+    url_ = owner().create("board", Value::object({{"list", Value::array()}}));
+    for (Actor& actor : actors_)
+      if (actor.part != Part::kOwner && actor.part != Part::kRelay)
+        owner().invite(url_, actor.peer, actor.part == Part::kReader ? "reader" : "writer").value();
+    for (Actor& actor : actors_) {
+      if (actor.part != Part::kRelay) actor.peer.process->copy = actor.peer.subscribe(url_);
+      back_up(actor);
+    }
+  }
+
+  void step() {
+    Actor& actor = any();
+    const std::uint64_t roll = random_.below(100);
+    if (!actor.peer.running()) {
+      if (roll < 60 && actor.peer.process == nullptr) start(actor);
+    } else if (roll < 62) {
+      actor.part == Part::kLiar&& roll < 40 ? lie(actor) : write(actor);
+    } else if (roll < 70) {
+      note(actor.peer.node.name() + " crashes");
+      actor.peer.crash();
+    } else if (roll < 78) {
+      partition();
+    } else if (roll < 85) {
+      note("heal");
+      net_.network.heal();
+      for (Actor& each : actors_) each.peer.disk.set_full(false);
+    } else if (roll < 87) {
+      note(actor.peer.node.name() + " has a full disk");
+      actor.peer.disk.set_full(true);
+    } else if (roll < 91) {
+      back_up(actor);
+    } else if (roll < 95) {
+      restore(actor);
+    } else if (actor.expendable && owner().running()) {
+      note(actor.peer.node.name() + " is kicked");
+      owner().client().kick(url_, actor.peer.identity(), "", [](const Result<void>&) {});
+    }
+  }
+
+  void partition() {
+    std::vector<const simulation::Node*> side;
+    for (Actor& actor : actors_)
+      if (random_.chance(0.4)) side.push_back(&actor.peer.node);
+    note("partition");
+    net_.network.part(
+        side, random_.chance(0.8) ? simulation::Partition::kBreak : simulation::Partition::kStall);
+  }
+
+  void back_up(Actor& actor) {
+    actor.backup = actor.peer.disk.durable();
+    actor.acknowledged_in_backup = actor.acknowledged;
+  }
+
+  /// The writes since the backup may have reached no other peer.
+  void restore(Actor& actor) {
+    note(actor.peer.node.name() + " is restored");
+    actor.peer.crash();
+    actor.peer.disk.restore(actor.backup);
+    actor.acknowledged = actor.acknowledged_in_backup;
+    start(actor);
+  }
+
+  void follow(Actor& actor) {
+    SimulatedPeer::Process* const process = actor.peer.process;
+    if (process->copy || std::exchange(process->subscribing, true)) return;
+    actor.peer.client().subscribe(url_, [&actor, process](Result<sync::Syncer::Object> live) {
+      if (actor.peer.process != process) return;
+      process->subscribing = false;
+      if (live.ok()) process->copy.emplace(*live);
+    });
+  }
+
+  /// Sets a new member through the room, and edits shared content through the client's copy.
+  void write(Actor& actor) {
+    if (actor.part == Part::kRelay) return;
+    follow(actor);
+    const std::string member = "w" + std::to_string(++writes_);
+    const std::string text = kPlaintext + member;
+    note(actor.peer.node.name() + " writes " + member);
+    actor.peer.client().edit(url_, {}, {{"set", "/" + member, text}},
+                             [&actor, member](const Result<void>& written) {
+                               if (written.ok()) actor.acknowledged.insert(member);
+                             });
+    actor.peer.client().send_event(url_, "wrote", text, [](const Result<void>&) {});
+    if (!actor.peer.process->copy) return;
+    try {
+      const DataObject& copy = *actor.peer.process->copy;
+      copy["last"] = text;
+      copy["list"].push_back(text + std::string(random_.chance(0.2) ? 400 : 0, '.'));
+    } catch (const Error&) {
+      // Readers, and writers that know of their revocation.
+    }
+  }
+
+  void lie(Actor& liar) {
+    peer::Links& links = liar.peer.process->core.links();
+    const peer::Object* const object = liar.peer.object(url_);
+    if (object == nullptr) return;
+    ssb::Crypto& crypto = *liar.peer.crypto;
+    test::Forger forger(crypto, liar.peer.keys, *object);
+    if (!forger.author.can_write(forger.ledger)) return;
+    const auto sealed = [&](const std::string& member) {
+      return forger.author.write(forger.ledger,
+                                 test::update_setting(member, kPlaintext, random_.below(1U << 31)));
+    };
+    const peer::Data position = *sealed("unused").as<peer::Data>();
+    const std::string branch = "fork" + std::to_string(++writes_);
+    note("the liar sends " + branch);
+    for (const peer::PublicKey& neighbour : links.neighbours()) {
+      // Another entry at the same position for each neighbour.
+      const peer::Entry content = sealed(branch + "-" + std::to_string(neighbour[0]));
+      links.send(neighbour,
+                 test::message_with(url_, peer::sign_entry(crypto, liar.peer.keys, {position},
+                                                           content.payload())));
+      peer::Data impostor = position;
+      impostor.log.grant =
+          object->membership().grants_of(owner().keys.public_key, peer::Role::kOwner).front();
+      links.send(neighbour,
+                 test::message_with(url_, peer::sign_entry(crypto, liar.peer.keys, {impostor},
+                                                           sealed("forged").payload())));
+      links.send(neighbour, test::message_with(url_, peer::sign_entry(crypto, liar.peer.keys,
+                                                                      {peer::Delete{}, url_})));
+      links.send(neighbour, peer::Have{url_, true, {crypto.random<peer::Hash>()}, {content.hash}});
+      links.send(neighbour, peer::Entries{url_, {1, 2, 3}});
+    }
+  }
+
+  void heal() {
+    note("the end");
+    net_.network.heal();
+    for (Actor& actor : actors_) {
+      actor.peer.disk.set_full(false);
+      if (actor.peer.process == nullptr) start(actor);
+    }
+    net_.world.run_for(1s);
+    for (Actor& actor : actors_)
+      if (actor.part != Part::kRelay) follow(actor);
+    // Long enough for stalled connections to time out, and for payloads to be evicted.
+    net_.world.run_for(130s);
+  }
+
+  void check_members() {
+    const Result<Value> expected = owner().get(url_);
+    ASSERT_TRUE(expected.ok()) << expected.error().message();
+    EXPECT_EQ(expected->find("forged"), nullptr);
+    for (Actor& actor : actors_) {
+      const peer::Role role =
+          owner().object(url_)->membership().role_of(actor.peer.keys.public_key);
+      if (role == peer::Role::kNone || actor.part == Part::kLiar) continue;
+      SCOPED_TRACE(actor.peer.node.name());
+      for (const std::string& member : actor.acknowledged)
+        EXPECT_NE(expected->find(member), nullptr) << "the acknowledged " << member << " is lost";
+      EXPECT_TRUE(role != peer::Role::kReader || actor.acknowledged.empty());
+      EXPECT_EQ(actor.peer.get(url_).take_or_throw(), *expected) << "its room";
+      ASSERT_TRUE(actor.peer.process->copy);
+      EXPECT_EQ(actor.peer.process->copy->get(), *expected) << "its client";
+      if (role == peer::Role::kWriter) {
+        const Value about = actor.peer
+                                .request<Value>([&](sync::Syncer& client, auto done) {
+                                  client.describe(url_, done);
+                                })
+                                .take_or_throw();
+        EXPECT_EQ(*about.find("incarnation"), Value("peer")) << "a remaining writer has rebuilt";
+      }
+      // The same entries give the same state when they are merged in one go.
+      actor.peer.crash();
+      start(actor);
+      EXPECT_EQ(actor.peer.get(url_).take_or_throw(), *expected) << "its store";
+    }
+  }
+
+  void check_relays() {
+    for (Actor& actor : actors_) {
+      if (actor.part != Part::kRelay) continue;
+      EXPECT_TRUE(actor.peer.disk_contains(url_)) << actor.peer.node.name() << " relayed nothing";
+      EXPECT_FALSE(actor.peer.disk_contains(kPlaintext)) << actor.peer.node.name();
+    }
+  }
+
+  /// First, because the peers' last callbacks refer to it.
+  std::deque<Actor> actors_;
+  test::PeerWorld net_;
+  simulation::SeededRandom& random_ = net_.world.random();
+  std::string url_;
+  std::size_t writes_ = 0;
+};
+
+TEST(PeerSimulation, ThreeToSevenPeersConverge) {
+  test::for_each_sim_seed(10, [](std::uint64_t seed) { PeerScenario(seed, 3, 7).run(); });
+}
+
+TEST(PeerSimulation, EightToTwentyPeersConverge) {
+  test::for_each_sim_seed(5, [](std::uint64_t seed) { PeerScenario(seed, 8, 20).run(); });
+}
+
+}  // namespace
+}  // namespace syncline::sim

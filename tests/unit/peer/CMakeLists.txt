@@ -1,0 +1,8 @@
+syncline_test(unit_peer LABEL unit
+  SOURCES bad_input_test.cpp entry_test.cpp ledger_test.cpp relay_test.cpp sharing_test.cpp
+  LINK syncline::peer syncline::host syncline::sync syncline::simulation syncline::adapters_sodium)
+
+include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
+foreach(target peer_entry peer_message)
+  syncline_fuzz_replay(${target} LABEL unit LINK syncline::peer syncline::adapters_sodium)
+endforeach()
