@@ -7,7 +7,7 @@ ARGS ?=
 PEERS ?=
 PREFIX ?= /usr/local
 
-## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser)
+## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser; ARGS=--peers: no hub)
 demo: setup-build release
 	build/release/syncline demo $(ARGS)
 

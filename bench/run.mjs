@@ -21,7 +21,9 @@ const clientJob = 'js_client'
 const hubJob = 'hub'
 // Measured by game/run.sh, in one long round.
 const gameJob = 'game'
-const jobNames = [...Object.keys(jobs), clientJob, hubJob, gameJob]
+// Measured by gossip/run.sh, likewise.
+const gossipJob = 'gossip'
+const jobNames = [...Object.keys(jobs), clientJob, hubJob, gameJob, gossipJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -136,6 +138,11 @@ if (given.jobs.includes(hubJob)) {
 if (given.jobs.includes(gameJob)) {
   execFileSync('bench/game/run.sh', { stdio: 'inherit' })
   given.jobs = given.jobs.filter(job => job !== gameJob)
+  if (given.jobs.length === 0) process.exit(0)
+}
+if (given.jobs.includes(gossipJob)) {
+  execFileSync('bench/gossip/run.sh', ['--rounds', String(given.rounds)], { stdio: 'inherit' })
+  given.jobs = given.jobs.filter(job => job !== gossipJob)
   if (given.jobs.length === 0) process.exit(0)
 }
 if (given.jobs.includes(clientJob)) {

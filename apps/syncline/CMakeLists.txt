@@ -20,7 +20,8 @@ add_executable(syncline_command
   main.cpp arguments.cpp arguments_objects.cpp arguments_people.cpp arguments_programs.cpp bench.cpp bench_hub.cpp
   command_line.cpp connection.cpp demo.cpp demo_headless.cpp demo_parts.cpp engine.cpp forms.cpp hub.cpp
   kept.cpp machine.cpp maintenance.cpp objects.cpp page_table.cpp pages.cpp people.cpp policy.cpp story.cpp temporary_directory.cpp
-  terminal.cpp token.cpp transfer.cpp watch.cpp)
+  terminal.cpp token.cpp transfer.cpp watch.cpp
+  arguments_peers.cpp bench_peers.cpp demo_peers.cpp peers.cpp temporary_peer.cpp)
 syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
 set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 set_source_files_properties(arguments.cpp PROPERTIES

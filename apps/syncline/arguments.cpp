@@ -96,6 +96,7 @@ Command read_command_line(int count, char** arguments) {
   add_hub_commands(line);
   add_object_commands(line);
   add_people_commands(line);
+  add_peer_commands(line);
   add_engine_commands(line);
 
   if (count > 1) {

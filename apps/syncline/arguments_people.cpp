@@ -11,9 +11,15 @@ CLI::Option* add_identity(CLI::App& app, std::string& identity, const char* what
 
 void add_invite(CommandLine& line) {
   auto [sub, to] = line.add<Invite>("invite", "Invite an identity to an object, and notify it",
-                                    "  syncline invite comm://local/diary hyperty://local/bob");
+                                    "  syncline invite comm://local/diary hyperty://local/bob\n"
+                                    "  syncline invite peer://self/board --ticket --role writer");
   add_object(sub, to.object);
-  add_identity(sub, to.identity, "Identity to invite")->required();
+  CLI::Option* const identity = add_identity(sub, to.identity, "Identity to invite");
+  sub.add_option("--role", to.role, "Role on a peer:// object [reader]")
+      ->type_name("ROLE")
+      ->check(CLI::IsMember({"reader", "writer"}));
+  sub.add_flag("--ticket", to.ticket, "Print a one-time ticket to a peer:// object instead")
+      ->excludes(identity);
   add_caller(sub, to.caller);
 }
 

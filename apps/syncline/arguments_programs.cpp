@@ -81,13 +81,16 @@ void add_demo(CommandLine& line) {
   auto [sub, to] =
       line.add<Demo>("demo", "Share an object between a program, a browser and the command line",
                      "  syncline demo                 then open the URL that it prints\n"
-                     "  syncline demo --headless      two processes, no browser");
+                     "  syncline demo --headless      two processes, no browser\n"
+                     "  syncline demo --peers         three peers, no hub");
   sub.add_option("--listen", to.listen,
                  std::string("Address to listen on [") + kDefaultListen + ", or a free port]")
       ->type_name("ADDRESS:PORT");
   sub.add_option("--data", to.data, "Data directory [a temporary directory]")->type_name("DIR");
   sub.add_flag("--headless", to.headless,
                "Share an object between two processes and print the message sequence");
+  sub.add_flag("--peers", to.peers, "Show an edit, a partition and a forgery among three peers")
+      ->excludes("--listen", "--data", "--headless");
 
   auto [partner, its] =
       line.add<DemoPartner>("demo-partner", "The second process of demo --headless", "");
@@ -144,8 +147,22 @@ void add_bench_hub(CommandLine& line, CLI::App& bench) {
   add_json(sub, to.json);
 }
 
+void add_bench_peers(CommandLine& line, CLI::App& bench) {
+  auto [sub, to] = line.add<BenchPeers>(bench, "peers", "Measure replication between peers",
+                                        "  syncline bench peers --job catch_up");
+  sub.add_option("--job", to.job, "Benchmark to run: relay, catch_up, mesh or reconnect")
+      ->type_name("JOB")
+      ->check(CLI::IsMember({"relay", "catch_up", "mesh", "reconnect"}))
+      ->required();
+  sub.add_option("--operations", to.operations, "Number of changes, entries or logs [by job]")
+      ->type_name("N")
+      ->check(CLI::Range(1, 1'000'000));
+  add_json(sub, to.json);
+}
+
 void add_bench(CommandLine& line) {
-  CLI::App& bench = *line.app().add_subcommand("bench", "Benchmark the document engine or a hub");
+  CLI::App& bench =
+      *line.app().add_subcommand("bench", "Benchmark the document engine, a hub or peers");
   bench.require_subcommand(1);
   bench.footer(
       "Examples:\n"
@@ -153,6 +170,7 @@ void add_bench(CommandLine& line) {
       "  syncline bench hub --job relay_durable");
   add_bench_engine(line, bench);
   add_bench_hub(line, bench);
+  add_bench_peers(line, bench);
 }
 
 }  // namespace

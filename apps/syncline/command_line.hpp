@@ -48,6 +48,7 @@ class CommandLine {
 void add_hub_commands(CommandLine& line);
 void add_object_commands(CommandLine& line);
 void add_people_commands(CommandLine& line);
+void add_peer_commands(CommandLine& line);
 void add_engine_commands(CommandLine& line);
 
 /// The variable's value, or what stands for none.

@@ -48,6 +48,35 @@ struct Hub {
   std::string auth;
   std::optional<std::string> threads;
 };
+struct Peer {
+  std::string listen;
+  std::string data;
+  std::vector<std::string> origins;
+  std::string gossip;
+  std::vector<std::string> connect;
+  std::vector<std::string> pubs;
+  bool lan = false;
+  bool relay = false;
+  std::vector<std::string> allow;
+  std::size_t quota_mib = 256;
+  std::string network;
+};
+struct Peers {
+  Caller caller;
+  bool json = false;
+};
+struct Join {
+  Caller caller;
+  std::string ticket;
+};
+struct FeedPublish {
+  Caller caller;
+  std::string content;
+};
+struct FeedRead {
+  Caller caller;
+  std::string feed;
+};
 /// `data`: a hub's data directory, or a database file.
 struct Check {
   std::string data;
@@ -73,6 +102,7 @@ struct Demo {
   std::string listen;
   std::string data;
   bool headless = false;
+  bool peers = false;
 };
 /// The second hyperty of `demo --headless`, in a process of its own. Hidden.
 struct DemoPartner {
@@ -142,6 +172,9 @@ struct Invite {
   Caller caller;
   std::string object;
   std::string identity;
+  /// These two are for peer:// objects.
+  std::string role;
+  bool ticket = false;
 };
 struct Kick {
   Caller caller;
@@ -234,7 +267,20 @@ struct BenchHub {
   bool json = false;
 };
 
+struct BenchPeers {
+  std::string job;
+  /// 0: the job's default.
+  std::size_t operations = 0;
+  bool json = false;
+};
+
 int run(const Hub& arguments);
+int run(const Peer& arguments);
+int run(const Peers& arguments);
+int run(const Join& arguments);
+int run(const FeedPublish& arguments);
+int run(const FeedRead& arguments);
+int run(const BenchPeers& arguments);
 int run(const Check& arguments);
 int run(const Backup& arguments);
 int run(const Restore& arguments);
@@ -270,10 +316,11 @@ struct Finished {
   int status = kDone;
 };
 
-using Command = std::variant<Finished, Hub, Check, Backup, Restore, Token, Demo, DemoPartner,
-                             Create, Get, Set, Delete, Watch, List, Info, Compact, Export, Import,
-                             Invite, Kick, Transfer, Accept, Decline, Access, Execute, Event,
-                             PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
+using Command =
+    std::variant<Finished, Hub, Peer, Peers, Join, FeedPublish, FeedRead, BenchPeers, Check, Backup,
+                 Restore, Token, Demo, DemoPartner, Create, Get, Set, Delete, Watch, List, Info,
+                 Compact, Export, Import, Invite, Kick, Transfer, Accept, Decline, Access, Execute,
+                 Event, PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

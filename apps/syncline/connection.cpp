@@ -19,6 +19,21 @@ void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
   ask(*client);
 }
 
+Value ask_peer(Client& hub, const std::string& method, const Value& parameters) {
+  try {
+    return hub.execute(kPeerCommands, method, parameters);
+  } catch (const Error& error) {
+    if (error.code() != Code::kNotFound || !error.message().ends_with(kPeerCommands)) throw;
+    throw Error(Code::kNotFound, "this hub is not a peer: start one with `syncline peer`");
+  }
+}
+
+Value ask_peer(const Caller& caller, const std::string& method, const Value& parameters) {
+  Value result;
+  ask_hub(caller, [&](Client& hub) { result = ask_peer(hub, method, parameters); });
+  return result;
+}
+
 void warn_of_undefined_groups(Client& hub, const std::string& url, const Value& source) {
   const access::Rules rules = access::Rules::parse(source).take_or_throw();
   const bool names_groups = std::ranges::any_of(rules.rules(), [](const access::Rule& rule) {

@@ -14,6 +14,10 @@ namespace syncline::command {
 void ask_hub(const Caller& caller, const std::function<void(Client&)>& ask,
              sync::SyncerHooks hooks = {});
 
+/// Runs a command of the local peer (peer/commands.hpp). Throws Error, also if the hub is no peer.
+Value ask_peer(Client& hub, const std::string& method, const Value& parameters);
+Value ask_peer(const Caller& caller, const std::string& method, const Value& parameters);
+
 /// Tells which roots an object has besides `data`, if any: an editor's document is one of its own.
 void note_other_roots(Client& hub, const std::string& url);
 

@@ -185,6 +185,7 @@ void introduce(const DemoHub& hub) {
 }  // namespace
 
 int run(const Demo& arguments) {
+  if (arguments.peers) return run_peers_demo();
   log_to_stderr(log::Level::kError);
   if (arguments.headless) return run_headless(arguments);
   const std::unique_ptr<DemoHub> hub = start_hub(arguments);

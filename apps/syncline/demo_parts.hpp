@@ -32,4 +32,7 @@ std::string this_program();
 /// `demo --headless`: hyperty 1 and the hub here, hyperty 2 in a child process.
 int run_headless(const Demo& arguments);
 
+/// `demo --peers`: three peers in a line, in this process.
+int run_peers_demo();
+
 }  // namespace syncline::command

@@ -40,12 +40,6 @@ void read_again(const Hub& arguments, HubProcess& hub) {
   }
 }
 
-/// As nohup leaves it to the programs that it starts.
-bool hangups_are_ignored() {
-  struct sigaction found{};
-  return ::sigaction(SIGHUP, nullptr, &found) == 0 && found.sa_handler == SIG_IGN;
-}
-
 /// The value of --threads, or its default. Throws Usage.
 std::size_t thread_count(const std::optional<std::string>& text) {
   constexpr std::size_t kMost = 256;

@@ -7,7 +7,10 @@
 #include <system_error>
 #include <utility>
 
+#include "adapters/sodium/sodium_crypto.hpp"
 #include "commands.hpp"
+#include "peer/entry_store.hpp"
+#include "peer/settings.hpp"
 #include "room/object_state.hpp"
 #include "sync/kept.hpp"
 #include "terminal.hpp"
@@ -19,6 +22,8 @@ namespace {
 class ObjectDecoder final : private Random {
  public:
   Result<void> decode(const std::string& url, const storage::Stored& stored) {
+    // The store's checksums are the only check of a peer's settings, feeds and blobs.
+    if (url == peer::kSettingsRecord || url.starts_with("ssb:")) return {};
     // A client's data file begins with a record that names its owner and is not an object.
     if (url.find("://") == std::string::npos) {
       client_file_ = true;
@@ -37,12 +42,14 @@ class ObjectDecoder final : private Random {
   }
   Result<void> load(const storage::Stored& stored) {
     SYNCLINE_TRY_ASSIGN(head, room::Head::decode(stored.head));
+    if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));
     return head.deleted_ms ? Result<void>() : outcome(room::load_state(stored, *this));
   }
   /// Only client ids are drawn, and nothing is written under them.
   std::uint64_t next() override { return 0x5ca1ab1e; }
 
   bool client_file_ = false;
+  const std::shared_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
 };
 
 /// `text` without control characters, because a damaged file may hold any bytes.

@@ -74,15 +74,19 @@ int run(const Create& arguments) {
   const CreateOptions options{.access = access_to_have(arguments.access),
                               .invite = identities_of(arguments.invite),
                               .schema = schema_of(arguments.schema)};
+  const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);
   } else {
     ask_hub(arguments.caller, [&](Client& hub) {
+      // A hub would take "self" for a domain.
+      if (url.starts_with("peer://self/")) ask_peer(hub, "status", nullptr);
       hub.create(url, data, options);
+      if (on_peer) print(cell(hub.describe(url).find("url")) + "\n");
       warn_of_undefined_groups(hub, url, options.access);
     });
   }
-  if (::isatty(STDERR_FILENO) != 0) tell("created " + url);
+  if (::isatty(STDERR_FILENO) != 0 && !on_peer) tell("created " + url);
   return kDone;
 }
 

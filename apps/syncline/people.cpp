@@ -20,10 +20,27 @@ int request(const Caller& caller,
   return kDone;
 }
 
+int invite_to_peer_object(const Invite& arguments, const std::string& url) {
+  if (!url.starts_with("peer://"))
+    throw Usage{"--role and --ticket need a peer:// object; the rules of " + url +
+                " decide what an invited identity may do"};
+  Value parameters = Value::object({{"url", url}, {"role", arguments.role}});
+  if (arguments.ticket) {
+    print(ask_peer(arguments.caller, "ticket", parameters).as<std::string>() + "\n");
+  } else {
+    parameters.set("identity", identity_of(arguments.identity));
+    ask_peer(arguments.caller, "invite", parameters);
+  }
+  return kDone;
+}
+
 }  // namespace
 
 int run(const Invite& arguments) {
   const std::string url = object_url(arguments.object);
+  if (arguments.identity.empty() && !arguments.ticket)
+    throw Usage{"ID is required (see: syncline invite --help)"};
+  if (arguments.ticket || !arguments.role.empty()) return invite_to_peer_object(arguments, url);
   const std::string identity = identity_of(arguments.identity);
   return request(arguments.caller, [&](sync::Syncer& hub, sync::Done<void> done) {
     hub.invite(url, identity, std::move(done));

@@ -8,6 +8,7 @@
 #include <array>
 #include <chrono>
 #include <climits>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -149,6 +150,11 @@ void open_standard_streams() {
   for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
     // The lowest number that is free is taken.
     if (fcntl(stream, F_GETFD) < 0) open("/dev/null", O_RDONLY);
+}
+
+bool hangups_are_ignored() {
+  struct sigaction found{};
+  return ::sigaction(SIGHUP, nullptr, &found) == 0 && found.sa_handler == SIG_IGN;
 }
 
 void log_to_stderr(log::Level least) {

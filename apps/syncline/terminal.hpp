@@ -33,6 +33,9 @@ void complain(std::string_view why);
 /// taken for it; to write to such an output fails.
 void open_standard_streams();
 
+/// Whether SIGHUP is ignored, as under nohup. Ask before catching signals.
+bool hangups_are_ignored();
+
 /// Sends log lines of this level or worse, with their time, to standard error.
 void log_to_stderr(log::Level least = log::Level::kInfo);
 

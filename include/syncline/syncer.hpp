@@ -9,6 +9,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "syncline/data_object.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/peer.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline {
@@ -98,6 +100,10 @@ struct SyncerOptions {
   ConflictHook on_conflict{};
   /// True: everything runs inside poll() and get(), on the caller's thread (games, GUIs).
   bool poll = false;
+  /// Makes this syncer a peer, which shares `peer://` objects without a hub. `data` then names a
+  /// directory, which also holds the peer's key; without one, the key is new at each start.
+  /// REQUIRES: no hub and no identity.
+  std::optional<PeerOptions> peer{};
 };
 
 struct CreateOptions {

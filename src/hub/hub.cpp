@@ -97,7 +97,9 @@ Result<void> Hub::start(std::vector<Hub*> others) {
       log::warning("hub", "--origin " + origin +
                               " matches no page: a wildcard must have the form "
                               "https://*.example.org, http://localhost:* or app://*");
-  if (open) {
+  if (host_.rooms().ports().replicator != nullptr) {
+    log::info("hub", "every program on this machine that connects acts as this peer");
+  } else if (open) {
     log::warning("hub",
                  "no authentication: clients can claim any identity; use --auth to require tokens");
   } else if (!server_.loopback_only()) {

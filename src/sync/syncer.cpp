@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "sync/own_url.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -212,7 +213,7 @@ const Error* Syncer::hopeless() const {
 }
 
 void Syncer::once_shared(const std::string& url, Done<void> then) {
-  const Result<std::string> canonical = bus::object_url(url);
+  const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known || known->confirmed()) return then({});
   if (known->held()) return later([then, error = *known->held()] { then(error); });
@@ -235,7 +236,7 @@ void Syncer::request_of_shared(bus::Body body, Repeat repeat, Done<void> done) {
 
 Done<void> Syncer::once_in_force(const std::string& url, Done<void> done) {
   return [this, url, done = std::move(done)](const Result<void>& result) {
-    const Result<std::string> canonical = bus::object_url(url);
+    const Result<std::string> canonical = own_url(url, identity_);
     if (!result.ok() || !canonical.ok() || !follows(*canonical)) return done(result);
     // `changed` follows `done`, where anything has changed: it is here before any later answer.
     request(bus::Describe{.url = url}, Repeat::kNo, [done](const Result<Answer>&) { done({}); });

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "bus/address.hpp"
 #include "object/client_id.hpp"
+#include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
 
@@ -153,7 +153,7 @@ std::vector<Parked> Syncer::parked() const {
 
 void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
-    const Result<std::string> canonical = bus::object_url(url);
+    const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
     const auto known = replica(*canonical);
     if (!known)
@@ -176,7 +176,7 @@ void Syncer::resume(const std::string& url, std::uint64_t id, Done<void> done) {
 
 void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
   later([this, url, id, done = std::move(done)] {
-    const Result<std::string> canonical = bus::object_url(url);
+    const Result<std::string> canonical = own_url(url, identity_);
     if (!canonical.ok()) return done(canonical.error());
     if (id == 0) {
       const auto known = replica(*canonical);

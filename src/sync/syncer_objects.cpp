@@ -4,12 +4,12 @@
 #include <limits>
 #include <utility>
 
-#include "bus/address.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/utf16.hpp"
 #include "object/client_id.hpp"
+#include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/path.hpp"
@@ -134,7 +134,7 @@ void Syncer::create_from(const std::string& url, Bytes state, CreateRequest requ
 
 void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                          CreateRequest request, Done<Object> done) {
-  Result<std::string> canonical = bus::object_url(url);
+  Result<std::string> canonical = own_url(url, identity_);
   if (canonical.ok())
     if (const Result<void> kept = check_schema(request.schema, *doc, *canonical); !kept.ok())
       canonical = kept.error();
@@ -170,7 +170,7 @@ void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc,
 }
 
 void Syncer::subscribe(const std::string& url, Done<Object> done) {
-  Result<std::string> canonical = bus::object_url(url);
+  Result<std::string> canonical = own_url(url, identity_);
   if (!canonical.ok()) {
     later([done, error = canonical.error()] { done(error); });
     return;
@@ -231,7 +231,7 @@ void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
 }
 
 void Syncer::unsubscribe(const std::string& url, Done<void> done) {
-  const Result<std::string> canonical = bus::object_url(url);
+  const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known) {
     later([done, url] { done(Error(Code::kNotFound, url + " is not subscribed here")); });
@@ -291,7 +291,7 @@ void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void>
 }
 
 void Syncer::remove(const std::string& url, Done<void> done) {
-  const Result<std::string> canonical = bus::object_url(url);
+  const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   // It is not the one that the host has at this URL.
   if (known && !known->confirmed() && (!link_.up() || known->held())) {
@@ -384,7 +384,7 @@ void Syncer::fetch(const std::string& url, Done<Bytes> done) {
 // ---- what was written ---------------------------------------------------------------------------
 
 Result<void> Syncer::import(const std::string& url, Bytes update) {
-  SYNCLINE_TRY_ASSIGN(canonical, bus::object_url(url));
+  SYNCLINE_TRY_ASSIGN(canonical, own_url(url, identity_));
   const auto known = replica(canonical);
   if (!known) return Error(Code::kNotFound, url + " is not subscribed here");
   SYNCLINE_TRY(crdt::check_root_kinds(known->live()->doc(), update));
@@ -458,7 +458,7 @@ void Syncer::finish_flushes() {
 
 void Syncer::catch_up(const std::string& url, Done<void> done) {
   when_ready([this, url, done = std::move(done)](const Result<void>& ready) {
-    const Result<std::string> canonical = bus::object_url(url);
+    const Result<std::string> canonical = own_url(url, identity_);
     if (!ready.ok() || !canonical.ok()) return done(ready.ok() ? canonical.error() : ready.error());
     auto known = replica(*canonical);
     for (const auto& ended : ended_)

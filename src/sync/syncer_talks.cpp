@@ -2,7 +2,7 @@
 // events and presence.
 #include <utility>
 
-#include "bus/address.hpp"
+#include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 
 namespace syncline::sync {
@@ -51,7 +51,7 @@ void Syncer::execute(const std::string& url, const std::string& method, Value pa
 
 void Syncer::send_event(const std::string& url, const std::string& name, Value value,
                         Done<void> done) {
-  const Result<std::string> canonical = bus::object_url(url);
+  const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   // What nobody would hear now is not kept for later.
   if (!known || known->channel() == 0) {

@@ -68,11 +68,14 @@ void HubProcess::open(const HubProcessOptions& options) {
     adapters::AsioExecutor& executor = thread.runtime.executor();
     const Executor::Guard guard = executor.enter();
     if (!thread.storage) thread.storage = std::make_unique<storage::MemoryStorage>(executor);
+    if (options.peer)
+      peer_ = detail::open_peer(
+          {thread.runtime, *thread.storage, options.data.value_or(""), *options.peer});
     thread.policy = options.policy;
     if (options.keys)
       thread.verifier = std::make_unique<adapters::TokenVerifier>(*options.keys, executor);
     thread.host = std::make_unique<host::Host>(
-        executor, executor, thread.runtime.random(), *thread.storage,
+        executor, executor, thread.runtime.random(), peer_ ? peer_->storage() : *thread.storage,
         host::HostOptions{.verifier = thread.verifier.get(),
                           .policy = &thread.policy,
                           .handshake = options.hub.limits.handshake,
@@ -80,11 +83,13 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .object_bytes = options.hub.limits.object_bytes,
                           .workers = &workers_,
                           .group = group,
-                          .shard = shard});
+                          .shard = shard,
+                          .replicator = peer_ ? &peer_->replicator() : nullptr});
     thread.hub = std::make_unique<hub::Hub>(executor, executor, thread.runtime.random(),
                                             thread.runtime.network(), *thread.host, options.hub);
     if (shard > 0) others.push_back(thread.hub.get());
   }
+  if (peer_) peer_->start(*threads_.front().host);
   const Executor::Guard guard = first().enter();
   threads_.front().hub->start(std::move(others)).or_throw();
   address_ = threads_.front().hub->address();
@@ -136,6 +141,7 @@ void HubProcess::tear_down() {
     const Executor::Guard guard = thread.runtime.enter();
     thread.hub.reset();
     thread.host.reset();
+    peer_.reset();
     // The last one blocks until what was appended is stored.
     thread.storage.reset();
   }

@@ -11,6 +11,7 @@
 #include "adapters/asio/worker_pool.hpp"
 #include "adapters/openssl/token_verifier.hpp"
 #include "hub/hub.hpp"
+#include "syncline/local_peer.hpp"
 #include "syncline/runtime.hpp"
 
 namespace syncline {
@@ -26,6 +27,8 @@ struct HubProcessOptions {
   /// Whoever has a token that one of these signed is let in, as whom it says; nullopt: everybody,
   /// as whom they say.
   std::optional<adapters::KeySet> keys = std::nullopt;
+  /// Makes it a peer. REQUIRES: one thread, no keys.
+  std::optional<PeerOptions> peer = std::nullopt;
   /// While it lives, SIGHUP, SIGINT and SIGTERM end wait_for_signal() and not the program.
   bool catches_signals = false;
   /// Does with them what is to be done instead, on a thread of the hub's.
@@ -46,6 +49,9 @@ class HubProcess {
 
   /// HOST:PORT, with the port that was picked.
   const std::string& address() const { return address_; }
+
+  /// REQUIRES: it is a peer, and not stopped.
+  detail::LocalPeer& peer() { return *peer_; }
 
   /// Waits for SIGHUP, SIGINT or SIGTERM, also one that came before, and returns it. REQUIRES: it
   /// catches signals.
@@ -77,6 +83,7 @@ class HubProcess {
   void tear_down();
 
   std::deque<Thread> threads_;
+  std::unique_ptr<detail::LocalPeer> peer_;
   adapters::WorkerPool workers_;
   std::deque<int> signalled_;
   std::unique_ptr<adapters::SignalWatch> signals_;

@@ -21,6 +21,9 @@ constexpr Duration kFlushTimeout = std::chrono::seconds(2);
 constexpr Duration kStopTimeout = std::chrono::seconds(20);
 
 void check(const SyncerOptions& options) {
+  if (options.peer && !(options.hub.empty() && options.identity.empty()))
+    throw Error(Code::kMalformed,
+                "peer cannot be set with hub or identity: a peer's identity is its key");
   if (options.hub.empty()) {
     if (options.on_conflict)
       throw Error(Code::kMalformed, "on_conflict needs a hub: set hub, or remove on_conflict");
@@ -60,12 +63,13 @@ std::string identity_of(const SyncerOptions& options) {
 }  // namespace
 
 Syncer::Impl::Impl(SyncerOptions options)
-    : identity(options.identity.empty() && !options.data.empty()
+    : identity(options.peer || (options.identity.empty() && !options.data.empty())
                    ? std::string()
                    : checked_identity(identity_of(options))),
       runtime(std::make_shared<Runtime>(options.poll)) {
   try {
     if (!options.data.empty()) open_data(options);
+    if (options.peer) start_peer(options);
     open(options);
     if (storage && !host)
       wait_for<Unit>(*runtime, [&](auto done) { syncer->when_ready(unit(std::move(done))); });
@@ -78,8 +82,9 @@ Syncer::Impl::Impl(SyncerOptions options)
 void Syncer::Impl::open_data(const SyncerOptions& options) {
   {
     const Executor::Guard guard = runtime->executor().enter();
-    storage =
-        adapters::SqliteStorage::open_file(options.data, runtime->executor(), {}).take_or_throw();
+    const auto open =
+        options.peer ? adapters::SqliteStorage::open_directory : adapters::SqliteStorage::open_file;
+    storage = open(options.data, runtime->executor(), {}).take_or_throw();
   }
   const bool hosts = options.hub.empty();
   std::optional<std::string> known;
@@ -94,9 +99,22 @@ void Syncer::Impl::open_data(const SyncerOptions& options) {
                 options.data + " is the client data file of " + *known +
                     ": set hub, or choose another file");
   // A token says whose changes these are, also where the file is somebody else's.
-  if (identity.empty())
+  if (identity.empty() && !options.peer)
     identity = checked_identity(
         known && access::bearer_of(options.token).empty() ? *known : identity_of(options));
+}
+
+void Syncer::Impl::start_peer(const SyncerOptions& options) {
+  {
+    adapters::AsioExecutor& executor = runtime->executor();
+    const Executor::Guard guard = executor.enter();
+    if (!storage) storage = std::make_unique<storage::MemoryStorage>(executor);
+    peer = detail::open_peer({*runtime, *storage, options.data, *options.peer});
+    identity = peer->identity();
+    host = std::make_unique<host::Host>(executor, executor, runtime->random(), peer->storage(),
+                                        host::HostOptions{.replicator = &peer->replicator()});
+  }
+  peer->start(*host);
 }
 
 void Syncer::Impl::open(const SyncerOptions& options) {
@@ -146,7 +164,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
   adapters::AsioExecutor& executor = runtime->executor();
   if (!storage) storage = std::make_unique<storage::MemoryStorage>(executor);
-  host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
+  if (!host) host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
   if (options.listen.empty()) return;
   hub = std::make_unique<hub::Hub>(executor, executor, runtime->random(), runtime->network(), *host,
                                    hub::HubOptions{.listen = options.listen});
@@ -186,6 +204,7 @@ void Syncer::Impl::tear_down() {
     connector.reset();
     hub.reset();
     host.reset();
+    peer.reset();
     storage.reset();
   }
   runtime->stop();

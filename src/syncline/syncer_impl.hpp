@@ -15,6 +15,7 @@
 #include "hub/hub.hpp"
 #include "storage/storage.hpp"
 #include "sync/syncer.hpp"
+#include "syncline/local_peer.hpp"
 #include "syncline/message_trace.hpp"
 #include "syncline/runtime.hpp"
 #include "syncline/syncer.hpp"
@@ -105,6 +106,7 @@ class Syncer::Impl {
   Callbacks<const std::string&, const Error&> refusals;
   Callbacks<const std::string&, const Error&> violations;
   std::unique_ptr<storage::Storage> storage;
+  std::unique_ptr<detail::LocalPeer> peer;
   std::unique_ptr<host::Host> host;
   std::unique_ptr<hub::Hub> hub;
   std::unique_ptr<transport::Connector> connector;
@@ -116,6 +118,7 @@ class Syncer::Impl {
 
  private:
   void open_data(const SyncerOptions& options);
+  void start_peer(const SyncerOptions& options);
   void open(const SyncerOptions& options);
   void host_objects(const SyncerOptions& options);
   void stop();

@@ -1,4 +1,4 @@
 # Unit tests of syncline: the façade on real threads and sockets.
 syncline_test(unit_syncline LABEL unit
-  SOURCES client_test.cpp offline_test.cpp people_test.cpp syncer_test.cpp
+  SOURCES client_test.cpp offline_test.cpp people_test.cpp peer_test.cpp syncer_test.cpp
   LINK syncline::syncline)

@@ -1,0 +1,91 @@
+// The command line of peers: running one, and the commands that only a peer answers.
+#include "command_line.hpp"
+
+namespace syncline::command {
+namespace {
+
+void add_repeatable(CLI::App& sub, const char* name, std::vector<std::string>& values,
+                    const char* type, const char* description) {
+  sub.add_option(name, values, description)->type_name(type)->allow_extra_args(false);
+}
+
+void add_peer(CommandLine& line) {
+  auto [sub, to] = line.add<Peer>(
+      "peer", "Run a peer: a local hub whose peer:// objects need no server",
+      "  syncline peer --lan\n"
+      "  syncline peer --gossip 0.0.0.0:4456 --connect net:relay.example.org:4456~shs:KEY\n"
+      "  syncline peer --relay --gossip 0.0.0.0:4456 --allow hyperty://peer/KEY");
+  to.listen = "127.0.0.1:4455";
+  sub.add_option("--listen", to.listen, "Loopback address for local programs [" + to.listen + "]")
+      ->type_name("ADDRESS:PORT");
+  to.data = environment("SYNCLINE_HUB_DATA", "./syncline-data");
+  sub.add_option("--data", to.data, "Data directory [$SYNCLINE_HUB_DATA, else ./syncline-data]")
+      ->type_name("DIR");
+  add_repeatable(sub, "--origin", to.origins, "ORIGIN",
+                 "Web origin that may connect, in addition to loopback; repeatable");
+  sub.add_option("--gossip", to.gossip, "Address for other peers; port 0 picks a free port [none]")
+      ->type_name("ADDRESS:PORT");
+  add_repeatable(sub, "--connect", to.connect, "ADDRESS",
+                 "Peer or relay to stay connected to, net:HOST:PORT~shs:KEY; repeatable");
+  add_repeatable(sub, "--pub", to.pubs, "ADDRESS",
+                 "Scuttlebutt pub that carries entries in classic feeds; repeatable");
+  sub.add_flag("--lan", to.lan, "Find and announce peers on the local network");
+  CLI::Option* const relay =
+      sub.add_flag("--relay", to.relay, "Store and pass on others' objects, without reading them");
+  add_repeatable(sub, "--allow", to.allow, "IDENTITY",
+                 "Owner whose objects a relay stores; repeatable [everyone]");
+  sub.get_option("--allow")->needs(relay);
+  sub.add_option("--quota", to.quota_mib, "MiB that a relay stores per owner [256]")
+      ->type_name("MIB")
+      ->check(CLI::Range(1, 1'000'000))
+      ->needs(relay);
+  sub.add_option("--network", to.network, "Network key; ssb is the public one [Syncline's own]")
+      ->type_name("BASE64|ssb");
+}
+
+void add_peers(CommandLine& line) {
+  auto [sub, to] = line.add<Peers>(
+      "peers", "Print the local peer's identity, connections and objects", "  syncline peers");
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
+}
+
+void add_join(CommandLine& line) {
+  auto [sub, to] = line.add<Join>("join", "Redeem a ticket or a Scuttlebutt pub invite",
+                                  "  syncline join syncline:AUFwZWVyOi8v...");
+  sub.add_option("TICKET", to.ticket, "The output of `syncline invite URL --ticket`")
+      ->type_name("")
+      ->required();
+  add_caller(sub, to.caller);
+}
+
+void add_feed(CommandLine& line) {
+  const std::string publishing = R"(  syncline feed publish '{"type":"post","text":"Hello"}')";
+  const std::string reading = "  syncline feed read @KEY.ed25519";
+  CLI::App& feed = *line.app().add_subcommand("feed", "Publish and read classic Scuttlebutt feeds");
+  feed.require_subcommand(1);
+  feed.footer("Examples:\n" + publishing + "\n" + reading);
+
+  auto [publish, message] = line.add<FeedPublish>(
+      feed, "publish", "Append a public message to the local peer's feed", publishing);
+  publish.add_option("JSON", message.content, "An object with a type; - reads standard input")
+      ->type_name("")
+      ->required();
+  add_caller(publish, message.caller);
+
+  auto [read, from] = line.add<FeedRead>(
+      feed, "read", "Follow a feed, and print the messages that are here so far", reading);
+  read.add_option("ID", from.feed, "Feed id, @KEY.ed25519")->type_name("")->required();
+  add_caller(read, from.caller);
+}
+
+}  // namespace
+
+void add_peer_commands(CommandLine& line) {
+  add_peer(line);
+  add_peers(line);
+  add_join(line);
+  add_feed(line);
+}
+
+}  // namespace syncline::command

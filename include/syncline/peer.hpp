@@ -1,0 +1,47 @@
+// The options that make a Syncer a peer, which shares `peer://` objects without a hub.
+//
+//     syncline::Syncer robot{{.data = "robot-data",
+//                             .peer = syncline::PeerOptions{.lan = true}}};
+//     auto map = robot.create("peer://self/map", {{"obstacles", 0}}).get();
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace syncline {
+
+namespace detail {
+struct PeerSetup;
+void make_peer(PeerSetup& setup);
+}  // namespace detail
+
+/// The options of `syncline peer` (docs/guides/peers.md). An ADDRESS has the form
+/// `net:HOST:PORT~shs:BASE64KEY`.
+struct PeerOptions {
+  /// HOST:PORT to accept other peers on; port 0 picks a free one. Empty: none, unless `lan` is set.
+  std::string gossip{};
+  /// The ADDRESSes of peers and relays to stay connected to.
+  std::vector<std::string> connect{};
+  /// The ADDRESSes of Scuttlebutt pubs that carry the entries inside classic feeds.
+  std::vector<std::string> pub{};
+  /// Finds and announces peers on the local network.
+  bool lan = false;
+  /// Stores the objects of other peers, without being able to read them.
+  bool relay = false;
+  /// If not empty, a relay stores only the objects of these identities.
+  std::vector<std::string> allow{};
+  /// The MiB that a relay stores per owner.
+  std::size_t quota_mib = 256;
+  /// `ssb`, or a 32-byte key in base64. Empty: Syncline's own network.
+  std::string network{};
+
+  /// Leave this as it is. A program that never makes PeerOptions does not link the peer's code.
+  void (*make)(detail::PeerSetup&) = &detail::make_peer;
+};
+
+/// Pass this to Syncer::execute() to run a command of the local peer: "status", "invite", "ticket",
+/// "join", "publish" or "read".
+inline constexpr const char* kPeerCommands = "peer://local/commands";
+
+}  // namespace syncline

@@ -1,0 +1,20 @@
+// The canonical form of an object's URL, for a syncer that may be a peer.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "bus/address.hpp"
+
+namespace syncline::sync {
+
+/// As bus::object_url(), but if `identity` is a peer's, `peer://self/` stands for its key.
+inline Result<std::string> own_url(std::string_view text, std::string_view identity) {
+  constexpr std::string_view kSelf = "peer://self/";
+  constexpr std::string_view kPeer = "hyperty://peer/";
+  if (!text.starts_with(kSelf) || !identity.starts_with(kPeer)) return bus::object_url(text);
+  return bus::object_url("peer://" + std::string(identity.substr(kPeer.size())) + "/" +
+                         std::string(text.substr(kSelf.size())));
+}
+
+}  // namespace syncline::sync

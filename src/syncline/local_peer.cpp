@@ -1,0 +1,152 @@
+#include "syncline/local_peer.hpp"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <system_error>
+#include <utility>
+
+#include "adapters/asio/broadcast.hpp"
+#include "adapters/sodium/sodium_crypto.hpp"
+#include "base/log.hpp"
+#include "peer/peer.hpp"
+#include "ssb/keys.hpp"
+
+namespace syncline::detail {
+namespace {
+
+/// Closes the file descriptor.
+struct OpenFile {
+  const int descriptor;
+  ~OpenFile() {
+    if (descriptor >= 0) ::close(descriptor);
+  }
+};
+
+Error file_error(const std::string& action, const std::string& path) {
+  return {Code::kInternal,
+          "cannot " + action + " " + path + ": " + std::generic_category().message(errno)};
+}
+
+/// The key must be durable before any entry is signed with it.
+void write_key_file(const std::string& directory, const std::string& path, std::string_view text) {
+  const std::string draft = path + ".new";
+  ::unlink(draft.c_str());
+  const OpenFile file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400)};
+  const OpenFile folder{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (file.descriptor < 0 ||
+      ::write(file.descriptor, text.data(), text.size()) != std::ssize(text) ||
+      ::fsync(file.descriptor) != 0 || std::rename(draft.c_str(), path.c_str()) != 0 ||
+      ::fsync(folder.descriptor) != 0)
+    throw file_error("write", path);
+}
+
+ssb::KeyPair load_or_make_keys(ssb::Crypto& crypto, const std::string& directory) {
+  const ssb::KeyPair fresh = crypto.key_pair(crypto.random<ssb::Key>());
+  if (directory.empty()) return fresh;
+  const std::string path = directory + "/secret";
+  const OpenFile file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (file.descriptor < 0 && errno == ENOENT) {
+    write_key_file(directory, path, ssb::write_secret(fresh));
+    log::info("peer", "made a new key in " + path + ": back it up, and keep it private");
+    return fresh;
+  }
+  Bytes text(ssb::tuning::kSecretBytesMax + 1);
+  const ssize_t size = file.descriptor < 0 ? -1 : ::read(file.descriptor, text.data(), text.size());
+  if (size < 0) throw file_error("read", path);
+  const Result<ssb::KeyPair> keys =
+      ssb::parse_secret(crypto, text_of(text).substr(0, static_cast<std::size_t>(size)));
+  crypto.wipe(text);
+  if (!keys.ok()) throw Error(Code::kInternal, path + ": " + keys.error().message());
+  return *keys;
+}
+
+/// The IPv4 addresses of this machine; the loopback address only if there is no other.
+std::vector<std::string> interface_hosts() {
+  std::vector<std::string> hosts;
+  ifaddrs* interfaces = nullptr;
+  if (::getifaddrs(&interfaces) != 0) interfaces = nullptr;
+  for (const ifaddrs* one = interfaces; one != nullptr; one = one->ifa_next) {
+    if (one->ifa_addr == nullptr || one->ifa_addr->sa_family != AF_INET ||
+        (one->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
+      continue;
+    std::array<char, INET_ADDRSTRLEN> text{};
+    const auto* const address = reinterpret_cast<const sockaddr_in*>(one->ifa_addr);
+    hosts.emplace_back(::inet_ntop(AF_INET, &address->sin_addr, text.data(), text.size()));
+  }
+  if (interfaces != nullptr) ::freeifaddrs(interfaces);
+  if (hosts.empty()) hosts.emplace_back("127.0.0.1");
+  return hosts;
+}
+
+std::vector<ssb::Address> parse_addresses(const std::vector<std::string>& texts) {
+  std::vector<ssb::Address> addresses;
+  for (const std::string& text : texts)
+    addresses.push_back(ssb::parse_address(text).take_or_throw());
+  return addresses;
+}
+
+peer::Options core_options(const PeerSetup& setup, ssb::Crypto& crypto) {
+  const PeerOptions& given = setup.options;
+  if (!given.allow.empty() && !given.relay)
+    throw Error(Code::kMalformed, "allow lists the owners that a relay serves: also set relay");
+  constexpr std::size_t kMibMax = std::numeric_limits<std::size_t>::max() >> 22;
+  peer::Options options{
+      .network_key = given.network.empty() ? peer::default_network(crypto)
+                                           : ssb::parse_network_key(given.network).take_or_throw(),
+      .gossip = given.gossip.empty() && given.lan ? "0.0.0.0:0" : given.gossip,
+      .hosts = interface_hosts(),
+      .connect = parse_addresses(given.connect),
+      .pubs = parse_addresses(given.pub),
+      .store = {.relay = given.relay, .quota_bytes = std::min(given.quota_mib, kMibMax) << 20}};
+  for (const std::string& identity : given.allow)
+    options.store.allow.insert(peer::parse_identity(identity).take_or_throw());
+  if (!setup.checkpoints)
+    options.store.checkpoint_entries = options.store.checkpoint_bytes = ~std::size_t{0};
+  if (given.lan) options.lan = adapters::make_udp_broadcast(setup.runtime.executor());
+  options.keys = load_or_make_keys(crypto, setup.directory);
+  return options;
+}
+
+class SodiumPeer final : public LocalPeer {
+ public:
+  explicit SodiumPeer(const PeerSetup& setup)
+      : runtime_(setup.runtime),
+        core_({runtime_.executor(), runtime_.executor(), runtime_.network(), *crypto_},
+              runtime_.random(), setup.storage, core_options(setup, *crypto_)) {}
+
+  std::string identity() const override { return peer::identity_of(core_.keys().public_key); }
+  storage::Storage& storage() override { return core_.storage(); }
+  room::Replicator& replicator() override { return core_.replicator(); }
+
+  void start(host::Host& host) override {
+    wait_for<Unit>(runtime_, [&](auto done) { core_.start(host.rooms(), unit(std::move(done))); });
+  }
+
+  void with_core(const std::function<void(peer::Peer&)>& use) override {
+    const Executor::Guard guard = runtime_.enter();
+    use(core_);
+  }
+
+ private:
+  Runtime& runtime_;
+  const std::unique_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
+  peer::Peer core_;
+};
+
+}  // namespace
+
+static_assert(kPeerCommands == peer::kCommandUrl);
+
+void make_peer(PeerSetup& setup) {
+  const Executor::Guard guard = setup.runtime.enter();
+  setup.made = std::make_unique<SodiumPeer>(setup);
+}
+
+}  // namespace syncline::detail
