@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
@@ -71,6 +73,67 @@ test("Yjs editors edit together through their peers, and see each other", async 
   await eventually("Alice's presence", () => names().includes("Alice"));
   await alice.stop("SIGKILL");
   await eventually("the end of Alice's presence", () => !names().includes("Alice"));
+});
+
+test("checkpoints arrive while editors type rich text, and disturb none of them", async (t) => {
+  const { alice, bob, url } = await pair(t);
+  const editors = [editor(t, alice, url), editor(t, bob, url)];
+  await eventually("the first sync", () => editors.every((provider) => provider.synced));
+  let closes = 0;
+  for (const provider of editors) provider.on("connection-close", () => ++closes);
+  for (let step = 0; step < 300; ++step) {
+    for (const { doc } of editors) {
+      // Each piece has two code units, so even positions never split the emoji.
+      const text = doc.getText("text");
+      const at = 2 * ((step * 7) % (text.length / 2 + 1));
+      text.insert(at, step % 3 ? "ab" : "😀", step % 4 ? {} : { bold: true });
+      if (step % 5 === 0) text.delete(at, 2);
+      if (step % 7 === 0) text.format(0, at, { link: { to: step } });
+      // These add up to the 4 MiB that cause a checkpoint.
+      doc.getMap("map").set(`key ${step % 5}`, new Y.Map([["filler", "x".repeat(15_000)]]));
+    }
+    await sleep(2);
+  }
+  const content = ({ doc }) => [doc.getText("text").toDelta(), doc.getMap("map").toJSON()];
+  await eventually("one document", () => isDeepStrictEqual(content(editors[0]), content(editors[1])));
+  await eventually("pruning", async () => (await bob.json(["peers", "--json"])).objects[0].bytes < 5_000_000);
+  assert.equal(await bob.json(["get", url, "--root", "text"]), editors[0].doc.getText("text").toString());
+  assert.equal(closes, 0, alice.stderr + bob.stderr);
+});
+
+test("a reader's Yjs editor is told to reload when a kick undoes what it showed", async (t) => {
+  const { alice, bob, url } = await pair(t);
+  const carol = await startPeer(t, { more: ["--connect", alice.address, "--connect", bob.address] });
+  await alice.ok(["invite", url, carol.identity]);
+  await bob.ok(["get", url]);
+  const reader = editor(t, carol, url);
+  await eventually("the first sync", () => reader.synced);
+  await alice.stop();
+  await bob.ok(["set", url, "/title", '"Unseen"']);
+  await eventually("Bob's title", () => reader.doc.getMap("data").get("title") === "Unseen");
+  await bob.stop();
+
+  const closed = new Promise((resolve) => reader.on("connection-close", resolve));
+  const isolated = await startPeer(t, { data: alice.data, gossip: null });
+  await isolated.ok(["kick", url, bob.identity]);
+  await isolated.stop();
+  await startPeer(t, { data: alice.data, more: ["--connect", carol.address] });
+  assert.equal((await within(closed, "the close")).code, 4409);
+  assert.equal(await carol.json(["get", url, "/title"]), "Plan");
+});
+
+test("an owner that is restored from a backup catches up and forks nothing", async (t) => {
+  const { alice, bob, url } = await pair(t);
+  const backup = join(temporaryDirectory(), "backup.db");
+  assert.equal((await run(["backup", backup, "--data", alice.data])).status, 0);
+  await alice.ok(["set", url, "/before", "1"]);
+  await reaches(bob, url, "/before", 1);
+  await alice.stop();
+  assert.equal((await run(["restore", backup, "--data", alice.data])).status, 0);
+  const restored = await startPeer(t, { data: alice.data, gossip: alice.gossip });
+  await restored.ok(["set", url, "/after", "2"]);
+  for (const peer of [restored, bob]) await reaches(peer, url, "", { title: "Plan", before: 1, after: 2 });
+  assert.deepEqual((await bob.json(["peers", "--json"])).forks, []);
 });
 
 test("the JavaScript client, events and REST work through a peer", async (t) => {
