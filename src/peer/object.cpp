@@ -256,8 +256,14 @@ Result<void> Object::sign_updates(std::vector<Bytes> updates) {
     std::size_t count = 1;
     for (std::size_t bytes = rest[0].size(); count < rest.size(); ++count)
       if ((bytes += rest[count].size()) > tuning::kMergeBytes) break;
-    add_own(author_.write(
-        ledger_, count == 1 ? rest[0] : crdt::merge_updates_v1(rest.first(count)).value()));
+    if (count == 1) {
+      add_own(author_.write(ledger_, rest[0]));
+    } else if (const Result<Bytes> merged = crdt::merge_updates_v1(rest.first(count));
+               merged.ok()) {
+      add_own(author_.write(ledger_, *merged));
+    } else {
+      for (const Bytes& update : rest.first(count)) add_own(author_.write(ledger_, update));
+    }
     rest = rest.subspan(count);
   }
   return {};

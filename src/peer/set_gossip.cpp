@@ -22,6 +22,13 @@ Have complete_have(const Object& object) {
   return {object.url(), true, {controls.begin(), controls.end()}, first_tips(object.ledger())};
 }
 
+Entries revocations_of(const PublicKey& member, const Object& object) {
+  std::vector<SharedBytes> entries;
+  for (const Hash& hash : object.membership().revocations_of(member))
+    if (const Entry* entry = object.find_sendable(hash)) entries.push_back(entry->bytes);
+  return {object.url(), pack_entries(entries)};
+}
+
 }  // namespace
 
 SetGossip::SetGossip(Context& context, Objects& objects, Links& links)
@@ -108,7 +115,14 @@ void SetGossip::receive(const PublicKey& neighbour, const Have& have) {
       objects_.report(have.url, neighbour, {Code::kDenied, "--allow does not name its owner"});
     return;
   }
-  if (const Object* object = objects_.find(have.url)) return search_.add(neighbour, *object, have);
+  if (const Object* object = objects_.find(have.url)) {
+    // The neighbour takes this peer for a member. An owner that was restored may have no other
+    // source of the revocation, and could not invite this peer again without it.
+    if (have.complete && object->membership().is_former(context_.self()) &&
+        links_.may_hold(neighbour, *object))
+      links_.send(neighbour, revocations_of(context_.self(), *object));
+    return search_.add(neighbour, *object, have);
+  }
   // No state is kept for an object until one of its entries has proved authentic.
   if (!have.controls.empty())
     links_.send(neighbour, Want{object_id(context_.crypto, have.url), have.controls});
@@ -158,11 +172,8 @@ void SetGossip::on_changed(Object& object, const Change& change) {
 }
 
 void SetGossip::send_revocations(const PublicKey& neighbour, const Object& object) {
-  if (!object.membership().is_former(neighbour)) return;
-  std::vector<SharedBytes> entries;
-  for (const Hash& hash : object.membership().revocations_of(neighbour))
-    if (const Entry* entry = object.find_sendable(hash)) entries.push_back(entry->bytes);
-  links_.send(neighbour, Entries{object.url(), pack_entries(entries)});
+  if (object.membership().is_former(neighbour))
+    links_.send(neighbour, revocations_of(neighbour, object));
 }
 
 void SetGossip::announce_tips_when_quiet(const ObjectId& id) {

@@ -32,6 +32,16 @@ class PeerScenario {
   }
 
   void run() {
+    try {
+      play();
+    } catch (const Error& error) {
+      ADD_FAILURE() << error.message();
+    }
+    if (::testing::Test::HasFailure() && std::getenv("SYNCLINE_SIM_SEED")) std::cout << net_.lines;
+  }
+
+ private:
+  void play() {
     set_up();
     for (std::size_t steps = 60 + 4 * actors_.size(); steps > 0; --steps) {
       step();
@@ -40,10 +50,8 @@ class PeerScenario {
     heal();
     check_members();
     check_relays();
-    if (::testing::Test::HasFailure() && std::getenv("SYNCLINE_SIM_SEED")) std::cout << net_.lines;
   }
 
- private:
   enum class Part { kOwner, kWriter, kReader, kRelay, kLiar };
   struct Actor {
     SimulatedPeer& peer;

@@ -86,6 +86,21 @@ TEST_F(PeerSharing, AKickUndoesOnlyWhatNoRemainingWriterHasSeen) {
   EXPECT_EQ(bob.get(url).value(), expected);
 }
 
+TEST_F(PeerSharing, ARestoredOwnerLearnsOfAKickFromTheKickedPeer) {
+  SimulatedPeer& bob = member("bob", "writer", alice);
+  const storage::Contents backup = alice.disk.durable();
+  alice.kick(url, bob).or_throw();
+  settle();
+  alice.crash();
+  alice.disk.restore(backup);
+  alice.start();
+  settle();
+  EXPECT_TRUE(alice.object(url)->membership().is_former(bob.keys.public_key));
+  alice.invite(url, bob, "writer").value();
+  settle();
+  EXPECT_EQ(outcome_of(bob.set(url, "n", 1)), "ok");
+}
+
 TEST_F(PeerSharing, ATicketAdmitsOneKeyUntilThatIsKicked) {
   const Value ticket = Value::object(
       {{"ticket",
