@@ -1,11 +1,16 @@
 # Syncline: live data objects, identical in every program that shares them.
 #
 # This file names the parts; cmake/layers.cmake holds the table of which layer may use which.
-# As a subproject (add_subdirectory, FetchContent) it defines only the library, syncline::syncline.
+# As a subproject (add_subdirectory, FetchContent) it defines only the libraries, syncline::syncline and syncline::doc.
 cmake_minimum_required(VERSION 3.25)
 project(Syncline VERSION 0.2.0 LANGUAGES CXX
         DESCRIPTION "Live data objects, identical in every program that shares them")
 
+option(SYNCLINE_DOC_ONLY "Build only the engine, syncline::doc (needs only LZ4 and Zstandard)" OFF)
+if(SYNCLINE_DOC_ONLY)
+  set(SYNCLINE_COMMAND OFF)
+  set(SYNCLINE_TESTS OFF)
+endif()
 option(SYNCLINE_COMMAND "Build the syncline command (needs CLI11 and zlib)" ${PROJECT_IS_TOP_LEVEL})
 option(SYNCLINE_TESTS "Build the tests (needs GoogleTest and Node)" ${PROJECT_IS_TOP_LEVEL})
 option(SYNCLINE_INSTALL "Add the install rules" ${PROJECT_IS_TOP_LEVEL})
@@ -23,6 +28,9 @@ endif()
 include(cmake/options.cmake)
 include(cmake/layers.cmake)
 
+if(SYNCLINE_DOC_ONLY)
+  set(SYNCLINE_LAYERS ${SYNCLINE_DOC_LAYERS})
+endif()
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   add_subdirectory(${SYNCLINE_FOLDER_${layer}})
 endforeach()

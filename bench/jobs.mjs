@@ -31,6 +31,7 @@ const tableJobs = Object.entries(tableTitles).flatMap(([step, title]) => {
 export const jobs = {
   local: { title: 'typing, a transaction an edit', ...recorded, chart: true, authors: 'one', each: 'edit' },
   local_update: { title: 'typing + an update an edit', ...recorded, chart: true, authors: 'one', each: 'edit' },
+  local_public: { title: 'typing through the public API', ...recorded, authors: 'one', each: 'edit', peers: [] },
   remote: { title: 'remote edits, an update at a time', ...recorded, chart: true, each: 'edit' },
   live: { title: 'live replicas, exchanged as recorded', ...recorded, chart: true, authors: 'several' },
   merge: { title: 'merge updates, a thousand at a time', ...recorded, peers: ['yjs', 'yrs'] },

@@ -7,13 +7,17 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt object bus access storage room transport ssb peer host sync hub
+  base encoding schema crdt doc object bus access storage room transport ssb peer host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
+
+# The layers of syncline::doc.
+set(SYNCLINE_DOC_LAYERS base encoding crdt doc)
 
 set(SYNCLINE_USES_base "")
 set(SYNCLINE_USES_encoding base)
 set(SYNCLINE_USES_schema encoding)
 set(SYNCLINE_USES_crdt encoding)
+set(SYNCLINE_USES_doc crdt)
 set(SYNCLINE_USES_object crdt schema)
 set(SYNCLINE_USES_bus encoding)
 set(SYNCLINE_USES_access crdt bus)
@@ -30,28 +34,31 @@ set(SYNCLINE_USES_adapters_openssl access transport)
 set(SYNCLINE_USES_adapters_sodium ssb)
 set(SYNCLINE_USES_adapters_sqlite storage)
 set(SYNCLINE_USES_simulation transport storage)
-set(SYNCLINE_USES_syncline hub peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
+set(SYNCLINE_USES_syncline doc hub peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   string(REPLACE "adapters_" "adapters/" folder ${layer})
   set(SYNCLINE_FOLDER_${layer} src/${folder})
   set(SYNCLINE_PUBLIC_${layer} "")
 endforeach()
-set(SYNCLINE_PUBLIC_base error handle)
-set(SYNCLINE_PUBLIC_encoding changes value path)
-set(SYNCLINE_PUBLIC_object conflict counter data_object observer set)
-set(SYNCLINE_PUBLIC_syncline described peer syncer syncline)
+set(SYNCLINE_PUBLIC_base error handle log)
+set(SYNCLINE_PUBLIC_encoding changes path text_delta value)
+set(SYNCLINE_PUBLIC_crdt relative_position)
+set(SYNCLINE_PUBLIC_doc doc doc_awareness doc_types doc_undo)
+set(SYNCLINE_PUBLIC_object conflict counter data_object live_text live_xml observer ordered_list set)
+set(SYNCLINE_PUBLIC_syncline described nlohmann_json peer pending syncer syncline undo_history)
 
 # syncline_layer(NAME SOURCES file... [LINK lib...] [PUBLIC_LINK lib...])
 #
 # Defines the static library syncline_NAME of the folder this is called in, and its alias syncline::NAME. LINK:
-# third-party libraries that no header of the layer shows. cmake/library.cmake defines syncline::syncline.
+# third-party libraries that no header of the layer shows. cmake/library.cmake defines syncline::syncline and
+# syncline::doc.
 function(syncline_layer name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;PUBLIC_LINK" ${ARGN})
   set(target syncline_${name})
   add_library(${target} STATIC ${ARG_SOURCES})
   target_compile_features(${target} PUBLIC cxx_std_20)
-  if(NOT name STREQUAL "syncline")
+  if(NOT name MATCHES "^(syncline|doc)$")
     add_library(syncline::${name} ALIAS ${target})
   endif()
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
@@ -61,6 +68,6 @@ function(syncline_layer name)
   target_include_directories(${target} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:syncline_flags> ${ARG_LINK} PUBLIC ${ARG_PUBLIC_LINK})
   foreach(used IN LISTS SYNCLINE_USES_${name})
-    target_link_libraries(${target} PUBLIC syncline::${used})
+    target_link_libraries(${target} PUBLIC syncline_${used})
   endforeach()
 endfunction()

@@ -1,10 +1,12 @@
-# The library that programs link, syncline::syncline.
+# The libraries that programs link: syncline::syncline, and syncline::doc for the engine alone.
 #
 # The layers are always static libraries. By default syncline::syncline is the top layer, which links the others. With
 # BUILD_SHARED_LIBS it is libsyncline.so, which contains the layers and exports the symbols in exports.map.in.
 
 # Only the tests link the simulation.
-set_target_properties(syncline_simulation PROPERTIES EXCLUDE_FROM_ALL ON)
+if(NOT SYNCLINE_DOC_ONLY)
+  set_target_properties(syncline_simulation PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()
 set(SYNCLINE_LIBRARY_LAYERS ${SYNCLINE_LAYERS})
 list(REMOVE_ITEM SYNCLINE_LIBRARY_LAYERS simulation)
 list(TRANSFORM SYNCLINE_LIBRARY_LAYERS PREPEND syncline_ OUTPUT_VARIABLE SYNCLINE_ARCHIVES)
@@ -15,15 +17,19 @@ if(BUILD_SHARED_LIBS)
     target_sources(syncline_shared PRIVATE $<TARGET_OBJECTS:${archive}>)
   endforeach()
   # The archives add no code here; linking them brings in their third-party libraries.
-  target_link_libraries(syncline_shared PRIVATE $<BUILD_INTERFACE:syncline_syncline>)
+  list(GET SYNCLINE_ARCHIVES -1 top)
+  target_link_libraries(syncline_shared PRIVATE $<BUILD_INTERFACE:${top}>)
   target_compile_features(syncline_shared PUBLIC cxx_std_20)
   target_include_directories(syncline_shared PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>)
 
   # Methods, constructors and the destructor of each class. Methods begin with a lower-case letter, so the patterns
   # leave out nested classes such as Syncer::Impl.
   set(class_patterns "")
-  foreach(class Counter DataObject LiveText Node Observer Question Set Syncer Value)
-    foreach(member "[a-z]*" "${class}*" "?${class}*")
+  foreach(class Counter DataObject LiveText LiveXml Node Observer OrderedList Question RelativePosition Set Syncer
+                UndoHistory Value
+                doc::Array doc::Awareness doc::Doc doc::Map doc::SharedType doc::Text doc::UndoManager doc::Xml)
+    string(REPLACE "doc::" "" name ${class})
+    foreach(member "[a-z]*" "${name}*" "?${name}*")
       string(APPEND class_patterns "      syncline::${class}::${member};\n")
     endforeach()
   endforeach()
@@ -42,6 +48,10 @@ endif()
 # The tests reach internal classes through this name, and the shared library hides those.
 if(BUILD_SHARED_LIBS AND NOT SYNCLINE_TESTS)
   add_library(syncline::syncline ALIAS syncline_shared)
+  add_library(syncline::doc ALIAS syncline_shared)
 else()
-  add_library(syncline::syncline ALIAS syncline_syncline)
+  add_library(syncline::doc ALIAS syncline_doc)
+  if(NOT SYNCLINE_DOC_ONLY)
+    add_library(syncline::syncline ALIAS syncline_syncline)
+  endif()
 endif()

@@ -77,11 +77,11 @@ set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 
 # Sources that differ from their target.
 syncline_optimize_sources(hot syncline_crdt "obfuscate|redo|relative_position|snapshot|undo_manager|xml")
-syncline_optimize_sources(warm syncline_crdt "id_map|reapply|rewrite|squash")
+syncline_optimize_sources(warm syncline_crdt "awareness|cursor|id_map|reapply|rewrite|rich_values|squash|tree_xml")
 syncline_optimize_sources(warm syncline_room
                           "compaction_.*|creation|edits|invitations|room_(people|questions|rights)|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync
-                          "kept|replica_(compaction|kept|rebuild)|requests|syncer_.*|talk")
+                          "conflict_resolver|kept|rebase|replica_(compaction|kept|rebuild)|requests|syncer_.*|talk")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.

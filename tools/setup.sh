@@ -15,7 +15,7 @@ package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
                clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
-               nginx iproute2)
+               nlohmann-json3-dev qt6-base-dev nginx iproute2)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 

@@ -102,9 +102,9 @@ void add_bench_engine(CommandLine& line, CLI::App& bench) {
   auto [sub, to] =
       line.add<BenchEngine>(bench, "engine", "Run one benchmark of the document engine", "");
   sub.footer(
-      "Jobs that need --trace: local, local_update, remote, live, merge, load_v1, load_v2,\n"
-      "encode_v1, encode_v2, load_snapshot, wake_snapshot, encode_snapshot, memory, b4x100 (the\n"
-      "trace repeated 100 times), hub_update, diff, diff_loaded, merge_small.\n"
+      "Jobs that need --trace: local, local_update, local_public, remote, live, merge, load_v1,\n"
+      "load_v2, encode_v1, encode_v2, load_snapshot, wake_snapshot, encode_snapshot, memory,\n"
+      "b4x100 (the trace repeated 100 times), hub_update, diff, diff_loaded, merge_small.\n"
       "Other jobs: tombstones (200 MB), tombstones_20 (20 MB),\n"
       "small_objects, field, observed, observed_field, observed_fields, observed_among_many,\n"
       "verdict_all, verdict_path, verdict_path_1000.\n"

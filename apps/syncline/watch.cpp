@@ -66,8 +66,12 @@ int run(const Watch& arguments) {
   const auto print_changes = [end,
                               concerns = at(parse_pointer(place.pointer))](const Changes& changes) {
     try {
-      for (const Change& change : changes)
+      for (Change change : changes) {
+        // The command line names the root, and the output has no formats.
+        change.root = object::kDataRoot;
+        change.delta.clear();
         if (concerns(change)) print(encoding::write_json(to_value(change)) + "\n");
+      }
     } catch (const Error& error) {
       end->failed = std::make_unique<Error>(error);
     }
@@ -96,9 +100,10 @@ int run(const Watch& arguments) {
     std::unique_ptr<adapters::SignalWatch> signals;
     {
       const Executor::Guard guard = live.enter();
-      watching = place.root == object::kDataRoot
-                     ? live.observe(print_changes)
-                     : live.observe_root(place.root, kind_of(live, place), print_changes);
+      object::open_root(
+          live.doc(), place.root,
+          place.root == object::kDataRoot ? crdt::TypeKind::kMap : kind_of(live, place));
+      watching = live.observe({.callback = print_changes, .root = place.root});
       signals = std::make_unique<adapters::SignalWatch>(hub.runtime()->executor(),
                                                         [end](int) { end->interrupted = true; });
     }

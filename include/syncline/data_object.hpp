@@ -1,22 +1,25 @@
-// DataObject: a live JSON tree with maps, lists and texts that merge, shared by everyone who holds
-// a copy.
+// DataObject: a JSON tree of maps, lists and texts that is shared with all its subscribers.
 //
-// Write it as a local object; the change is checked against the access rules where it is made,
-// sent, stored and appears in every other copy. What goes wrong throws syncline::Error.
+// A write is checked against the access rules, applied locally and sent in the background. Failures
+// throw syncline::Error.
 #pragma once
 
 #include <concepts>
 #include <cstdint>
 #include <exception>
 #include <functional>
+#include <iosfwd>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "syncline/changes.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/live_text.hpp"
+#include "syncline/live_xml.hpp"
 #include "syncline/path.hpp"
 #include "syncline/value.hpp"
 
@@ -29,86 +32,86 @@ class LiveObject;
 class Counter;
 class DataObject;
 class Node;
+class OrderedList;
 class Set;
 
-/// How an object holds a type that is none of Value's: described.hpp has it for structs.
+/// Specialize this to read and assign your own type; described.hpp does it for structs.
 template <typename T>
 struct Mapping;
 
-/// A live text at a place of a data object. Positions and lengths count UTF-16 code units, as every
-/// Yjs client does; one inside a surrogate pair means its start, and a pair that is erased in part
-/// goes as a whole. A handle is a path: it follows what is there now, and throws kNotFound where
-/// nothing is, kSchema where something else is.
-class LiveText {
- public:
-  /// Past the end appends.
-  void insert(std::size_t index, std::string_view text);
-  /// Past the end clips.
-  void erase(std::size_t index, std::size_t length);
-  /// Edits to become `text`, keeping the common prefix and suffix (and everyone's cursors in them).
-  void assign(std::string_view text);
-  std::size_t size() const;
-  std::string string() const;
-
- private:
-  friend class Node;
-  LiveText(std::shared_ptr<object::LiveObject> object, Path path)
-      : object_(std::move(object)), path_(std::move(path)) {}
-  std::shared_ptr<object::LiveObject> object_;
-  Path path_;
-};
-
-/// A place in a data object: `board["steps"][0]["title"]`. Reading looks at what is there now,
-/// assigning puts a value there. Cheap to copy; stays valid while the object lives, whatever
-/// happens at the place.
+/// A path into a data object, such as `board["steps"][0]["title"]`. Each read returns the current
+/// value at that path, and the path need not exist. Cheap to copy. Thread: as DataObject.
+///
+/// A read or write of the wrong type throws kSchema with the path and both types.
 class Node {
  public:
-  /// The member of a map. The place need not exist.
+  class Iterator;
+
+  /// Returns a member of a map.
   Node operator[](std::string_view key) const;
   Node operator[](const char* key) const { return (*this)[std::string_view(key)]; }
-  /// The element of a list; throws kNotFound for a negative index.
+  /// Returns an element of a list. Throws kNotFound for a negative index.
   Node operator[](std::integral auto index) const {
     if constexpr (std::signed_integral<decltype(index)>)
       if (index < 0) throw Error(Code::kNotFound, "a list has no negative indexes");
     return at(static_cast<std::size_t>(index));
   }
 
-  /// Puts a value here: objects become live maps, arrays live lists, at every depth; a string onto
-  /// a live text edits the text; a value that is here already changes nothing. Throws kDenied where
-  /// the rules forbid it, kNotFound where the parent is missing or an index is past the end,
-  /// kSchema where the parent is of another kind, Yjs cannot store the value there (undefined and
-  /// BigInt in lists), or, outside transact(), the object would not keep to its schema; kTooLarge
-  /// for a string or bytes of 16 MiB; without a data file kUnavailable, just after a refused write.
+  /// Sets the value. Objects become shared maps and arrays shared lists, at every depth. A string
+  /// edits a live text, and an equal value changes nothing. Throws:
+  /// - kDenied if the rules forbid it;
+  /// - kNotFound if the parent is missing or an index is past the end;
+  /// - kSchema if the parent has another type, a list would hold undefined or a BigInt, or, outside
+  ///   transact(), the result violates the schema;
+  /// - kTooLarge for a string or bytes of 16 MiB;
+  /// - kUnavailable just after a rejected write, unless there is a data file;
+  /// - the error of DataObject::ended().
   const Node& operator=(const Value& value) const;
-  /// `board["a"] = board["b"]` puts there what is here. A named place does neither that nor become
-  /// another place, since one would be taken for the other; say `place = other.get()`.
+  /// `board["a"] = board["b"]` copies the value. Assigning to a named Node does not compile,
+  /// because it could also mean rebinding; write `node = other.get()`.
   const Node& operator=(const Node& other) const&&;
   Node& operator=(const Node& other) & = delete;
-  /// A struct of your own, of which what differs is written (described.hpp).
+  /// Assigns a type that has a Mapping, such as a described struct.
   template <typename T>
     requires requires { &Mapping<T>::write; }
   const Node& operator=(const T& value) const {
     Mapping<T>::write(*this, value);
     return *this;
   }
+  /// Assigns a standard container in one transaction. Only the parts that differ are written, so
+  /// concurrent changes to other parts survive.
+  template <typename T>
+    requires(!requires { &Mapping<T>::write; }) && (detail::Sequence<T> || detail::Dictionary<T>)
+  const Node& operator=(const T& container) const {
+    assign_parts(container);
+    return *this;
+  }
+  /// Assigns the value of a std::optional, or removes this member if it is empty.
+  template <detail::Optional T>
+    requires(!requires { &Mapping<T>::write; })
+  const Node& operator=(const T& optional) const {
+    if (optional) return *this = *optional;
+    remove();
+    return *this;
+  }
   Node(const Node&) = default;
-  /// Throws what assigning `value` would, whatever rules and schema say, and changes nothing.
+  /// Throws if `value` cannot be stored here. It ignores rules and schema, and changes nothing.
   void check(const Value& value) const;
 
   bool exists() const;
-  /// A copy of what is here. Throws kNotFound.
+  /// Returns a copy of the value. Throws kNotFound.
   Value get() const;
-  /// What is here as a C++ type (Value::as, described.hpp). Throws kNotFound (nothing is an empty
-  /// std::optional), kSchema.
+  /// Converts the value as Value::as does, or through a Mapping. Throws kSchema, and kNotFound
+  /// unless T is a std::optional.
   template <typename T>
   T as() const {
-    if constexpr (requires { requires std::same_as<T, std::optional<typename T::value_type>>; }) {
+    if constexpr (detail::Optional<T>) {
       return value_or(T());
     } else {
       return convert<T>(get());
     }
   }
-  /// What is here, or `fallback` where nothing is.
+  /// Returns the value as as() does, or `fallback` if it is missing.
   template <typename T>
   T value_or(T fallback) const {
     const std::optional<Value> here = peek();
@@ -116,47 +119,78 @@ class Node {
   }
   std::string value_or(const char* fallback) const { return value_or(std::string(fallback)); }
 
-  /// Members of a map, elements of a list, code units of a text.
+  /// Counts the members of a map, the elements of a list or the UTF-16 code units of a text.
   std::size_t size() const;
   /// The keys of a map, sorted.
   std::vector<std::string> keys() const;
+  /// Returns the members of a map, sorted by key: `for (const auto& [key, node] : map.items())`.
+  std::vector<std::pair<std::string, Node>> items() const;
+  /// Iterate over the elements of a list by index. Both throw kNotFound or kSchema unless a list is
+  /// here. Loop inside DataObject::read if other clients may change it meanwhile.
+  Iterator begin() const;
+  Iterator end() const;
 
-  /// Appends to a list; makes the list where nothing is.
+  /// Compares the current value. A missing value equals nothing, not even null.
+  template <std::convertible_to<Value> T>
+  friend bool operator==(const Node& node, const T& value) {
+    const std::optional<Value> here = node.peek();
+    return here && *here == Value(value);
+  }
+  template <std::same_as<Node> T>
+  friend bool operator==(const Node& node, const T& other) {
+    const std::optional<Value> there = other.peek();
+    return there && node == *there;
+  }
+  /// Prints the current value as JSON, or "undefined" if it is missing.
+  template <typename Traits, std::same_as<Node> T>
+  friend std::basic_ostream<char, Traits>& operator<<(std::basic_ostream<char, Traits>& out,
+                                                      const T& node) {
+    return out << node.peek().value_or(Value::Undefined{});
+  }
+
+  /// Appends to a list, and creates the list if it is missing.
   void push_back(const Value& value) const;
   /// Inserts into a list before `index`. Throws kNotFound past the end.
   void insert(std::size_t index, const Value& value) const;
   /// Removes `count` elements of a list from `index` on. Throws kNotFound past the end.
   void erase(std::size_t index, std::size_t count = 1) const;
-  /// Removes this member or element. Nothing happens where nothing is.
+  /// Removes this member or element, if it exists.
   void remove() const;
 
-  /// The live text here: made where nothing is, converted from a plain string (which changes no
-  /// value, so observers hear nothing). Throws as assigning does, unless there is one already.
+  /// Returns the live text here. It creates one if nothing is here, or converts a plain string
+  /// without notifying observers. Both are writes, and throw as assigning does.
   LiveText text() const;
   bool is_text() const;
+  /// Returns the XML here, and creates an empty fragment if nothing is. Throws as text() does.
+  LiveXml xml() const;
+  bool is_xml() const;
 
-  /// Calls `observer` as DataObject::observe does, with the changes that concern this place: at it,
-  /// below it, and above it where they put something else here. Of a list that changed above it,
-  /// its elements from there on count as changed. The place need not exist; it is a path, and does
+  /// As DataObject::observe, for changes at this path, below it, and above it if they replace its
+  /// value. A splice in an enclosing list counts as changing all later elements. The observer does
   /// not follow an element that moves.
   Handle observe(std::function<void(const Changes&)> observer,
                  std::vector<Change::Type> types = {}) const;
 
   const Path& path() const { return path_; }
-  /// The object this is a place of.
+  /// The name of the root that path() starts from.
+  const std::string& root() const { return root_; }
+  /// Returns the object that this is part of.
   DataObject object() const;
 
  private:
   friend class Counter;
   friend class DataObject;
+  friend class OrderedList;
   friend class Set;
-  Node(std::shared_ptr<object::LiveObject> object, Path path)
-      : object_(std::move(object)), path_(std::move(path)) {}
+  Node(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
+      : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
+  void assign_parts(const Value& value) const;
   Node at(std::size_t index) const;
   std::optional<Value> peek() const;
-  /// For views that may look at another place.
+  /// Rebinds this, for views such as Counter.
   void move_to(const Node& other) {
     object_ = other.object_;
+    root_ = other.root_;
     path_ = other.path_;
   }
   template <typename T>
@@ -164,18 +198,64 @@ class Node {
     if constexpr (requires { &Mapping<T>::read; }) {
       return Mapping<T>::read(here, path_);
     } else {
-      return here.as<T>();
+      try {
+        return here.as<T>();
+      } catch (const Error& error) {
+        detail::throw_at(path_, error);
+      }
     }
   }
   std::shared_ptr<object::LiveObject> object_;
+  std::string root_;
   Path path_;
 };
 
-/// A handle to one data object: copies name the same object. Thread: any, for objects of a threaded
-/// Syncer; a body given to transact or read, and observers, have the object to themselves.
+/// An input iterator that yields the Node of each index.
+class Node::Iterator {
+ public:
+  using value_type = Node;
+  using difference_type = std::ptrdiff_t;
+  using reference = const Node;
+  using pointer = void;
+  using iterator_category = std::input_iterator_tag;
+
+  Iterator() = default;
+  /// The result is const so that `for (auto& element : list)` compiles.
+  const Node operator*() const { return list_->at(index_); }
+  Iterator& operator++() {
+    ++index_;
+    return *this;
+  }
+  Iterator operator++(int) { return {list_, index_++}; }
+  friend bool operator==(const Iterator& a, const Iterator& b) { return a.index_ == b.index_; }
+
+ private:
+  friend class Node;
+  Iterator(std::shared_ptr<const Node> list, std::size_t index)
+      : list_(std::move(list)), index_(index) {}
+  std::shared_ptr<const Node> list_;
+  std::size_t index_ = 0;
+};
+
+/// Where a cursor is in an object.
+struct CursorLocation {
+  std::string root;
+  /// The path of the text, list or XML node.
+  Path path;
+  std::size_t index = 0;
+};
+
+/// A handle to a data object. Copies refer to the same object.
+///
+/// Thread: any, for objects of a Syncer. No other thread can use the object while an observer or
+/// the body of transact() or read() runs.
 class DataObject {
  public:
-  /// An object of this process alone, shared with nobody: for tests and tools. Null begins empty.
+  /// Makes an empty handle, to be assigned later. Using it throws kUnavailable.
+  DataObject() = default;
+  explicit operator bool() const { return object_ != nullptr; }
+
+  /// Creates an object that is not shared, for tests and tools. It is not thread-safe.
   static DataObject local(const Value& initial = Value::object());
 
   explicit DataObject(std::shared_ptr<object::LiveObject> object) : object_(std::move(object)) {}
@@ -185,47 +265,67 @@ class DataObject {
   std::string owner() const;
   /// Whether the rules in force let this syncer write anything.
   bool may_write() const;
-  /// The JSON Schema it has to keep to (docs/guides/schemas.md); null for none.
+  /// Returns the object's JSON Schema, or null.
   Value schema() const;
 
   Node operator[](std::string_view key) const;
   Node operator[](const char* key) const { return (*this)[std::string_view(key)]; }
   /// An object is a map: it has no elements.
   Node operator[](std::integral auto index) const = delete;
-  /// The place a JSON pointer names ("" is the whole object; "-" as the last step the end of a
-  /// list, where assigning appends). Throws kMalformed.
+  /// Returns the node at a JSON pointer. "" is the whole tree, and a final "-" is the end of a
+  /// list, where assigning appends. Throws kMalformed.
   Node at(std::string_view pointer) const;
-  /// A copy of the whole tree.
+  /// Returns a copy of the tree, which is the root "data".
   Value get() const;
   std::vector<std::string> keys() const;
+  /// As Node::items.
+  std::vector<std::pair<std::string, Node>> items() const;
 
-  /// Many changes, one message, one call of each observer. What `body` did before it throws stands
-  /// and is sent. Where the object does not keep to its schema afterwards, nothing of it stands,
-  /// and this throws kSchema (or what `body` threw).
+  /// Returns a root of the Yjs document. Editors keep their content in roots of their own, such as
+  /// `root("quill").text()` or `root("prosemirror").xml()`. An empty root has no members or
+  /// elements, and gets its type from its first use. All other members of this class refer to the
+  /// root "data".
+  Node root(std::string_view name) const;
+  /// Returns the sorted names of the roots that have content.
+  std::vector<std::string> roots() const;
+  /// Returns where a cursor is now, or nullopt for the reasons of LiveText::index_of.
+  std::optional<CursorLocation> locate(const RelativePosition& cursor) const;
+
+  /// Makes the writes of `body` one update, with one call of each observer. If `body` throws, its
+  /// earlier writes stay and are sent. If the result violates the schema, all are undone and this
+  /// throws kSchema.
   void transact(const std::function<void()>& body) const;
   /// Runs `body` with no change in between.
   void read(const std::function<void()>& body) const;
 
-  /// Calls `observer` with every change at any depth, of what exists now and what is created later,
-  /// or with those of the types given. docs/guides/objects.md has the whole contract; in short:
+  /// Calls `observer` with the local and remote changes at any depth, or with those of `types`.
+  /// docs/guides/objects.md has the full contract.
   ///
-  /// - One call for each transaction (a change outside transact() is one) or remote batch, at its
-  ///   end, with its records in order; none where nothing concerns the observer.
-  /// - Observers are called in order of registration. One may change the object: that makes another
-  ///   round, after this one, until nobody changes anything.
-  /// - Nothing arrives once the handle is gone, also of what is already on its way.
-  /// - An observer that throws stops nobody: on_observer_error hears of it.
+  /// - There is one call at the end of each transaction or remote batch, on the thread that made or
+  ///   received it.
+  /// - Observers run in order of registration. One may write, which starts another round.
+  /// - Nothing arrives after the handle is destroyed.
+  /// - An observer's exception goes to on_observer_error(), and the others still run.
   Handle observe(std::function<void(const Changes&)> observer,
                  std::vector<Change::Type> types = {}) const;
-  /// Calls `listener` with what observers of this object throw. It is logged, too.
+  /// Calls `listener` with each exception that an observer throws. They are logged too.
   Handle on_observer_error(std::function<void(std::exception_ptr)> listener) const;
 
   /// Local changes that are not yet acknowledged as durable.
   std::size_t unacknowledged() const;
 
+  /// Returns why this copy no longer syncs, or nullopt while it does: kGone if the object was
+  /// deleted, kDenied if access ended, kUnavailable after unsubscribe() or the syncer's
+  /// destruction. An ended copy stays readable, and writes throw. Subscribe again for a new copy.
+  std::optional<Error> ended() const;
+  /// Calls `callback` once when this copy ends: on the syncer's thread, or in the syncer's
+  /// destructor. If it has ended already, calls it before returning. Its exceptions are logged.
+  Handle on_end(std::function<void(const Error&)> callback) const;
+
   const std::shared_ptr<object::LiveObject>& live() const { return object_; }
 
  private:
+  const std::shared_ptr<object::LiveObject>& checked() const;
   std::shared_ptr<object::LiveObject> object_;
 };
 

@@ -53,8 +53,8 @@ struct Present<T> {
   using Type = typename T::value_type;
 };
 template <typename T>
-concept List =
-    std::same_as<T, std::vector<typename T::value_type>> && !std::constructible_from<Value, T>;
+concept List = std::same_as<T, std::vector<typename T::value_type>> && detail::Range<T> &&
+               !std::same_as<T, Value::Object>;
 /// std::map, std::unordered_map and the like, with string keys.
 template <typename T>
 concept Dictionary =
@@ -89,8 +89,7 @@ auto located(const Path& at, const Look& look) {
   try {
     return look();
   } catch (const Error& error) {
-    const std::string place = at.empty() ? "the top" : to_pointer(at);
-    throw Error(error.code(), place + ": " + error.message());
+    detail::throw_at(at, error);
   }
 }
 

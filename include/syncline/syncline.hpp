@@ -1,4 +1,5 @@
-// All of Syncline's public API.
+// The API for shared objects. It leaves out described.hpp and nlohmann_json.hpp, which need other
+// libraries, and doc.hpp, which is the engine alone.
 #pragma once
 
 #if __cplusplus < 202002L
@@ -11,8 +12,11 @@
 #include "syncline/data_object.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/log.hpp"
 #include "syncline/observer.hpp"
+#include "syncline/ordered_list.hpp"
 #include "syncline/path.hpp"
 #include "syncline/set.hpp"
 #include "syncline/syncer.hpp"
+#include "syncline/undo_history.hpp"
 #include "syncline/value.hpp"

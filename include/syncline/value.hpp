@@ -18,15 +18,43 @@
 #include <vector>
 
 #include "syncline/error.hpp"
+#include "syncline/path.hpp"
 
 namespace syncline {
+
+class Value;
+
 namespace detail {
 [[noreturn]] void throw_too_large(std::uint64_t number);
-}
+/// Throws kSchema: "expected WANTED, found ...".
+[[noreturn]] void throw_wrong_kind(const Value& value, const char* wanted);
+/// Throws `error` with `path` in front of the path that its message starts with, if any.
+[[noreturn]] void throw_at(const Path& path, const Error& error);
 
-/// An immutable-by-convention tree. Copyable, comparable. Strings are UTF-8; a lone UTF-16
-/// surrogate, which JavaScript strings may hold, is kept as its three-byte (WTF-8) form and becomes
-/// U+FFFD on the wire, as in lib0.
+template <typename T>
+concept Optional = std::same_as<T, std::optional<typename T::value_type>>;
+/// A container other than a string and the vectors that a Value holds directly.
+template <typename T>
+concept Range =
+    !std::same_as<typename T::value_type, T> && !requires { typename T::traits_type; } &&
+    requires(const T& range) {
+      range.begin();
+      range.end();
+    } && !std::derived_from<T, std::vector<std::uint8_t>> && !std::same_as<T, std::vector<Value>> &&
+    !requires(const T& range) { range.operator Value(); };
+template <typename T>
+concept Storable = std::convertible_to<const T&, Value> ||
+                   (Optional<T> && std::convertible_to<const typename T::value_type&, Value>);
+template <typename T>
+concept Sequence = Range<T> && Storable<typename T::value_type>;
+template <typename T>
+concept Dictionary = Range<T> && std::convertible_to<typename T::key_type, std::string_view> &&
+                     Storable<typename T::mapped_type>;
+}  // namespace detail
+
+/// A JSON tree with value semantics. Thread: as for a standard container. Strings are UTF-8; a lone
+/// UTF-16 surrogate, which JavaScript strings may hold, is kept as its three-byte (WTF-8) form and
+/// becomes U+FFFD on the wire, as in lib0.
 class Value {
  public:
   using Array = std::vector<Value>;
@@ -70,6 +98,17 @@ class Value {
   Value(Binary bytes) : data_(std::move(bytes)) {}            // NOLINT
   Value(Array items) : data_(std::move(items)) {}             // NOLINT
   Value(Object members) : data_(std::move(members)) {}        // NOLINT
+  /// Makes an array from a standard container, such as std::vector, std::array or std::set.
+  /// Containers may nest. An empty std::optional in one becomes null.
+  template <detail::Sequence Items>
+  Value(const Items& from) : data_(Array()) {  // NOLINT
+    for (const typename Items::value_type& item : from) items().push_back(of(item));
+  }
+  /// Makes an object from a map with string keys.
+  template <detail::Dictionary Members>
+  Value(const Members& from) : data_(Object()) {  // NOLINT
+    for (const auto& [key, member] : from) members().emplace_back(key, of(member));
+  }
   /// `{{"title", "Plan"}, {"done", 3}}` makes an object (every element is a pair that starts with a
   /// string), anything else an array; so `{{"a", "b"}}` is an object with one member. Say
   /// Value::array or Value::object where both could be meant. An empty list makes an empty object,
@@ -91,29 +130,47 @@ class Value {
   bool is_array() const { return kind() == Kind::kArray; }
   bool is_object() const { return kind() == Kind::kObject; }
 
-  // REQUIRES of each: the kind.
-  bool boolean() const { return std::get<bool>(data_); }
-  double number() const { return std::get<double>(data_); }
-  BigInt bigint() const { return std::get<BigInt>(data_); }
-  // What a temporary holds is moved out of it: `for (const Value& step : place.get().items())`.
-  const std::string& string() const& { return std::get<std::string>(data_); }
-  std::string string() && { return std::get<std::string>(std::move(data_)); }
-  const Binary& binary() const& { return std::get<Binary>(data_); }
-  Binary binary() && { return std::get<Binary>(std::move(data_)); }
-  const Array& items() const& { return std::get<Array>(data_); }
-  Array& items() & { return std::get<Array>(data_); }
-  Array items() && { return std::get<Array>(std::move(data_)); }
-  const Object& members() const& { return std::get<Object>(data_); }
-  Object& members() & { return std::get<Object>(data_); }
-  Object members() && { return std::get<Object>(std::move(data_)); }
+  // Each accessor throws kSchema for another kind. On a temporary it returns by value, so that
+  // `for (const Value& step : node.get().items())` is safe.
+  bool boolean() const { return held<bool>("a bool"); }
+  double number() const { return held<double>("a number"); }
+  BigInt bigint() const { return held<BigInt>("a BigInt"); }
+  const std::string& string() const& { return held<std::string>("a string"); }
+  std::string string() && { return std::move(held<std::string>("a string")); }
+  const Binary& binary() const& { return held<Binary>("bytes"); }
+  Binary binary() && { return std::move(held<Binary>("bytes")); }
+  const Array& items() const& { return held<Array>("an array"); }
+  Array& items() & { return held<Array>("an array"); }
+  Array items() && { return std::move(held<Array>("an array")); }
+  const Object& members() const& { return held<Object>("an object"); }
+  Object& members() & { return held<Object>("an object"); }
+  Object members() && { return std::move(held<Object>("an object")); }
 
-  /// The member of an object, or nullptr (also for other kinds). It lives as long as this value.
+  /// Returns a member of an object. Throws kNotFound if it is missing, and kSchema for another
+  /// kind. It never adds a member; set() does.
+  const Value& operator[](std::string_view key) const&;
+  Value& operator[](std::string_view key) & {
+    return const_cast<Value&>(std::as_const(*this)[key]);
+  }
+  Value operator[](std::string_view key) && { return std::move((*this)[key]); }
+  /// Returns an element of an array. Throws kNotFound if `index` is out of range, and kSchema for
+  /// another kind.
+  const Value& operator[](std::integral auto index) const& {
+    return element(static_cast<std::int64_t>(index));
+  }
+  Value& operator[](std::integral auto index) & {
+    return const_cast<Value&>(std::as_const(*this)[index]);
+  }
+  Value operator[](std::integral auto index) && { return std::move((*this)[index]); }
+
+  /// Returns a member of an object, or nullptr if it is missing or this is another kind.
   const Value* find(std::string_view member) const;
-  /// Sets or adds a member. REQUIRES: an object.
+  /// Sets or adds a member. Throws kSchema unless this is an object.
   void set(std::string_view member, Value value);
 
-  /// The value as a C++ type: bool, integers, floating point, std::string, Binary, Value. Throws
-  /// Error kSchema for another kind, or a number that the integer type cannot hold exactly.
+  /// Converts to bool, a number, std::string, Binary, Value, std::optional (empty for null), or a
+  /// standard container of these. Throws kSchema for another kind, or for a number that the integer
+  /// type cannot hold exactly. The message has the path of the element and both types.
   template <typename T>
   T as() const;
 
@@ -133,6 +190,26 @@ class Value {
   /// Doubles hold every integer of so many bits.
   static constexpr int kExactBits = std::numeric_limits<double>::digits;
 
+  template <typename T>
+  const T& held(const char* wanted) const {
+    if (const T* const found = std::get_if<T>(&data_)) [[likely]]
+      return *found;
+    detail::throw_wrong_kind(*this, wanted);
+  }
+  template <typename T>
+  T& held(const char* wanted) {
+    return const_cast<T&>(std::as_const(*this).template held<T>(wanted));
+  }
+  template <typename T>
+  static Value of(const T& item) {
+    if constexpr (detail::Optional<T>) {
+      return item ? Value(*item) : Value();
+    } else {
+      return item;
+    }
+  }
+  const Value& element(std::int64_t index) const;
+
   // The order is that of Kind.
   std::variant<std::nullptr_t, Undefined, bool, double, BigInt, std::string, Binary, Array, Object>
       data_;
@@ -141,9 +218,36 @@ class Value {
 std::ostream& operator<<(std::ostream& out, const Value& value);
 
 namespace detail {
-[[noreturn]] void throw_wrong_kind(const Value& value, const char* wanted);
 std::int64_t signed_integer(const Value& value, std::int64_t least, std::int64_t most);
 std::uint64_t unsigned_integer(const Value& value, std::uint64_t most);
+
+template <typename T, typename Name>
+T read_part(const Value& part, const Name& step) {
+  try {
+    return part.as<T>();
+  } catch (const Error& error) {
+    throw_at({Step(step)}, error);
+  }
+}
+
+template <typename T>
+T read_container(const Value& from) {
+  T made{};
+  if constexpr (requires { typename T::mapped_type; }) {
+    for (const auto& [key, member] : from.members())
+      made.emplace(key, read_part<typename T::mapped_type>(member, key));
+  } else if constexpr (requires { std::tuple_size<T>::value; }) {
+    if (from.items().size() != made.size())
+      throw_wrong_kind(from, ("an array of " + std::to_string(made.size())).c_str());
+    for (std::size_t i = 0; i < made.size(); ++i)
+      made[i] = read_part<typename T::value_type>(from.items()[i], i);
+  } else {
+    std::size_t index = 0;
+    for (const Value& item : from.items())
+      made.insert(made.end(), read_part<typename T::value_type>(item, index++));
+  }
+  return made;
+}
 }  // namespace detail
 
 template <typename T>
@@ -151,7 +255,6 @@ T Value::as() const {
   if constexpr (std::same_as<T, Value>) {
     return *this;
   } else if constexpr (std::same_as<T, bool>) {
-    if (kind() != Kind::kBool) detail::throw_wrong_kind(*this, "a bool");
     return boolean();
   } else if constexpr (std::signed_integral<T>) {
     return static_cast<T>(detail::signed_integer(*this, std::numeric_limits<T>::min(),
@@ -160,17 +263,22 @@ T Value::as() const {
     return static_cast<T>(detail::unsigned_integer(*this, std::numeric_limits<T>::max()));
   } else if constexpr (std::floating_point<T>) {
     if (kind() == Kind::kBigInt) return static_cast<T>(bigint().value);
-    if (kind() != Kind::kNumber) detail::throw_wrong_kind(*this, "a number");
     return static_cast<T>(number());
   } else if constexpr (std::same_as<T, Binary>) {
-    if (kind() != Kind::kBinary) detail::throw_wrong_kind(*this, "bytes");
     return binary();
+  } else if constexpr (std::same_as<T, Object>) {
+    return members();
+  } else if constexpr (std::same_as<T, Array>) {
+    return items();
+  } else if constexpr (detail::Optional<T>) {
+    return is_null() || is_undefined() ? T() : T(as<typename T::value_type>());
+  } else if constexpr (detail::Range<T>) {
+    return detail::read_container<T>(*this);
   } else {
     static_assert(std::same_as<T, std::string>,
-                  "T is none of bool, a number, std::string, Value::Binary and Value. For structs, "
-                  "enums, vectors, maps and optionals include syncline/described.hpp and describe "
-                  "them: BOOST_DESCRIBE_STRUCT, BOOST_DESCRIBE_ENUM");
-    if (kind() != Kind::kString) detail::throw_wrong_kind(*this, "a string");
+                  "T must be bool, a number, std::string, Value::Binary, Value, or a container or "
+                  "optional of these. For structs and enums, include syncline/described.hpp and "
+                  "use BOOST_DESCRIBE_STRUCT or BOOST_DESCRIBE_ENUM");
     return string();
   }
 }

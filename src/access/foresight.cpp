@@ -7,6 +7,7 @@
 #include "access/tuning.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/relative_position.hpp"
+#include "crdt/rich_values.hpp"
 
 namespace syncline::access {
 namespace {
@@ -122,7 +123,7 @@ Result<void> Foresight::judge(const crdt::TreeTouch& touch, ID since, const Auth
                : crdt::is_new_hot_write(touch.type->doc(), *step.item);
   };
   if (std::ranges::any_of(place.steps, is_new)) return {};
-  if (touch.type->kind() != crdt::TypeKind::kArray) return judge(touch, place, known, url);
+  if (touch.key || crdt::is_text(touch.type->kind())) return judge(touch, place, known, url);
   place.steps.push_back({.key = "*", .element = true});
   if (touch.kind != crdt::TreeTouch::Kind::kRemove) return judge(touch, place, known, url);
   for (std::size_t i = 0; i < touch.count; ++i) {

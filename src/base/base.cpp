@@ -7,6 +7,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "syncline/error.hpp"
+#include "syncline/log.hpp"
 
 namespace syncline {
 namespace {
@@ -77,4 +78,18 @@ void write(Level level, std::string_view part, std::string_view line) {
 }
 
 }  // namespace log
+
+void set_log_sink(std::function<void(const LogRecord&)> sink) {
+  static_assert(static_cast<int>(LogRecord::Level::kError) == static_cast<int>(log::Level::kError));
+  if (!sink) return log::install({});
+  log::install(
+      [sink = std::move(sink)](log::Level level, std::string_view part, std::string_view line) {
+        try {
+          sink({static_cast<LogRecord::Level>(level), part, line});
+        } catch (...) {
+          // There is nowhere left to report it.
+        }
+      });
+}
+
 }  // namespace syncline

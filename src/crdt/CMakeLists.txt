@@ -47,6 +47,10 @@ syncline_layer(crdt SOURCES
   inspect.cpp
   doc.cpp
   tree_texts.cpp
+  tree_xml.cpp
+  rich_values.cpp
+  cursor.cpp
+  awareness.cpp
   memory_estimate.cpp
   pending_structs.cpp
   struct.cpp

@@ -86,6 +86,8 @@ class Engine {
   // Types and keys.
   TypeState& type(TypeIndex index) { return *types_[index]; }
   const TypeState& type(TypeIndex index) const { return *types_[index]; }
+  /// Returns nullptr if the type was freed. Its index may have been given to another one.
+  TypeState* find_type(TypeIndex index) { return types_[index].get(); }
   /// The root of that name, made untyped if needed.
   TypeState& root(std::string_view name);
   TypeState* find_root(std::string_view name);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace syncline::crdt {
 
@@ -20,5 +21,9 @@ struct TextDifference {
 
 /// Keeps the longest common prefix, then the longest common suffix.
 TextDifference difference(std::string_view from, std::string_view to);
+
+/// Also keeps the common words in between. The results ascend, and their indexes refer to `from`.
+/// Texts that differ in more than tuning::kWordEditsMax words give one result.
+std::vector<TextDifference> word_differences(std::string_view from, std::string_view to);
 
 }  // namespace syncline::crdt

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <utility>
 
+#include "crdt/rich_values.hpp"
 #include "encoding/members.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
@@ -53,7 +54,10 @@ const char* describe(const Element& element) {
   if (is_type(element, TypeKind::kMap)) return "a map";
   if (is_type(element, TypeKind::kArray)) return "a list";
   if (is_type(element, TypeKind::kText)) return "a live text";
-  return std::holds_alternative<Boxed<Subdoc>>(element) ? "a subdocument" : "rich text or XML";
+  if (is_type(element, TypeKind::kXmlText)) return "an XML text";
+  if (is_type(element, TypeKind::kXmlElement)) return "an XML element";
+  if (is_type(element, TypeKind::kUntyped)) return "an empty root";
+  return std::holds_alternative<Boxed<Subdoc>>(element) ? "a subdocument" : "XML";
 }
 
 /// Of a value that would be assigned: nothing is stored as one value yet.
@@ -68,10 +72,6 @@ std::string name_of(const Step& step) {
   if (const auto* key = std::get_if<std::string>(&step))
     return "the member " + Value(*key).to_json();
   return "the element " + std::to_string(std::get<std::size_t>(step));
-}
-
-Error wrong_kind(const Path& path, const Element& element, const std::string& wanted) {
-  return Error(Code::kSchema, name_of(path) + " is " + describe(element) + ", not " + wanted);
 }
 
 /// The error for a path that led nowhere.
@@ -193,6 +193,10 @@ NewType new_text(std::string text) {
 
 }  // namespace
 
+Error wrong_kind(const Path& path, const Element& element, const std::string& wanted) {
+  return Error(Code::kSchema, name_of(path) + " is " + describe(element) + ", not " + wanted);
+}
+
 Path to_path(std::vector<std::string> tokens) {
   return {std::make_move_iterator(tokens.begin()), std::make_move_iterator(tokens.end())};
 }
@@ -200,6 +204,8 @@ Path to_path(std::vector<std::string> tokens) {
 SharedType* Found::type(TypeKind kind) const {
   return is_type(element, kind) ? shared_type(element) : nullptr;
 }
+
+SharedType* Found::type() const { return shared_type(element); }
 
 /// A place that a value can be put into: a member of a map or an element of a list.
 struct Tree::Slot {
@@ -255,6 +261,7 @@ void enter(Found& found, const Step& step) {
     if (const auto index = index_of(step, size))
       return *index < size ? go(*index, Value(plain->items()[*index]), nullptr) : missing();
   }
+  if (found.type(TypeKind::kUntyped) != nullptr) return missing();
   found.outcome = Found::Outcome::kWrongKind;
 }
 
@@ -310,9 +317,30 @@ Result<void> Tree::reach(const Path& path, Slot& slot) const {
   return nowhere(parent, path);
 }
 
+Result<Found> Tree::require_node(const Path& path) const {
+  Found found = find(path);
+  while (found.outcome == Found::Outcome::kWrongKind) {
+    SharedType* const parent = found.type();
+    if (parent == nullptr || !has_xml_children(parent->kind())) break;
+    const Array children(*parent);
+    const auto index = index_of(path[found.path.size()], children.size());
+    if (!index) break;
+    if (*index >= children.size()) {
+      found.outcome = Found::Outcome::kMissing;
+      break;
+    }
+    found.element = children.get(*index);
+    found.path.emplace_back(*index);
+    if (found.path.size() == path.size()) found.outcome = Found::Outcome::kFound;
+  }
+  if (!found.found()) return nowhere(found, path);
+  return found;
+}
+
 Result<Found> Tree::require_text(const Path& path) const {
-  SYNCLINE_TRY_ASSIGN(found, require(path));
-  if (found.type(TypeKind::kText) != nullptr) return found;
+  SYNCLINE_TRY_ASSIGN(found, require_node(path));
+  if (found.type(TypeKind::kText) != nullptr || found.type(TypeKind::kXmlText) != nullptr)
+    return found;
   return wrong_kind(found.path, found.element, "a live text");
 }
 
@@ -552,6 +580,14 @@ Result<void> Tree::make_text(const Path& path) {
     return wrong_kind(place.path(), *place.old, "a text or a string");
   // The value stays what it was, so there is nothing to report.
   return put(place, new_text(encoding::to_wire_utf8(plain->string())));
+}
+
+Result<void> Tree::convert(const Path& path, Input type) {
+  SYNCLINE_TRY(require(path));
+  if (path.empty()) return Error(Code::kSchema, "a root cannot change its type");
+  Slot place;
+  SYNCLINE_TRY(reach(path, place));
+  return put(place, std::move(type));
 }
 
 // ---- the gate ----------------------------------------------------------------------------------

@@ -53,7 +53,12 @@ struct Found {
   bool found() const { return outcome == Outcome::kFound; }
   /// The shared type that `element` is, found or not, if it is one of that kind.
   SharedType* type(TypeKind kind) const;
+  /// The same for any kind.
+  SharedType* type() const;
 };
+
+/// Returns kSchema with the path and both types: "/a is a number, not WANTED".
+Error wrong_kind(const Path& path, const Element& element, const std::string& wanted);
 
 /// A path whose steps are all keys. Steps of text find list elements too: "3" the fourth, "-" the
 /// place after the last.
@@ -75,11 +80,17 @@ class Tree {
   /// its error becomes the edit's, and nothing of that is made.
   explicit Tree(SharedType& root, Changes* records = nullptr, Gate gate = {});
 
+  SharedType& root() const { return *root_; }
+
   Found find(const Path& path) const;
   /// The same, or the error that says how far the path leads.
   Result<Found> require(const Path& path) const;
-  /// The same, of a live text.
+  /// The same, but the path may continue through the children of XML nodes.
+  Result<Found> require_node(const Path& path) const;
+  /// The same, of a live text or an XML text.
   Result<Found> require_text(const Path& path) const;
+  /// The same, of an XML fragment, element or text.
+  Result<Found> require_xml(const Path& path) const;
   /// What is there, in JSON form.
   Result<Value> get(const Path& path) const;
 
@@ -103,6 +114,18 @@ class Tree {
   Result<void> insert_text(const Path& text, std::size_t index, std::string_view inserted);
   Result<void> erase_text(const Path& text, std::size_t index, std::size_t length);
   Result<void> assign_text(const Path& text, std::string_view to);
+  Result<void> apply_delta(const Path& text, const TextDelta& delta);
+
+  /// Creates an XML fragment if nothing is at `path`.
+  Result<void> make_xml(const Path& path);
+  /// Replaces `count` children of an XML node with `inserted`, in typed form (rich_values.hpp).
+  Result<void> splice_xml(const Path& node, std::size_t index, std::size_t count,
+                          const Value::Array& inserted);
+  /// Sets an attribute of an XML node to a value in typed form, or removes it.
+  Result<void> set_attribute(const Path& node, std::string_view name,
+                             const std::optional<Value>& value);
+  /// Replaces an existing value with a shared type that has the same JSON form. Makes no record.
+  Result<void> convert(const Path& path, Input type);
 
  private:
   struct Slot;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "crdt/rich_values.hpp"
 #include "crdt/tree.hpp"
 #include "encoding/utf16.hpp"
 
@@ -47,11 +48,54 @@ bool cuts_pair(const Text& text, std::size_t index) {
   return encoding::decode_at(around, 0).value >= 0x10000;
 }
 
+/// Shortens the retains and erasures of `delta` to the text, and moves their ends out of surrogate
+/// pairs.
+void fit(TextDelta& delta, const Text& text) {
+  std::size_t asked = 0;
+  std::size_t reached = 0;
+  for (TextOperation& operation : delta) {
+    const bool erases = operation.erase > 0;
+    std::size_t& length = erases ? operation.erase : operation.retain;
+    if (length == 0) continue;
+    asked += std::min(length, text.size() - asked);
+    std::size_t end = asked;
+    if (cuts_pair(text, end)) end = erases || !operation.attributes.is_null() ? end + 1 : end - 1;
+    length = std::max(end, reached) - reached;
+    reached += length;
+  }
+  std::erase_if(delta, [](const TextOperation& operation) {
+    return operation.insert.is_null() && operation.retain + operation.erase == 0;
+  });
+}
+
+/// Returns the records of applying `delta` to `text`, which is still unchanged.
+Changes records_of(const TextDelta& delta, const Text& text, const Path& path) {
+  Changes records;
+  std::size_t before = 0;
+  std::size_t after = 0;
+  for (const TextOperation& operation : delta) {
+    Change change{.type = Change::Type::kSplice, .path = path, .index = after};
+    change.rich = text.type().kind() == TypeKind::kXmlText;
+    if (operation.retain > 0) {
+      change.type = Change::Type::kFormat;
+      change.rich = true;
+    } else {
+      change.removed = text.slice(before, operation.erase);
+      change.inserted = inserted_string({operation});
+    }
+    if (is_rich({operation})) change.delta = {operation};
+    before += operation.retain + operation.erase;
+    after += operation.retain + inserted_length(operation);
+    if (operation.retain == 0 || !change.delta.empty()) records.push_back(std::move(change));
+  }
+  return records;
+}
+
 }  // namespace
 
 Result<void> Tree::insert_text(const Path& path, std::size_t index, std::string_view inserted) {
   SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  const Text text(*found.type(TypeKind::kText));
+  const Text text(*found.type());
   index = std::min(index, text.size());
   if (cuts_pair(text, index)) --index;
   return splice(found.path, text, index, 0, encoding::to_wire_utf8(inserted));
@@ -59,7 +103,7 @@ Result<void> Tree::insert_text(const Path& path, std::size_t index, std::string_
 
 Result<void> Tree::erase_text(const Path& path, std::size_t index, std::size_t length) {
   SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  const Text text(*found.type(TypeKind::kText));
+  const Text text(*found.type());
   index = std::min(index, text.size());
   length = std::min(length, text.size() - index);
   if (length == 0) return {};
@@ -71,23 +115,47 @@ Result<void> Tree::erase_text(const Path& path, std::size_t index, std::size_t l
 
 Result<void> Tree::assign_text(const Path& path, std::string_view to) {
   SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  return assign(found.path, Text(*found.type(TypeKind::kText)), encoding::to_wire_utf8(to));
+  return assign(found.path, Text(*found.type()), encoding::to_wire_utf8(to));
 }
 
-/// No string shows what is embedded, a picture say: it stays, and so do the formats around it.
+Result<void> Tree::apply_delta(const Path& path, const TextDelta& delta) {
+  SYNCLINE_TRY_ASSIGN(found, require_text(path));
+  Text text(*found.type());
+  SYNCLINE_TRY_ASSIGN(checked, checked_delta(delta));
+  fit(checked, text);
+  while (!checked.empty() && checked.back().retain > 0 && checked.back().attributes.is_null())
+    checked.pop_back();
+  if (checked.empty()) return {};
+  SYNCLINE_TRY_ASSIGN(operations, to_engine_delta(checked));
+  SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = &text.type()}));
+  if (records_ != nullptr)
+    std::ranges::move(records_of(checked, text, found.path), std::back_inserter(*records_));
+  return text.apply_delta(std::move(operations));
+}
+
+/// A rich text is compared word by word, so that the formats between two changes stay. Its embeds
+/// stay too, unless `to` shows them as kEmbedCharacter: then it says which ones remain.
 Result<void> Tree::assign(const Path& path, Text text, std::string_view to) {
   const std::string from = text.string();
-  TextDifference change = difference(from, to);
-  const std::size_t length = encoding::utf16_length(change.removed);
-  if (text.size() == encoding::utf16_length(from))
-    return splice(path, text, change.index, length, std::move(change.inserted));
-  if (change.empty()) return {};
-  const std::vector<Run> runs = runs_of(text, change.index, length);
+  const bool has_embeds = text.size() != encoding::utf16_length(from);
+  if (!has_embeds && !has_formats(text.type())) {
+    TextDifference change = difference(from, to);
+    return splice(path, text, change.index, encoding::utf16_length(change.removed),
+                  std::move(change.inserted));
+  }
+  const bool hides_embeds = has_embeds && to.find(kEmbedCharacter) == std::string_view::npos;
+  std::vector<TextDifference> changes =
+      word_differences(hides_embeds ? from : text.slice(0, text.size()), to);
   Result<void> done;
   root_->doc().transact([&](Transaction&) {
-    for (std::size_t i = runs.size(); i-- > 0 && done.ok();)
-      done = splice(path, text, runs[i].index, runs[i].length,
-                    i == 0 ? std::move(change.inserted) : std::string());
+    for (auto change = changes.rbegin(); change != changes.rend(); ++change) {
+      const std::size_t length = encoding::utf16_length(change->removed);
+      const std::vector<Run> runs = hides_embeds ? runs_of(text, change->index, length)
+                                                 : std::vector<Run>{{change->index, length}};
+      for (std::size_t i = runs.size(); i-- > 0 && done.ok();)
+        done = splice(path, text, runs[i].index, runs[i].length,
+                      i == 0 ? std::move(change->inserted) : std::string());
+    }
   });
   return done;
 }
@@ -99,12 +167,20 @@ Result<void> Tree::splice(const Path& path, Text text, std::size_t index, std::s
   std::string removed;
   if (records_ != nullptr) removed = text.slice(index, length);
   root_->doc().transact([&](Transaction&) {
+    // Inserted behind the units that it replaces, a text takes on their formats.
+    const bool inherits = length > 0 && has_formats(text.type());
+    if (inherits) text.insert(index + length, inserted);
     if (length > 0) text.remove(index, length);
-    if (!inserted.empty()) text.insert(index, inserted);
+    if (!inherits && !inserted.empty()) text.insert(index, inserted);
   });
   if (Change* const made = record(Change::Type::kSplice)) {
     made->path = path;
     made->index = index;
+    made->rich = text.type().kind() == TypeKind::kXmlText;
+    if (!inserted.empty() && has_formats(text.type())) {
+      made->delta = slice(to_text_delta(text.delta()), index, encoding::utf16_length(inserted));
+      if (!is_rich(made->delta)) made->delta.clear();
+    }
     made->removed = std::move(removed);
     made->inserted = std::move(inserted);
   }

@@ -1,6 +1,7 @@
 // The limits and thresholds of the document engine.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 
@@ -28,6 +29,9 @@ inline constexpr int kJsonDepthMax = 1000;
 /// Line ends with which a text is filled up where formatting ends past its end. More is kTooLarge:
 /// one request must not make a text of any size.
 inline constexpr std::uint64_t kPaddingMax = std::uint64_t{1} << 24;
+/// Words that a comparison of two texts may find inserted or removed; its memory grows with the
+/// square. Past it, everything between the first and the last difference counts as replaced.
+inline constexpr int kWordEditsMax = 4000;
 /// Items of a list from which on a position index is kept; shorter lists are walked.
 inline constexpr std::size_t kIndexFrom = 48;
 /// Deleted items in a row that are passed to find a visible one, before the position index is
@@ -61,5 +65,11 @@ inline constexpr std::size_t kHotSearchItems = 8;
 inline constexpr std::size_t kHotKeysMax = 16'384;
 /// The fewest requests for such an ID between two searches for unused ones.
 inline constexpr std::size_t kHotSweepPauseMin = 16;
+
+/// Without news of a client for so long, it counts as gone; the own state is renewed after half of
+/// that. Both as in y-protocols.
+inline constexpr std::chrono::nanoseconds kAwarenessTimeout = std::chrono::seconds(30);
+/// How often that is looked at.
+inline constexpr std::chrono::nanoseconds kAwarenessCheck = std::chrono::seconds(3);
 
 }  // namespace syncline::crdt::tuning

@@ -3,6 +3,8 @@
 
 #include <ostream>
 
+#include "encoding/utf16.hpp"
+
 namespace syncline {
 namespace {
 
@@ -32,6 +34,23 @@ std::string_view name(Change::Type type) {
   return "update";
 }
 
+TextDelta to_delta(const Change& change) {
+  const bool splice = change.type == Change::Type::kSplice && change.inserted.is_string();
+  if (!splice && change.type != Change::Type::kFormat)
+    throw Error(Code::kSchema, "the " + std::string(name(change.type)) + " of \"" +
+                                   to_pointer(change.path) +
+                                   "\" does not edit a text: read the text again");
+  TextDelta delta;
+  if (change.index > 0) delta.push_back({.retain = change.index});
+  delta.insert(delta.end(), change.delta.begin(), change.delta.end());
+  if (!splice) return delta;
+  if (change.delta.empty() && !change.inserted.string().empty())
+    delta.push_back({.insert = change.inserted});
+  if (const std::size_t removed = encoding::utf16_length(change.removed.string()); removed > 0)
+    delta.push_back({.erase = removed});
+  return delta;
+}
+
 Value to_value(const Change& change) {
   Value::Object members{{"type", name(change.type)}, {"path", to_value(change.path)}};
   if (change.type == Change::Type::kSplice) {
@@ -39,6 +58,9 @@ Value to_value(const Change& change) {
     members.emplace_back("removed", change.removed);
     members.emplace_back("inserted", change.inserted);
   }
+  if (change.type == Change::Type::kFormat) members.emplace_back("index", change.index);
+  if (!change.delta.empty()) members.emplace_back("delta", delta_to_value(change.delta));
+  if (change.root != "data") members.emplace_back("root", change.root);
   if (change.old_value) members.emplace_back("old", *change.old_value);
   if (change.new_value) members.emplace_back("new", *change.new_value);
   members.emplace_back("by", change.by ? Value(*change.by) : Value());
@@ -48,7 +70,9 @@ Value to_value(const Change& change) {
 }
 
 std::ostream& operator<<(std::ostream& out, const Change& change) {
-  out << name(change.type) << ' ' << to_pointer(change.path);
+  out << name(change.type) << ' ';
+  if (change.root != "data") out << change.root << ':';
+  out << to_pointer(change.path);
   switch (change.type) {
     case Change::Type::kAdd:
       if (change.new_value) out << ' ' << *change.new_value;
@@ -64,6 +88,7 @@ std::ostream& operator<<(std::ostream& out, const Change& change) {
       out << " at " << change.index << ": " << change.removed << " -> " << change.inserted;
       break;
     case Change::Type::kFormat:
+      out << " at " << change.index << ": " << delta_to_value(change.delta);
       break;
   }
   if (change.by) out << " by " << *change.by;

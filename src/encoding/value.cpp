@@ -5,7 +5,6 @@
 #include <cmath>
 #include <ostream>
 
-#include "base/check.hpp"
 #include "encoding/json.hpp"
 #include "encoding/members.hpp"
 
@@ -92,8 +91,22 @@ const Value* Value::find(std::string_view member) const {
   return nullptr;
 }
 
+const Value& Value::operator[](std::string_view key) const& {
+  for (const auto& [name, value] : members())
+    if (name == key) return value;
+  throw Error(Code::kNotFound, "the object has no member " + Value(key).to_json() +
+                                   ": test with find(), or add it with set()");
+}
+
+const Value& Value::element(std::int64_t index) const {
+  if (index >= 0 && std::cmp_less(index, items().size()))
+    return items()[static_cast<std::size_t>(index)];
+  throw Error(Code::kNotFound, "index " + std::to_string(index) +
+                                   " is out of range for an array of " +
+                                   std::to_string(items().size()));
+}
+
 void Value::set(std::string_view member, Value value) {
-  SYNCLINE_CHECK(is_object(), "Value::set on a value that is no object");
   for (auto& [name, old] : members()) {
     if (name == member) {
       old = std::move(value);
@@ -127,6 +140,13 @@ void throw_wrong_kind(const Value& value, const char* wanted) {
   std::string found(kind_name(value.kind()));
   if (!value.is_null() && !value.is_undefined()) found += encoding::write_json_short(value);
   throw Error(Code::kSchema, std::string("expected ") + wanted + ", found " + found);
+}
+
+void throw_at(const Path& path, const Error& error) {
+  const bool located = error.message().starts_with('/');
+  const std::string prefix =
+      located ? to_pointer(path) : (path.empty() ? "the top" : to_pointer(path)) + ": ";
+  throw Error(error.code(), std::string(error.reason()), prefix + error.message());
 }
 
 std::int64_t signed_integer(const Value& value, std::int64_t least, std::int64_t most) {

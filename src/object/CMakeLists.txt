@@ -1,12 +1,20 @@
 syncline_layer(object SOURCES
+  assign_parts.cpp
   authors.cpp
   collections.cpp
   conflicts.cpp
   data_object.cpp
   delivery.cpp
+  difference.cpp
   live_object.cpp
+  live_text.cpp
+  live_xml.cpp
   net_changes.cpp
   observer.cpp
+  ordered_list.cpp
   places.cpp
+  positions.cpp
+  reapply.cpp
+  roots.cpp
   schema_guard.cpp
 )

@@ -17,7 +17,8 @@ bool is_within(const Path& inner, const Path& outer) {
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
-Result<void> remake_list(const Change& change, crdt::Tree& tree, const Value::Array& now) {
+Result<void> remake_list(const Change& change, crdt::Tree& tree, const Value::Array& now,
+                         std::size_t* chosen) {
   const Value::Array& removed = change.removed.items();
   std::size_t index = std::min(change.index, now.size());
   bool found = removed.empty();
@@ -28,6 +29,7 @@ Result<void> remake_list(const Change& change, crdt::Tree& tree, const Value::Ar
     index = at;
     found = true;
   }
+  if (chosen != nullptr) *chosen = index;
   if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
   for (const Value& value : change.inserted.items())
     SYNCLINE_TRY(tree.insert(change.path, index++, value));
@@ -76,7 +78,7 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
   return to_json(found.element);
 }
 
-Result<void> remake(const Change& change, crdt::Tree& tree) {
+Result<void> remake(const Change& change, crdt::Tree& tree, std::size_t* index) {
   switch (change.type) {
     case Change::Type::kAdd:
     case Change::Type::kUpdate:
@@ -86,7 +88,7 @@ Result<void> remake(const Change& change, crdt::Tree& tree) {
     case Change::Type::kSplice: {
       SYNCLINE_TRY_ASSIGN(now, tree.get(change.path));
       if (now.is_array() && change.inserted.is_array())
-        return remake_list(change, tree, now.items());
+        return remake_list(change, tree, now.items(), index);
       if (now.is_string() && change.inserted.is_string()) {
         SYNCLINE_TRY(tree.require_text(change.path));
         return remake_text(change, tree, now.string());

@@ -22,7 +22,8 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 
 /// Makes a change on a tree that may have moved on since: a splice goes to where what it removed is
 /// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the
-/// place, or what held it, is no longer there.
-Result<void> remake(const Change& change, crdt::Tree& tree);
+/// place, or what held it, is no longer there. `index`, if given, receives where a list's splice
+/// went. reapply() adds rich text and XML.
+Result<void> remake(const Change& change, crdt::Tree& tree, std::size_t* index = nullptr);
 
 }  // namespace syncline::object

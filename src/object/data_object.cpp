@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "crdt/cursor.hpp"
 #include "encoding/utf16.hpp"
 #include "object/live_object.hpp"
 
@@ -18,9 +19,7 @@ Path below(Path path, Step step) {
   return path;
 }
 
-Error not_a(const Path& path, const char* wanted) {
-  return Error(Code::kSchema, (path.empty() ? "the top" : to_pointer(path)) + " is not " + wanted);
-}
+bool is_empty_root(const Found& found) { return found.type(TypeKind::kUntyped) != nullptr; }
 
 std::vector<std::string> keys_of(const Found& found) {
   std::vector<std::string> keys;
@@ -29,8 +28,8 @@ std::vector<std::string> keys_of(const Found& found) {
     keys = crdt::Map(*map).keys();
   } else if (plain != nullptr && plain->is_object()) {
     for (const Value::Member& member : plain->members()) keys.push_back(member.first);
-  } else {
-    throw not_a(found.path, "a map: it has no keys");
+  } else if (!is_empty_root(found)) {
+    throw crdt::wrong_kind(found.path, found.element, "a map: it has no keys");
   }
   std::ranges::sort(keys);
   return keys;
@@ -45,48 +44,33 @@ std::size_t size_of(const Found& found) {
     if (plain->is_array()) return plain->items().size();
     if (plain->is_string()) return encoding::utf16_length(plain->string());
   }
-  throw not_a(found.path, "a map, list or text: it has no size");
+  if (is_empty_root(found)) return 0;
+  throw crdt::wrong_kind(found.path, found.element, "a map, list or text: it has no size");
 }
 
-crdt::Text text_of(const Tree& tree, const Path& path) {
-  return crdt::Text(*tree.require_text(path).take_or_throw().type(TypeKind::kText));
+std::size_t length_of_list(const Found& found) {
+  const auto* plain = std::get_if<Value>(&found.element);
+  if (found.type(TypeKind::kArray) != nullptr || (plain != nullptr && plain->is_array()) ||
+      is_empty_root(found))
+    return size_of(found);
+  throw crdt::wrong_kind(found.path, found.element,
+                         found.type(TypeKind::kMap) != nullptr ? "a list: iterate over its items()"
+                                                               : "a list: it has no elements");
 }
 
 }  // namespace
 
-// ---- LiveText ----------------------------------------------------------------------------------
-
-void LiveText::insert(std::size_t index, std::string_view text) {
-  object_->write([&](Tree& tree) { return tree.insert_text(path_, index, text); });
-}
-
-void LiveText::erase(std::size_t index, std::size_t length) {
-  object_->write([&](Tree& tree) { return tree.erase_text(path_, index, length); });
-}
-
-void LiveText::assign(std::string_view text) {
-  object_->write([&](Tree& tree) { return tree.assign_text(path_, text); });
-}
-
-std::size_t LiveText::size() const {
-  return object_->read([&](const Tree& tree) { return text_of(tree, path_).size(); });
-}
-
-std::string LiveText::string() const {
-  return object_->read([&](const Tree& tree) { return text_of(tree, path_).string(); });
-}
-
 // ---- Node --------------------------------------------------------------------------------------
 
 Node Node::operator[](std::string_view key) const {
-  return {object_, below(path_, std::string(key))};
+  return {object_, root_, below(path_, std::string(key))};
 }
 
-Node Node::at(std::size_t index) const { return {object_, below(path_, index)}; }
+Node Node::at(std::size_t index) const { return {object_, root_, below(path_, index)}; }
 
 const Node& Node::operator=(const Value& value) const {
-  object_->write([&](Tree& tree) -> Result<void> {
-    SYNCLINE_TRY(object_->check_size(path_, value));
+  object_->write(root_, object::root_kind_for(path_, value), [&](Tree& tree) -> Result<void> {
+    SYNCLINE_TRY(object_->check_size(tree, path_, value));
     return tree.set(path_, value);
   });
   return *this;
@@ -94,75 +78,125 @@ const Node& Node::operator=(const Value& value) const {
 
 const Node& Node::operator=(const Node& other) const&& { return *this = other.get(); }
 
-void Node::check(const Value& value) const { object_->check_value(path_, value).or_throw(); }
+void Node::check(const Value& value) const { object_->check_value(root_, path_, value).or_throw(); }
 
 bool Node::exists() const {
-  return object_->read([&](const Tree& tree) { return tree.find(path_).found(); });
+  return object_->read(root_, [&](const Tree& tree) {
+    const Found found = tree.find(path_);
+    return found.found() && !is_empty_root(found);
+  });
 }
 
 Value Node::get() const {
-  return object_->read([&](const Tree& tree) { return tree.get(path_).take_or_throw(); });
+  return object_->read(root_, [&](const Tree& tree) {
+    if (tree.root().kind() == TypeKind::kUntyped)
+      throw Error(Code::kNotFound, "the root " + Value(root_).to_json() + " is empty");
+    return tree.get(path_).take_or_throw();
+  });
 }
 
 std::optional<Value> Node::peek() const {
-  return object_->read([&](const Tree& tree) -> std::optional<Value> {
+  return object_->read(root_, [&](const Tree& tree) -> std::optional<Value> {
     const Found found = tree.find(path_);
-    if (!found.found()) return std::nullopt;
+    if (!found.found() || is_empty_root(found)) return std::nullopt;
     return to_json(found.element);
   });
 }
 
 std::size_t Node::size() const {
   return object_->read(
-      [&](const Tree& tree) { return size_of(tree.require(path_).take_or_throw()); });
+      root_, [&](const Tree& tree) { return size_of(tree.require(path_).take_or_throw()); });
 }
 
 std::vector<std::string> Node::keys() const {
   return object_->read(
-      [&](const Tree& tree) { return keys_of(tree.require(path_).take_or_throw()); });
+      root_, [&](const Tree& tree) { return keys_of(tree.require(path_).take_or_throw()); });
+}
+
+std::vector<std::pair<std::string, Node>> Node::items() const {
+  std::vector<std::pair<std::string, Node>> members;
+  for (const std::string& key : keys()) members.emplace_back(key, (*this)[key]);
+  return members;
+}
+
+Node::Iterator Node::begin() const { return {end().list_, 0}; }
+
+Node::Iterator Node::end() const {
+  return {std::make_shared<const Node>(*this), object_->read(root_, [&](const Tree& tree) {
+            return length_of_list(tree.require(path_).take_or_throw());
+          })};
 }
 
 void Node::push_back(const Value& value) const {
-  object_->write([&](Tree& tree) -> Result<void> {
-    SYNCLINE_TRY(object_->check_size(path_, value));
-    return tree.push_back(path_, value);
-  });
+  object_->write(root_, object::root_kind_for(path_, TypeKind::kArray),
+                 [&](Tree& tree) -> Result<void> {
+                   SYNCLINE_TRY(object_->check_size(tree, path_, value));
+                   return tree.push_back(path_, value);
+                 });
 }
 
 void Node::insert(std::size_t index, const Value& value) const {
-  object_->write([&](Tree& tree) -> Result<void> {
-    SYNCLINE_TRY(object_->check_size(path_, value));
-    return tree.insert(path_, index, value);
-  });
+  object_->write(root_, object::root_kind_for(path_, TypeKind::kArray),
+                 [&](Tree& tree) -> Result<void> {
+                   SYNCLINE_TRY(object_->check_size(tree, path_, value));
+                   return tree.insert(path_, index, value);
+                 });
 }
 
 void Node::erase(std::size_t index, std::size_t count) const {
-  object_->write([&](Tree& tree) { return tree.erase(path_, index, count); });
+  object_->write(root_, TypeKind::kUntyped,
+                 [&](Tree& tree) { return tree.erase(path_, index, count); });
 }
 
 void Node::remove() const {
-  object_->write([&](Tree& tree) { return tree.remove(path_); });
+  object_->write(root_, TypeKind::kUntyped, [&](Tree& tree) { return tree.remove(path_); });
 }
 
 LiveText Node::text() const {
   // One guard over both: nobody may come between the look and the change.
   const Executor::Guard guard = object_->enter();
-  if (!is_text()) object_->write([&](Tree& tree) { return tree.make_text(path_); });
-  return {object_, path_};
+  if (path_.empty()) {
+    object_->read(
+        root_, [](const Tree& tree) { tree.require_text({}).take_or_throw(); }, TypeKind::kText);
+  } else if (!is_text()) {
+    object_->write(root_, object::root_kind_for(path_, TypeKind::kText),
+                   [&](Tree& tree) { return tree.make_text(path_); });
+  }
+  return {object_, root_, path_};
 }
 
 bool Node::is_text() const {
-  return object_->read([&](const Tree& tree) {
+  return object_->read(root_, [&](const Tree& tree) {
     const Found found = tree.find(path_);
     return found.found() && found.type(TypeKind::kText) != nullptr;
   });
+}
+
+LiveXml Node::xml() const {
+  const Executor::Guard guard = object_->enter();
+  if (path_.empty()) {
+    object_->read(
+        root_, [](const Tree& tree) { tree.require_xml({}).take_or_throw(); },
+        TypeKind::kXmlFragment);
+  } else if (!is_xml()) {
+    object_->write(root_, object::root_kind_for(path_, TypeKind::kXmlFragment),
+                   [&](Tree& tree) { return tree.make_xml(path_); });
+  }
+  return {object_, root_, path_};
+}
+
+bool Node::is_xml() const {
+  return object_->read(root_, [&](const Tree& tree) { return tree.require_xml(path_).ok(); });
 }
 
 DataObject Node::object() const { return DataObject(object_); }
 
 Handle Node::observe(std::function<void(const Changes&)> observer,
                      std::vector<Change::Type> types) const {
-  return object_->observe(std::move(observer), path_, std::move(types));
+  // Programs from before rich text repeat the records of "data" on a plain copy.
+  const bool rich =
+      root_ != object::kDataRoot || std::ranges::count(types, Change::Type::kFormat) > 0;
+  return object_->observe({std::move(observer), path_, std::move(types), root_, rich});
 }
 
 // ---- DataObject --------------------------------------------------------------------------------
@@ -175,38 +209,72 @@ DataObject DataObject::local(const Value& initial) {
   return object;
 }
 
-const std::string& DataObject::url() const { return object_->url(); }
-std::string DataObject::owner() const { return object_->owner(); }
-bool DataObject::may_write() const { return object_->may_write(); }
-Value DataObject::schema() const { return object_->schema(); }
+const std::shared_ptr<object::LiveObject>& DataObject::checked() const {
+  if (object_ == nullptr)
+    throw Error(
+        Code::kUnavailable,
+        "this DataObject is empty: assign it the result of open(), create() or subscribe()");
+  return object_;
+}
+
+const std::string& DataObject::url() const { return checked()->url(); }
+std::string DataObject::owner() const { return checked()->owner(); }
+bool DataObject::may_write() const { return checked()->may_write(); }
+Value DataObject::schema() const { return checked()->schema(); }
 
 Node DataObject::operator[](std::string_view key) const {
-  return {object_, {Step(std::string(key))}};
+  return {checked(), object::kDataRoot, {Step(std::string(key))}};
 }
 
 Node DataObject::at(std::string_view pointer) const {
-  return {object_, crdt::to_path(parse_pointer(pointer))};
+  return {checked(), object::kDataRoot, crdt::to_path(parse_pointer(pointer))};
 }
 
 Value DataObject::get() const { return at("").get(); }
 std::vector<std::string> DataObject::keys() const { return at("").keys(); }
 
-void DataObject::transact(const std::function<void()>& body) const { object_->transact(body); }
+std::vector<std::pair<std::string, Node>> DataObject::items() const { return at("").items(); }
+
+Node DataObject::root(std::string_view name) const {
+  return {checked(), encoding::to_wire_utf8(name), {}};
+}
+
+std::vector<std::string> DataObject::roots() const {
+  const Executor::Guard guard = checked()->enter();
+  return object::roots_with_content(object_->doc());
+}
+
+std::optional<CursorLocation> DataObject::locate(const RelativePosition& cursor) const {
+  const Executor::Guard guard = checked()->enter();
+  const auto found = crdt::resolve_cursor(cursor, object_->doc());
+  if (!found) return std::nullopt;
+  const crdt::SharedType* top = found->type;
+  while (top->parent() != nullptr) top = top->parent();
+  return CursorLocation{std::string(top->root_name()), found->type->path(), found->index};
+}
+
+void DataObject::transact(const std::function<void()>& body) const { checked()->transact(body); }
 
 void DataObject::read(const std::function<void()>& body) const {
-  const Executor::Guard guard = object_->enter();
+  const Executor::Guard guard = checked()->enter();
   body();
 }
 
 Handle DataObject::observe(std::function<void(const Changes&)> observer,
                            std::vector<Change::Type> types) const {
-  return object_->observe(std::move(observer), {}, std::move(types));
+  return at("").observe(std::move(observer), std::move(types));
 }
 
 Handle DataObject::on_observer_error(std::function<void(std::exception_ptr)> listener) const {
-  return object_->on_observer_error(std::move(listener));
+  return checked()->on_observer_error(std::move(listener));
 }
 
-std::size_t DataObject::unacknowledged() const { return object_->unacknowledged(); }
+std::size_t DataObject::unacknowledged() const { return checked()->unacknowledged(); }
+
+std::optional<Error> DataObject::ended() const { return checked()->ended(); }
+
+Handle DataObject::on_end(std::function<void(const Error&)> callback) const {
+  return checked()->on_end(std::move(callback));
+}
 
 }  // namespace syncline

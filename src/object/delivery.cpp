@@ -15,13 +15,23 @@ std::shared_ptr<Observation> Delivery::add(Observation observation) {
   observation.first_batch = open_number_;
   observation.skip = open_.size();
   const auto added = std::make_shared<Observation>(std::move(observation));
-  places_.add(added);
+  (added->root == kDataRoot ? places_ : other_roots_[added->root]).add(added);
   return added;
 }
 
 void Delivery::end(const std::shared_ptr<Observation>& observation) {
   observation->ended = true;
-  places_.remove(observation);
+  if (observation->root == kDataRoot) return places_.remove(observation);
+  const auto root = other_roots_.find(observation->root);
+  root->second.remove(observation);
+  if (root->second.empty()) other_roots_.erase(root);
+}
+
+std::vector<std::string> Delivery::roots() const {
+  std::vector<std::string> names;
+  if (wanted()) names.emplace_back(kDataRoot);
+  for (const auto& [name, places] : other_roots_) names.push_back(name);
+  return names;
 }
 
 void Delivery::close() {
@@ -62,7 +72,12 @@ void Delivery::deliver() {
 void Delivery::deliver(const Batch& batch) {
   // Mostly one observes all.
   if (const std::shared_ptr<Observation> only = places_.only();
-      only != nullptr && only->first_batch < batch.number) {
+      only != nullptr && only->first_batch < batch.number &&
+      std::ranges::none_of(
+          batch.changes,
+          [](const Change& change) {
+            return change.rich || change.root != std::string_view(kDataRoot);
+          })) {
     return call(*only, batch.changes);
   }
   // Found out before anybody is called: observers come and go in callbacks.
@@ -72,8 +87,12 @@ void Delivery::deliver(const Batch& batch) {
   };
   std::vector<Heard> heard;
   for (std::size_t i = 0; i < batch.changes.size(); ++i) {
-    places_.concerned(batch.changes[i], [&](const std::shared_ptr<Observation>& observation) {
+    const std::string& root = batch.changes[i].root;
+    if (!wanted(root)) continue;
+    const Places& places = root == kDataRoot ? places_ : other_roots_.find(root)->second;
+    places.concerned(batch.changes[i], [&](const std::shared_ptr<Observation>& observation) {
       const Observation& its = *observation;
+      if (batch.changes[i].rich && !its.rich) return;
       if (its.first_batch > batch.number || (its.first_batch == batch.number && i < its.skip))
         return;
       if (!its.types.empty() && std::ranges::count(its.types, batch.changes[i].type) == 0) return;

@@ -8,12 +8,14 @@
 #include <cstdint>
 #include <exception>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "crdt/listeners.hpp"
 #include "object/places.hpp"
+#include "object/roots.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {
@@ -29,7 +31,11 @@ class Delivery {
   /// Takes effect at once, also inside a callback.
   void end(const std::shared_ptr<Observation>& observation);
   /// Whether anybody observes: without observers nobody needs to make records.
-  bool wanted() const { return !places_.empty(); }
+  bool wanted(std::string_view root = kDataRoot) const {
+    return root == kDataRoot ? !places_.empty() : other_roots_.contains(root);
+  }
+  /// The roots that have observers.
+  std::vector<std::string> roots() const;
   /// Hears of what observers throw.
   Handle on_throw(std::function<void(std::exception_ptr)> listener) {
     return throw_listeners_.add(std::move(listener));
@@ -56,6 +62,7 @@ class Delivery {
 
   std::string subject_;
   Places places_;
+  std::map<std::string, Places, std::less<>> other_roots_;
   std::uint64_t observed_ = 0;
   crdt::Listeners<std::exception_ptr> throw_listeners_;
   Changes open_;

@@ -7,9 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/callbacks.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
+#include "object/difference.hpp"
 #include "object/net_changes.hpp"
 
 namespace syncline::object {
@@ -62,7 +64,10 @@ std::string LiveObject::writer() const {
 
 void LiveObject::set_events(LiveObjectEvents* events) {
   events_ = events;
-  if (events == nullptr) executor_.store(nullptr, std::memory_order_release);
+  if (events == nullptr) {
+    end({Code::kUnavailable, "the syncer of " + url() + " was destroyed"});
+    executor_.store(nullptr, std::memory_order_release);
+  }
   listen();
 }
 
@@ -75,6 +80,7 @@ std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc) {
   authors_.clear();
   listen();
   if (guard_) guard_->watch(*doc_);
+  replacements_.each([](const auto& listener) { listener(); });
   return doc;
 }
 
@@ -87,19 +93,22 @@ void LiveObject::listen() {
   });
 }
 
-Changes LiveObject::remote_changes(std::span<const crdt::Event> events) const {
-  Changes changes = net_changes(events, authors_);
-  if (only_author_ != nullptr && !only_author_->empty())
-    for (Change& change : changes) change.by = *only_author_;
-  return changes;
-}
-
-void LiveObject::watch_root(OtherRoot& watched) {
-  crdt::SharedType* const root = doc_->root(watched.name, watched.kind).take_or_throw();
-  watched.watching =
-      root->observe_deep([this, &watched](std::span<const crdt::Event> events, crdt::Transaction&) {
-        if (phase_ == Phase::kRemote) watched.observer(remote_changes(events));
-      });
+std::vector<Handle> LiveObject::record_events() {
+  std::vector<Handle> watching;
+  for (const std::string& root : delivery_.roots()) {
+    watching.push_back(
+        open_root(*doc_, root)
+            .observe_deep([this, root](std::span<const crdt::Event> events, crdt::Transaction&) {
+              Changes changes = net_changes(events, authors_);
+              if (phase_ == Phase::kLocal) sign(changes);
+              for (Change& change : changes) {
+                if (only_author_ != nullptr && !only_author_->empty()) change.by = *only_author_;
+                change.root = root;
+                delivery_.open().push_back(std::move(change));
+              }
+            }));
+  }
+  return watching;
 }
 
 // ---- local changes -----------------------------------------------------------------------------
@@ -142,7 +151,8 @@ void LiveObject::change(FunctionRef<void()> body) {
   if (thrown) std::rethrow_exception(thrown);
 }
 
-void LiveObject::write(FunctionRef<Result<void>(crdt::Tree&)> edit) {
+void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
+                       FunctionRef<Result<void>(crdt::Tree&)> edit) {
   const Executor::Guard guard = enter();
   if (events_ == nullptr) ask_to_write().or_throw();
   const auto make = [&] {
@@ -155,24 +165,38 @@ void LiveObject::write(FunctionRef<Result<void>(crdt::Tree&)> edit) {
     if (events_ != nullptr && events_->judges_places())
       gate = [this](const crdt::TreeTouch& touch) { return events_->may_edit(touch, since_); };
     // Records cost a copy of what was and what is: nobody makes them for nobody.
-    Changes* const records = delivery_.wanted() ? &delivery_.open() : nullptr;
+    Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
-    crdt::Tree tree(*root_, records, std::move(gate));
+    crdt::Tree tree(root_named(root, fallback), records, std::move(gate));
     const Result<void> done = edit(tree);
     if (records != nullptr) sign(std::span(*records).subspan(before));
+    if (records != nullptr && root != kDataRoot)
+      for (Change& change : std::span(*records).subspan(before)) change.root = root;
     done.or_throw();
   };
   if (in_transaction()) return make();
   change(make);  // An edit by itself is a transaction.
 }
 
-Result<void> LiveObject::check_size(const Path& path, const Value& value) const {
+void LiveObject::write_directly(FunctionRef<void()> body) {
+  const Executor::Guard guard = enter();
+  if (in_transaction())
+    throw Error(Code::kConflict, "inside", "undo and redo cannot be part of a transaction");
+  ask_to_write().or_throw();
+  change([&] {
+    const std::vector<Handle> watching = record_events();
+    body();
+  });
+}
+
+Result<void> LiveObject::check_size(const crdt::Tree& tree, const Path& path,
+                                    const Value& value) const {
   if (events_ == nullptr) return {};
   const std::size_t bytes = longest(value);
   const std::size_t most = events_->value_bytes_max();
   if (bytes <= most) return {};
   // What is written into a live text goes in pieces.
-  const crdt::Found here = crdt::Tree(*root_).find(path);
+  const crdt::Found here = tree.find(path);
   if (value.is_string() && here.found() && here.type(crdt::TypeKind::kText) != nullptr) return {};
   return Error(Code::kTooLarge, (path.empty() ? "the top" : to_pointer(path)) + ": a value of " +
                                     std::to_string(bytes) + " bytes exceeds the size limit (" +
@@ -180,11 +204,13 @@ Result<void> LiveObject::check_size(const Path& path, const Value& value) const 
                                     "): write it as a list of smaller values, or as a live text");
 }
 
-Result<void> LiveObject::check_value(const Path& path, const Value& value) const {
+Result<void> LiveObject::check_value(std::string_view root, const Path& path,
+                                     const Value& value) const {
   const Executor::Guard guard = enter();
+  const crdt::Tree tree(root_named(root, root_kind_for(path, value)));
   // Member by member: each may be a live text.
   const auto check_each = [&](const auto& self, const Path& at, const Value& part) -> Result<void> {
-    if (!part.is_object()) return check_size(at, part);
+    if (!part.is_object()) return check_size(tree, at, part);
     for (const auto& [name, member] : part.members()) {
       Path below = at;
       below.emplace_back(name);
@@ -192,14 +218,14 @@ Result<void> LiveObject::check_value(const Path& path, const Value& value) const
     }
     return {};
   };
-  if (!check_size(path, value).ok()) SYNCLINE_TRY(check_each(check_each, path, value));
+  if (!check_size(tree, path, value).ok()) SYNCLINE_TRY(check_each(check_each, path, value));
   // The gate is asked once all else is known to be right, and lets nothing be made.
   bool right = false;
   const crdt::Tree::Gate gate = [&](const crdt::TreeTouch&) -> Result<void> {
     right = true;
     return Error(Code::kDenied, "this was a question");
   };
-  const Result<void> set = crdt::Tree(*root_, nullptr, gate).set(path, value);
+  const Result<void> set = crdt::Tree(tree.root(), nullptr, gate).set(path, value);
   return right ? Result<void>() : set;
 }
 
@@ -240,16 +266,14 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts) {
   phase_ = Phase::kRemote;
   // As with updates: events are made only for those who hear of them, and only now. Local changes
   // make their own records.
-  Handle watching;
-  if (delivery_.wanted()) {
-    watching = root_->observe_deep([&](std::span<const crdt::Event> events, crdt::Transaction&) {
-      for (Change& change : remote_changes(events)) delivery_.open().push_back(std::move(change));
-    });
-  }
+  std::vector<Handle> watching = record_events();
   doc_->transact([&](crdt::Transaction&) {
     for (crdt::Update& update : updates) doc_->apply(std::move(update));
+    // A root's first content decides its type, and with that the form of its events.
+    if (watching.size() > std::size_t{delivery_.wanted()})
+      for (const std::string& root : delivery_.roots()) open_root(*doc_, root);
   });
-  watching.reset();
+  watching.clear();
   phase_ = Phase::kIdle;
   only_author_ = nullptr;
   report_violation(good);
@@ -275,40 +299,20 @@ void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& caus
   const Executor::Guard guard = enter();
   const auto self = shared_from_this();
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "another document inside a local transaction");
-  crdt::SharedType& before = *root_;
-  std::vector<Value> before_elsewhere;
-  for (OtherRoot& watched : other_roots_) {
-    watched.watching.reset();
-    before_elsewhere.push_back(doc_->find_root(watched.name)->to_json());
-  }
   const std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
   // A new main client ID means that the old ones may be rejected or in use elsewhere.
   if (doc_->client() == old->client())
     doc_->continue_hot_keys(*old, crdt::DroppedWrites::kMaybeSent);
   doc_->use_hot_keys();
   ++replaced_;
-  watch_other_roots_again(before_elsewhere, cause);
-  if (delivery_.wanted()) {
-    for (Change& change : difference(before, *root_)) {
+  for (const std::string& root : delivery_.roots()) {
+    for (Change& change : difference(*old, *doc_, root, Detail::kRich)) {
       change.cause = cause;
       delivery_.open().push_back(std::move(change));
     }
   }
   delivery_.close();
   delivery_.deliver();
-}
-
-/// Another document is in place: its other roots are watched from here on. What changed in one is
-/// told as a whole.
-void LiveObject::watch_other_roots_again(const std::vector<Value>& before,
-                                         const std::string& cause) {
-  std::size_t i = 0;
-  for (OtherRoot& watched : other_roots_) {
-    watch_root(watched);
-    Change change{.old_value = before[i++], .cause = cause};
-    change.new_value = doc_->find_root(watched.name)->to_json();
-    if (*change.old_value != *change.new_value) watched.observer({std::move(change)});
-  }
 }
 
 // ---- the schema --------------------------------------------------------------------------------
@@ -340,10 +344,8 @@ std::optional<Error> LiveObject::undo_violation() {
   }
   made_ = nullptr;
   delivery_.discard();
-  for (OtherRoot& watched : other_roots_) watched.watching.reset();
   const std::unique_ptr<crdt::Doc> violating = adopt(guard_->restored(doc_->client()));
   doc_->continue_hot_keys(*violating, crdt::DroppedWrites::kUnsent);
-  for (OtherRoot& watched : other_roots_) watch_root(watched);
   return violation->error(url());
 }
 
@@ -361,10 +363,9 @@ void LiveObject::report_violation(std::span<const RemotePart> parts) {
 
 // ---- observers and facts -----------------------------------------------------------------------
 
-Handle LiveObject::observe(std::function<void(const Changes&)> observer, Path place,
-                           std::vector<Change::Type> types) {
+Handle LiveObject::observe(Observation observation) {
   const Executor::Guard guard = enter();
-  auto added = delivery_.add({std::move(observer), std::move(place), std::move(types)});
+  auto added = delivery_.add(std::move(observation));
   return Handle([weak = weak_from_this(), added = std::move(added)] {
     const auto self = weak.lock();
     if (self == nullptr) return;
@@ -375,26 +376,34 @@ Handle LiveObject::observe(std::function<void(const Changes&)> observer, Path pl
 
 Handle LiveObject::on_observer_error(std::function<void(std::exception_ptr)> listener) {
   const Executor::Guard guard = enter();
-  auto listening = std::make_shared<Handle>(delivery_.on_throw(std::move(listener)));
-  return Handle([weak = weak_from_this(), listening] {
+  return entering(delivery_.on_throw(std::move(listener)));
+}
+
+/// Returns a handle that ends `inner` under the executor.
+Handle LiveObject::entering(Handle inner) {
+  return Handle([weak = weak_from_this(), held = nest(std::move(inner))] {
     const auto self = weak.lock();
     const Executor::Guard inside = self != nullptr ? self->enter() : nullptr;
-    listening->reset();
+    held->reset();
   });
 }
 
-Handle LiveObject::observe_root(const std::string& root, crdt::TypeKind kind,
-                                std::function<void(const Changes&)> observer) {
+void LiveObject::end(const Error& why) {
+  if (ended_) return;
+  ended_ = why;
+  endings_.each([&](const auto& listener) { call_contained([&] { listener(why); }); });
+}
+
+std::optional<Error> LiveObject::ended() const {
   const Executor::Guard guard = enter();
-  doc_->root(root, kind).take_or_throw();
-  const auto watched = other_roots_.insert(other_roots_.end(), {root, kind, std::move(observer)});
-  watch_root(*watched);
-  return Handle([weak = weak_from_this(), watched] {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    const Executor::Guard inside = self->enter();
-    self->other_roots_.erase(watched);
-  });
+  return ended_;
+}
+
+Handle LiveObject::on_end(std::function<void(const Error&)> listener) {
+  const Executor::Guard guard = enter();
+  if (!ended_) return entering(endings_.add(std::move(listener)));
+  call_contained([&] { listener(*ended_); });
+  return {};
 }
 
 bool LiveObject::may_write() const {

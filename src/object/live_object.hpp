@@ -22,13 +22,11 @@
 #include "crdt/tree.hpp"
 #include "object/authors.hpp"
 #include "object/delivery.hpp"
+#include "object/roots.hpp"
 #include "object/schema_guard.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {
-
-/// The root map that holds a data object's tree.
-inline constexpr const char* kDataRoot = "data";
 
 /// One author's update out of a remote batch. `by` is empty where nobody can tell.
 struct RemotePart {
@@ -110,16 +108,20 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Result<void> check_schema(const Value& tree) const;
 
   /// Registers for change records of a place (Node::observe).
-  Handle observe(std::function<void(const Changes&)> observer, Path place = {},
-                 std::vector<Change::Type> types = {});
+  Handle observe(Observation observation);
   /// DataObject::on_observer_error.
   Handle on_observer_error(std::function<void(std::exception_ptr)> listener);
 
-  /// As observe, for what others change in another root of the document (`syncline watch --root`);
-  /// called inside the transaction that brought it, so `observer` only reads. Throws kSchema where
-  /// the root is of another kind.
-  Handle observe_root(const std::string& root, crdt::TypeKind kind,
-                      std::function<void(const Changes&)> observer);
+  /// Calls `listener` when another document has been put in place. The old one still exists.
+  Handle on_replaced(std::function<void()> listener) {
+    return replacements_.add(std::move(listener));
+  }
+
+  /// Records why the copy no longer syncs and calls the listeners, the first time only.
+  void end(const Error& why);
+  std::optional<Error> ended() const;
+  /// DataObject::on_end.
+  Handle on_end(std::function<void(const Error&)> listener);
 
   /// Enters the executor, if there is one.
   Executor::Guard enter() const;
@@ -130,18 +132,31 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void transact(FunctionRef<void()> body);
   /// One change, or one of those of the transaction that is open. Throws what may_write and `edit`
   /// return.
-  void write(FunctionRef<Result<void>(crdt::Tree&)> edit);
+  void write(FunctionRef<Result<void>(crdt::Tree&)> edit) {
+    write(kDataRoot, crdt::TypeKind::kMap, edit);
+  }
+  /// The same in any root. `fallback` is as for open_root.
+  void write(std::string_view root, crdt::TypeKind fallback,
+             FunctionRef<Result<void>(crdt::Tree&)> edit);
+  /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
+  /// left to the room. Throws as write does, and kConflict "inside" in a transaction.
+  void write_directly(FunctionRef<void()> body);
   /// Whether `value` can be sent. kTooLarge.
-  Result<void> check_size(const Path& path, const Value& value) const;
+  Result<void> check_size(const crdt::Tree& tree, const Path& path, const Value& value) const;
   /// Whether `value` can be put at `path`, whatever rules and schema say. Errors as Tree::set, and
   /// kTooLarge.
-  Result<void> check_value(const Path& path, const Value& value) const;
-  /// Looks at the tree.
+  Result<void> check_value(std::string_view root, const Path& path, const Value& value) const;
+  /// Looks at the tree of a root.
+  template <typename Look>
+  auto read(std::string_view root, const Look& look,
+            crdt::TypeKind fallback = crdt::TypeKind::kUntyped) const {
+    const Executor::Guard guard = enter();
+    const crdt::Tree tree(root_named(root, fallback));
+    return look(tree);
+  }
   template <typename Look>
   auto read(const Look& look) const {
-    const Executor::Guard guard = enter();
-    const crdt::Tree tree(*root_);
-    return look(tree);
+    return read(kDataRoot, look);
   }
 
   bool may_write() const;
@@ -151,23 +166,18 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
  private:
   enum class Phase { kIdle, kLocal, kRemote };
 
-  /// A root that somebody observes beside the object's own tree.
-  struct OtherRoot {
-    std::string name;
-    crdt::TypeKind kind;
-    std::function<void(const Changes&)> observer;
-    Handle watching = {};
-  };
-
+  crdt::SharedType& root_named(std::string_view name, crdt::TypeKind fallback) const {
+    return name == kDataRoot ? *root_ : open_root(*doc_, name, fallback);
+  }
   std::unique_ptr<crdt::Doc> adopt(std::unique_ptr<crdt::Doc> doc);
   void change(FunctionRef<void()> body);
   Result<void> ask_to_write() const;
   std::optional<Error> undo_violation();
   void report_violation(std::span<const RemotePart> parts);
   void listen();
-  Changes remote_changes(std::span<const crdt::Event> events) const;
-  void watch_root(OtherRoot& watched);
-  void watch_other_roots_again(const std::vector<Value>& before, const std::string& cause);
+  /// Makes records from the events of all observed roots, until the handles are destroyed.
+  std::vector<Handle> record_events();
+  Handle entering(Handle inner);
   void sign(std::span<Change> made) const;
   void remember(std::span<const RemotePart> waiting, bool unknown_yet);
 
@@ -196,7 +206,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// Set where one author made all of the batch.
   const std::string* only_author_ = nullptr;
   Handle updates_;
-  std::list<OtherRoot> other_roots_;
+  crdt::Listeners<> replacements_;
+  std::optional<Error> ended_;
+  crdt::Listeners<const Error&> endings_;
 };
 
 }  // namespace syncline::object

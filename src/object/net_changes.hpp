@@ -15,9 +15,4 @@ namespace syncline::object {
 /// observe_deep callback only.
 Changes net_changes(std::span<const crdt::Event> events, const Authors& authors);
 
-/// What leads from one tree to the other: members one by one; a list or text by what was only added
-/// to it, or only removed, else by one splice.
-/// REQUIRES: both are maps.
-Changes difference(crdt::SharedType& from, crdt::SharedType& to);
-
 }  // namespace syncline::object

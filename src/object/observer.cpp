@@ -5,6 +5,8 @@
 #include <atomic>
 #include <utility>
 
+#include "base/callbacks.hpp"
+
 namespace syncline {
 
 /// The queue is a stack without a lock: each object adds from its own executor, deliver() takes all
@@ -56,7 +58,7 @@ Handle Observer::observe(const DataObject& object, std::vector<Change::Type> typ
 Handle Observer::observe(const Node& place, std::vector<Change::Type> types) {
   const auto ended = std::make_shared<bool>(false);
   // An object keeps alive neither itself nor who observes it.
-  const auto watching = std::make_shared<Handle>(place.observe(
+  const auto watching = nest(place.observe(
       [ended, to = std::weak_ptr(state_),
        of = std::weak_ptr(place.object().live())](const Changes& changes) {
         const auto state = to.lock();

@@ -20,6 +20,9 @@ struct Observation {
   Path place;
   /// Of changes to hear of; empty: all.
   std::vector<Change::Type> types;
+  std::string root = "data";
+  /// Whether it receives records with Change::rich.
+  bool rich = false;
   /// Counts observations of an object: the order in which they are called.
   std::uint64_t number = 0;
   /// Hears of the batches from this number on; of that very batch, of the records after `skip`.

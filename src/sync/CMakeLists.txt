@@ -1,9 +1,10 @@
 syncline_layer(sync SOURCES
-  awareness.cpp
+  conflict_resolver.cpp
   journal.cpp
   kept.cpp
   link.cpp
   outbox.cpp
+  rebase.cpp
   replica.cpp
   replica_compaction.cpp
   replica_kept.cpp
@@ -13,5 +14,6 @@ syncline_layer(sync SOURCES
   syncer.cpp
   syncer_kept.cpp
   syncer_objects.cpp
+  syncer_open.cpp
   syncer_talks.cpp
   talk.cpp)

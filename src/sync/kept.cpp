@@ -77,10 +77,16 @@ std::optional<Value> read_optional(Reader& reader) {
   return reader.any();
 }
 
+/// Set in a change's type byte if the fields for other roots and rich content follow.
+constexpr std::uint8_t kExtendedChange = 0x80;
+
 void write_changes(Writer& writer, const Changes& changes) {
   writer.var_uint(changes.size());
   for (const Change& change : changes) {
-    writer.u8(static_cast<std::uint8_t>(change.type));
+    const bool extended =
+        change.root != "data" || change.rich || !change.delta.empty() || !change.context.is_null();
+    writer.u8(static_cast<std::uint8_t>(static_cast<unsigned>(change.type) |
+                                        (extended ? kExtendedChange : 0U)));
     writer.var_uint(change.path.size());
     for (const Step& step : change.path) {
       const auto* index = std::get_if<std::size_t>(&step);
@@ -96,6 +102,11 @@ void write_changes(Writer& writer, const Changes& changes) {
     writer.var_uint(change.index);
     writer.any(change.removed);
     writer.any(change.inserted);
+    if (!extended) continue;
+    writer.var_string(change.root);
+    writer.u8(change.rich ? 1 : 0);
+    writer.any(delta_to_value(change.delta));
+    writer.any(change.context);
   }
 }
 
@@ -104,7 +115,8 @@ Changes read_changes(Reader& reader) {
   const std::uint64_t count = reader.var_uint();
   for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
     Change change;
-    const std::uint8_t type = reader.u8();
+    const std::uint8_t first = reader.u8();
+    const auto type = static_cast<std::uint8_t>(first & ~kExtendedChange);
     if (type > static_cast<std::uint8_t>(Change::Type::kFormat)) reader.fail("unknown change type");
     change.type = static_cast<Change::Type>(type);
     const std::uint64_t steps = reader.var_uint();
@@ -120,6 +132,16 @@ Changes read_changes(Reader& reader) {
     change.index = static_cast<std::size_t>(reader.var_uint());
     change.removed = reader.any();
     change.inserted = reader.any();
+    if ((first & kExtendedChange) != 0) {
+      change.root = reader.var_string();
+      change.rich = read_flag(reader);
+      try {
+        change.delta = delta_from_value(reader.any());
+      } catch (const Error&) {
+        reader.fail("invalid delta");
+      }
+      change.context = reader.any();
+    }
     changes.push_back(std::move(change));
   }
   return changes;

@@ -24,6 +24,9 @@
 
 namespace syncline::sync {
 
+/// The prefix of a nonce from Syncer::open(). It is not part of base64.
+inline constexpr const char* kMergingNonce = "open:";
+
 /// A create that no room has confirmed: sent again, as it is, until one answers. Its first state is
 /// Kept::first.
 struct Creation {
@@ -31,6 +34,9 @@ struct Creation {
   Value access = "owner";
   std::vector<std::string> invite;
   bool durable = true;
+
+  /// Whether it came from open().
+  bool merges() const { return nonce.starts_with(kMergingNonce); }
 
   friend bool operator==(const Creation&, const Creation&) = default;
 };

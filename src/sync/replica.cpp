@@ -58,7 +58,10 @@ std::string changes_text(std::uint64_t changes) {
 
 Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt::Doc> doc,
                  std::shared_ptr<Journal> journal)
-    : context_(&context), url_(std::move(url)), journal_(std::move(journal)) {
+    : context_(&context),
+      url_(std::move(url)),
+      journal_(std::move(journal)),
+      resolver_(context.conflict_hook()) {
   live_ = std::make_shared<object::LiveObject>(url_, context.identity(), std::move(doc),
                                                &context.executor(), this);
 }
@@ -95,7 +98,7 @@ void Replica::follow(bus::Channel channel, std::string incarnation, std::uint64_
 }
 
 Result<bool> Replica::in_step(std::uint64_t made) const {
-  for (const std::optional<Error>* why : {&ended_, &held_, &unwelcome_})
+  for (const std::optional<Error>* why : {&ended_, &held(), &unwelcome_})
     if (*why) return **why;
   return phase_ == Phase::kLive && want_ == Want::kResume && !creation_ && settled(made);
 }
@@ -160,8 +163,7 @@ void Replica::on_down() {
   leave_channel();
   before_.reset();
   if (!position_) return;  // What was decided about an object that exists still holds.
-  wanted_.clear();
-  decided_ = false;
+  resolver_.take_wanted();
 }
 
 void Replica::seek() {
@@ -175,7 +177,7 @@ void Replica::seek() {
 void Replica::subscribe(Want want) {
   if (phase_ == Phase::kEnded) return;
   want_ = std::max(want_, want);
-  if (!context_->up() || held_ || phase_ == Phase::kSubscribing) return;
+  if (!context_->up() || held() || phase_ == Phase::kSubscribing) return;
   phase_ = Phase::kSubscribing;
   retry_.reset();
   // What is in flight is judged before the room answers: a rebuild wants to know what became of it.
@@ -183,7 +185,7 @@ void Replica::subscribe(Want want) {
   ++attempt_;
   before_.reset();
   // Writing may go on during a rebuild.
-  const bool asks = context_->conflict_hook() && !outbox_.empty();
+  const bool asks = resolver_.has_hook() && !outbox_.empty();
   if (journal_ && (want_ == Want::kRebuild || asks || compacted_)) {
     recall([this] { request_subscription(); });
   } else {
@@ -501,7 +503,7 @@ void Replica::end(const Error& why) {
 
 Result<void> Replica::may_write() {
   if (ended_) return *ended_;
-  if (asking_) {
+  if (resolver_.asking()) {
     return Error(Code::kConflict, "inside",
                  "the conflict hook cannot write " + url_ +
                      " while it decides about it: return Resolution::use(value), or write later");

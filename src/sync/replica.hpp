@@ -21,8 +21,10 @@
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
+#include "sync/conflict_resolver.hpp"
 #include "sync/journal.hpp"
 #include "sync/outbox.hpp"
+#include "sync/rebase.hpp"
 #include "sync/requests.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/conflict.hpp"
@@ -143,9 +145,9 @@ class Replica final : public object::LiveObjectEvents,
   void forget(const Error& why);
 
   /// Why it stopped syncing until somebody decides; nothing where it did not.
-  const std::optional<Error>& held() const { return held_; }
+  const std::optional<Error>& held() const { return resolver_.held(); }
   /// The same, also where an earlier run stopped, and no host was asked since.
-  const std::optional<Error>& undecided() const { return undecided_; }
+  const std::optional<Error>& undecided() const { return resolver_.undecided(); }
   /// Asks again what is to become of what is held.
   void resume();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
@@ -207,9 +209,6 @@ class Replica final : public object::LiveObjectEvents,
     kRebuild,  ///< everything, into a new document
   };
 
-  /// How local edits are met that cannot stay as they are.
-  enum class Fate { kRemade, kParked, kDropped };
-
   /// Looks for the room: creates the object, or subscribes.
   void seek();
   void leave_channel();
@@ -234,16 +233,9 @@ class Replica final : public object::LiveObjectEvents,
 
   // Rebuilding (replica_rebuild.cpp).
   Result<void> rebuild(const bus::Subscribed& subscribed);
-  struct Rebuilt;
-  struct Lost;
-  void find_beyond(Rebuilt& rebuilt, const crdt::IdSet& refused);
-  void replay(Rebuilt& rebuilt, bool same_history, bool stolen);
   void requeue(const std::vector<Outbox::Entry>& entries);
   void put_in_place(Rebuilt rebuilt, const Error& why);
-  Lost find_lost(const Rebuilt& rebuilt, const Error& why);
-  /// What was written here and the room, as far as it is known here, does not have.
-  static Changes find_unsent(const Kept& kept);
-  Fate decide_lost(const Lost& lost, const Error& why, const Rebuilt& rebuilt,
+  Fate decide_lost(const LostEdits& lost, const Error& why, const Rebuilt& rebuilt,
                    std::optional<Value>& use);
   void put_in_place_kept(Rebuilt rebuilt, const Error& why);
   Changes remake_lost(Changes changes);
@@ -288,7 +280,6 @@ class Replica final : public object::LiveObjectEvents,
   Result<void> rename(const std::string& to);
   void hold(const Error& why);
   void hold_no_more();
-  Resolution ask(const Conflict& conflict);
   /// Asks about every place that both sides changed. False: not decided, and held. `room`: the
   /// hub's clocks, in the IDs of this replica's document.
   bool weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room);
@@ -353,8 +344,7 @@ class Replica final : public object::LiveObjectEvents,
   std::optional<Creation> joining_;
   SharedBytes first_;
   bool create_sent_ = false;
-  std::optional<Error> held_;
-  std::optional<Error> undecided_;
+  ConflictResolver resolver_;
   /// Counts attempts to come into step, so that what comes late is recognised.
   std::uint64_t attempt_ = 0;
   /// Nothing is sent for now (send_once_kept); the newest of these times counts.
@@ -364,14 +354,6 @@ class Replica final : public object::LiveObjectEvents,
   std::optional<Kept> before_;
   /// What the object was when a decision put another value in its place.
   SharedBytes replaced_;
-  /// What has to be at which place once the attempt succeeds.
-  std::vector<std::pair<Path, std::optional<Value>>> wanted_;
-  /// The hook is being asked: what it wrote would be lost with the document that is here.
-  bool asking_ = false;
-  /// The coming subscription was decided about already.
-  bool decided_ = false;
-  /// What is here when it is answered takes the place of what the room has.
-  bool keeps_all_ = false;
   /// The last of the local changes that have a later number than their place: what was made anew
   /// after a refusal, and the beginning of an object.
   std::uint64_t stand_ins_ = 0;

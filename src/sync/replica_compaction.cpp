@@ -49,7 +49,7 @@ Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
       out.queue.push_back({.update = share(std::move(again)), .changes = entry.changes});
   }
   if (const crdt::IdSet lost = reapplier.lost(written); !lost.empty())
-    out.lost = difference(*without(before, lost), before);
+    out.lost = object::restorable_difference(*without(before, lost), before);
   return out;
 }
 
@@ -99,7 +99,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
     reapplied = reapply_queue(queue, before, *doc, *compaction->ids,
                               crdt::client_shift(position_->incarnation, compaction->to));
   } else if (compaction->restored) {
-    reapplied.lost = difference(*doc, before);
+    reapplied.lost = object::restorable_difference(*doc, before);
     why_lost = Error(Code::kGone, "lost",
                      "the hub was restored to a state from before " + url_ + " was compacted");
   }

@@ -9,7 +9,6 @@
 #include "bus/address.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
-#include "object/conflicts.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
@@ -117,7 +116,7 @@ void Replica::restore(const Kept& kept) {
   create_sent_ = true;  // Perhaps: the host tells a repetition from another's object.
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
-    undecided_ = held->second.why;
+    resolver_.restore(held->second.why);
   made_ = kept.made;
   // A number is the newest of the changes in its update: the queue counts as it did before.
   std::uint64_t before = kept.queue.empty() ? 0 : kept.queue.front().number - 1;
@@ -168,7 +167,7 @@ void Replica::keep_confirmed() {
 }
 
 void Replica::send_create() {
-  if (!context_->up() || held_ || phase_ == Phase::kSubscribing || phase_ == Phase::kEnded) return;
+  if (!context_->up() || held() || phase_ == Phase::kSubscribing || phase_ == Phase::kEnded) return;
   phase_ = Phase::kSubscribing;
   retry_.reset();
   ++attempt_;
@@ -222,7 +221,9 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
 
 /// Looks at the object that has this URL already, so that whoever decides can see it.
 void Replica::meet_existing(const Error& error) {
-  if (!context_->conflict_hook()) {
+  // open() asked for whichever object is there.
+  if (creation_->merges() && outbox_.empty()) return take_existing();
+  if (!resolver_.has_hook() && !creation_->merges()) {
     hold(error);
     return context_->on_refused(*this, error);
   }
@@ -247,22 +248,30 @@ void Replica::meet_existing(const Error& error) {
 }
 
 void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote) {
+  // With the same beginning, a merge adds only the local edits.
+  if (creation_->merges() && remote &&
+      remote->state_vector().covers(crdt::state_vector_of(decoded(*first_))))
+    return join_existing();
+  if (!resolver_.has_hook()) {
+    hold(error);
+    return context_->on_refused(*this, error);
+  }
   Conflict conflict{.cause = Conflict::Cause::kExists, .url = url_, .error = error};
   conflict.local = value_of(live_->doc());
   if (remote) conflict.remote = value_of(*remote);
-  const Resolution resolution = ask(conflict);
+  const Resolution resolution = resolver_.ask(conflict);
   std::visit(Cases{[&](const Resolution::Merge&) { join_existing(); },
                    [&](const Resolution::Keep&) {
-                     keeps_all_ = true;
+                     resolver_.keep_all();
                      join_existing();
                    },
                    [&](const Resolution::Drop&) { take_existing(); },
                    [&](const Resolution::Use& use) {
                      // What is written from here on is written on this.
                      replaced_ = share(live_->doc().encode_state_as_update_v1());
-                     wanted_ = {{Path(), use.value}};
+                     resolver_.want_tree(use.value);
                      put_wanted();
-                     keeps_all_ = true;
+                     resolver_.keep_all();
                      join_existing();
                    },
                    [&](const Resolution::Rename& to) {
@@ -287,7 +296,7 @@ void Replica::join_existing() {
   // Until the room answers it is kept as it was: the next run asks again what is to become of it.
   joining_ = std::exchange(creation_, std::nullopt);
   stand_ins_ = ++made_;
-  decided_ = true;
+  resolver_.set_decided();
   subscribe(Want::kDiff);
 }
 
@@ -307,14 +316,15 @@ void Replica::part_again(const Error& why) {
         crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
     doc->load_own_state(*before);
     // Written since on the value that was to take its place.
-    if (made_ > stand_ins_) since = difference(*doc, live_->doc());
+    if (made_ > stand_ins_) since = object::restorable_difference(*doc, live_->doc());
     live_->replace(std::move(doc), "refused");
     if (phase_ == Phase::kEnded) return;  // An observer ended it.
   }
   first_ = share(live_->doc().encode_state_as_update_v1());
   outbox_.clear();
   want_ = Want::kResume;
-  decided_ = keeps_all_ = false;
+  resolver_.take_wanted();
+  resolver_.take_keeps_all();
   keep({Reset{.position = 0, .state = share({})}, Began{first_}});
   const Error exists(Code::kConflict, "exists",
                      url_ + " exists, and takes nothing of what was made here: " + why.message());
@@ -356,34 +366,18 @@ Result<void> Replica::rename(const std::string& to) {
 
 // ---- decisions ----------------------------------------------------------------------------------
 
-Resolution Replica::ask(const Conflict& conflict) {
-  Resolution resolution = Resolution::undecided();
-  asking_ = true;
-  try {
-    resolution = context_->conflict_hook()(conflict);
-  } catch (const std::exception& thrown) {
-    log::error("sync", url_ + ": the conflict hook threw: " + thrown.what());
-  } catch (...) {
-    log::error("sync", url_ + ": the conflict hook threw something unknown");
-  }
-  asking_ = false;
-  return resolution;
-}
-
 void Replica::hold(const Error& why) {
-  held_ = undecided_ = why;
+  resolver_.hold(why);
   keep({ParkedEdit{.id = 0, .why = why}});
   phase_ = Phase::kDown;
   retry_.reset();
   leave_channel();
   before_.reset();
-  wanted_.clear();
   settle();
 }
 
 void Replica::hold_no_more() {
-  held_.reset();
-  if (std::exchange(undecided_, std::nullopt)) keep({Released{0}});
+  if (resolver_.release()) keep({Released{0}});
 }
 
 void Replica::resume() {
@@ -398,7 +392,7 @@ void Replica::drop(std::function<void(Result<void>)> done) {
   }
   journal_->recall([weak = weak_from_this(), done = std::move(done)](Result<Kept> kept) {
     const auto self = weak.lock();
-    if (!self || !self->context_ || !self->undecided_)
+    if (!self || !self->context_ || !self->undecided())
       return done(Error(Code::kNotFound, "it does not wait for a decision any more"));
     if (!kept.ok()) return done(kept.error());
     const Journal::Batch batch(self->journal_);
@@ -414,8 +408,8 @@ void Replica::drop(std::function<void(Result<void>)> done) {
 }
 
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room) {
-  if (std::exchange(keeps_all_, false)) wanted_ = {{Path(), value_of(live_->doc())}};
-  if (!before_ || decided_ || outbox_.empty() || !context_->conflict_hook()) return true;
+  if (resolver_.take_keeps_all()) resolver_.want_tree(value_of(live_->doc()));
+  if (!before_ || resolver_.decided() || outbox_.empty() || !resolver_.has_hook()) return true;
   Kept kept = compacted_ ? *before_ : *std::exchange(before_, std::nullopt);
   take_accepted(kept, room);
   const auto base = base_document(kept, 0);
@@ -423,49 +417,18 @@ bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& 
   const auto remote = base_document(compacted_ ? Kept() : kept, 0);
   for (const bus::Part& part : subscribed.missing)
     if (!remote->apply_update_v1(*part.update).ok()) return true;  // apply() will say so.
-  const std::vector<Path> places =
-      object::common_places(difference(*base, live_->doc()), difference(*base, *remote));
-  wanted_.clear();
-  for (const Path& place : places) {
-    Conflict conflict{.url = url_, .path = place};
-    conflict.base = object::value_at(*tree_of(*base), place);
-    conflict.local = object::value_at(*tree_of(live_->doc()), place);
-    conflict.remote = object::value_at(*tree_of(*remote), place);
-    if (conflict.local == conflict.remote) continue;
-    const Resolution resolution = ask(conflict);
-    const bool decided = std::visit(Cases{[](const Resolution::Merge&) { return true; },
-                                          [&](const Resolution::Keep&) {
-                                            wanted_.emplace_back(place, conflict.local);
-                                            return true;
-                                          },
-                                          [&](const Resolution::Drop&) {
-                                            wanted_.emplace_back(place, conflict.remote);
-                                            return true;
-                                          },
-                                          [&](const Resolution::Use& use) {
-                                            wanted_.emplace_back(place, use.value);
-                                            return true;
-                                          },
-                                          [](const Resolution::Rename&) { return false; },
-                                          [](const Resolution::Undecided&) { return false; }},
-                                    resolution.choice());
-    if (decided) continue;
-    hold({Code::kConflict, "undecided",
-          url_ + ": what was written here and what others wrote at " +
-              (place.empty() ? "the top" : to_pointer(place)) + " waits for a decision"});
-    context_->request(bus::Unsubscribe{.channel = subscribed.channel}, Repeat::kNo,
-                      [](const Result<Answer>&) {});
-    return false;
-  }
-  decided_ = true;
-  return true;
+  const std::optional<Error> undecided = resolver_.weigh(url_, *base, live_->doc(), *remote);
+  if (!undecided) return true;
+  hold(*undecided);
+  context_->request(bus::Unsubscribe{.channel = subscribed.channel}, Repeat::kNo,
+                    [](const Result<Answer>&) {});
+  return false;
 }
 
 /// Where the merge came out otherwise than decided, an edit says so; it leaves with the queue, as
 /// one update.
 void Replica::put_wanted() {
-  decided_ = false;
-  const auto wanted = std::exchange(wanted_, {});
+  const ConflictResolver::Wanted wanted = resolver_.take_wanted();
   if (wanted.empty()) return;
   try {
     live_->transact([&] {

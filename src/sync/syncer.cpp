@@ -296,6 +296,9 @@ void Syncer::on_ended(Replica& replica) {
     on_not_created(replica, *replica.ended());  // Where its create still waits.
   }
   forget_talk(replica.url());
+  denied_.erase(replica.url());
+  if (replica.ended()->code() == Code::kDenied) denied_.emplace(replica.url(), *replica.ended());
+  replica.live()->end(*replica.ended());
   if (options_.hooks.on_ended && replica.ended())
     options_.hooks.on_ended(replica.url(), *replica.ended());
 }

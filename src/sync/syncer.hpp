@@ -32,6 +32,8 @@ struct CreateRequest {
   bool durable = true;
   /// A JSON Schema (docs/guides/schemas.md) that the object has to keep to; null: none.
   Value schema = {};
+  /// For open(): local edits may merge with an object that began with the same state.
+  bool merges = false;
 };
 
 struct TransferRequest {
@@ -130,6 +132,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void create_from(const std::string& url, Bytes state, CreateRequest request, Done<Object> done);
   /// Gets a live copy; the same one for everybody who asks. Errors: kNotFound, kDenied, kGone.
   void subscribe(const std::string& url, Done<Object> done);
+  /// Subscribes, or creates the object if it does not exist (syncer_open.cpp). With a storage and
+  /// no connection it begins here.
+  void open(const std::string& url, const Value& initial, CreateRequest request, Done<Object> done);
   /// Where create_from failed: gets the object that is there already, for import. Fails with `why`
   /// where that has another cause, or nothing is there.
   void subscribe_existing(const std::string& url, const Error& why, Done<Object> done);
@@ -349,6 +354,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::set<std::string> left_talks_;
   /// Those whose handles still live, so that writes go on telling why they fail.
   std::vector<std::shared_ptr<Replica>> ended_;
+  /// Why access ended, for objects that were last followed until then.
+  std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   std::list<Flush> flushes_;
   std::vector<CatchUp> catching_up_;

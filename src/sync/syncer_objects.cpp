@@ -2,6 +2,7 @@
 // them without a copy, and waits for what it wrote.
 #include <algorithm>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 #include "crdt/inspect.hpp"
@@ -143,7 +144,7 @@ void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc,
     return;
   }
   bus::Create create{.url = *canonical,
-                     .nonce = draw_nonce(random_),
+                     .nonce = (request.merges ? kMergingNonce : "") + draw_nonce(random_),
                      .schema = request.schema,
                      .access = std::move(request.access),
                      .state = std::move(state),
@@ -461,7 +462,9 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!ready.ok() || !canonical.ok()) return done(ready.ok() ? canonical.error() : ready.error());
     auto known = replica(*canonical);
-    for (const auto& ended : ended_)
+    if (const auto denied = denied_.find(*canonical); !known && denied != denied_.end())
+      return done(denied->second);
+    for (const auto& ended : ended_ | std::views::reverse)
       if (!known && ended->url() == *canonical && ended->live().use_count() > 1) known = ended;
     const auto wait = [this, url = *canonical, known, done] {
       catching_up_.push_back(
@@ -475,7 +478,9 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
     if (!known || !link_.up() || !in_step()) return wait();
     // What others wrote until now is on its way before the answer to this. Where that does not hold
     // (a slow reader is told later), a new subscription brings it.
-    describe(*canonical, [known, in_step, wait](const Result<Value>& about) {
+    describe(*canonical, [known, in_step, wait, done](const Result<Value>& about) {
+      // The room rejects requests before it ends the subscription, which waits for the disk.
+      if (!about.ok() && about.error().reason() == "kicked") return done(about.error());
       const Value* const seq = about.ok() && about->is_object() ? about->find("seq") : nullptr;
       if (seq != nullptr && seq->is_number() && in_step() &&
           seq->number() > static_cast<double>(known->seq()))

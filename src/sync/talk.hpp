@@ -12,11 +12,14 @@
 #include <utility>
 #include <vector>
 
+#include "crdt/awareness.hpp"
 #include "crdt/listeners.hpp"
-#include "sync/awareness.hpp"
 #include "sync/replica.hpp"
 
 namespace syncline::sync {
+
+using crdt::Awareness;
+using crdt::AwarenessChange;
 
 /// Identity. Thread: its syncer's executor.
 class Talk {

@@ -7,8 +7,8 @@
 
 #include "base/check.hpp"
 #include "crdt/doc.hpp"
+#include "object/difference.hpp"
 #include "object/live_object.hpp"
-#include "object/net_changes.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/value.hpp"
 
@@ -33,6 +33,7 @@ inline std::optional<Value> value_of(crdt::Doc& doc) {
   return root != nullptr ? std::optional(root->to_json()) : std::nullopt;
 }
 
+/// The JSON changes of the tree, for finding conflicts. Rejected edits need restorable_difference.
 inline Changes difference(crdt::Doc& from, crdt::Doc& to) {
   crdt::SharedType* const before = tree_of(from);
   crdt::SharedType* const after = tree_of(to);

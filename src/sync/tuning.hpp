@@ -12,14 +12,6 @@ namespace syncline::sync::tuning {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-// ---- awareness ----
-
-/// Without news of a client for so long, it counts as gone; the own state is renewed after half of
-/// that. Both as in y-protocols.
-inline constexpr Duration kAwarenessTimeout = seconds(30);
-/// How often that is looked at.
-inline constexpr Duration kAwarenessCheck = seconds(3);
-
 // ---- the client's side: the syncer ----
 
 /// From sending a request to its answer (past it: kTimeout), or to a connection (kUnavailable).

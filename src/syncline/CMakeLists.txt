@@ -4,6 +4,8 @@ syncline_layer(syncline SOURCES
   local_peer.cpp
   runtime.cpp
   syncer.cpp
-  syncer_talks.cpp)
+  syncer_async.cpp
+  syncer_talks.cpp
+  undo_history.cpp)
 # In an object file of its own, a linker leaves it and the whole peer out of programs that use no peer.
 set_source_files_properties(local_peer.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -1,5 +1,6 @@
 #include "syncline/runtime.hpp"
 
+#include "base/callbacks.hpp"
 #include "bus/address.hpp"
 #include "transport/connector.hpp"
 
@@ -34,10 +35,77 @@ bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds t
   return false;
 }
 
+bool Runtime::ready(detail::PendingBase& state) {
+  const Executor::Guard guard = enter();
+  if (!state.done && executor_->closed()) {
+    state.error = std::make_unique<Error>(Code::kUnavailable, "the syncer was destroyed");
+    state.done = true;
+  }
+  return state.done;
+}
+
+void Runtime::when_done(std::shared_ptr<detail::PendingBase> state,
+                        std::function<void()> callback) {
+  {
+    const Executor::Guard guard = enter();
+    const bool done = ready(*state);
+    if (!executor_->closed()) {
+      Awaited& awaited = awaited_[state.get()];
+      awaited.callbacks.push_back(std::move(callback));
+      if (done) post_callbacks(state.get());
+      awaited.state = std::move(state);
+      return;
+    }
+  }
+  call_contained(callback);
+}
+
+void Runtime::complete(detail::PendingBase& state) {
+  state.done = true;
+  if (awaited_.contains(&state)) post_callbacks(&state);
+}
+
+/// In a task of their own, callbacks may call the syncer whatever it was doing when the result
+/// came.
+void Runtime::post_callbacks(const detail::PendingBase* state) {
+  executor_->post([this, state] {
+    // An earlier task may have run them, and another result may have the same address by now.
+    const auto found = awaited_.find(state);
+    if (found == awaited_.end() || !found->second.state->done) return;
+    const auto awaited = awaited_.extract(found);
+    for (const auto& callback : awaited.mapped().callbacks) call_contained(callback);
+  });
+}
+
+adapters::Wakeup& Runtime::wakeup() {
+  if (polled_ == nullptr)
+    throw Error(Code::kMalformed, "this syncer runs on its own thread: set SyncerOptions::poll");
+  return *polled_->wakeup().take_or_throw();
+}
+
 void Runtime::stop() {
   network_.reset();
   executor_->close();
   loop_.reset();
+  decltype(awaited_) left;
+  {
+    const Executor::Guard guard = enter();
+    left.swap(awaited_);
+  }
+  for (const auto& [address, awaited] : left) {
+    ready(*awaited.state);
+    for (const auto& callback : awaited.callbacks) call_contained(callback);
+  }
+}
+
+void detail::log_unhandled(const std::exception_ptr& error) noexcept {
+  try {
+    std::rethrow_exception(error);
+  } catch (const std::exception& thrown) {
+    log::error("syncline", std::string("unhandled error: ") + thrown.what());
+  } catch (...) {
+    log::error("syncline", "unhandled exception that is not a std::exception");
+  }
 }
 
 std::string sync_url(const std::string& hub) {

@@ -2,9 +2,11 @@
 // system's clock, randomness and network.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "adapters/asio/executor.hpp"
 #include "adapters/asio/network.hpp"
@@ -34,10 +36,26 @@ class Runtime final : public detail::Waiter {
   /// Throws kUnavailable where stop() comes first, kConflict "inside" under the executor: there it
   /// would wait for ever.
   bool wait(const std::function<bool()>& done, std::chrono::nanoseconds timeout) override;
-  /// Ends the executor's tasks and its thread. REQUIRES: called outside its tasks.
+  bool ready(detail::PendingBase& state) override;
+  void when_done(std::shared_ptr<detail::PendingBase> state,
+                 std::function<void()> callback) override;
+  /// Marks a result as done and posts its callbacks. Under the executor.
+  void complete(detail::PendingBase& state);
+  /// Starts watching for work, the first time. Throws kMalformed unless in poll mode.
+  adapters::Wakeup& wakeup();
+  /// Ends the executor's tasks and its thread, then runs the callbacks of all results that are
+  /// left. REQUIRES: called outside its tasks.
   void stop();
 
  private:
+  struct Awaited {
+    std::shared_ptr<detail::PendingBase> state;
+    std::vector<std::function<void()>> callbacks;
+  };
+  void post_callbacks(const detail::PendingBase* state);
+
+  /// Under the executor.
+  std::map<const detail::PendingBase*, Awaited> awaited_;
   std::unique_ptr<adapters::AsioLoop> loop_;
   std::unique_ptr<adapters::AsioExecutor> executor_;
   adapters::PollExecutor* polled_ = nullptr;
@@ -52,13 +70,14 @@ template <typename T, typename Start>
 Pending<T> ask(const std::shared_ptr<Runtime>& runtime, Start start) {
   const auto state = std::make_shared<detail::PendingState<T>>();
   const Executor::Guard guard = runtime->executor().enter();
-  start([state](Result<T> result) {
+  start([state, owner = runtime.get()](Result<T> result) {
+    if (state->done) return;
     if (result.ok()) {
       state->value = std::make_unique<T>(std::move(*result));
     } else {
       state->error = std::make_unique<Error>(result.error());
     }
-    for (const auto& then : std::exchange(state->then, {})) then(*state);
+    owner->complete(*state);
   });
   return Pending<T>(state, runtime);
 }

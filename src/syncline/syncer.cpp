@@ -149,6 +149,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   hooks.on_violation = [this](const std::string& object, const Error& error) {
     violations.call(object, error);
   };
+  hooks.on_connection = [this](const Error* down) { note_connection(down); };
   syncer = std::make_unique<sync::Syncer>(
       runtime->executor(), runtime->executor(), runtime->random(), *connector,
       sync::Syncer::Options{.link = {.url = url,
@@ -185,6 +186,7 @@ void Syncer::Impl::stop() {
   const auto stopped = std::make_shared<bool>(host == nullptr);
   {
     const Executor::Guard guard = runtime->executor().enter();
+    closed = true;
     syncer.reset();
     const auto done = [stopped] { *stopped = true; };
     if (hub) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <functional>
 #include <list>
 #include <memory>
@@ -10,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/log.hpp"
+#include "base/callbacks.hpp"
 #include "host/host.hpp"
 #include "hub/hub.hpp"
 #include "storage/storage.hpp"
@@ -22,19 +23,6 @@
 #include "transport/connector.hpp"
 
 namespace syncline {
-
-/// Calls what a program registered. What it throws is logged: it ends neither the thread that all
-/// others depend on, nor what they hear.
-template <typename Call>
-void call_contained(const Call& call) {
-  try {
-    call();
-  } catch (const std::exception& error) {
-    log::error("syncline", std::string("a callback threw: ") + error.what());
-  } catch (...) {
-    log::error("syncline", "a callback threw an exception that is not a std::exception");
-  }
-}
 
 /// Callbacks with handles, called in order of registration. Thread: the syncer's executor.
 template <typename... Arguments>
@@ -105,6 +93,11 @@ class Syncer::Impl {
   Notices<DeclinedNotice> declines;
   Callbacks<const std::string&, const Error&> refusals;
   Callbacks<const std::string&, const Error&> violations;
+  Callbacks<const ConnectionStatus&> connection_changes;
+  /// Nullopt until the first attempt to connect has ended.
+  std::optional<ConnectionStatus> connection;
+  /// Set before `syncer` is destroyed, so that the callbacks which that runs cannot reach it.
+  std::atomic<bool> closed = false;
   std::unique_ptr<storage::Storage> storage;
   std::unique_ptr<detail::LocalPeer> peer;
   std::unique_ptr<host::Host> host;
@@ -112,6 +105,8 @@ class Syncer::Impl {
   std::unique_ptr<transport::Connector> connector;
   std::unique_ptr<sync::Syncer> syncer;
 
+  /// Records the status, and calls back if it has changed. `down` is null while connected.
+  void note_connection(const Error* down);
   /// Goes on behind the last of `urls` until there are no more.
   void list_hosted(std::vector<std::string> urls,
                    std::function<void(Result<std::vector<std::string>>)> done);

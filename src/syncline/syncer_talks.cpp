@@ -19,7 +19,7 @@ std::vector<Presence> others(const sync::Awareness& awareness) {
 
 /// The handle, ended where the syncer's own thread cannot be in the middle of using it.
 Handle entered(const std::shared_ptr<Runtime>& runtime, Handle handle) {
-  return Handle([runtime, held = std::make_shared<Handle>(std::move(handle))] {
+  return Handle([runtime, held = nest(std::move(handle))] {
     const Executor::Guard guard = runtime->enter();
     held->reset();
   });

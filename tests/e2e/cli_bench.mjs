@@ -43,7 +43,7 @@ const states = ["load_v1", "load_v2", "load_snapshot", "wake_snapshot", "encode_
 
 test("every job of a session of one author, gzipped or not", async () => {
   for (const path of [recording("one.json", sequential), recording("one.json.gz", sequential, gzipSync)]) {
-    for (const job of ["local", "local_update", "remote", "merge", ...states, "memory"]) {
+    for (const job of ["local", "local_update", "local_public", "remote", "merge", ...states, "memory"]) {
       const { trace, edits, cpu_ms: times, bytes, text_ok: ok, rss_bytes: memory } = await measure(path, job);
       assert.deepEqual([trace, edits, times.length, ok], ["one", 4, 3, true], job);
       assert.equal(bytes > 0, !["local", "memory"].includes(job), job);

@@ -16,12 +16,12 @@ const functions = new Set(captures(headers, /^(?:\S.*? | {2}friend .*? (?=operat
 
 /** Whether `symbol` is a member of a public class, or a function that the headers declare for public types. */
 export function isPublic(symbol) {
-  const match = /^(?:(?:typeinfo|typeinfo name|vtable) for )?syncline::(?:detail::)?([^(]*)(.*)$/.exec(symbol);
+  const match = /^(?:(?:typeinfo|typeinfo name|vtable) for )?syncline::(?:detail::|doc::)?([^(]*)(.*)$/.exec(symbol);
   if (!match) return false;
   const scopes = match[1].replace(/\[abi:\w+\]/, "").replace(/(?<!operator<?)<.*/, "").split("::");
   const name = match[2] ? scopes.pop() : "";
   if (scopes.length > 0) return scopes.every((scope) => types.has(scope));
-  return functions.has(name) && captures(match[2], /syncline::(\w+)/g).every((type) => types.has(type));
+  return functions.has(name) && captures(match[2], /syncline::(?:doc::)?(\w+)/g).every((type) => types.has(type));
 }
 
 /** The demangled names that `nm` lists with `args`, of the symbol types that `kinds` matches. */

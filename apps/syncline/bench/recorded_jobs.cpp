@@ -7,6 +7,7 @@
 
 #include "bench/jobs.hpp"
 #include "crdt/update.hpp"
+#include "syncline/doc.hpp"
 
 namespace syncline::bench {
 namespace {
@@ -15,6 +16,22 @@ void local(RecordedRun& run) {
   Replica replica(kFirstClient);
   run.timed([&] { replica.type(run.recording); });
   run.check_text(replica.text.string());
+}
+
+/// The same as `local`, through <syncline/doc.hpp>.
+void local_public(RecordedRun& run) {
+  doc::Doc document({.client_id = kFirstClient});
+  const doc::Text text = document.text("text");
+  run.timed([&] {
+    text.insert(0, run.recording.start);
+    for (const Patch& patch : run.recording.patches) {
+      document.transact([&] {
+        if (patch.removed > 0) text.erase(patch.position, patch.removed);
+        if (!patch.inserted.empty()) text.insert(patch.position, patch.inserted);
+      });
+    }
+  });
+  run.check_text(text.string());
 }
 
 void local_update(RecordedRun& run) {
@@ -176,6 +193,7 @@ void hundredfold(RecordedRun& run) {
 constexpr Job kRecordedJobs[] = {
     {"local", local},
     {"local_update", local_update},
+    {"local_public", local_public},
     {"remote", remote},
     {"live", live},
     {"merge", merge},

@@ -5,6 +5,7 @@ syncline_layer(adapters_asio SOURCES
   network.cpp
   stream.cpp
   system.cpp
+  wakeup.cpp
   worker_pool.cpp)
 
 # Only headers, and no header of ours shows them: includes are all that is needed, and nothing passes on to users.
@@ -13,4 +14,10 @@ find_package(Threads REQUIRED)
 target_include_directories(syncline_adapters_asio SYSTEM PRIVATE ${Boost_INCLUDE_DIRS})
 target_compile_definitions(syncline_adapters_asio PRIVATE
   BOOST_ASIO_SEPARATE_COMPILATION
-  BOOST_ASIO_NO_DEPRECATED)
+  BOOST_ASIO_NO_DEPRECATED
+  # A program may link an Asio of its own, of another version or configuration, so ours has other symbol names.
+  boost=syncline_boost
+  boost_asio_signal_handler=syncline_asio_signal_handler
+  # These two include files by a path that the renaming would change.
+  BOOST_ASIO_DISABLE_BOOST_DATE_TIME
+  BOOST_NO_USER_CONFIG)

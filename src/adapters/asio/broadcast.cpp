@@ -54,14 +54,15 @@ class UdpSocket final : public std::enable_shared_from_this<UdpSocket> {
   void receive() {
     socket_.async_receive_from(
         boost::asio::buffer(buffer_), sender_,
-        [self = shared_from_this()](const boost::system::error_code& error, std::size_t size) {
-          const ExecutorCore::Turn turn(*self->core_);
-          if (self->core_->closed || !self->socket_.is_open()) return;
-          if (!error)
-            self->receiver_(ByteView(self->buffer_).first(size),
-                            self->sender_.address().to_string());
-          self->receive();
-        });
+        core_->relayed(
+            [self = shared_from_this()](const boost::system::error_code& error, std::size_t size) {
+              const ExecutorCore::Turn turn(*self->core_);
+              if (self->core_->closed || !self->socket_.is_open()) return;
+              if (!error)
+                self->receiver_(ByteView(self->buffer_).first(size),
+                                self->sender_.address().to_string());
+              self->receive();
+            }));
   }
 
   const std::shared_ptr<ExecutorCore> core_;

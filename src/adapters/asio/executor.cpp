@@ -1,6 +1,8 @@
 // Executors over an io_context: the queue, the timers, waiting from outside.
 #include "adapters/asio/executor.hpp"
 
+#include <sys/eventfd.h>
+
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
@@ -74,7 +76,7 @@ void ExecutorCore::schedule() {
     wanted_ = true;
     if (std::exchange(draining_, true)) return;
   }
-  asio::post(context, [self = shared_from_this()] { self->drain(); });
+  asio::post(context, relayed([self = shared_from_this()] { self->drain(); }));
 }
 
 void ExecutorCore::drain() {
@@ -100,7 +102,7 @@ void ExecutorCore::drain() {
   }
   const std::lock_guard lock(queue_mutex_);
   if (wanted_) {
-    asio::post(context, [self = shared_from_this()] { self->drain(); });
+    asio::post(context, relayed([self = shared_from_this()] { self->drain(); }));
   } else {
     draining_ = false;
   }
@@ -124,10 +126,11 @@ void ExecutorCore::set_alarm() {
   }
   const auto alarm = std::make_shared<Alarm>(Alarm{asio::steady_timer(context, deadline)});
   alarm_ = alarm;
-  alarm->timer.async_wait([self = shared_from_this(), alarm](const boost::system::error_code&) {
-    const Turn turn(*self);
-    if (self->alarm_.lock() == alarm) self->run_timers();
-  });
+  alarm->timer.async_wait(
+      relayed([self = shared_from_this(), alarm](const boost::system::error_code&) {
+        const Turn turn(*self);
+        if (self->alarm_.lock() == alarm) self->run_timers();
+      }));
 }
 
 void ExecutorCore::run_timers() {
@@ -197,7 +200,11 @@ bool AsioExecutor::run_until(const std::function<bool()>& done, Duration timeout
         if (core_->closed) return false;
       }
       if (std::chrono::steady_clock::now() >= deadline) return false;
-      core_->context.run_one_until(deadline);
+      if (Wakeup* const wakeup = core_->wakeup.load()) {
+        if (wakeup->run() == 0) wakeup->wait(deadline - std::chrono::steady_clock::now());
+      } else {
+        core_->context.run_one_until(deadline);
+      }
     }
   }
   std::unique_lock lock(core_->mutex);
@@ -257,6 +264,9 @@ struct PollExecutor::Context {
   asio::io_context context{1};
   // Without it, an io_context that ran out of handlers stops.
   Work work{context.get_executor()};
+  // Behind the context, because queued handlers own sockets.
+  std::unique_ptr<Wakeup> wakeup;
+  std::thread watcher;
 };
 
 PollExecutor::PollExecutor() : PollExecutor(std::make_unique<Context>()) {}
@@ -265,11 +275,29 @@ PollExecutor::PollExecutor(std::unique_ptr<Context> context)
     : AsioExecutor(std::make_shared<ExecutorCore>(context->context, true)),
       context_(std::move(context)) {}
 
-PollExecutor::~PollExecutor() { core_->close(); }
+PollExecutor::~PollExecutor() {
+  core_->close();
+  if (context_->watcher.joinable()) context_->watcher.join();
+}
 
 std::size_t PollExecutor::poll() {
   if (core_->inside()) return 0;
-  return context_->context.poll();
+  Wakeup* const queue = core_->wakeup.load();
+  return queue != nullptr ? queue->run() : context_->context.poll();
+}
+
+Result<Wakeup*> PollExecutor::wakeup() {
+  const Turn turn(*core_);
+  if (context_->wakeup == nullptr) {
+    const int descriptor = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (descriptor < 0)
+      return Error(Code::kInternal,
+                   "cannot create an eventfd: " + std::generic_category().message(errno));
+    context_->wakeup = std::make_unique<Wakeup>(descriptor);
+    core_->wakeup = context_->wakeup.get();
+    context_->watcher = std::thread([&context = context_->context] { context.run(); });
+  }
+  return context_->wakeup.get();
 }
 
 }  // namespace syncline::adapters

@@ -5,7 +5,9 @@
 
 #include <memory>
 
+#include "adapters/asio/wakeup.hpp"
 #include "base/executor.hpp"
+#include "base/result.hpp"
 
 namespace syncline::adapters {
 
@@ -74,6 +76,9 @@ class PollExecutor final : public AsioExecutor {
 
   /// Runs what is ready, without waiting; returns how many things that were.
   std::size_t poll();
+  /// Returns the queue of what poll() will run. The first call starts a thread that waits for
+  /// events and fills it. Error: kInternal without a free descriptor.
+  Result<Wakeup*> wakeup();
 
  private:
   struct Context;

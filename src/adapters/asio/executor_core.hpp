@@ -12,8 +12,10 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <tuple>
 #include <vector>
 
+#include "adapters/asio/wakeup.hpp"
 #include "base/bytes.hpp"
 #include "base/check.hpp"
 
@@ -66,6 +68,20 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
   /// Whether this thread is inside a task or a guard.
   bool inside() const { return owner.load() == std::this_thread::get_id(); }
 
+  /// Wraps a completion handler for `context`. With a `wakeup`, the thread that runs the context
+  /// queues the handler there instead of calling it. REQUIRES: the handler keeps this core alive.
+  template <typename Handler>
+  auto relayed(Handler handler) {
+    return [this, handler = std::move(handler)]<typename... Results>(Results&&... results) mutable {
+      Wakeup* const queue = wakeup.load(std::memory_order_acquire);
+      if (queue == nullptr) return handler(std::forward<Results>(results)...);
+      // Shared, because an accepted socket cannot be copied.
+      queue->push([call = std::move(handler),
+                   held = std::make_shared<std::tuple<std::decay_t<Results>...>>(
+                       std::forward<Results>(results)...)] { std::apply(call, std::move(*held)); });
+    };
+  }
+
   void post(std::function<void()> task);
   /// Has `flushable` flushed at the end of this turn. Under the executor.
   void flush_later(std::shared_ptr<Flushable> flushable);
@@ -85,6 +101,8 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
 
   boost::asio::io_context& context;
   const bool polled;
+  /// Set once, by PollExecutor::wakeup().
+  std::atomic<Wakeup*> wakeup = nullptr;
 
   std::recursive_mutex mutex;
   // Under the mutex.

@@ -104,7 +104,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
 
   void accept() {
     acceptor_.async_accept(
-        [self = shared_from_this()](const error_code& error, tcp::socket socket) {
+        core_->relayed([self = shared_from_this()](const error_code& error, tcp::socket socket) {
           const Turn turn(*self->core_);
           if (self->core_->closed || self->closed_) return;
           if (error == asio::error::no_descriptors || error == asio::error::no_memory ||
@@ -115,7 +115,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
           }
           if (!error) self->on_accept_(make_stream(self->core_, std::move(socket)));
           if (!self->closed_) self->accept();
-        });
+        }));
   }
 
   void close() {
@@ -151,10 +151,10 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
                                   why.message() + "; raise the file descriptor limit (ulimit -n)");
     }
     rest_.expires_after(tuning::kAcceptRest);
-    rest_.async_wait([self = shared_from_this()](const error_code&) {
+    rest_.async_wait(core_->relayed([self = shared_from_this()](const error_code&) {
       const Turn turn(*self->core_);
       if (!self->core_->closed && !self->closed_) self->accept();
-    });
+    }));
   }
 
   const std::shared_ptr<ExecutorCore> core_;
@@ -198,8 +198,8 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
     }
     resolver_.async_resolve(
         address.host, std::to_string(address.port),
-        [self = shared_from_this()](const error_code& error,
-                                    const tcp::resolver::results_type& found) {
+        core_->relayed([self = shared_from_this()](const error_code& error,
+                                                   const tcp::resolver::results_type& found) {
           const Turn turn(*self->core_);
           if (!self->done_ || self->core_->closed) return;
           if (found.empty()) {
@@ -209,7 +209,7 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
           }
           self->endpoints_.assign(found.begin(), found.end());
           self->connect_next();
-        });
+        }));
   }
 
   void finish(Result<std::unique_ptr<transport::Stream>> result) {
@@ -229,26 +229,25 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
  private:
   void connect_next() {
     const auto socket = sockets_.emplace(sockets_.end(), core_->context);
-    socket->async_connect(endpoints_[started_++],
-                          [self = shared_from_this(), socket](const error_code& error) {
-                            const Turn turn(*self->core_);
-                            if (!self->done_ || self->core_->closed) return;
-                            if (!error)
-                              return self->finish(make_stream(self->core_, std::move(*socket)));
-                            self->sockets_.erase(socket);
-                            if (self->started_ < self->endpoints_.size()) {
-                              self->connect_next();
-                            } else if (self->sockets_.empty()) {
-                              self->finish(Error(Code::kUnavailable, error.message()));
-                            }
-                          });
+    socket->async_connect(endpoints_[started_++], core_->relayed([self = shared_from_this(),
+                                                                  socket](const error_code& error) {
+      const Turn turn(*self->core_);
+      if (!self->done_ || self->core_->closed) return;
+      if (!error) return self->finish(make_stream(self->core_, std::move(*socket)));
+      self->sockets_.erase(socket);
+      if (self->started_ < self->endpoints_.size()) {
+        self->connect_next();
+      } else if (self->sockets_.empty()) {
+        self->finish(Error(Code::kUnavailable, error.message()));
+      }
+    }));
     if (started_ == endpoints_.size()) return;
     head_start_.expires_after(tuning::kHeadStart);
-    head_start_.async_wait([self = shared_from_this()](const error_code& error) {
+    head_start_.async_wait(core_->relayed([self = shared_from_this()](const error_code& error) {
       const Turn turn(*self->core_);
       if (error || !self->done_ || self->core_->closed) return;
       if (self->started_ < self->endpoints_.size()) self->connect_next();
-    });
+    }));
   }
 
   const std::shared_ptr<ExecutorCore> core_;

@@ -172,7 +172,7 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
   void await_writable() {
     awaiting_writable_ = true;
     socket_.async_wait(tcp::socket::wait_write,
-                       [self = shared_from_this()](const error_code& error) {
+                       core_->relayed([self = shared_from_this()](const error_code& error) {
                          const Turn turn(*self->core_);
                          self->awaiting_writable_ = false;
                          if (self->core_->closed || self->closed_) return;
@@ -181,14 +181,14 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
                          } else {
                            self->flush();
                          }
-                       });
+                       }));
   }
 
   void await_readable() {
     if (!events_ || paused_ || closed_ || input_ended_) return;
     if (std::exchange(awaiting_readable_, true)) return;
     socket_.async_wait(tcp::socket::wait_read,
-                       [self = shared_from_this()](const error_code& error) {
+                       core_->relayed([self = shared_from_this()](const error_code& error) {
                          const Turn turn(*self->core_);
                          self->awaiting_readable_ = false;
                          if (self->core_->closed || self->closed_) return;
@@ -197,7 +197,7 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
                          } else {
                            self->read();
                          }
-                       });
+                       }));
   }
 
   void read() {

@@ -34,13 +34,13 @@ class SignalWatch::Core final : public std::enable_shared_from_this<Core> {
         signals_(executor_->context, SIGHUP, SIGINT, SIGTERM) {}
 
   void await() {
-    signals_.async_wait(
+    signals_.async_wait(executor_->relayed(
         [self = shared_from_this()](const boost::system::error_code& error, int signal) {
           const ExecutorCore::Turn turn(*self->executor_);
           if (error || self->ended_ || self->executor_->closed) return;
           self->await();
           self->on_signal_(signal);
-        });
+        }));
   }
 
   void end() {

@@ -2,6 +2,10 @@
 syncline_test(unit_object LABEL unit
   SOURCES collections_test.cpp conflicts_test.cpp data_object_test.cpp described_test.cpp executor_test.cpp live_object_test.cpp mirror.cpp observe_test.cpp observer_test.cpp observe_places_test.cpp schema_test.cpp
   LINK syncline::object)
+# Apart, because these must compile without described.hpp.
+syncline_test(unit_object_api LABEL unit
+  SOURCES everyday_test.cpp ordered_list_test.cpp rich_text_test.cpp
+  LINK syncline::object)
 syncline_test(property_object LABEL property TIMEOUT none
   SOURCES mirror.cpp object_property_test.cpp
   LINK syncline::object)

@@ -123,12 +123,13 @@ TEST(Collections, SayWhereThePlaceIsSomethingElse) {
   const DataObject board = DataObject::local({{"list", {10, 20, 30}}, {"number", 5}});
   const Value before = board.get();
   const Set set(board["list"]);
-  constexpr const char* kNoSet = "/list is not a set";
+  constexpr const char* kNoSet = "/list is a list, not a set";
   EXPECT_EQ(message_of([&] { (void)set.contains(1); }), kNoSet);
   EXPECT_EQ(message_of([&] { set.remove(1); }), kNoSet);
   EXPECT_EQ(message_of([&] { set.add(1); }), kNoSet);
   EXPECT_EQ(message_of([&] { (void)set.size(); }), kNoSet);
-  EXPECT_EQ(message_of([&] { Counter(board["number"]).add(); }), "/number is not a counter");
+  EXPECT_EQ(message_of([&] { Counter(board["number"]).add(); }),
+            "/number is a number, not a counter");
   EXPECT_EQ(board.get(), before);
 }
 

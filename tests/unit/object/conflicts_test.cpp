@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "object/net_changes.hpp"
+#include "object/difference.hpp"
 #include "object_support.hpp"
 
 namespace syncline::object {

@@ -77,7 +77,7 @@ TEST(Node, KnowsSizesAndKeys) {
   object["title"].text();
   EXPECT_EQ(object["title"].size(), 3U);
   EXPECT_EQ(message_of([&] { (void)object["steps"].keys(); }),
-            "/steps is not a map: it has no keys");
+            "/steps is a list, not a map: it has no keys");
   EXPECT_EQ(code_of([&] { (void)object["progress"]["done"].size(); }), Code::kSchema);
   EXPECT_EQ(code_of([&] { (void)object["nothing"].size(); }), Code::kNotFound);
 }

@@ -1,5 +1,5 @@
 // Awareness: y-protocols' bytes and events, in virtual time.
-#include "sync/awareness.hpp"
+#include "crdt/awareness.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,6 +8,10 @@
 
 namespace syncline::sync {
 namespace {
+
+using crdt::Awareness;
+using crdt::AwarenessChange;
+using crdt::modify_awareness_update;
 
 using std::chrono::seconds;
 

@@ -1,19 +1,21 @@
-#include "sync/awareness.hpp"
+#include "crdt/awareness.hpp"
 
 #include <algorithm>
 
 #include "crdt/awareness_codec.hpp"
+#include "crdt/tuning.hpp"
 #include "encoding/json.hpp"
-#include "sync/tuning.hpp"
 
-namespace syncline::sync {
+namespace syncline::crdt {
 
-using crdt::ClientId;
+Awareness::Awareness(ClientId client, Executor& executor, const syncline::Clock& clock)
+    : Awareness(client, clock) {
+  check_later(executor);
+}
 
-Awareness::Awareness(ClientId client, Executor& executor, const Clock& clock)
-    : client_(client), executor_(executor), clock_(clock) {
+Awareness::Awareness(ClientId client, const syncline::Clock& clock)
+    : client_(client), clock_(clock) {
   set_local_state(Value::object());
-  check_later();
 }
 
 const Value* Awareness::local_state() const {
@@ -49,10 +51,10 @@ void Awareness::set_local_field(std::string_view field, Value value) {
 }
 
 Result<void> Awareness::apply_update(ByteView update, const Value& origin) {
-  SYNCLINE_TRY_ASSIGN(entries, crdt::decode_presence(update));
+  SYNCLINE_TRY_ASSIGN(entries, decode_presence(update));
   AwarenessChange change;
   std::vector<ClientId> renewed;
-  for (const crdt::PresenceState& entry : entries) {
+  for (const PresenceState& entry : entries) {
     const ClientId id = entry.client;
     const auto known = heard_.find(id);
     const bool first = known == heard_.end();
@@ -84,7 +86,7 @@ Result<void> Awareness::apply_update(ByteView update, const Value& origin) {
 }
 
 Bytes Awareness::encode_update(std::span<const ClientId> clients) const {
-  std::vector<crdt::PresenceState> entries;
+  std::vector<PresenceState> entries;
   for (const ClientId id : clients) {
     const auto known = heard_.find(id);
     if (known == heard_.end()) continue;
@@ -92,7 +94,7 @@ Bytes Awareness::encode_update(std::span<const ClientId> clients) const {
     entries.push_back(
         {id, known->second.clock, state == states_.end() ? "null" : state->second.to_json()});
   }
-  return crdt::encode_presence(entries);
+  return encode_presence(entries);
 }
 
 Bytes Awareness::encode_update() const {
@@ -111,10 +113,10 @@ void Awareness::remove_states(std::span<const ClientId> clients, const Value& or
   tell(change, {}, origin);
 }
 
-void Awareness::check_later() {
-  checking_ = executor_.after(tuning::kAwarenessCheck, [this] {
+void Awareness::check_later(Executor& executor) {
+  checking_ = executor.after(tuning::kAwarenessCheck, [this, &executor] {
     check();
-    check_later();
+    check_later(executor);
   });
 }
 
@@ -146,7 +148,7 @@ void Awareness::tell(const AwarenessChange& change, const std::vector<ClientId>&
 
 void Awareness::forget_some() {
   for (auto known = heard_.begin(); known != heard_.end();) {
-    if (heard_.size() <= crdt::kPresenceEntries) return;
+    if (heard_.size() <= kPresenceEntries) return;
     const bool gone = known->first != client_ && !states_.contains(known->first);
     known = gone ? heard_.erase(known) : std::next(known);
   }
@@ -154,11 +156,11 @@ void Awareness::forget_some() {
 
 Result<Bytes> modify_awareness_update(ByteView update,
                                       const std::function<Value(const Value& state)>& modify) {
-  SYNCLINE_TRY_ASSIGN(entries, crdt::decode_presence(update));
-  for (crdt::PresenceState& entry : entries) {
+  SYNCLINE_TRY_ASSIGN(entries, decode_presence(update));
+  for (PresenceState& entry : entries) {
     entry.json = modify(encoding::parse_json(entry.json).value()).to_json();
   }
-  return crdt::encode_presence(entries);
+  return encode_presence(entries);
 }
 
-}  // namespace syncline::sync
+}  // namespace syncline::crdt

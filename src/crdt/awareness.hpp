@@ -20,13 +20,13 @@
 #include "crdt/listeners.hpp"
 #include "syncline/value.hpp"
 
-namespace syncline::sync {
+namespace syncline::crdt {
 
 /// Whose states changed.
 struct AwarenessChange {
-  std::vector<crdt::ClientId> added;
-  std::vector<crdt::ClientId> updated;
-  std::vector<crdt::ClientId> removed;
+  std::vector<ClientId> added;
+  std::vector<ClientId> updated;
+  std::vector<ClientId> removed;
 
   bool empty() const { return added.empty() && updated.empty() && removed.empty(); }
   friend bool operator==(const AwarenessChange&, const AwarenessChange&) = default;
@@ -40,11 +40,13 @@ class Awareness {
   using Listener = std::function<void(const AwarenessChange& change, const Value& origin)>;
 
   /// Begins with the empty object as its own state. REQUIRES: executor and clock outlive it.
-  Awareness(crdt::ClientId client, Executor& executor, const Clock& clock);
+  Awareness(ClientId client, Executor& executor, const syncline::Clock& clock);
+  /// The same without a timer: the owner calls check().
+  Awareness(ClientId client, const syncline::Clock& clock);
   Awareness(const Awareness&) = delete;
   Awareness& operator=(const Awareness&) = delete;
 
-  crdt::ClientId client() const { return client_; }
+  ClientId client() const { return client_; }
   /// This client's state; nullptr where it has none.
   const Value* local_state() const;
   /// Null takes the state away: send that before leaving.
@@ -53,16 +55,19 @@ class Awareness {
   void set_local_field(std::string_view field, Value value);
 
   /// Everybody's states, this client's included.
-  const std::map<crdt::ClientId, Value>& states() const { return states_; }
+  const std::map<ClientId, Value>& states() const { return states_; }
 
   /// Takes what another client or the server sent. On error (kMalformed) nothing changed.
   Result<void> apply_update(ByteView update, const Value& origin);
   /// The states of these clients, null for those that left; those never heard of are left out.
-  Bytes encode_update(std::span<const crdt::ClientId> clients) const;
+  Bytes encode_update(std::span<const ClientId> clients) const;
   /// Everybody's states.
   Bytes encode_update() const;
   /// Takes these for gone, for instance when the connection they came through closed.
-  void remove_states(std::span<const crdt::ClientId> clients, const Value& origin);
+  void remove_states(std::span<const ClientId> clients, const Value& origin);
+
+  /// Renews the own state, takes silent ones away.
+  void check();
 
   /// Calls `listener` when a state became another.
   Handle on_change(Listener listener) { return changes_.add(std::move(listener)); }
@@ -77,22 +82,19 @@ class Awareness {
     Duration at{};
   };
 
-  void check_later();
-  /// Renews the own state, takes silent ones away.
-  void check();
+  void check_later(Executor& executor);
   /// `renewed`: those of `change.updated` whose state is the same.
-  void tell(const AwarenessChange& change, const std::vector<crdt::ClientId>& renewed,
+  void tell(const AwarenessChange& change, const std::vector<ClientId>& renewed,
             const Value& origin);
   void forget_some();
 
-  crdt::ClientId client_;
-  Executor& executor_;
-  const Clock& clock_;
-  std::map<crdt::ClientId, Value> states_;
+  ClientId client_;
+  const syncline::Clock& clock_;
+  std::map<ClientId, Value> states_;
   /// Also of those that left: what arrives late is old.
-  std::map<crdt::ClientId, Heard> heard_;
-  crdt::Listeners<const AwarenessChange&, const Value&> changes_;
-  crdt::Listeners<const AwarenessChange&, const Value&> updates_;
+  std::map<ClientId, Heard> heard_;
+  Listeners<const AwarenessChange&, const Value&> changes_;
+  Listeners<const AwarenessChange&, const Value&> updates_;
   Handle checking_;
 };
 
@@ -101,4 +103,4 @@ class Awareness {
 Result<Bytes> modify_awareness_update(ByteView update,
                                       const std::function<Value(const Value& state)>& modify);
 
-}  // namespace syncline::sync
+}  // namespace syncline::crdt

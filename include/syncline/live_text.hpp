@@ -1,0 +1,78 @@
+// LiveText: a shared text, plain or rich, whose concurrent edits merge.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "syncline/changes.hpp"
+#include "syncline/handle.hpp"
+#include "syncline/path.hpp"
+#include "syncline/relative_position.hpp"
+#include "syncline/text_delta.hpp"
+#include "syncline/value.hpp"
+
+namespace syncline {
+
+namespace object {
+class LiveObject;
+}
+
+/// The text at a path of a data object: a Y.Text or Y.XmlText. Node::text() returns one.
+///
+/// Positions and lengths count UTF-16 code units, as in Yjs, and an embed counts as one. A position
+/// inside a surrogate pair means the start of the pair, and a pair is erased as a whole. A position
+/// past the end means the end.
+///
+/// Every call throws kNotFound if nothing is at the path now, and kSchema if something else is.
+/// Writes also throw what Node::operator= does. Thread: as DataObject.
+class LiveText {
+ public:
+  /// Inserts text, which takes on the formats of the character before it.
+  void insert(std::size_t index, std::string_view text) const;
+  /// Inserts text with exactly these formats, such as `{{"bold", true}}`.
+  void insert(std::size_t index, std::string_view text, const Value& attributes) const;
+  /// Inserts an object that counts as one character, such as `{{"image", url}}`.
+  void insert_embed(std::size_t index, const Value& embed, const Value& attributes = {}) const;
+  void erase(std::size_t index, std::size_t length) const;
+  /// Sets formats on a range. A null member removes that format, and others stay.
+  void format(std::size_t index, std::size_t length, const Value& attributes) const;
+  /// Applies all operations as one change. Throws kSchema, and changes nothing, if one is invalid.
+  void apply_delta(const TextDelta& delta) const;
+  /// Edits the text to become `text`. It keeps the common prefix and suffix, and in a rich text all
+  /// unchanged words with their formats. If `text` has no U+FFFC, all embeds stay.
+  void assign(std::string_view text) const;
+
+  std::size_t size() const;
+  /// Returns the text with U+FFFC for each embed, so that its offsets are valid positions.
+  /// Node::get() omits embeds, as Yjs's toString() does.
+  std::string string() const;
+  /// Returns the content with its formats and embeds.
+  TextDelta delta() const;
+
+  /// Returns a position that follows the edits of all clients.
+  RelativePosition cursor(std::size_t index,
+                          RelativePosition::Side side = RelativePosition::Side::kNext) const;
+  /// Returns where `cursor` is now. Returns nullopt if it belongs to another text, refers to an
+  /// edit that has not arrived or was rejected, or was made before a compaction.
+  std::optional<std::size_t> index_of(const RelativePosition& cursor) const;
+
+  /// As Node::observe, including format changes. to_delta() converts a record for an editor.
+  Handle observe(std::function<void(const Changes&)> observer) const;
+
+  const Path& path() const { return path_; }
+
+ private:
+  friend class LiveXml;
+  friend class Node;
+  LiveText(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
+      : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
+  std::shared_ptr<object::LiveObject> object_;
+  std::string root_;
+  Path path_;
+};
+
+}  // namespace syncline

@@ -1,0 +1,65 @@
+// OrderedList: a list whose elements can be moved without being duplicated.
+//
+//     syncline::OrderedList cards(board["cards"]);
+//     const std::string id = cards.push_back({{"title", "Buy timber"}});
+//     cards.move(id, 0);
+//     cards.at(id)["title"] = "Buy oak";
+//
+// In an ordinary list a move is a removal and an insertion, so two concurrent moves leave two
+// copies. This list is a map from IDs to {"position": ..., "value": ...}, and a move only replaces
+// the position. The JavaScript client has the same class.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "syncline/data_object.hpp"
+
+namespace syncline {
+
+/// A view of a Node; cheap to copy. Create the map together with the object, as in
+/// `{{"cards", Value::object()}}`: if two clients create it concurrently, only one map survives.
+///
+/// Of concurrent moves of one element, one wins. Edits of its value survive a move, and a removal
+/// wins over both. Calls that involve an index read all positions.
+///
+/// Calls throw kSchema if the node holds something else, and kNotFound for an unknown ID or an
+/// index past the end. Writes also throw what Node::operator= does. Thread: as DataObject.
+class OrderedList {
+ public:
+  explicit OrderedList(const Node& node) : node_(node) {}
+  OrderedList(const OrderedList&) = default;
+  /// Refers to the other's node from now on. Nothing is written.
+  OrderedList& operator=(const OrderedList& other) {
+    node_.move_to(other.node_);
+    return *this;
+  }
+
+  std::size_t size() const;
+  /// Returns the IDs in order.
+  std::vector<std::string> ids() const;
+  /// Returns copies of the values in order.
+  std::vector<Value> values() const;
+  std::optional<std::size_t> index_of(std::string_view id) const;
+  /// Returns the node of an element's value. It stays with the element when that moves.
+  Node at(std::string_view id) const;
+  Node at(std::size_t index) const;
+
+  /// Inserts before `index` and returns the new element's ID. Creates the map if it is missing.
+  std::string insert(std::size_t index, const Value& value) const;
+  std::string push_back(const Value& value) const;
+  /// Moves an element so that its index becomes `to`.
+  void move(std::string_view id, std::size_t to) const;
+  void move(std::size_t from, std::size_t to) const;
+  /// Does nothing for an unknown ID.
+  void erase(std::string_view id) const;
+  void erase(std::size_t index) const;
+
+ private:
+  Node node_;
+};
+
+}  // namespace syncline

@@ -1,0 +1,415 @@
+#include "object/difference.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "crdt/cursor.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/text_difference.hpp"
+#include "encoding/utf16.hpp"
+#include "object/records.hpp"
+#include "object/roots.hpp"
+
+namespace syncline::object {
+namespace {
+
+using crdt::SharedType;
+using crdt::TypeKind;
+
+/// A run of list elements.
+struct ListRun {
+  Value::Array items;
+
+  void append(const Value& item) { items.push_back(item); }
+  static std::size_t size_of(const Value&) { return 1; }
+  std::size_t size() const { return items.size(); }
+  Value value() && { return std::move(items); }
+};
+
+/// A run of characters. An embed is U+FFFC followed by its JSON, so that different ones differ.
+struct TextRun {
+  std::string text;
+
+  static bool is_embed(const std::string& unit) { return unit.starts_with(crdt::kEmbedCharacter); }
+  void append(const std::string& unit) { text += is_embed(unit) ? crdt::kEmbedCharacter : unit; }
+  static std::size_t size_of(const std::string& unit) {
+    return is_embed(unit) ? 1 : encoding::utf16_length(unit);
+  }
+  std::size_t size() const { return encoding::utf16_length(text); }
+  Value value() && { return std::move(text); }
+};
+
+void append_characters(std::vector<std::string>& units, const std::string& text) {
+  for (std::size_t at = 0; at < text.size(); at += units.back().size())
+    units.push_back(text.substr(at, encoding::decode_at(text, at).bytes));
+}
+
+std::vector<std::string> units_of(const TextDelta& content) {
+  std::vector<std::string> units;
+  for (const TextOperation& run : content) {
+    if (run.insert.is_string()) {
+      append_characters(units, run.insert.string());
+    } else {
+      units.push_back(std::string(crdt::kEmbedCharacter) + run.insert.to_json());
+    }
+  }
+  return units;
+}
+
+/// Returns the attributes of each UTF-16 code unit.
+std::vector<const Value*> attributes_by_unit(const TextDelta& content) {
+  std::vector<const Value*> units;
+  for (const TextOperation& run : content)
+    units.insert(units.end(), crdt::inserted_length(run), &run.attributes);
+  return units;
+}
+
+/// Returns the attributes that turn `from` into `to`, or null if they are equal.
+Value attribute_changes(const Value& from, const Value& to) {
+  Value::Object changed;
+  if (from.is_object())
+    for (const auto& [name, value] : from.members())
+      if (to.find(name) == nullptr) changed.emplace_back(name, nullptr);
+  if (to.is_object())
+    for (const auto& [name, value] : to.members())
+      if (const Value* old = from.find(name); old == nullptr || *old != value)
+        changed.emplace_back(name, value);
+  return changed.empty() ? Value() : Value(std::move(changed));
+}
+
+SharedType* type_in(const crdt::Element& element) {
+  const auto* type = std::get_if<SharedType*>(&element);
+  return type != nullptr ? *type : nullptr;
+}
+
+/// Whether the JSON form of `element` hides a live text or XML.
+bool holds_text(const crdt::Element& element, int depth = 0) {
+  constexpr int kDepthMax = 64;
+  SharedType* const type = type_in(element);
+  if (type == nullptr || depth > kDepthMax) return false;
+  const auto below_it = [&](const crdt::Element& part) { return holds_text(part, depth + 1); };
+  if (type->kind() == TypeKind::kArray)
+    return std::ranges::any_of(crdt::Array(*type).elements(), below_it);
+  if (type->kind() != TypeKind::kMap) return true;
+  const crdt::Map map(*type);
+  return std::ranges::any_of(map.keys(),
+                             [&](const std::string& key) { return below_it(*map.get(key)); });
+}
+
+/// Returns the indexes of the shared types that are in both lists under one ID, ascending.
+std::vector<std::pair<std::size_t, std::size_t>> common_types(
+    const std::vector<crdt::Element>& from, const std::vector<crdt::Element>& to) {
+  std::map<crdt::ID, std::size_t> indexes;
+  for (std::size_t i = 0; i < from.size(); ++i)
+    if (const SharedType* type = type_in(from[i])) indexes.emplace(type->id(), i);
+  std::vector<std::pair<std::size_t, std::size_t>> common;
+  for (std::size_t i = 0; i < to.size(); ++i) {
+    const SharedType* const type = type_in(to[i]);
+    const auto found = type != nullptr ? indexes.find(type->id()) : indexes.end();
+    if (found == indexes.end() || (!common.empty() && found->second <= common.back().first))
+      continue;
+    const SharedType& old = *type_in(from[found->second]);
+    if (old.kind() == type->kind() && old.node_name() == type->node_name())
+      common.emplace_back(found->second, i);
+  }
+  return common;
+}
+
+class Comparison {
+ public:
+  Comparison(Detail detail, std::string_view root) : detail_(detail), root_(root) {}
+
+  /// REQUIRES: both have one kind.
+  Changes compare(SharedType& from, SharedType& to) && {
+    types(from, to);
+    for (Change& change : changes_) change.root = root_;
+    return std::move(changes_);
+  }
+
+ private:
+  /// Whether a difference between the two lies within them, as opposed to being another value.
+  bool comparable(const crdt::Element& a, const crdt::Element& b) const {
+    const SharedType* const from = type_in(a);
+    const SharedType* const to = type_in(b);
+    if (from == nullptr || to == nullptr || from->kind() != to->kind()) return false;
+    if (is_xml(to->kind())) return detail_ != Detail::kJson && from->node_name() == to->node_name();
+    return to->kind() != TypeKind::kXmlHook;
+  }
+
+  void types(SharedType& from, SharedType& to) {
+    const TypeKind kind = to.kind();
+    if (kind == TypeKind::kMap || is_xml(kind)) maps(crdt::Map(from), crdt::Map(to));
+    if (kind == TypeKind::kArray) lists(crdt::Array(from), crdt::Array(to));
+    if (crdt::has_xml_children(kind)) children(crdt::Array(from), crdt::Array(to));
+    if (crdt::is_text(kind)) texts(crdt::Text(from), crdt::Text(to));
+  }
+
+  void descend(Step step, const crdt::Element& from, const crdt::Element& to) {
+    path_.push_back(std::move(step));
+    types(*type_in(from), *type_in(to));
+    path_.pop_back();
+  }
+
+  /// Compares the members of maps, or the attributes of XML nodes.
+  void maps(crdt::Map from, crdt::Map to) {
+    std::vector<std::string> keys = from.keys();
+    for (std::string& key : to.keys())
+      if (!from.has(key)) keys.push_back(std::move(key));
+    std::ranges::sort(keys);
+    const bool xml = is_xml(to.type().kind());
+    std::vector<std::string> within;
+    for (std::string& key : keys) {
+      const std::optional<crdt::Element> before = from.get(key);
+      const std::optional<crdt::Element> after = to.get(key);
+      if (!xml && before && after && comparable(*before, *after)) {
+        within.push_back(std::move(key));
+        continue;
+      }
+      Change change = change_at(below(path_, key), Change::Type::kUpdate);
+      if (before) change.old_value = xml ? crdt::to_typed(*before) : to_json(*before);
+      if (after) change.new_value = xml ? crdt::to_typed(*after) : to_json(*after);
+      if (change.old_value == change.new_value) continue;
+      if (!before) change.type = Change::Type::kAdd;
+      if (!after) change.type = Change::Type::kDelete;
+      change.rich = xml;
+      if (xml) anchor(change, from.type(), 0);
+      if (!xml && after && detail_ == Detail::kRestorable && holds_text(*after))
+        change.context = Value::object({{"content", crdt::to_typed(*after)}});
+      changes_.push_back(std::move(change));
+    }
+    for (const std::string& key : within) descend(key, *from.get(key), *to.get(key));
+  }
+
+  void lists(crdt::Array from, crdt::Array to) {
+    const Value::Array before = from.type().to_json().items();
+    const Value::Array after = to.type().to_json().items();
+    const std::size_t first = changes_.size();
+    trimmed_splices<ListRun>(before, after);
+    if (detail_ == Detail::kJson || !holds_text(&to.type())) return;
+    const std::vector<crdt::Element> old_elements = from.elements();
+    const std::vector<crdt::Element> elements = to.elements();
+    for (Change& splice : std::span(changes_).subspan(first)) {
+      if (detail_ != Detail::kRestorable) break;
+      Value::Array typed;
+      for (std::size_t i = 0; i < splice.inserted.items().size(); ++i)
+        typed.push_back(crdt::to_typed(elements[splice.index + i]));
+      splice.context = Value::object({{"content", std::move(typed)}});
+    }
+    // Elements with equal JSON may still differ in their formats.
+    for (const auto& [i, j] : common_types(old_elements, elements))
+      if (before[i] == after[j] && holds_text(elements[j]))
+        descend(j, old_elements[i], elements[j]);
+  }
+
+  /// Matches XML children by their IDs, so that an edit inside a paragraph is not a new paragraph.
+  void children(crdt::Array from, crdt::Array to) {
+    const std::vector<crdt::Element> before = from.elements();
+    const std::vector<crdt::Element> after = to.elements();
+    auto common = common_types(before, after);
+    common.emplace_back(before.size(), after.size());
+    std::size_t i = 0;
+    std::size_t j = 0;
+    for (const auto& [next_i, next_j] : common) {
+      const std::size_t old_index = i;
+      const std::size_t index = j;
+      Value::Array removed;
+      Value::Array inserted;
+      for (; i < next_i; ++i) removed.push_back(crdt::to_typed(before[i]));
+      for (; j < next_j; ++j) inserted.push_back(crdt::to_typed(after[j]));
+      if (splice(index, std::move(removed), std::move(inserted))) {
+        changes_.back().rich = true;
+        anchor(changes_.back(), from.type(), old_index);
+      }
+      ++i;
+      ++j;
+    }
+    common.pop_back();
+    for (const auto& [old_index, index] : common) descend(index, before[old_index], after[index]);
+  }
+
+  void texts(crdt::Text from, crdt::Text to) {
+    if (detail_ != Detail::kJson) {
+      const TextDelta before = crdt::to_text_delta(from.delta());
+      const TextDelta after = crdt::to_text_delta(to.delta());
+      if (before == after) return;
+      if (crdt::is_rich(before) || crdt::is_rich(after) || root_ != kDataRoot ||
+          is_xml(to.type().kind()))
+        return rich_texts(from.type(), before, after);
+    }
+    const crdt::TextDifference change =
+        crdt::difference(from.slice(0, from.size()), to.slice(0, to.size()));
+    std::vector<std::string> removed;
+    std::vector<std::string> inserted;
+    append_characters(removed, change.removed);
+    append_characters(inserted, change.inserted);
+    splices<TextRun, std::string>(change.index, removed, inserted);
+  }
+
+  /// Emits the splices with their formats, and then the format changes of the units that stay.
+  void rich_texts(SharedType& from, const TextDelta& before, const TextDelta& after) {
+    const std::size_t first = changes_.size();
+    trimmed_splices<TextRun>(units_of(before), units_of(after));
+    const std::vector<const Value*> old_formats = attributes_by_unit(before);
+    const std::vector<const Value*> formats = attributes_by_unit(after);
+    Changes restyled;
+    std::size_t i = 0;
+    std::size_t j = 0;
+    const auto keep_until = [&](std::size_t end) {
+      while (j < end) {
+        std::size_t length = 1;
+        while (j + length < end && old_formats[i + length] == old_formats[i] &&
+               formats[j + length] == formats[j])
+          ++length;
+        if (Value changed = attribute_changes(*old_formats[i], *formats[j]); !changed.is_null()) {
+          Change& change = restyled.emplace_back(change_at(path_, Change::Type::kFormat));
+          change.index = j;
+          change.delta = {{.retain = length, .attributes = std::move(changed)}};
+          change.rich = true;
+          anchor(change, from, i);
+        }
+        i += length;
+        j += length;
+      }
+    };
+    for (Change& change : std::span(changes_).subspan(first)) {
+      keep_until(change.index);
+      const std::size_t length = encoding::utf16_length(change.inserted.string());
+      if (TextDelta inserted = crdt::slice(after, j, length); crdt::is_rich(inserted))
+        change.delta = std::move(inserted);
+      change.rich = is_xml(from.kind()) || change.removed == change.inserted;
+      anchor(change, from, i);
+      i += encoding::utf16_length(change.removed.string());
+      j += length;
+    }
+    keep_until(formats.size());
+    std::ranges::move(restyled, std::back_inserter(changes_));
+  }
+
+  /// Notes where `change` applies in terms of IDs, which other clients' edits do not shift.
+  void anchor(Change& change, SharedType& from, std::size_t index) const {
+    if (detail_ != Detail::kRestorable) return;
+    const bool removes = (change.removed.is_string() && !change.removed.string().empty()) ||
+                         (change.removed.is_array() && !change.removed.items().empty());
+    const std::int64_t side = removes || change.type == Change::Type::kFormat ? 0 : -1;
+    change.context = Value::object(
+        {{"anchor", crdt::cursor_json(crdt::RelativePosition::at(from, index, side))}});
+  }
+
+  template <typename Run, typename Unit>
+  void trimmed_splices(const std::vector<Unit>& all_before, const std::vector<Unit>& all_after) {
+    std::span<const Unit> before = all_before;
+    std::span<const Unit> after = all_after;
+    std::size_t index = 0;
+    while (!before.empty() && !after.empty() && before.front() == after.front()) {
+      index += Run::size_of(before.front());
+      before = before.subspan(1);
+      after = after.subspan(1);
+    }
+    while (!before.empty() && !after.empty() && before.back() == after.back()) {
+      before = before.first(before.size() - 1);
+      after = after.first(after.size() - 1);
+    }
+    splices<Run, Unit>(index, before, after);
+  }
+
+  /// Whether `some` is a subsequence of `all`. `rest` gets the other runs with their indexes.
+  template <typename Run, typename Unit>
+  static bool are_within(std::span<const Unit> some, std::span<const Unit> all,
+                         std::vector<std::pair<std::size_t, Run>>& rest) {
+    std::size_t found = 0;
+    std::size_t at = 0;
+    bool in_run = false;
+    for (const Unit& unit : all) {
+      const bool same = found < some.size() && unit == some[found];
+      if (!same && !in_run) rest.emplace_back(at, Run());
+      if (same) {
+        ++found;
+      } else {
+        rest.back().second.append(unit);
+      }
+      in_run = !same;
+      at += Run::size_of(unit);
+    }
+    return found == some.size();
+  }
+
+  template <typename Run, typename Unit>
+  void splices(std::size_t index, std::span<const Unit> before, std::span<const Unit> after) {
+    std::vector<std::pair<std::size_t, Run>> runs;
+    if (are_within(before, after, runs)) {
+      for (auto& [at, run] : runs) splice(index + at, Run().value(), std::move(run).value());
+      return;
+    }
+    runs.clear();
+    if (are_within(after, before, runs)) {
+      std::size_t gone = 0;
+      for (auto& [at, run] : runs) {
+        const std::size_t size = run.size();
+        splice(index + at - gone, std::move(run).value(), Run().value());
+        gone += size;
+      }
+      return;
+    }
+    Run removed;
+    Run inserted;
+    for (const Unit& unit : before) removed.append(unit);
+    for (const Unit& unit : after) inserted.append(unit);
+    // The units differ, although two embeds look alike in a string.
+    add_splice(index, std::move(removed).value(), std::move(inserted).value());
+  }
+
+  /// Returns false, and emits nothing, if nothing changes.
+  bool splice(std::size_t index, Value removed, Value inserted) {
+    if (removed == inserted) return false;
+    add_splice(index, std::move(removed), std::move(inserted));
+    return true;
+  }
+
+  void add_splice(std::size_t index, Value removed, Value inserted) {
+    Change& change = changes_.emplace_back(change_at(path_, Change::Type::kSplice));
+    change.index = index;
+    change.removed = std::move(removed);
+    change.inserted = std::move(inserted);
+  }
+
+  const Detail detail_;
+  const std::string root_;
+  Path path_;
+  Changes changes_;
+};
+
+}  // namespace
+
+Changes difference(SharedType& from, SharedType& to) {
+  return Comparison(Detail::kJson, kDataRoot).compare(from, to);
+}
+
+Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail) {
+  const auto kind_in = [&](const crdt::Doc& doc) {
+    return root == kDataRoot ? TypeKind::kMap : crdt::kind_of_root(doc, root);
+  };
+  const TypeKind kind = kind_in(to) != TypeKind::kUntyped ? kind_in(to) : kind_in(from);
+  if (kind == TypeKind::kUntyped) return {};
+  const Result<SharedType*> after = to.root(root, kind);
+  const Result<SharedType*> before =
+      from.root(root, kind_in(from) != TypeKind::kUntyped ? kind_in(from) : kind);
+  if (!before.ok() || !after.ok()) return {};
+  if ((*before)->kind() == kind) return Comparison(detail, root).compare(**before, **after);
+  Change replaced{.old_value = (*before)->to_json(), .new_value = (*after)->to_json()};
+  replaced.root = root;
+  return {std::move(replaced)};
+}
+
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to) {
+  std::set<std::string> roots;
+  for (const crdt::Doc* doc : {&from, &to})
+    for (auto& [name, kind] : doc->roots()) roots.insert(std::move(name));
+  Changes changes;
+  for (const std::string& root : roots)
+    std::ranges::move(difference(from, to, root, Detail::kRestorable), std::back_inserter(changes));
+  return changes;
+}
+
+}  // namespace syncline::object

@@ -1,0 +1,27 @@
+// Compares two versions of a document and returns change records, parents first.
+#pragma once
+
+#include <string_view>
+
+#include "crdt/doc.hpp"
+#include "syncline/changes.hpp"
+
+namespace syncline::object {
+
+enum class Detail {
+  kJson,        ///< only changes that the JSON form shows
+  kRich,        ///< also formats, embeds and the inside of XML
+  kRestorable,  ///< also Change::context, so that reapply() can repeat them elsewhere
+};
+
+/// Returns the JSON changes between two maps. Members are compared one by one. A list or text gives
+/// several splices if it only grew or only shrank, and otherwise one.
+Changes difference(crdt::SharedType& from, crdt::SharedType& to);
+
+/// Returns the changes of one root.
+Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail);
+
+/// Returns the changes of all roots, with Detail::kRestorable.
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to);
+
+}  // namespace syncline::object

@@ -1,0 +1,23 @@
+// Fractional indexes: strings that sort between two others, for OrderedList.
+//
+// A position is a fraction in base 62, written without the leading "0." in the digits 0-9, A-Z and
+// a-z, so byte order is numeric order. clients/js/src/ordered_list.ts has the same algorithm.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace syncline::object {
+
+/// Whether `text` has only digits and ends with one that is not 0.
+bool is_position(std::string_view text);
+
+/// Returns a position after `low` and before `high`; an empty bound is none. Its last digits come
+/// from `salt`, so that concurrent insertions differ. Its length grows with the logarithm of the
+/// number of insertions at either end.
+///
+/// REQUIRES: the bounds are positions or empty, and low < high.
+std::string position_between(std::string_view low, std::string_view high, std::uint64_t salt);
+
+}  // namespace syncline::object

@@ -1,0 +1,117 @@
+#include "object/reapply.hpp"
+
+#include <algorithm>
+
+#include "crdt/inspect.hpp"
+#include "crdt/relative_position.hpp"
+#include "encoding/utf16.hpp"
+#include "object/conflicts.hpp"
+#include "object/records.hpp"
+#include "object/roots.hpp"
+
+namespace syncline::object {
+namespace {
+
+/// The text or XML node that a change applies to now, and the index in it.
+struct Target {
+  Path path;
+  std::size_t index = 0;
+};
+
+bool edits_sequence(const Change& change) {
+  return change.type == Change::Type::kSplice || change.type == Change::Type::kFormat;
+}
+
+Result<Target> find_target(const Change& change, const Value& anchor, crdt::Tree& tree) {
+  Target recorded{change.path, change.index};
+  if (!edits_sequence(change)) recorded.path.pop_back();
+  SYNCLINE_TRY_ASSIGN(position, crdt::RelativePosition::from_json(anchor));
+  crdt::Doc& doc = tree.root().doc();
+  const std::optional<crdt::ID> unit = position.item ? position.item : position.type;
+  if (unit && !crdt::unit_at(doc, *unit)) return recorded;
+  const std::optional<crdt::AbsolutePosition> found = position.resolve(doc);
+  if (!found || found->type->deleted())
+    return Error(Code::kNotFound, "the edit cannot be reapplied: " + change.root + ":" +
+                                      to_pointer(recorded.path) + " was deleted");
+  const crdt::SharedType* top = found->type;
+  while (top->parent() != nullptr) top = top->parent();
+  if (top != &tree.root()) return recorded;
+  return Target{found->type->path(), found->index};
+}
+
+Result<void> reapply_to_text(const Change& change, const Target& target, crdt::Tree& tree) {
+  SYNCLINE_TRY_ASSIGN(found, tree.require_text(target.path));
+  TextDelta delta{{.retain = target.index}};
+  delta.insert(delta.end(), change.delta.begin(), change.delta.end());
+  if (change.type == Change::Type::kSplice) {
+    if (change.delta.empty()) delta.push_back({.insert = change.inserted});
+    const std::size_t length = encoding::utf16_length(change.removed.string());
+    if (crdt::Text(*found.type()).slice(target.index, length) == change.removed.string())
+      delta.push_back({.erase = length});
+  }
+  return tree.apply_delta(target.path, delta);
+}
+
+Result<void> reapply_to_children(const Change& change, const Target& target, crdt::Tree& tree) {
+  SYNCLINE_TRY_ASSIGN(found, tree.require_xml(target.path));
+  const crdt::Array children(*found.type());
+  const std::size_t index = std::min(target.index, children.size());
+  const Value::Array& removed = change.removed.items();
+  std::size_t count = 0;
+  while (count < removed.size() && index + count < children.size() &&
+         crdt::to_typed(children.get(index + count)) == removed[count])
+    ++count;
+  return tree.splice_xml(target.path, index, count, change.inserted.items());
+}
+
+/// Turns the strings that remake() wrote at and below `path` back into texts and XML.
+Result<void> restore_types(const Path& path, const Value& typed, crdt::Tree& tree) {
+  const Value* const type = typed.find("$type");
+  if (type == nullptr || *type == "value") return {};
+  if (*type == "map") {
+    if (const Value* entries = typed.find("entries"))
+      for (const auto& [key, entry] : entries->members())
+        SYNCLINE_TRY(restore_types(below(path, key), entry, tree));
+    return {};
+  }
+  if (*type == "array") {
+    std::size_t index = 0;
+    for (const Value& element : typed["values"].items())
+      SYNCLINE_TRY(restore_types(below(path, index++), element, tree));
+    return {};
+  }
+  SYNCLINE_TRY_ASSIGN(found, tree.require(path));
+  if (found.type() != nullptr && crdt::to_typed(found.element) == typed) return {};
+  SYNCLINE_TRY_ASSIGN(input, crdt::from_typed(typed));
+  return tree.convert(path, std::move(input));
+}
+
+}  // namespace
+
+crdt::TypeKind root_kind_for(const Change& change) {
+  if (!change.path.empty() || !edits_sequence(change))
+    return root_kind_for(change.path, change.new_value.value_or(Value()));
+  if (!change.inserted.is_array()) return crdt::TypeKind::kText;
+  return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
+}
+
+Result<void> reapply(const Change& change, crdt::Tree& tree) {
+  if (const Value* anchor = change.context.find("anchor")) {
+    SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree));
+    if (!edits_sequence(change))
+      return tree.set_attribute(target.path, std::get<std::string>(change.path.back()),
+                                change.new_value);
+    return change.inserted.is_array() ? reapply_to_children(change, target, tree)
+                                      : reapply_to_text(change, target, tree);
+  }
+  std::size_t index = 0;
+  SYNCLINE_TRY(remake(change, tree, &index));
+  const Value* const content = change.context.find("content");
+  if (content == nullptr) return {};
+  if (change.type != Change::Type::kSplice) return restore_types(change.path, *content, tree);
+  for (const Value& element : content->items())
+    SYNCLINE_TRY(restore_types(below(change.path, index++), element, tree));
+  return {};
+}
+
+}  // namespace syncline::object

@@ -1,0 +1,18 @@
+// Repeats rejected edits, in any root and with their formats, on a document that has moved on.
+#pragma once
+
+#include "crdt/tree.hpp"
+#include "syncline/changes.hpp"
+
+namespace syncline::object {
+
+/// The type that an empty root needs for `change`.
+crdt::TypeKind root_kind_for(const Change& change);
+
+/// Repeats a record of restorable_difference() on the tree of its root. Edits of rich text and XML
+/// find their place by its IDs if the document has them, and otherwise by path and index. A removal
+/// is skipped if something else is there now. Errors: as Tree's; kNotFound if the place was
+/// deleted.
+Result<void> reapply(const Change& change, crdt::Tree& tree);
+
+}  // namespace syncline::object

@@ -1,0 +1,68 @@
+// ConflictResolver: asks the program's conflict hook for one replica, and remembers its answers
+// until the replica has carried them out.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "crdt/doc.hpp"
+#include "syncline/conflict.hpp"
+
+namespace syncline::sync {
+
+/// What becomes of local edits that cannot stay as they are.
+enum class Fate { kRemade, kParked, kDropped };
+
+/// Thread: its syncer's executor.
+class ConflictResolver {
+ public:
+  /// The values that paths must have after the merge; nullopt removes.
+  using Wanted = std::vector<std::pair<Path, std::optional<Value>>>;
+
+  /// `hook` may be empty, and must outlive every call that asks it.
+  explicit ConflictResolver(const ConflictHook& hook) : hook_(hook) {}
+
+  bool has_hook() const { return static_cast<bool>(hook_); }
+  /// Whether the hook is running. Its writes would be lost with the document.
+  bool asking() const { return asking_; }
+  /// Calls the hook. An exception is logged and counts as undecided. REQUIRES: has_hook().
+  Resolution ask(const Conflict& conflict);
+  /// Asks about rejected edits. `use` receives the value that is to replace them, if any.
+  Fate decide_rejected(const Conflict& conflict, std::optional<Value>& use);
+  /// Asks about each path that both `local` and `remote` have changed since `base`. Returns why the
+  /// object must stop syncing, if one stays undecided.
+  std::optional<Error> weigh(const std::string& url, crdt::Doc& base, crdt::Doc& local,
+                             crdt::Doc& remote);
+
+  /// Whether the coming subscription needs no further question.
+  bool decided() const { return decided_; }
+  void set_decided() { decided_ = true; }
+  void want_tree(std::optional<Value> tree) { wanted_ = {{Path(), std::move(tree)}}; }
+  /// Makes the local tree win over the room's at the coming subscription.
+  void keep_all() { keeps_all_ = true; }
+  bool take_keeps_all() { return std::exchange(keeps_all_, false); }
+  /// Returns the decisions and forgets them.
+  Wanted take_wanted();
+
+  /// Why the object has stopped syncing in this run.
+  const std::optional<Error>& held() const { return held_; }
+  /// The same, also if it stopped in an earlier run and has not been tried since.
+  const std::optional<Error>& undecided() const { return undecided_; }
+  void restore(const Error& why) { undecided_ = why; }
+  void hold(const Error& why);
+  /// Returns whether it was undecided.
+  bool release();
+
+ private:
+  const ConflictHook& hook_;
+  std::optional<Error> held_;
+  std::optional<Error> undecided_;
+  Wanted wanted_;
+  bool asking_ = false;
+  bool decided_ = false;
+  bool keeps_all_ = false;
+};
+
+}  // namespace syncline::sync

@@ -1,0 +1,74 @@
+// The parts of the public Syncer for programs with an event loop: opening, the connection's status
+// and waking up.
+#include <utility>
+
+#include "bus/address.hpp"
+#include "syncline/syncer_impl.hpp"
+
+namespace syncline {
+
+std::string room_url(std::string_view name) { return bus::room_url(name).take_or_throw(); }
+
+Syncer::Impl* Syncer::Pointer::operator->() const {
+  if (get() == nullptr || get()->closed)
+    throw Error(Code::kUnavailable, "the syncer was moved from or destroyed");
+  return get();
+}
+
+Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
+                                 CreateOptions options) {
+  return ask<DataObject>(impl_->runtime, [&](auto done) {
+    impl_->syncer->open(url, initial.is_null() ? Value::object() : initial,
+                        {.access = std::move(options.access),
+                         .invite = std::move(options.invite),
+                         .durable = options.durable,
+                         .schema = std::move(options.schema)},
+                        handle(std::move(done)));
+  });
+}
+
+void Syncer::Impl::note_connection(const Error* down) {
+  const bool same = connection && (down == nullptr ? connection->connected
+                                                   : connection->error &&
+                                                         connection->error->code() == down->code());
+  if (same) return;
+  connection = {.connected = down == nullptr,
+                .error = down != nullptr ? std::optional(*down) : std::nullopt};
+  // Posted, because the syncer has yet to resume its objects and requests.
+  runtime->executor().post([this, status = *connection] {
+    if (!closed) connection_changes.call(status);
+  });
+}
+
+Handle Syncer::on_connection(std::function<void(const ConnectionStatus&)> callback) {
+  const std::shared_ptr<Runtime> runtime = impl_->runtime;
+  const Executor::Guard guard = runtime->enter();
+  // It joins behind the changes that are already posted, and starts with their result.
+  const auto joined = std::make_shared<bool>(false);
+  const auto listener = std::make_shared<decltype(callback)>(std::move(callback));
+  const auto ended = std::make_shared<bool>(false);
+  Handle listening =
+      impl_->connection_changes.add(runtime, [joined, listener](const ConnectionStatus& status) {
+        if (*joined) (*listener)(status);
+      });
+  runtime->executor().post([joined, listener, ended, status = impl_->connection] {
+    *joined = true;
+    if (status && !*ended) call_contained([&] { (*listener)(*status); });
+  });
+  return Handle([runtime, ended, held = nest(std::move(listening))] {
+    const Executor::Guard inside = runtime->enter();
+    *ended = true;
+    held->reset();
+  });
+}
+
+int Syncer::descriptor() { return impl_->runtime->wakeup().descriptor(); }
+
+Handle Syncer::on_wakeup(std::function<void()> callback) {
+  const std::shared_ptr<Runtime> runtime = impl_->runtime;
+  Handle listening =
+      runtime->wakeup().listen([callback = std::move(callback)] { call_contained(callback); });
+  return Handle([runtime, held = nest(std::move(listening))] { held->reset(); });
+}
+
+}  // namespace syncline
