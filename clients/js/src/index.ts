@@ -17,6 +17,8 @@ export { rewrite } from "./difference.js";
 export type { ConnectionState, WebSocketConstructor } from "./connection.js";
 export type { EditOp, Entry, Json } from "./codec.js";
 export { SynclineError } from "./error.js";
+export { OrderedList } from "./ordered_list.js";
+export type { OrderedEntries } from "./ordered_list.js";
 export { toShared } from "./json.js";
 export type { Shareable } from "./json.js";
 export type { Participant, Trace } from "./trace.js";
