@@ -11,19 +11,19 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 # Its own tests need no hub.
 add_test(NAME client_js.unit
          COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/codec.test.mjs test/connection.test.mjs
-                 test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/presence.test.mjs
-                 test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
+                 test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/ordered_list.test.mjs
+                 test/presence.test.mjs test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
 set_tests_properties(client_js.unit PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
 
-# syncline_e2e(NAME [TIMEOUT seconds]): runs NAME.mjs.
+# syncline_e2e(NAME [TIMEOUT seconds] [ARGS argument...]): runs NAME.mjs.
 function(syncline_e2e name)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "" ${ARGN})
+  cmake_parse_arguments(ARG "" "TIMEOUT" "ARGS" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 120)
   endif()
   add_test(NAME e2e.${name}
-           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${ARG_ARGS}
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT ${ARG_TIMEOUT} FIXTURES_REQUIRED client_js)
 endfunction()
@@ -44,6 +44,9 @@ syncline_e2e(js_views)
 syncline_e2e(y_sweet)
 syncline_e2e(y_websocket)
 syncline_e2e(editors)
+add_executable(cpp_editor cpp_editor.cpp)
+target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
+syncline_e2e(cpp_editors ARGS $<TARGET_FILE:cpp_editor>)
 syncline_e2e(real_clients TIMEOUT 300)
 syncline_e2e(large_documents TIMEOUT 600)
 syncline_e2e(heavy_use TIMEOUT 600)
