@@ -21,6 +21,14 @@ const field = (deb, name) => output("dpkg-deb", ["--field", deb, name]).trim();
 const installed = join(root, "usr/bin/syncline");
 copySources("examples", work);
 
+/** Runs a build of examples/engine, which must not need the libraries of the rest of Syncline. */
+function checkEngine(program) {
+  const timber = { insert: "timber", attributes: { bold: true } };
+  const deltas = output(program).trimEnd().split("\n").map((line) => JSON.parse(line));
+  assert.deepEqual(deltas, [[{ insert: "Today: Buy " }, timber], [{ insert: "Buy " }, timber]]);
+  assert.doesNotMatch(output("readelf", ["--dynamic", "--dyn-syms", program]), /sqlite|libssl|libcrypto|sodium| socket@/);
+}
+
 test("the packages declare their dependencies, and their files belong to root", () => {
   assert.match(field(debs.command, "Depends"), /libsodium23.*libsqlite3-0.*libssl3/);
   assert.match(field(debs.library, "Depends"), /libsqlite3-dev.*libsodium-dev/);
@@ -66,6 +74,13 @@ test("pkg-config links the static library", (t) => {
   checkHello(hello);
   assert.doesNotMatch(output("readelf", ["--dynamic", hello]), /libsyncline/);
   t.diagnostic(`stripped hello: ${statSync(hello).size} bytes`);
+});
+
+test("pkg-config links the engine alone", () => {
+  const env = { PKG_CONFIG_PATH: join(root, "usr/lib/pkgconfig") };
+  const flags = output("pkg-config", ["--cflags", "--libs", "syncline-doc"], { env }).trim().split(/\s+/);
+  output("g++", ["-std=c++20", join(work, "examples/engine/main.cpp"), ...flags, "-o", join(work, "engine")]);
+  checkEngine(join(work, "engine"));
 });
 
 test("find_package accepts this version and earlier ones, but not a later one", () => {
@@ -117,6 +132,15 @@ test("the C++ examples build with find_package", async (t) => {
   });
 
   await t.test("game_loop", () => assert.match(example("game_loop"), /^alice 1, bob [01]\n[^]*alice 10, bob 10\n$/));
+
+  await t.test("asio", () => assert.equal(example("asio"), "20 C\n21 C\n22 C\n"));
+
+  await t.test("engine", () => checkEngine(join(build, "engine/engine")));
+
+  await t.test("qt_notes", () => {
+    const printed = output(join(build, "qt_notes/qt_notes_test"), [], { env: { QT_QPA_PLATFORM: "offscreen" } });
+    assert.match(printed, /^ok: a deletion ends the editing$/m);
+  });
 });
 
 /** Installs the tarball in `project` without a registry: its declared dependencies are links into the checkout. */
