@@ -1,8 +1,8 @@
 // Syncer::open: subscribes to an object, or creates it.
 #include <utility>
 
-#include "bus/address.hpp"
 #include "encoding/utf16.hpp"
+#include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 
 namespace syncline::sync {
@@ -36,7 +36,7 @@ Bytes shared_initial_state(const std::string& url, const Value& initial) {
 
 void Syncer::open(const std::string& url, const Value& initial, CreateRequest request,
                   Done<Object> done) {
-  const Result<std::string> canonical = bus::object_url(url);
+  const Result<std::string> canonical = own_url(url, identity_);
   // create() reports both mistakes.
   if (!canonical.ok() || !initial.is_object())
     return create(url, initial, std::move(request), std::move(done));
