@@ -224,7 +224,7 @@ export function firstEndingAfter(ranges: { clock: number; len: number }[], clock
 }
 
 /** Whether one of the ranges contains `id`. */
-function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
+export function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
   return ranges.some((range) => range.client === client && range.from <= clock && clock < range.to);
 }
 
