@@ -106,6 +106,9 @@ class [[nodiscard]] Pending {
 
   // `co_await pending` returns the value or throws the Error. The coroutine continues as a callback
   // of the syncer, and must not be destroyed while it waits.
+  //
+  // g++ before 12.3 miscompiles a braced struct in a co_await expression, such as `{.access = x}`.
+  // Store the Pending in a variable first, and await that.
   bool await_ready() const noexcept { return false; }
   void await_suspend(std::coroutine_handle<> coroutine) const {
     // A copy, because the coroutine may finish and destroy this object before the call returns.

@@ -180,17 +180,19 @@ class Syncer {
   /// Calls `callback` with the status once that is known, and then whenever it changes.
   Handle on_connection(std::function<void(const ConnectionStatus&)> callback);
 
+  // The default options are not `{}`, which g++ before 12.3 destroys twice in a co_await.
+
   /// Subscribes to an object, and creates it with `initial` and `options` if it does not exist. If
   /// clients race, one creates it. With `data` this works offline: the edits merge with an object
   /// that was opened with the same `initial`, and on_conflict decides about any other. Errors:
   /// kDenied, kMalformed, kSchema.
   Pending<DataObject> open(const std::string& url, const Value& initial = Value::object(),
-                           CreateOptions options = {});
+                           CreateOptions options = CreateOptions());
   /// Creates an object that this identity owns. With `data` this works offline, and on_conflict
   /// decides if the URL turns out to be in use. Errors: kConflict "exists", kDenied, kMalformed
   /// (also for an invalid schema), kSchema.
   Pending<DataObject> create(const std::string& url, const Value& initial = Value::object(),
-                             CreateOptions options = {});
+                             CreateOptions options = CreateOptions());
   /// Returns a live copy. One that `data` has is returned at once, in its last known state. Errors:
   /// kNotFound, kDenied, kGone.
   Pending<DataObject> subscribe(const std::string& url);
