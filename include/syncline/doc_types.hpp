@@ -179,8 +179,11 @@ class Text : public SharedType {
   static constexpr Kind kKind = Kind::kText;
 
   std::size_t size() const;
-  /// Returns the text with U+FFFC for each embed, so that its offsets are valid positions.
+  /// Returns the text with U+FFFC for each embed, so that it has size() UTF-16 code units.
   std::string string() const;
+  /// Returns the position of the first match at or after `from`. Unlike std::string::find, which
+  /// counts bytes, this is valid for any text.
+  std::optional<std::size_t> find(std::string_view needle, std::size_t from = 0) const;
   /// Returns the content with its formats and embeds.
   TextDelta delta() const;
   /// Returns the content at a snapshot. Throws as Doc::restore does.

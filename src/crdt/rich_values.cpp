@@ -120,6 +120,14 @@ Result<Value> through_json(const Value& value) {
 
 bool has_formats(const SharedType& text) { return state_of(text).has_formats; }
 
+std::optional<std::size_t> find_in(const Text& text, std::string_view needle, std::size_t from) {
+  if (from > text.size()) return std::nullopt;
+  const std::string rest = text.slice(from, text.size() - from);
+  const std::size_t offset = rest.find(needle);
+  if (offset == std::string::npos) return std::nullopt;
+  return from + encoding::utf16_length(std::string_view(rest).substr(0, offset));
+}
+
 Value to_typed(const Element& element) { return typed_at(element, 0); }
 
 Result<Input> from_typed(const Value& typed) try {

@@ -23,6 +23,9 @@ inline bool has_xml_children(TypeKind kind) {
 /// Whether a text ever had a format.
 bool has_formats(const SharedType& text);
 
+/// Returns the position of the first match at or after `from`. An embed is kEmbedCharacter.
+std::optional<std::size_t> find_in(const Text& text, std::string_view needle, std::size_t from);
+
 Value to_typed(const Element& element);
 /// Errors: kSchema for an invalid form.
 Result<Input> from_typed(const Value& typed);

@@ -88,6 +88,10 @@ std::size_t Text::size() const { return crdt::Text(Access::get(*this)).size(); }
 
 std::string Text::string() const { return crdt::Text(Access::get(*this)).slice(0, size()); }
 
+std::optional<std::size_t> Text::find(std::string_view needle, std::size_t from) const {
+  return crdt::find_in(crdt::Text(Access::get(*this)), needle, from);
+}
+
 TextDelta Text::delta() const {
   return crdt::to_text_delta(crdt::Text(Access::get(*this)).delta());
 }

@@ -73,6 +73,11 @@ std::string LiveText::string() const {
                    [](const crdt::Text& text) { return text.slice(0, text.size()); });
 }
 
+std::optional<std::size_t> LiveText::find(std::string_view needle, std::size_t from) const {
+  return read_text(*object_, root_, path_,
+                   [&](const crdt::Text& text) { return crdt::find_in(text, needle, from); });
+}
+
 TextDelta LiveText::delta() const {
   return read_text(*object_, root_, path_,
                    [](const crdt::Text& text) { return crdt::to_text_delta(text.delta()); });

@@ -19,7 +19,7 @@ Value edit_quill(const DataObject& page, const Value& argument) {
   const syncline::LiveText text = page.root("quill").text();
   const Value before = syncline::delta_to_value(text.delta());
   const syncline::UndoHistory history(page);
-  text.format(text.string().find("world"), 5, {{"italic", true}});
+  text.format(text.find("world").value(), 5, {{"italic", true}});
   text.insert_embed(0, {{"image", "https://example.org/b.png"}});
   text.apply_delta({{.retain = text.size()},
                     {.insert = "Next"},

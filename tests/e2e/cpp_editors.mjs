@@ -121,7 +121,7 @@ test("C++ and JavaScript reorder one list", async (t) => {
 
 test("open() begins with the same items in C++ and JavaScript, so offline edits merge", async (t) => {
   const initial = { title: "Plän", todos: [{ text: "first", done: false }] };
-  const client = offlineSyncer(hub, "js", fileStorage(temporaryDirectory()));
+  const client = offlineSyncer(hub, "js", fileStorage(`${temporaryDirectory()}/js.log`));
   t.after(() => client.close());
   const object = await client.open("todos", { initial });
   object.value.todos.push("offline");

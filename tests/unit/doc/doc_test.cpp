@@ -80,6 +80,7 @@ TEST(PublicDoc, EditsRichText) {
                                      {.insert = " T"},
                                      {.insert = "wo", .attributes = bold}}));
   EXPECT_EQ(text.string(), "one\uFFFC Two");
+  EXPECT_EQ(text.find("Two"), 5u);
   text.emplace<Map>(0).set("k", 1);
   EXPECT_EQ(text.at(0).as<Map>().at("k").as<int>(), 1);
 }

@@ -74,6 +74,8 @@ TEST(RichText, OffsetsOfTheStringAreValidAfterAnEmbed) {
   text.insert_embed(1, kImage);
   EXPECT_EQ(text.string(), "a\uFFFC b");
   EXPECT_EQ(text.size(), 4u);
+  EXPECT_EQ(text.find("b", 1), 3u);
+  EXPECT_FALSE(text.find("a", 1));
   text.assign(text.string() + "!");
   EXPECT_EQ(marked_up(text), "a# b!");
 }
