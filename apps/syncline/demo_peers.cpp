@@ -75,7 +75,7 @@ int run_peers_demo() {
   print("  Alice is " + alice.identity() + "\n  Bob   is " + bob.identity() + "\n  Carol is " +
         carol.identity() + "\n");
   const DataObject at_alice = alice.client().create("peer://self/board", {{"title", "Plan"}}).get();
-  const std::string url = at_alice.url();
+  const std::string& url = at_alice.url();
   alice.invite(url, bob, "reader");
   alice.invite(url, carol, "writer");
   print("  Alice creates " + url + "\n  She invites Bob to read and Carol to write.\n");
