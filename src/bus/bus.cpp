@@ -62,7 +62,7 @@ void Bus::set_resolver(Receiver resolver) {
 }
 
 std::size_t Bus::shard_of(const Address& address) const {
-  if (shards_ == 1) return 0;
+  if (shards_ == 1 || is_remote(address)) return shard_;
   if (is_object(address)) return std::hash<Address>{}(address) % shards_;
   std::size_t number = 0;
   std::from_chars(address.data() + (address.find(':') + 1), address.data() + address.size(),
@@ -96,6 +96,7 @@ void Bus::deliver(Message message) {
   if (interceptor_ != nullptr && interceptor_->intercept(message)) return;
   if (holding_ && is_object(message.to) && shard_of(message.to) == shard_)
     return held_.push_back(std::move(message));
+  if (gateway_ != nullptr && shard_of(message.to) == shard_ && gateway_->take(message)) return;
   const auto found = attached_.find(message.to);
   if (found == attached_.end()) {
     if (const std::size_t shard = shard_of(message.to); shard != shard_) {
@@ -133,8 +134,9 @@ void Bus::route_recipients(Message& message) {
 }
 
 void Bus::deliver_to_each(Message message) {
-  const auto is_remote = [this](const Address& address) { return shard_of(address) != shard_; };
-  if (shards_ > 1 && std::ranges::any_of(message.recipients, is_remote)) route_recipients(message);
+  if (gateway_ != nullptr) gateway_->take_recipients(message);
+  const auto crosses = [this](const Address& address) { return shard_of(address) != shard_; };
+  if (shards_ > 1 && std::ranges::any_of(message.recipients, crosses)) route_recipients(message);
   for (const Address& recipient : std::exchange(message.recipients, {})) {
     const auto found = attached_.find(recipient);
     if (found == attached_.end()) continue;

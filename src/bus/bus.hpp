@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "bus/gateway.hpp"
 #include "bus/message.hpp"
 #include "syncline/handle.hpp"
 
@@ -61,6 +62,9 @@ class Bus {
   /// Sets who takes the messages for other shards. A message with `recipients` is passed once for
   /// each shard that has some of them. Without a router they are dropped.
   void set_router(Router router) { router_ = std::move(router); }
+  /// Null outside a cluster.
+  void set_gateway(Gateway* gateway) { gateway_ = gateway; }
+  const Gateway* gateway() const { return gateway_; }
 
   /// Takes messages for `address` through `gate` until the handle ends. REQUIRES: the address is
   /// free; the gate outlives the handle. Messages with `recipients` go to `shared`; without one,
@@ -104,6 +108,7 @@ class Bus {
     SharedReceiver shared;
   };
   std::unordered_map<Address, std::shared_ptr<const Attached>> attached_;
+  Gateway* gateway_ = nullptr;
   std::shared_ptr<Receiver> resolver_;
   std::size_t shard_;
   std::size_t shards_;

@@ -44,6 +44,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
              .rejections = rejections_,
              .handshake = options.handshake,
              .stalled = options.stalled} {
+  cluster_ = options.cluster;
+  if (cluster_ != nullptr) in_cluster_ = cluster_->attach(*this);
   if (options.shard != 0) return;
   directory_.emplace(rooms_.ports());
   ports_.uploads.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
@@ -153,9 +155,10 @@ void Host::collect_statistics(std::function<void(const std::vector<HostStatistic
                       .done = std::move(done)};
   for (std::size_t shard = 0; shard < bus_.shards(); ++shard) {
     shard_.post(shard, [id, shard, home = bus_.shard()](Host& other) {
-      const HostStatistics statistics{.sessions = other.sessions(),
-                                      .objects_loaded = other.rooms_.loaded(),
-                                      .counters = other.counters_};
+      HostStatistics statistics{.sessions = other.sessions(),
+                                .objects_loaded = other.rooms_.loaded(),
+                                .counters = other.counters_};
+      if (other.cluster_ != nullptr) statistics.cluster = other.cluster_->counters();
       other.shard_.post(home, [id, shard, statistics](Host& self) {
         Collection& collection = self.collections_.at(id);
         collection.shards[shard] = statistics;
@@ -186,13 +189,19 @@ void Host::close_rooms() {
       for (const auto& [id, session] : sessions_)
         session->close(transport::kCloseRestart, "shutting down");
       later([this] { finish_if_down(); });
+      if (cluster_ == nullptr) return;
+      leaving_cluster_ = true;
+      cluster_->leave([this] {
+        leaving_cluster_ = false;
+        finish_if_down();
+      });
     });
   });
   bus_.release_object_messages();
 }
 
 void Host::finish_if_down() {
-  if (rooms_closed_ && sessions_.empty()) finish();
+  if (rooms_closed_ && sessions_.empty() && !leaving_cluster_) finish();
 }
 
 void Host::finish() {

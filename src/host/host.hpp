@@ -12,6 +12,7 @@
 
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
+#include "host/cluster_member.hpp"
 #include "host/reconnect_brake.hpp"
 #include "host/session.hpp"
 #include "host/shard.hpp"
@@ -37,6 +38,8 @@ struct HostOptions {
   Duration stalled = tuning::kStalledTimeout;
   /// What an object may take in memory. Past it: 413 "object_full".
   std::size_t object_bytes = room::kObjectBytesMost;
+  /// Null outside a cluster. The host's storage must be that of the member.
+  ClusterMember* cluster = nullptr;
   /// Runs long jobs of rooms; null: they run as tasks of the executor.
   Workers* workers = nullptr;
   /// The hosts of the other threads of this hub, and this one's number among them. Null: it is the
@@ -52,6 +55,7 @@ struct HostStatistics {
   std::size_t sessions = 0;
   std::size_t objects_loaded = 0;
   room::Counters counters;
+  std::optional<ClusterCounters> cluster = {};
 };
 
 /// Identity. Thread: its executor.
@@ -83,6 +87,13 @@ class Host {
   /// For callers in this process that send requests to rooms without a session.
   bus::Bus& bus() { return bus_; }
   const room::Counters& counters() const { return counters_; }
+  /// Null except on the first shard.
+  room::Directory* directory() { return directory_ ? &*directory_ : nullptr; }
+  ClusterMember* cluster() { return cluster_; }
+  /// See Shard::post().
+  void post(std::size_t shard, std::function<void(Host&)> task) {
+    shard_.post(shard, std::move(task));
+  }
   /// Calls `done` in a later turn with the statistics of every shard, in their order.
   void collect_statistics(std::function<void(const std::vector<HostStatistics>&)> done);
 
@@ -139,6 +150,9 @@ class Host {
   std::function<void()> on_shut_down_;
   bool shutting_down_ = false;
   bool rooms_closed_ = false;
+  ClusterMember* cluster_ = nullptr;
+  Handle in_cluster_;
+  bool leaving_cluster_ = false;
   Handle timeout_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -40,17 +40,38 @@ auto sum_over(const Shards& shards, Figure figure) {
   return sum;
 }
 
-void add_store_durations(MetricsPage& page, const Shards& shards) {
+/// `of` returns the room::Durations of one shard.
+template <typename Of>
+void add_durations(MetricsPage& page, const Shards& shards, Of of) {
   std::uint64_t count = 0;
   for (std::size_t i = 0; i <= room::Durations::kBounds.size(); ++i) {
-    count += sum_over(shards, [i](const auto& shard) { return shard.counters.stored.counts()[i]; });
+    count += sum_over(shards, [&](const auto& shard) { return of(shard).counts()[i]; });
     const std::string bound = i < room::Durations::kBounds.size()
                                   ? encoding::write_number(room::Durations::kBounds[i])
                                   : "+Inf";
     page.add(count, "_bucket{le=\"" + bound + "\"}");
   }
-  page.add(sum_over(shards, [](const auto& shard) { return shard.counters.stored.sum(); }), "_sum");
+  page.add(sum_over(shards, [&](const auto& shard) { return of(shard).sum(); }), "_sum");
   page.add(count, "_count");
+}
+
+void add_cluster_metrics(MetricsPage& page, const Shards& shards) {
+  using host::ClusterCounters;
+  const auto total = [&](auto counter) {
+    return sum_over(shards, [counter](const auto& shard) { return *shard.cluster.*counter; });
+  };
+  page.begin("cluster_hubs", "gauge", "Live hubs, including this one; 0 if it is not a member.");
+  page.add(shards.front().cluster->hubs);
+  page.begin("cluster_objects_owned", "gauge", "Objects in use that this hub owns.");
+  page.add(total(&ClusterCounters::objects_owned));
+  page.begin("cluster_takeovers_total", "counter", "Objects claimed from stopped or dead hubs.");
+  page.add(total(&ClusterCounters::takeovers));
+  page.begin("cluster_forwarded_messages_total", "counter", "Messages sent to other hubs.");
+  page.add(total(&ClusterCounters::messages_forwarded));
+  page.begin("cluster_frames_total", "counter", "NATS messages that carried or confirmed them.");
+  page.add(total(&ClusterCounters::frames_sent));
+  page.begin("cluster_append_seconds", "histogram", "Duration of JetStream appends, with retries.");
+  add_durations(page, shards, [](const auto& shard) { return shard.cluster->appends; });
 }
 
 }  // namespace
@@ -85,7 +106,7 @@ std::string metrics_text(const Shards& shards, std::size_t connections) {
              "without a word.");
   page.add(total(&room::Counters::updates_left_out));
   page.begin("store_seconds", "histogram", "From a decision to its being stored for good.");
-  add_store_durations(page, shards);
+  add_durations(page, shards, [](const auto& shard) { return shard.counters.stored; });
   page.begin("store_failures_total", "counter",
              "Decisions that could not be stored, and do not hold: the log says why.");
   page.add(total(&room::Counters::not_stored));
@@ -95,6 +116,7 @@ std::string metrics_text(const Shards& shards, std::size_t connections) {
   page.begin("thread_updates_total", "counter", "Updates that the rooms of each thread accepted.");
   for (std::size_t i = 0; i < shards.size(); ++i)
     page.add(shards[i].counters.updates, thread_label(i));
+  if (shards.front().cluster) add_cluster_metrics(page, shards);
   return page.take();
 }
 

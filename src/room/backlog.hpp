@@ -35,8 +35,20 @@ class Backlog {
     wake();
   }
 
+  /// What this thread has sent to the rooms of other hubs is output too.
+  void add_exported(std::size_t bytes) {
+    exported_ += bytes;
+    add_output(bytes);
+  }
+  void remove_exported(std::size_t bytes) {
+    exported_ -= bytes;
+    remove_output(bytes);
+  }
+
   bool full() const { return output_ + forwarded_ > kBacklogBytes; }
   bool output_full() const { return output_ > kBacklogBytes; }
+  /// The same without what is exported. Other hubs wait for this, so two never wait for each other.
+  bool local_output_full() const { return output_ - exported_ > kBacklogBytes; }
 
   /// Calls `resume` once the backlog is half empty. Callers resume in the order of their calls.
   /// REQUIRES: full(); the backlog outlives the handle.
@@ -63,6 +75,7 @@ class Backlog {
 
   std::size_t output_ = 0;
   std::size_t forwarded_ = 0;
+  std::size_t exported_ = 0;
   std::uint64_t last_waiter_ = 0;
   Waiters waiting_;
   Waiters waiting_for_output_;

@@ -37,11 +37,11 @@ void Directory::receive(const bus::Message& message) {
     hello(message);
   } else if (std::holds_alternative<bus::Unsubscribe>(message.body)) {
     invitations_.session_ended(message);
+    if (index_ == Index::kNone)
+      std::erase_if(greeted_, [&](const bus::Message& one) { return one.from == message.from; });
   } else if (const auto* added = internal_in<NoticeAdded>(message)) {
     invitations_.add(added->identity, added->notice);
-    for (const bus::Address& session :
-         invitations_.sessions_of(added->identity, url_of(added->notice)))
-      send(session, body_of(added->notice));
+    announce(added->identity, added->notice);
   } else if (const auto* removed = internal_in<NoticeRemoved>(message)) {
     invitations_.remove(removed->identity, removed->notice);
   }
@@ -77,13 +77,17 @@ void Directory::list(const bus::Message& message, const bus::List& request) {
   const std::uint64_t limit =
       std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
   const std::uint64_t id = ++last_listing_;
+  std::vector<bus::Address> tables;
+  if (const bus::Gateway* const gateway = ports_.bus.gateway()) tables = gateway->remote_tables();
+  for (std::size_t shard = 0; shard < ports_.bus.shards(); ++shard)
+    tables.push_back(table_address(shard));
   listings_.emplace(id, Listing{.request = message,
                                 .glob = *glob,
                                 .after = request.after,
                                 .limit = static_cast<std::size_t>(limit),
-                                .tables_left = ports_.bus.shards()});
-  for (std::size_t shard = 0; shard < ports_.bus.shards(); ++shard)
-    send_internal(ports_.bus, table_address(shard),
+                                .tables_left = tables.size()});
+  for (const bus::Address& table : tables)
+    send_internal(ports_.bus, table,
                   ListVolatile{.listing = id,
                                .glob = *glob,
                                .after = request.after,
@@ -149,7 +153,28 @@ void Directory::send_notices(const bus::Message& hello) {
       send(hello.from, body_of(notice));
 }
 
-/// Reads every head once, at the first hello.
+void Directory::announce(const std::string& identity, const Notice& notice) {
+  for (const bus::Address& session : invitations_.sessions_of(identity, url_of(notice)))
+    send(session, body_of(notice));
+}
+
+void Directory::refresh() {
+  if (index_ == Index::kReady) return index_invitations({});
+  if (index_ == Index::kBuilding || greeted_.empty()) return;
+  index_ = Index::kBuilding;
+  index_invitations({});
+}
+
+void Directory::index_head(const Head& head) {
+  if (head.deleted_ms) return;
+  const bool offers = head.is_on_offer(ports_.clock.wall_ms());
+  for (const auto& [identity, notice] : notices_of(head))
+    if (invitations_.add(identity, notice) && index_ == Index::kReady &&
+        (offers || !std::holds_alternative<bus::Offer>(notice)))
+      announce(identity, notice);
+}
+
+/// Reads every head, first at the first hello.
 void Directory::index_invitations(const std::string& after) {
   ports_.storage.list(
       {}, after, kListEntries,
@@ -157,13 +182,15 @@ void Directory::index_invitations(const std::string& after) {
         if (weak.expired()) return;
         if (page.ok()) {
           for (const storage::ListEntry& entry : *page)
-            if (const Result<Head> head = Head::decode(entry.head); head.ok())
-              invitations_.add(*head);
+            if (const Result<Head> head = Head::decode(entry.head); head.ok()) index_head(*head);
           if (page->size() == kListEntries) return index_invitations(page->back().object);
         } else {
           log::warning("room", "invitations cannot be read: " + page.error().message());
         }
+        if (index_ == Index::kReady) return;
         index_ = page.ok() ? Index::kReady : Index::kNone;
+        // They wait for refresh(), which a cluster calls when it is available again.
+        if (!page.ok() && page.error().reason() == storage::kClusterFault) return;
         for (const bus::Message& hello : std::exchange(greeted_, {})) send_notices(hello);
       });
 }

@@ -25,6 +25,9 @@ class Directory final : private bus::Gate {
   Directory(const Directory&) = delete;
   Directory& operator=(const Directory&) = delete;
 
+  /// Reads all heads again, and delivers the notices that another hub failed to announce.
+  void refresh();
+
  private:
   /// A list request in progress. It asks every table, then reads the storage page by page, because
   /// entries that the caller may not read do not count.
@@ -50,7 +53,9 @@ class Directory final : private bus::Gate {
 
   void hello(const bus::Message& message);
   void send_notices(const bus::Message& hello);
+  void announce(const std::string& identity, const Notice& notice);
   void index_invitations(const std::string& after);
+  void index_head(const Head& head);
 
   void send(const bus::Address& to, bus::Body body);
 

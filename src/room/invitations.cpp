@@ -59,13 +59,8 @@ std::vector<bus::Address> Invitations::sessions_of(const std::string& identity,
   return out;
 }
 
-void Invitations::add(const std::string& identity, const Notice& notice) {
-  waiting_[identity].insert_or_assign(key(notice), notice);
-}
-
-void Invitations::add(const Head& head) {
-  if (head.deleted_ms) return;
-  for (const auto& [identity, notice] : notices_of(head)) add(identity, notice);
+bool Invitations::add(const std::string& identity, const Notice& notice) {
+  return waiting_[identity].insert_or_assign(key(notice), notice).second;
 }
 
 void Invitations::remove(const std::string& identity, const Notice& notice) {

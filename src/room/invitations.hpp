@@ -39,9 +39,8 @@ class Invitations {
   /// Those for which the object exists.
   std::vector<bus::Address> sessions_of(const std::string& identity, const std::string& url) const;
 
-  void add(const std::string& identity, const Notice& notice);
-  /// Those of a stored head.
-  void add(const Head& head);
+  /// Returns whether the notice is new.
+  bool add(const std::string& identity, const Notice& notice);
   /// It was answered, taken back, or taken note of.
   void remove(const std::string& identity, const Notice& notice);
 

@@ -128,6 +128,9 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   /// decided is durable.
   void close(std::function<void()> done);
 
+  /// Ends the room as a failed append does, because another hub may own the object.
+  void abandon(const Error& error) { log_.fail(error); }
+
   std::size_t members() const { return subscribers_.size(); }
 
  private:

@@ -77,6 +77,9 @@ class RoomLog {
   /// Calls the callbacks of when_folded() now, for example after a failed append.
   void end_fold_waits();
 
+  /// Treats all open and later appends as failed.
+  void fail(const Error& error) { on_appended(error); }
+
   /// Drops the snapshot and the updates of a deleted object.
   void drop_content();
 

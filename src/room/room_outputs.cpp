@@ -130,13 +130,17 @@ void Room::catch_up(Member& member) {
 void Room::fail(const Error& error) {
   life_ = Life::kFailed;
   // What the disk said, and where it is, is for the log.
-  const std::string words =
-      "the change could not be stored and was discarded: see the hub's log, and try again";
+  const Error told =
+      error.reason() == storage::kClusterFault
+          ? error
+          : Error(Code::kInternal, "storage",
+                  "the change could not be stored and was discarded: see the hub's log, and try "
+                  "again");
   while (!log_.outputs().empty()) {
     Output output = log_.outputs().pop();
-    bus::UpdateRefused refusal{.code = Code::kInternal,
-                               .reason = "storage",
-                               .message = words,
+    bus::UpdateRefused refusal{.code = told.code(),
+                               .reason = std::string(told.reason()),
+                               .message = told.message(),
                                .epoch = subscribers_.released_epoch()};
     if (const ChangeOutput* change = std::get_if<ChangeOutput>(&output)) {
       const Member* const author = subscribers_.find(change->author);
@@ -153,9 +157,9 @@ void Room::fail(const Error& error) {
         const bool answers = message->from == url();
         subscribers_.send(answers ? message->to : message->from,
                           bus::Refused{.request = request,
-                                       .code = Code::kInternal,
-                                       .reason = "storage",
-                                       .message = words});
+                                       .code = refusal.code,
+                                       .reason = refusal.reason,
+                                       .message = refusal.message});
       }
     }
   }

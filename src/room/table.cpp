@@ -59,6 +59,13 @@ void RoomTable::renew_rights() {
   for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
 }
 
+void RoomTable::abandon(const std::string& url, const Error& error) {
+  if (const auto loading = loading_.find(url); loading != loading_.end())
+    loading->second.outdated = true;
+  if (const auto found = rooms_.find(url); found != rooms_.end())
+    std::shared_ptr(found->second.room)->abandon(error);
+}
+
 // ---- the directory and the other tables --------------------------------------------------------
 
 Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
@@ -68,8 +75,11 @@ Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
 
 void RoomTable::receive(const bus::Message& message) {
   if (const auto* list = internal_in<ListVolatile>(message)) {
-    send_internal(ports_.bus, bus::Address(bus::kRooms),
-                  VolatileListed{list->listing, list_volatile(*list)});
+    const bool remote = bus::is_remote(message.from);
+    // A hub that is stopping must not fail the lists of the others.
+    send_internal(ports_.bus, remote ? message.from : bus::Address(bus::kRooms),
+                  VolatileListed{list->listing, remote && closing_ ? std::vector<bus::Entry>()
+                                                                   : list_volatile(*list)});
   } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
     for (const std::string& url : named->urls) give_rights(url, named->naming);
   } else {
@@ -126,6 +136,7 @@ void RoomTable::resolve(bus::Message message) {
 }
 
 void RoomTable::start_load(const std::string& url) {
+  loading_.at(url).outdated = false;
   ports_.storage.load(url, [this, weak = std::weak_ptr(alive_),
                             url](Result<std::optional<storage::Stored>> stored) {
     if (!weak.expired()) loaded(url, std::move(stored));
@@ -203,6 +214,7 @@ void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
 }
 
 void RoomTable::fail_load(const std::string& url, const Error& error) {
+  if (error.reason() == storage::kClusterFault) return give_up_load(url, error);
   const std::string words = url + " cannot be loaded: ";
   log::error("room", words + error.message());
   give_up_load(url, Error(Code::kInternal, "storage", words + "see the hub's log"));
@@ -214,6 +226,7 @@ void RoomTable::give_up_load(const std::string& url, const Error& error) {
 }
 
 void RoomTable::finish_load(const std::string& url, ObjectState state) {
+  if (loading_.at(url).outdated) return start_load(url);
   Loading loading = std::move(loading_.extract(url).mapped());
   const std::shared_ptr<Room> room = attach(std::move(state));
   for (const auto& named : loading.named) join_family(*room, *named);
@@ -327,7 +340,9 @@ void RoomTable::forget_if_idle(const std::string& url) {
 }
 
 void RoomTable::on_failed(Room& room, const Error& error) {
-  if (const Duration now = ports_.clock.now(); now >= tell_failure_at_) {
+  // A cluster logs its own faults.
+  const Duration now = ports_.clock.now();
+  if (now >= tell_failure_at_ && error.reason() != storage::kClusterFault) {
     tell_failure_at_ = now + kFailureTold;
     log::error("room", room.url() +
                            ": a write failed, so its unacknowledged changes were rejected: " +
@@ -354,9 +369,11 @@ void RoomTable::close(std::function<void()> done) {
     if (!loading.named.empty()) loading.barrier = barrier;
   std::vector<std::shared_ptr<Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
+  // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.
+  const bool folds = ports_.bus.gateway() == nullptr;
   for (const std::shared_ptr<Room>& room : rooms)
-    room->close([barrier, weak = std::weak_ptr(room)] {
-      if (const auto alive = weak.lock()) alive->fold([barrier] {});
+    room->close([barrier, folds, weak = std::weak_ptr(room)] {
+      if (const auto alive = weak.lock(); alive && folds) alive->fold([barrier] {});
     });
 }
 

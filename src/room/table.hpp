@@ -37,6 +37,10 @@ class RoomTable final : private RoomEvents {
   /// The hub's policy has changed: everybody has the rights that they have now.
   void renew_rights();
 
+  /// Forgets what is in memory of `url`, because another hub may have changed the object. Its
+  /// members subscribe again, and a load in progress starts over.
+  void abandon(const std::string& url, const Error& error);
+
   /// Rooms in memory.
   std::size_t loaded() const { return rooms_.size(); }
   /// nullptr where the object is not in memory.
@@ -70,6 +74,8 @@ class RoomTable final : private RoomEvents {
     std::vector<std::function<void(Room&)>> tasks;
     /// Of close(), which waits for subdocuments that were named before.
     std::shared_ptr<void> barrier;
+    /// Set by abandon().
+    bool outdated = false;
     /// A large create request among `waiting`, and the result of validating it on a worker.
     const bus::Message* validated = nullptr;
     std::optional<Result<Creation>> creation;

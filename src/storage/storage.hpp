@@ -3,7 +3,7 @@
 //
 // Rooms write here before anybody may observe what they decided (output commit). Asynchronous: an
 // append gets a ticket at once, and the ticket becomes durable later, with others (group commit).
-// Implementations: MemoryStorage here, adapters/sqlite, and the simulator's storage with faults;
+// Implementations: MemoryStorage here, adapters/sqlite, cluster, and the simulator's disk;
 // tests/unit/storage/storage_suite.hpp checks all of them against this contract.
 #pragma once
 
@@ -53,6 +53,9 @@ struct Stored {
   friend bool operator==(const Stored&, const Stored&) = default;
 };
 
+/// The `reason` of errors that a cluster causes. Their messages may be shown to clients.
+inline constexpr const char* kClusterFault = "cluster";
+
 struct ListEntry {
   std::string object;
   Bytes head;
@@ -64,6 +67,10 @@ struct ListEntry {
 /// never come from inside the call itself. Those of appends come in order of the calls; any other
 /// one comes after those of the appends made before its call. A callback may destroy the storage; a
 /// destroyed storage calls nobody back.
+///
+/// A cluster's storage gives these guarantees of order, atomicity and shared failure for each
+/// object separately. Any of its calls may also fail with {kUnavailable, kClusterFault}. The
+/// outcome of such an append is unknown, and the object takes no append until it is loaded again.
 class Storage {
  public:
   virtual ~Storage() = default;

@@ -15,7 +15,7 @@ constexpr Duration kEndTimeout = std::chrono::seconds(20);
 }  // namespace
 
 HubProcess::HubProcess(HubProcessOptions options) : threads_(options.threads) {
-  SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && options.data),
+  SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && (options.data || options.cluster)),
                  "only a store on disk serves several threads");
   try {
     if (options.catches_signals)
@@ -67,20 +67,24 @@ void HubProcess::open(const HubProcessOptions& options) {
     Thread& thread = threads_[shard];
     adapters::AsioExecutor& executor = thread.runtime.executor();
     const Executor::Guard guard = executor.enter();
+    if (options.cluster) thread.cluster = options.cluster(thread.runtime, shard);
     if (!thread.storage) thread.storage = std::make_unique<storage::MemoryStorage>(executor);
     if (options.peer)
       peer_ = detail::open_peer(
           {thread.runtime, *thread.storage, options.data.value_or(""), *options.peer});
+    storage::Storage* storage = peer_ ? &peer_->storage() : thread.storage.get();
+    if (thread.cluster) storage = &thread.cluster->storage();
     thread.policy = options.policy;
     if (options.keys)
       thread.verifier = std::make_unique<adapters::TokenVerifier>(*options.keys, executor);
     thread.host = std::make_unique<host::Host>(
-        executor, executor, thread.runtime.random(), peer_ ? peer_->storage() : *thread.storage,
+        executor, executor, thread.runtime.random(), *storage,
         host::HostOptions{.verifier = thread.verifier.get(),
                           .policy = &thread.policy,
                           .handshake = options.hub.limits.handshake,
                           .stalled = options.hub.limits.stalled,
                           .object_bytes = options.hub.limits.object_bytes,
+                          .cluster = thread.cluster.get(),
                           .workers = &workers_,
                           .group = group,
                           .shard = shard,
@@ -142,6 +146,7 @@ void HubProcess::tear_down() {
     thread.hub.reset();
     thread.host.reset();
     peer_.reset();
+    thread.cluster.reset();
     // The last one blocks until what was appended is stored.
     thread.storage.reset();
   }

@@ -20,7 +20,9 @@ struct HubProcessOptions {
   hub::HubOptions hub = {};
   /// The directory of the store; nullopt: in memory only.
   std::optional<std::string> data = std::nullopt;
-  /// Threads for rooms and sessions. REQUIRES: at least 1; exactly 1 without `data`.
+  /// Makes one thread's part of a cluster, whose storage takes the place of `data`.
+  std::function<std::unique_ptr<host::ClusterMember>(Runtime&, std::size_t shard)> cluster = {};
+  /// Threads for rooms and sessions. REQUIRES: at least 1; exactly 1 without `data` or `cluster`.
   std::size_t threads = 1;
   /// What holds for all its objects.
   access::Policy policy = {};
@@ -71,6 +73,7 @@ class HubProcess {
     access::Policy policy;
     std::unique_ptr<adapters::TokenVerifier> verifier;
     std::unique_ptr<storage::Storage> storage;
+    std::unique_ptr<host::ClusterMember> cluster;
     std::unique_ptr<host::Host> host;
     std::unique_ptr<hub::Hub> hub;
     bool stopped = false;

@@ -293,7 +293,7 @@ TEST_P(StorageSuite, AFailedAppendStoresNothingAndTakesTheOpenOnesWithIt) {
   const std::vector<Outcome> failing{
       start({update("comm://a/x", 2), head("comm://a/x", 2, "lost")}),
       start({update("comm://a/new", 1)})};
-  ASSERT_TRUE(backend_->run_until([&] { return failing[1]->has_value(); }));
+  ASSERT_TRUE(backend_->run_until([&] { return *failing[0] && *failing[1]; }));
   for (const Outcome& outcome : failing) {
     ASSERT_FALSE((*outcome)->ok());
     EXPECT_EQ((*outcome)->error().code(), Code::kInternal);
