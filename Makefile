@@ -7,9 +7,9 @@ ARGS ?=
 PEERS ?=
 PREFIX ?= /usr/local
 
-## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser; ARGS=--peers: no hub)
+## demo: build what is needed and run `syncline demo` (make demo ARGS=--headless: two processes, no browser; ARGS=--peers: no hub; ARGS=--cluster: three hubs)
 demo: setup-build release
-	build/release/syncline demo $(ARGS)
+	$(if $(filter --cluster,$(ARGS)),nats=$$(tools/nats_server.sh) && PATH="$${nats%/*}:$$PATH" )build/release/syncline demo $(ARGS)
 
 ## build: the command, at build/release/syncline
 build: setup-build release

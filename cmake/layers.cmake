@@ -9,6 +9,9 @@
 set(SYNCLINE_LAYERS
   base encoding schema crdt doc object bus access storage room transport ssb peer host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
+# Only the command links these, so programs that use the library need no NATS.
+set(SYNCLINE_COMMAND_LAYERS cluster adapters_nats)
+list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
 
 # The layers of syncline::doc.
 set(SYNCLINE_DOC_LAYERS base encoding crdt doc)
@@ -33,6 +36,8 @@ set(SYNCLINE_USES_adapters_asio transport)
 set(SYNCLINE_USES_adapters_openssl access transport)
 set(SYNCLINE_USES_adapters_sodium ssb)
 set(SYNCLINE_USES_adapters_sqlite storage)
+set(SYNCLINE_USES_cluster host)
+set(SYNCLINE_USES_adapters_nats cluster)
 set(SYNCLINE_USES_simulation transport storage)
 set(SYNCLINE_USES_syncline doc hub peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
 

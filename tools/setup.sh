@@ -10,7 +10,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev libcli11-dev zlib1g-dev
-                liblz4-dev libzstd-dev libsodium-dev)
+                liblz4-dev libzstd-dev libsodium-dev libnats-dev)
 package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
@@ -24,12 +24,16 @@ case "${1:-}" in
   package) packages=("${build_packages[@]}" "${package_packages[@]}") ;;
   docs) packages=("${build_packages[@]}" "${docs_packages[@]}") ;;
   test) packages=("${build_packages[@]}" "${package_packages[@]}" "${docs_packages[@]}" "${test_packages[@]}") ;;
-  bench) packages=("${build_packages[@]}" python3) ;;
+  bench) packages=("${build_packages[@]}" python3 redis-server) ;;
   *) printf 'usage: %s build|package|docs|test|bench\n' "$0" >&2; exit 2 ;;
 esac
 # Node may come from elsewhere, and Debian's npm cannot be installed beside it: ask the path, not dpkg.
 command -v node >/dev/null || packages+=(nodejs)
 command -v npm >/dev/null || packages+=(npm)
+
+# The cluster tests need a newer NATS server than Debian's. Its build takes minutes, so it runs
+# beside the rest, on idle cores, and the tests wait for it.
+if [ "$1" = test ]; then nice -n 19 tools/nats_server.sh </dev/null >/dev/null 2>&1 & fi
 
 missing=()
 for package in "${packages[@]}"; do
@@ -56,6 +60,9 @@ if [ ${#missing[@]} -gt 0 ]; then
     fi
   fi
 fi
+
+# A test checks that hubs reject Debian's NATS server, and says so if this fails.
+if [ "$1" = test ]; then tools/nats_server.sh --old >/dev/null 2>&1 || true; fi
 
 node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"

@@ -13,6 +13,21 @@ CLI::Option* add_hub_data(CLI::App& sub, std::string& data) {
       ->type_name("DIR");
 }
 
+void add_cluster(CLI::App& sub, ClusterAccess& to) {
+  const auto add = [&sub](const char* name, auto& value, const char* type, const char* help) {
+    return sub.add_option(name, value, help)->type_name(type)->group("Cluster");
+  };
+  if (std::string servers = environment("SYNCLINE_CLUSTER", ""); !servers.empty())
+    to.servers = std::move(servers);
+  add("--cluster", to.servers, "URL,...",
+      "NATS servers that hold the data in place of --data [$SYNCLINE_CLUSTER]");
+  add("--cluster-name", to.name, "NAME", "Separates clusters on the same servers [default]");
+  add("--cluster-credentials", to.credentials, "FILE", "NATS credentials file (JWT and seed)");
+  add("--cluster-ca", to.ca, "FILE", "CA certificates that sign those of the NATS servers");
+  add("--cluster-cert", to.certificate, "FILE", "Client certificate for NATS");
+  add("--cluster-key", to.key, "FILE", "Private key of that certificate");
+}
+
 void add_hub(CommandLine& line) {
   auto [sub, to] =
       line.add<Hub>("hub", "Run a hub: the server that stores objects and relays changes",
@@ -31,6 +46,7 @@ void add_hub(CommandLine& line) {
   add_auth(sub, to.auth);
   sub.add_option("--threads", to.threads, "Threads for objects and connections [number of cores]")
       ->type_name("N");
+  add_cluster(sub, to.cluster);
 }
 
 void add_check(CommandLine& line) {
@@ -50,6 +66,7 @@ void add_backup(CommandLine& line) {
                                     "  syncline backup backup.db --data /var/lib/syncline");
   sub.add_option("FILE", to.file, "The file to write; an earlier backup is replaced")->required();
   add_hub_data(sub, to.data);
+  add_cluster(sub, to.cluster);
 }
 
 void add_restore(CommandLine& line) {
@@ -57,6 +74,7 @@ void add_restore(CommandLine& line) {
                                      "  syncline restore backup.db --data /var/lib/syncline");
   sub.add_option("FILE", to.file, "The backup")->required();
   add_hub_data(sub, to.data);
+  add_cluster(sub, to.cluster);
 }
 
 void add_token(CommandLine& line) {
@@ -87,6 +105,8 @@ void add_demo(CommandLine& line) {
                  std::string("Address to listen on [") + kDefaultListen + ", or a free port]")
       ->type_name("ADDRESS:PORT");
   sub.add_option("--data", to.data, "Data directory [a temporary directory]")->type_name("DIR");
+  sub.add_flag("--cluster", to.cluster, "Run three hubs on three NATS servers, and kill one hub")
+      ->excludes("--listen", "--data");
   sub.add_flag("--headless", to.headless,
                "Share an object between two processes and print the message sequence");
   sub.add_flag("--peers", to.peers, "Show an edit, a partition and a forgery among three peers")

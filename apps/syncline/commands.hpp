@@ -40,6 +40,16 @@ struct Location {
   std::string root;
 };
 
+/// The `--cluster` options. The last four are paths.
+struct ClusterAccess {
+  std::optional<std::string> servers;
+  std::optional<std::string> name;
+  std::string credentials;
+  std::string ca;
+  std::string certificate;
+  std::string key;
+};
+
 struct Hub {
   std::string listen;
   std::string data;
@@ -47,6 +57,7 @@ struct Hub {
   std::string config;
   std::string auth;
   std::optional<std::string> threads;
+  ClusterAccess cluster;
 };
 struct Peer {
   std::string listen;
@@ -86,10 +97,12 @@ struct Check {
 struct Backup {
   std::string file;
   std::string data;
+  ClusterAccess cluster;
 };
 struct Restore {
   std::string file;
   std::string data;
+  ClusterAccess cluster;
 };
 /// Mints a token for hubs that have the key in `auth`.
 struct Token {
@@ -101,6 +114,7 @@ struct Token {
 struct Demo {
   std::string listen;
   std::string data;
+  bool cluster = false;
   bool headless = false;
   bool peers = false;
 };

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/log.hpp"
+#include "cluster.hpp"
 #include "commands.hpp"
 #include "demo_parts.hpp"
 #include "encoding/utf16.hpp"
@@ -186,6 +187,7 @@ void introduce(const DemoHub& hub) {
 
 int run(const Demo& arguments) {
   if (arguments.peers) return run_peers_demo();
+  if (arguments.cluster) return run_cluster_demo();
   log_to_stderr(log::Level::kError);
   if (arguments.headless) return run_headless(arguments);
   const std::unique_ptr<DemoHub> hub = start_hub(arguments);

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "base/log.hpp"
+#include "cluster.hpp"
 #include "commands.hpp"
 #include "forms.hpp"
 #include "hub/front_door.hpp"
@@ -55,7 +56,7 @@ std::size_t thread_count(const std::optional<std::string>& text) {
 /// Each connection is an open file, and shells give a program 1024 at first.
 void raise_file_limit(std::size_t connections, std::size_t threads) {
   constexpr rlim_t kOthers = 100;   // of the data, and of the program itself
-  constexpr rlim_t kPerThread = 3;  // of its event loop
+  constexpr rlim_t kPerThread = 4;  // of its event loop, and to NATS
   rlimit files{};
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
   const rlim_t wanted = connections + kOthers + kPerThread * threads;
@@ -84,6 +85,8 @@ int run(const Hub& arguments) {
         must_mean([&] { return hub::read_origin(origin).take_or_throw(); }));
   options.hub.pages = page_table();
   options.data = arguments.data;
+  const auto nats = nats_options_of(arguments.cluster);
+  if (nats) use_cluster(*nats, options);
   options.catches_signals = true;
   Configuration configuration = load_configuration(arguments.config);
   options.policy = std::move(configuration.policy);
@@ -91,7 +94,8 @@ int run(const Hub& arguments) {
   raise_file_limit(configuration.limits.connections, options.threads);
   if (!arguments.auth.empty()) options.keys = keys_of(arguments.auth);
   const auto hub = must_mean([&] { return std::make_unique<HubProcess>(std::move(options)); });
-  log::info("hub", "data directory: " + std::filesystem::canonical(arguments.data).string());
+  log::info("hub", nats ? "data is in the cluster \"" + nats->cluster_name + "\""
+                        : "data directory: " + std::filesystem::canonical(arguments.data).string());
   // Without files there is nothing to read again: then a SIGHUP stops it, as a closed terminal
   // does.
   const bool reads = !arguments.config.empty() || !arguments.auth.empty();

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "adapters/sodium/sodium_crypto.hpp"
+#include "cluster.hpp"
 #include "commands.hpp"
 #include "peer/entry_store.hpp"
 #include "peer/settings.hpp"
@@ -133,6 +134,8 @@ int run(const Check& arguments) {
 }
 
 int run(const Backup& arguments) {
+  if (const auto nats = nats_options_of(arguments.cluster))
+    return back_up_cluster(*nats, arguments.file);
   const std::string file = database_at(arguments.data);
   const auto findings = adapters::back_up_database(file, arguments.file).take_or_throw();
   print_findings(findings);
@@ -146,6 +149,8 @@ int run(const Backup& arguments) {
 }
 
 int run(const Restore& arguments) {
+  if (const auto nats = nats_options_of(arguments.cluster))
+    return restore_cluster(*nats, arguments.file);
   const std::string backup = adapters::find_database(arguments.file).take_or_throw();
   ObjectDecoder decoder;
   const auto decode = [&](const std::string& url, const storage::Stored& stored) -> Result<void> {

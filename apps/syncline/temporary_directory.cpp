@@ -9,9 +9,9 @@
 
 namespace syncline::command {
 
-TemporaryDirectory::TemporaryDirectory() {
+TemporaryDirectory::TemporaryDirectory(std::filesystem::path parent) {
   std::error_code error;
-  std::filesystem::path parent = std::filesystem::temp_directory_path(error);
+  if (parent.empty()) parent = std::filesystem::temp_directory_path(error);
   if (error) parent = "/tmp";
   std::string made = (parent / "syncline-XXXXXX").string();
   if (mkdtemp(made.data()) == nullptr) {

@@ -10,8 +10,8 @@ namespace syncline::command {
 /// Goes away with its owner, and everything in it.
 class TemporaryDirectory {
  public:
-  /// Throws Error.
-  TemporaryDirectory();
+  /// Makes it in `parent`; if that is empty, in the system's place for such files. Throws Error.
+  explicit TemporaryDirectory(std::filesystem::path parent = {});
   ~TemporaryDirectory();
   TemporaryDirectory(const TemporaryDirectory&) = delete;
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;

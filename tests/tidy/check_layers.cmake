@@ -19,8 +19,8 @@ foreach(layer IN LISTS SYNCLINE_LAYERS)
 endforeach()
 
 # Third-party and system headers that only the rim may name.
-set(rim_only "^(boost/|asio|sqlite3|openssl/|sodium|sys/|netinet/|arpa/|unistd|fcntl|poll\\.h|thread$|mutex$|condition_variable$|shared_mutex$|future$|fstream$|filesystem$)")
-set(rim adapters_asio adapters_openssl adapters_sodium adapters_sqlite syncline)
+set(rim_only "^(boost/|asio|nats/|sqlite3|openssl/|sodium|sys/|netinet/|arpa/|unistd|fcntl|poll\\.h|thread$|mutex$|condition_variable$|shared_mutex$|future$|fstream$|filesystem$)")
+set(rim adapters_asio adapters_nats adapters_openssl adapters_sodium adapters_sqlite syncline)
 
 set(errors "")
 set(checked 0)

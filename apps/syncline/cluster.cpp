@@ -1,0 +1,48 @@
+#include "cluster.hpp"
+
+#include <fstream>
+
+#include "adapters/nats/nats_broker.hpp"
+#include "cluster/node.hpp"
+#include "forms.hpp"
+
+namespace syncline::command {
+
+std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& arguments) {
+  const auto files = {arguments.credentials, arguments.ca, arguments.certificate, arguments.key};
+  if (!arguments.servers) {
+    if (arguments.name ||
+        std::ranges::any_of(files, [](const auto& file) { return !file.empty(); }))
+      throw Usage{"the --cluster-* options need --cluster nats://HOST:PORT"};
+    return std::nullopt;
+  }
+  adapters::NatsOptions options;
+  options.servers =
+      must_mean([&] { return adapters::parse_nats_servers(*arguments.servers).take_or_throw(); });
+  options.cluster_name = arguments.name.value_or("default");
+  must_mean([&] { adapters::check_cluster_name(options.cluster_name).or_throw(); });
+  if (arguments.certificate.empty() != arguments.key.empty())
+    throw Usage{"--cluster-cert and --cluster-key must be given together"};
+  for (const std::string& file : files)
+    if (!file.empty() && !std::ifstream(file)) throw Usage{"cannot read " + file};
+  options.credentials_file = arguments.credentials;
+  options.ca_file = arguments.ca;
+  options.certificate_file = arguments.certificate;
+  options.key_file = arguments.key;
+  return options;
+}
+
+void use_cluster(const adapters::NatsOptions& nats, HubProcessOptions& options) {
+  adapters::SystemRandom random;
+  options.data.reset();
+  options.cluster = [nats, process = cluster::draw_process_name(random)](Runtime& runtime,
+                                                                         std::size_t shard) {
+    adapters::AsioExecutor& executor = runtime.executor();
+    const cluster::Endpoint where{process, shard};
+    return std::make_unique<cluster::Node>(
+        executor, executor,
+        std::make_unique<adapters::NatsBroker>(executor, executor, nats, where.inbox()), where);
+  };
+}
+
+}  // namespace syncline::command

@@ -1,0 +1,48 @@
+// The JSON of the JetStream API: stream configurations, and the meaning of its replies.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "adapters/nats/connection.hpp"
+#include "cluster/broker.hpp"
+#include "syncline/value.hpp"
+
+namespace syncline::adapters::jetstream {
+
+/// Values of `err_code`.
+inline constexpr std::uint64_t kNoMessage = 10037;
+inline constexpr std::uint64_t kNoStream = 10059;
+inline constexpr std::uint64_t kNotClustered = 10074;
+
+/// A reply of the API or to an append.
+class Reply {
+ public:
+  /// `stream` names the stream in messages; empty for a request to the account.
+  Reply(const Result<NatsMessage>& message, const std::string& stream);
+
+  /// The error as cluster::Broker reports it.
+  const Result<void>& outcome() const { return outcome_; }
+  /// 0 unless the server sent an error.
+  std::uint64_t error_code() const { return number("error", "err_code"); }
+  /// A member of the reply, or a member of that member; null if there is none.
+  const Value& at(std::string_view name, std::string_view inner = {}) const;
+  /// The same, or 0.
+  std::uint64_t number(std::string_view name, std::string_view inner = {}) const;
+
+ private:
+  Value body_;
+  Result<void> outcome_;
+};
+
+/// Checks the reply to `$JS.API.INFO`.
+Result<void> check_server(const Reply& account);
+
+Value stream_config(const cluster::StreamSpec& spec, const std::string& name,
+                    const std::string& subjects, int replicas);
+/// Checks that an existing stream has a readable format, and settings that cannot lose data.
+Result<void> check_stream(const cluster::StreamSpec& spec, const std::string& name,
+                          const Reply& info);
+
+}  // namespace syncline::adapters::jetstream

@@ -1,0 +1,84 @@
+// NatsBroker: the cluster's broker on a NATS connection.
+//
+// It sends the JetStream API's requests itself, because nats.c 3.4 has only blocking calls for
+// them, and no batched reads.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "adapters/nats/connection.hpp"
+#include "adapters/nats/jetstream_api.hpp"
+#include "cluster/broker.hpp"
+#include "cluster/callback_scope.hpp"
+
+namespace syncline::adapters {
+
+/// Thread: its executor.
+class NatsBroker final : public cluster::Broker {
+ public:
+  /// Starts to connect. The references must outlive it. `inbox` must be unique in the cluster.
+  NatsBroker(Executor& executor, const Clock& clock, NatsOptions options, const std::string& inbox);
+
+  bool starting() const override { return connection_.starting(); }
+  Result<void> status() const override { return connection_.status(); }
+  void prepare(std::vector<cluster::StreamSpec> streams, cluster::Done<void> done) override;
+  std::string digest(std::string_view text) const override;
+  void append(const cluster::Topic& topic, ByteView bytes, const cluster::AppendOptions& options,
+              cluster::Done<std::uint64_t> done) override;
+  void last(const cluster::Topic& topic,
+            cluster::Done<std::optional<cluster::StreamEntry>> done) override;
+  void read(const cluster::Topic& topic, std::uint64_t from,
+            cluster::Done<cluster::EntryBatch> done) override;
+  void purge(const cluster::Topic& topic, std::uint64_t below, cluster::Done<void> done) override;
+  void send(const std::string& inbox, ByteView bytes) override;
+  void set_receiver(std::function<void(ByteView)> receiver) override {
+    receiver_ = std::move(receiver);
+  }
+
+  using OnReply = std::function<void(const jetstream::Reply&)>;
+  /// Sends the request `$JS.API.STREAM.OPERATION` for one of the cluster's streams.
+  void call(const std::string& operation, const std::string& stream, const Value& body,
+            OnReply done);
+
+ private:
+  struct Pending {
+    Duration deadline;
+    /// Gets the message that ends the request.
+    std::function<void(Result<NatsMessage>)> done;
+    /// Gets the entries of a batch that come before it; null for other requests.
+    std::function<void(NatsMessage)> on_entry;
+  };
+
+  std::string stream_name(const std::string& stream) const;
+  std::string subject_of(const cluster::Topic& topic) const;
+  std::string filter_of(const cluster::Topic& topic) const;
+  void prepare_stream(const cluster::StreamSpec& spec, cluster::Done<void> done);
+  void create_stream(const cluster::StreamSpec& spec, int replicas, cluster::Done<void> done);
+
+  void request(const std::string& subject, const NatsConnection::Headers& headers, ByteView bytes,
+               std::function<void(Result<NatsMessage>)> done,
+               std::function<void(NatsMessage)> on_entry = {});
+  void receive(NatsMessage message);
+  /// Fails the requests whose deadline is before `time`.
+  void fail_requests(Duration time, const Error& error);
+  void watch_deadlines();
+
+  Executor& executor_;
+  const Clock& clock_;
+  const std::string cluster_name_;
+  /// Begins all subjects of this cluster.
+  const std::string prefix_;
+  const std::string reply_prefix_;
+  std::function<void(ByteView)> receiver_;
+  std::map<std::uint64_t, Pending> pending_;
+  std::uint64_t last_request_ = 0;
+  Handle deadline_timer_;
+  cluster::CallbackScope scope_;
+  NatsConnection connection_;
+};
+
+}  // namespace syncline::adapters

@@ -1,0 +1,15 @@
+syncline_layer(cluster SOURCES
+  calls.cpp
+  catalog.cpp
+  cluster_storage.cpp
+  endpoint.cpp
+  envelope.cpp
+  link.cpp
+  log_reader.cpp
+  membership.cpp
+  node.cpp
+  object_log.cpp
+  peers.cpp
+  records.cpp
+  router.cpp
+  streams.cpp)

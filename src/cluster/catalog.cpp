@@ -1,0 +1,117 @@
+#include "cluster/catalog.hpp"
+
+#include <iterator>
+#include <utility>
+
+#include "base/glob.hpp"
+#include "cluster/log_reader.hpp"
+#include "storage/contents.hpp"
+
+namespace syncline::cluster {
+
+void Catalog::list(Query query) {
+  if (query.exact()) return look_up(std::move(query));
+  waiting_.push_back(std::move(query));
+  if (updating_.empty()) update();
+}
+
+void Catalog::fail_all(const Error& error) {
+  scope_.cancel();
+  std::vector<Query> failed = std::exchange(updating_, {});
+  std::ranges::move(waiting_, std::back_inserter(failed));
+  waiting_.clear();
+  for (auto& [id, query] : std::exchange(exact_, {})) failed.push_back(std::move(query));
+  for (const Query& query : failed) query.done(error);
+}
+
+void Catalog::look_up(Query query) {
+  const Topic topic = streams_.topics_of(query.glob).index;
+  const std::uint64_t id = ++last_exact_;
+  exact_.emplace(id, std::move(query));
+  const auto answer = scope_.bind([this, id](Result<Entries> found) {
+    const Query asked = std::move(exact_.extract(id).mapped());
+    if (found.ok() && (asked.limit == 0 || asked.glob <= asked.after)) found->clear();
+    asked.done(std::move(found));
+  });
+  streams_.last(topic, scope_.bind([this, done = Done<Entries>(answer)](
+                                       const Result<std::optional<StreamEntry>>& entry) {
+    if (!entry.ok()) return done(entry.error());
+    *entry ? resolve({**entry}, done) : done(Entries{});
+  }));
+}
+
+void Catalog::update() {
+  updating_ = std::exchange(waiting_, {});
+  const Topic all{kIndexStream, Topic::kAll};
+  const auto on_entries = [this](const Result<std::vector<StreamEntry>>& entries) {
+    if (!entries.ok()) return finish_update(entries.error());
+    const std::uint64_t position = entries->empty() ? position_ : entries->back().sequence;
+    resolve(*entries, scope_.bind([this, position](Result<Entries> resolved) {
+      if (!resolved.ok()) return finish_update(resolved.error());
+      for (storage::ListEntry& entry : *resolved) heads_[entry.object] = std::move(entry.head);
+      position_ = position;
+      finish_update({});
+    }));
+  };
+  streams_.last(
+      all, scope_.bind([this, all, on_entries](const Result<std::optional<StreamEntry>>& newest) {
+        if (!newest.ok()) return finish_update(newest.error());
+        const std::uint64_t position = *newest ? (*newest)->sequence : 0;
+        if (position == position_) return finish_update({});
+        if (position < position_) {
+          // The stream was replaced.
+          heads_.clear();
+          position_ = 0;
+        }
+        streams_.read(all, position_ + 1, position, scope_.bind(on_entries));
+      }));
+}
+
+void Catalog::resolve(const std::vector<StreamEntry>& entries, Done<Entries> done) {
+  const auto resolved = std::make_shared<Entries>();
+  std::vector<std::size_t> omitted;
+  for (const StreamEntry& entry : entries) {
+    Result<IndexRecord> record = decode_index(entry.bytes);
+    if (!record.ok() && record.error().code() == Code::kMalformed) continue;
+    if (!record.ok()) return done(record.error());
+    if (!record->head) omitted.push_back(resolved->size());
+    resolved->push_back({std::move(record->url), std::move(record->head).value_or(Bytes())});
+  }
+  read_heads(resolved, std::move(omitted), std::move(done));
+}
+
+void Catalog::read_heads(std::shared_ptr<Entries> entries, std::vector<std::size_t> omitted,
+                         Done<Entries> done) {
+  if (omitted.empty()) return done(std::move(*entries));
+  storage::ListEntry& entry = (*entries)[omitted.back()];
+  omitted.pop_back();
+  read_object(streams_, entry.object,
+              scope_.bind([this, entries, &entry, omitted,
+                           done](Result<std::optional<storage::Stored>> stored) {
+                if (!stored.ok() && stored.error().reason() != storage::kDamaged)
+                  return done(stored.error());
+                if (stored.ok() && *stored) entry.head = std::move((*stored)->head);
+                read_heads(entries, omitted, done);
+              }));
+}
+
+void Catalog::finish_update(const Result<void>& result) {
+  const std::vector<Query> answered = std::exchange(updating_, {});
+  if (!waiting_.empty()) update();
+  const auto alive = scope_.watch();
+  for (const Query& query : answered) {
+    if (alive.expired()) return;
+    result.ok() ? query.done(select(query)) : query.done(result.error());
+  }
+}
+
+Catalog::Entries Catalog::select(const Query& query) const {
+  const std::string prefix = query.glob.substr(0, query.glob.find('*'));
+  Entries entries;
+  auto at = prefix > query.after ? heads_.lower_bound(prefix) : heads_.upper_bound(query.after);
+  for (; at != heads_.end() && at->first.starts_with(prefix) && entries.size() < query.limit; ++at)
+    if (glob_match(query.glob, at->first)) entries.push_back({at->first, at->second});
+  return entries;
+}
+
+}  // namespace syncline::cluster

@@ -1,0 +1,59 @@
+// Catalog: answers lists from a copy of the index stream, which it brings up to date for each.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cluster/callback_scope.hpp"
+#include "cluster/streams.hpp"
+
+namespace syncline::cluster {
+
+/// The copy is made at the first list with a wildcard. Thread: the executor.
+class Catalog {
+ public:
+  using Entries = std::vector<storage::ListEntry>;
+  struct Query {
+    std::string glob;
+    std::string after;
+    std::size_t limit = 0;
+    Done<Entries> done;
+
+    /// Whether `glob` is the URL of one object.
+    bool exact() const { return !glob.empty() && glob.find('*') == std::string::npos; }
+  };
+
+  /// `streams` must outlive it.
+  explicit Catalog(Streams& streams) : streams_(streams) {}
+
+  /// As Storage::list. Sees every change that any hub has acknowledged.
+  void list(Query query);
+  /// Fails all queries at once. REQUIRES: the operations of `streams` were cancelled.
+  void fail_all(const Error& error);
+
+ private:
+  void look_up(Query query);
+  void update();
+  /// Decodes index entries, and reads the heads that they omit from the logs.
+  void resolve(const std::vector<StreamEntry>& entries, Done<Entries> done);
+  void read_heads(std::shared_ptr<Entries> entries, std::vector<std::size_t> omitted,
+                  Done<Entries> done);
+  void finish_update(const Result<void>& result);
+  Entries select(const Query& query) const;
+
+  Streams& streams_;
+  std::map<std::string, Bytes> heads_;
+  /// The sequence of the last index entry in `heads_`.
+  std::uint64_t position_ = 0;
+  /// The queries that the running update answers, and those that need the next one.
+  std::vector<Query> updating_;
+  std::vector<Query> waiting_;
+  std::map<std::uint64_t, Query> exact_;
+  std::uint64_t last_exact_ = 0;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::cluster

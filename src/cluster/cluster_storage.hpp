@@ -1,0 +1,77 @@
+// ClusterStorage: the storage port on JetStream, for the objects of one thread.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "cluster/catalog.hpp"
+#include "cluster/object_log.hpp"
+#include "storage/storage.hpp"
+
+namespace syncline::cluster {
+
+/// Thread: the executor of its streams.
+class ClusterStorage final : public storage::Storage {
+ public:
+  struct Hooks {
+    /// See LogContext.
+    std::function<void(const std::string& hub, Done<bool>)> is_alive;
+    /// Answers writable(); may be null.
+    std::function<Result<void>()> health = {};
+  };
+
+  /// `streams` must outlive it.
+  ClusterStorage(Streams& streams, Hooks hooks);
+
+  /// Sets the owner that claims name. REQUIRES: first call, or after lose_all().
+  void set_self(Endpoint self) { context_.self = std::move(self); }
+  /// Gives up all objects, and fails all calls at once.
+  void lose_all(const Error& error);
+
+  /// See ObjectLog::locate().
+  void locate(const std::string& url, bool create, Done<std::optional<Endpoint>> done);
+  bool owns(const std::string& url) const;
+  std::vector<std::string> known_objects() const;
+  /// Frees the state of the objects that are not `in_use` and had no call since the last sweep. The
+  /// hub still owns them.
+  void sweep(const std::function<bool(const std::string& url)>& in_use);
+  std::size_t objects_owned() const;
+  std::uint64_t takeovers() const { return context_.takeovers; }
+
+  storage::Ticket append(std::vector<storage::Record> records,
+                         std::function<void(Result<storage::Ticket>)> on_durable) override;
+  void load(const std::string& object,
+            std::function<void(Result<std::optional<storage::Stored>>)> done) override;
+  void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
+            bool keep_history, std::function<void(Result<void>)> done) override;
+  void list(const std::string& glob, const std::string& after, std::size_t limit,
+            std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  storage::Ticket durable() const override { return durable_; }
+  Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
+
+ private:
+  struct Known {
+    Known(LogContext& context, const std::string& url) : log(context, url) {}
+
+    ObjectLog log;
+    bool used = true;
+  };
+
+  ObjectLog& log_of(const std::string& url);
+
+  LogContext context_;
+  const std::function<Result<void>()> health_;
+  std::unordered_map<std::string, Known> objects_;
+  /// The number of open appends of each object that has some.
+  std::unordered_map<std::string, std::size_t> appending_;
+  Catalog catalog_;
+  storage::Ticket last_ticket_ = 0;
+  storage::Ticket durable_ = 0;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::cluster

@@ -1,0 +1,145 @@
+#include "cluster/node.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.hpp"
+#include "host/host.hpp"
+
+namespace syncline::cluster {
+
+std::string draw_process_name(Random& random) { return room::draw_incarnation(random); }
+
+Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broker,
+           const Endpoint& where)
+    : executor_(executor),
+      clock_(clock),
+      broker_(std::move(broker)),
+      process_(where.hub),
+      streams_(executor, clock, *broker_, where.inbox()),
+      storage_(streams_, {.is_alive = [this](const std::string& hub,
+                                             Done<bool> done) { is_alive(hub, std::move(done)); },
+                          .health = [this] { return health(); }}),
+      full_streams_(*broker_) {}
+
+Handle Node::attach(host::Host& host) {
+  host_ = &host;
+  peers_.emplace(host.rooms().ports(), *broker_, [this](const HubRecord& record) {
+    if (membership_) membership_->apply(record);
+  });
+  router_.emplace(host.rooms(), storage_, *peers_);
+  if (host.bus().shard() == 0)
+    membership_.emplace(clock_, *broker_, process_, host.bus().shards(),
+                        [this](const std::shared_ptr<const View>& view) { publish(view); });
+  streams_.set_on_full([this](const std::string& stream, std::size_t bytes, const Error& error) {
+    post(0, [=](Node& first) { first.full_streams_.add(stream, bytes, error); });
+  });
+  tick_timer_ = executor_.after(kTick, [this] { tick(); });
+  return Handle([this] {
+    for (Handle* const timer : {&tick_timer_, &refresh_timer_, &drain_timer_}) timer->reset();
+    streams_.cancel();
+    membership_.reset();
+    router_.reset();
+    peers_.reset();
+  });
+}
+
+void Node::post(std::size_t shard, std::function<void(Node&)> task) {
+  host_->post(shard, [task = std::move(task)](host::Host& host) {
+    task(static_cast<Node&>(*host.cluster()));
+  });
+}
+
+void Node::tick() {
+  tick_timer_ = executor_.after(kTick, [this] { tick(); });
+  router_->tick();
+  // Without a connection, a stalled link is this hub's own fault.
+  for (const std::string& hub : peers_->tick())
+    if (broker_->status().ok()) post(0, [hub](Node& first) { first.membership_->expel(hub); });
+  if (!membership_) return;
+  membership_->tick();
+  full_streams_.probe(clock_.now());
+  log_health();
+}
+
+void Node::publish(const std::shared_ptr<const View>& view) {
+  const std::shared_ptr<const View> before = std::exchange(published_, view);
+  for (std::size_t shard = 0; shard < host_->bus().shards(); ++shard) {
+    post(shard, [view](Node& node) {
+      node.view_ = view;
+      node.router_->set_view(view);
+    });
+  }
+  if (view->self.empty()) return;
+  for (const auto& [hub, threads] : view->hubs)
+    if (!before->hubs.contains(hub)) peers_->announce(hub, {view->self, host_->bus().shards()});
+  // Notices are lost if their hub dies, or does not know this one yet.
+  const auto is_gone = [&](const auto& hub) { return view->gone.contains(hub.first); };
+  if (view->self != before->self || std::ranges::any_of(before->hubs, is_gone))
+    refresh_timer_ = executor_.after(2 * kRenewEvery, [this] { host_->directory()->refresh(); });
+}
+
+void Node::is_alive(const std::string& hub, Done<bool> done) {
+  if (view_->hubs.contains(hub)) return done(true);
+  if (view_->gone.contains(hub) || hub.starts_with(process_)) return done(false);
+  streams_.last({kHubsStream, hub},
+                [done = std::move(done)](const Result<std::optional<StreamEntry>>& newest) {
+                  if (!newest.ok()) return done(newest.error());
+                  if (!*newest) return done(false);
+                  const Result<HubRecord> record = decode_hub((*newest)->bytes);
+                  record.ok() ? done(record->threads > 0) : done(fault(record.error().message()));
+                });
+}
+
+Result<void> Node::health() const {
+  SYNCLINE_TRY(broker_->status());
+  if (view_->failure) return *view_->failure;
+  if (view_->self.empty()) return fault("this hub is joining its cluster");
+  if (clock_.now() >= view_->lease_end)
+    return fault("this hub cannot renew its lease: JetStream has no quorum, or is overloaded");
+  return full_streams_.status();
+}
+
+void Node::log_health() {
+  const bool joining = view_->self.empty() && !view_->failure;
+  if (joining || on_left_) return;
+  const Result<void> state = health();
+  const std::string line = state.ok() ? "ready as hub " + view_->self : state.error().message();
+  if (line == std::exchange(logged_health_, line)) return;
+  state.ok() ? log::info("cluster", line) : log::error("cluster", "not ready: " + line);
+}
+
+host::ClusterCounters Node::counters() const {
+  return {.hubs = view_->self.empty() ? 0 : view_->hubs.size() + 1,
+          .objects_owned = storage_.objects_owned(),
+          .takeovers = storage_.takeovers(),
+          .messages_forwarded = peers_->messages_sent(),
+          .frames_sent = peers_->frames_sent(),
+          .appends = streams_.append_durations()};
+}
+
+// ---- leaving ----
+
+void Node::leave(std::function<void()> done) {
+  on_left_ = std::move(done);
+  drain(clock_.now() + kDrainTimeout);
+}
+
+void Node::drain(Duration deadline) {
+  drain_timer_ = executor_.after(kTick / 10, [this, deadline] {
+    const bool idle = router_->idle() && streams_.idle() && peers_->drained();
+    if (!idle && clock_.now() < deadline) return drain(deadline);
+    post(0, [](Node& first) { first.drained(); });
+    if (!membership_) on_left_();
+  });
+}
+
+void Node::drained() {
+  if (++threads_drained_ < host_->bus().shards()) return;
+  membership_->leave([this, view = published_] {
+    for (const auto& [hub, threads] : view->hubs) peers_->announce(hub, {view->self, 0});
+    on_left_();
+  });
+}
+
+}  // namespace syncline::cluster

@@ -1,0 +1,356 @@
+#include "cluster/object_log.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "storage/contents.hpp"
+
+namespace syncline::cluster {
+namespace {
+
+using NewestEntry = Result<std::optional<StreamEntry>>;
+
+Error unknown_outcome(const Error& cause) {
+  return fault(cause.message() + "; the change may still have been stored");
+}
+
+Error taken_over(const std::string& url) {
+  return fault(url + " has moved to another hub, or was reloaded");
+}
+
+}  // namespace
+
+ObjectLog::ObjectLog(LogContext& context, std::string url)
+    : context_(context),
+      streams_(context.streams),
+      url_(std::move(url)),
+      topics_(streams_.topics_of(url_)) {}
+
+// ---- the queue ----
+
+void ObjectLog::locate(bool create, Done<std::optional<Endpoint>> done) {
+  enqueue(Locate{create, std::move(done)});
+}
+
+void ObjectLog::load(Done<std::optional<storage::Stored>> done) { enqueue(Load{std::move(done)}); }
+
+void ObjectLog::append(std::vector<storage::Record> records, Done<void> done) {
+  enqueue(Append{std::move(records), std::move(done)});
+}
+
+void ObjectLog::fold(SnapshotRecord record, Bytes snapshot, Done<void> done) {
+  enqueue(Fold{std::move(record), std::move(snapshot), std::move(done)});
+}
+
+void ObjectLog::after_earlier(std::function<void()> done) { enqueue(Barrier{std::move(done)}); }
+
+void ObjectLog::enqueue(Operation operation) {
+  queue_.push_back(std::move(operation));
+  schedule();
+}
+
+void ObjectLog::schedule() {
+  if (busy_ || queue_.empty()) return;
+  busy_ = true;
+  // The task runs after the input that is ready now, whose appends then share the commit.
+  streams_.executor().post(scope_.bind([this] { start(); }));
+}
+
+ObjectLog::Operations ObjectLog::finish(std::size_t count) {
+  Operations finished;
+  finished.splice(finished.end(), queue_, queue_.begin(),
+                  std::next(queue_.begin(), static_cast<std::ptrdiff_t>(count)));
+  busy_ = false;
+  schedule();
+  return finished;
+}
+
+template <typename Kind, typename... Results>
+void ObjectLog::answer(Results... result) {
+  std::get<Kind>(finish(1).front()).done(std::move(result)...);
+}
+
+void ObjectLog::start() {
+  using Loaded = Result<std::optional<storage::Stored>>;
+  Operation& next = queue_.front();
+  if (std::holds_alternative<Barrier>(next)) return answer<Barrier>();
+  if (const auto* const request = std::get_if<Locate>(&next))
+    return acquire(request->create, [this](auto owner) { answer<Locate>(std::move(owner)); });
+  if (std::holds_alternative<Load>(next))
+    return read([this](Loaded stored) { answer<Load>(std::move(stored)); });
+  if (content_ == Content::kOutdated) return fail_writes(taken_over(url_));
+  if (content_ == Content::kUnread)
+    return read([this](const Loaded& stored) { stored ? start() : fail_writes(stored.error()); });
+  auto* const request = std::get_if<Fold>(&next);
+  request != nullptr ? write_fold(*request) : write_appends();
+}
+
+void ObjectLog::fail_writes(const Error& error) {
+  Operations failed;
+  for (auto at = queue_.begin(); at != queue_.end();) {
+    const auto one = at++;
+    if (std::holds_alternative<Append>(*one) || std::holds_alternative<Fold>(*one))
+      failed.splice(failed.end(), queue_, one);
+  }
+  finish(0);
+  report(std::move(failed), error);
+}
+
+void ObjectLog::report(Operations operations, const Result<void>& result) {
+  const auto alive = scope_.watch();
+  for (const Operation& operation : operations) {
+    if (alive.expired()) return;
+    std::visit(
+        [&](const auto& one) {
+          using Kind = std::decay_t<decltype(one)>;
+          if constexpr (std::is_same_v<Kind, Barrier>)
+            one.done();
+          else if constexpr (std::is_same_v<Kind, Append> || std::is_same_v<Kind, Fold>)
+            one.done(result);
+          else
+            one.done(result.error());
+        },
+        operation);
+  }
+}
+
+void ObjectLog::lose(const Error& error) {
+  scope_.cancel();
+  release();
+  report(finish(queue_.size()), error);
+}
+
+// ---- ownership ----
+
+void ObjectLog::release() {
+  owned_ = blank_ = false;
+  unsettled_ = true;
+  if (content_ == Content::kLoaded) content_ = Content::kOutdated;
+}
+
+void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
+  if (owned_) return done(std::optional(context_.self));
+  if (context_.self.hub.empty()) return done(fault("this hub is not connected to its cluster"));
+  streams_.last(topics_.log, scope_.bind([this, create, done](const NewestEntry& newest) {
+    if (!newest.ok()) return done(newest.error());
+    if (!*newest) return create ? claim({}, done) : done(std::optional<Endpoint>());
+    // The caller has loaded it as missing.
+    if (content_ == Content::kLoaded) content_ = Content::kOutdated;
+    const Result<Chunk> chunk = decode_chunk((*newest)->bytes);
+    if (!chunk.ok() && chunk.error().code() != Code::kMalformed) return done(chunk.error());
+    // The load reports the damage.
+    if (!chunk.ok()) return claim({.position = (*newest)->sequence}, done);
+    const LogRange range{chunk->header.obsolete_upto, (*newest)->sequence};
+    const Endpoint& owner = chunk->header.owner;
+    if (owner == context_.self) {
+      if (unsettled_) return claim(range, done);
+      range_ = range;
+      owned_ = true;
+      return done(std::optional(owner));
+    }
+    context_.is_alive(owner.hub, scope_.bind([this, range, owner, done](const Result<bool>& alive) {
+      if (!alive.ok()) return done(alive.error());
+      if (*alive) return done(std::optional(owner));
+      claim(range, [this, done](Result<std::optional<Endpoint>> winner) {
+        if (owned_) ++context_.takeovers;
+        done(std::move(winner));
+      });
+    }));
+  }));
+}
+
+void ObjectLog::claim(LogRange range, Done<std::optional<Endpoint>> done) {
+  const ChunkHeader header{
+      .owner = context_.self, .previous = range.position, .obsolete_upto = range.obsolete_upto};
+  unsettled_ = true;
+  streams_.append(
+      topics_.log, encode_chunk({header, {}}), range.position,
+      scope_.bind([this, range, done = std::move(done)](const Result<std::uint64_t>& stored) {
+        if (!stored.ok() && stored.error().code() == Code::kConflict) return acquire(true, done);
+        if (!stored.ok()) return done(stored.error());
+        range_ = {range.obsolete_upto, *stored};
+        owned_ = true;
+        unsettled_ = false;
+        blank_ = range.position == 0;
+        done(std::optional(context_.self));
+      }));
+}
+
+// ---- reading ----
+
+void ObjectLog::read(Done<std::optional<storage::Stored>> done) {
+  const auto on_content = [this, done](Result<LogContent> content) {
+    if (!content.ok() && content.error().reason() != storage::kDamaged)
+      return done(content.error());
+    // A damaged object still takes the record that discards it.
+    content_ = Content::kLoaded;
+    summary_ = {};
+    if (!content.ok()) return done(content.error());
+    if (!content->stored) return done(std::move(content->stored));
+    summary_ = {true, content->stored->head, content->stored->upto, std::move(content->commits)};
+    check_index([done, stored = std::make_shared<std::optional<storage::Stored>>(
+                           std::move(content->stored))](const Result<void>& indexed) {
+      indexed.ok() ? done(std::move(*stored)) : done(indexed.error());
+    });
+  };
+  acquire(false, [this, on_content, done](const Result<std::optional<Endpoint>>& owner) {
+    // The first commit of an object that was never claimed is its claim.
+    if (owner.ok() && !*owner) {
+      range_ = {};
+      return on_content(LogContent{});
+    }
+    if (!owned_) return done(owner.ok() ? taken_over(url_) : owner.error());
+    if (blank_) return on_content(LogContent{});
+    read_log(streams_, url_, range_, scope_.bind(on_content));
+  });
+}
+
+/// The former owner may have died between a commit and the index entry for it.
+void ObjectLog::check_index(Done<void> done) {
+  streams_.last(topics_.index, scope_.bind([this, done](const NewestEntry& newest) {
+    if (!newest.ok()) return done(newest.error());
+    index_sequence_ = *newest ? (*newest)->sequence : 0;
+    if (!*newest) return write_index(done);
+    const Result<IndexRecord> record = decode_index((*newest)->bytes);
+    record.ok() && record->head == summary_.head ? done({}) : write_index(done);
+  }));
+}
+
+// ---- writing ----
+
+void ObjectLog::write_appends() {
+  encoding::Writer writer;
+  std::size_t count = 0;
+  std::optional<Bytes> head;
+  std::optional<std::uint64_t> last_seq;
+  bool resets = false;
+  for (Operation& operation : queue_) {
+    auto* const request = std::get_if<Append>(&operation);
+    if (request == nullptr) break;
+    ++count;
+    for (storage::Record& record : std::exchange(request->records, {})) {
+      write_item(writer, record);
+      if (record.kind == storage::RecordKind::kUpdate) {
+        last_seq = record.seq;
+        continue;
+      }
+      head = std::move(record.bytes);
+      if (record.kind != storage::RecordKind::kReset) continue;
+      resets = true;
+      last_seq.reset();
+    }
+  }
+  const std::uint64_t previous = range_.position;
+  const auto on_indexed = [this, count](const Result<void>& indexed) {
+    if (indexed.ok()) return report(finish(count), {});
+    release();
+    fail_writes(unknown_outcome(indexed.error()));
+  };
+  commit(share(writer.take()), 0, resets ? previous : range_.obsolete_upto,
+         [this, head = std::move(head), last_seq, resets, previous,
+          on_indexed](const Result<void>& stored) mutable {
+           if (!stored.ok()) return fail_writes(stored.error());
+           if (resets) {
+             summary_ = {};
+             streams_.purge(topics_.snapshots, range_.position);
+           }
+           if (last_seq) summary_.commits.push_back({previous, *last_seq});
+           const bool is_new = !std::exchange(summary_.exists, true);
+           if (!is_new && (!head || *head == summary_.head)) return on_indexed({});
+           if (head) summary_.head = std::move(*head);
+           write_index(on_indexed);
+         });
+}
+
+/// Stores the next chunk of the snapshot, or, after the last, the commit that refers to them.
+void ObjectLog::write_fold(Fold& fold) {
+  SnapshotRecord& record = fold.record;
+  if (!summary_.exists) return answer<Fold>(storage::no_such_object(url_));
+  if (record.upto < summary_.upto)
+    return answer<Fold>(storage::stale_fold(url_, record.upto, summary_.upto));
+  if (const std::size_t offset = record.sequences.size() * kChunkBytes;
+      offset < fold.snapshot.size()) {
+    const ByteView rest = ByteView(fold.snapshot).subspan(offset);
+    const ByteView chunk = rest.first(std::min(rest.size(), kChunkBytes));
+    return streams_.append(topics_.snapshots, {chunk.begin(), chunk.end()}, std::nullopt,
+                           scope_.bind([this, &fold](const Result<std::uint64_t>& stored) {
+                             if (!stored.ok()) return answer<Fold>(stored.error());
+                             fold.record.sequences.push_back(*stored);
+                             write_fold(fold);
+                           }));
+  }
+
+  encoding::Writer writer;
+  write_item(writer, record);
+  write_item(writer, storage::Record{.kind = storage::RecordKind::kHead, .bytes = summary_.head});
+  const auto dropped = [&record](const CommitMark& mark) {
+    return mark.last_seq <= record.drop_upto;
+  };
+  const auto kept = std::ranges::find_if_not(summary_.commits, dropped);
+  commit(share(writer.take()), 0, kept == summary_.commits.end() ? range_.position : kept->previous,
+         [this, &record, dropped](const Result<void>& stored) {
+           if (!stored.ok()) return answer<Fold>(stored);
+           const bool replaces = std::exchange(summary_.upto, record.upto) > 0;
+           std::erase_if(summary_.commits, dropped);
+           if (record.sequences.empty())
+             streams_.purge(topics_.snapshots, range_.position);
+           else if (replaces)
+             streams_.purge(topics_.snapshots, record.sequences.front());
+           answer<Fold>(stored);
+         });
+}
+
+void ObjectLog::commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto,
+                       Done<void> done) {
+  const ByteView rest = ByteView(*bytes).subspan(offset);
+  const bool last = rest.size() <= kChunkBytes;
+  const Chunk chunk{{.owner = context_.self,
+                     .previous = range_.position,
+                     .obsolete_upto = last ? obsolete_upto : range_.obsolete_upto,
+                     .first = offset == 0,
+                     .last = last},
+                    last ? rest : rest.first(kChunkBytes)};
+  blank_ = false;
+  streams_.append(
+      topics_.log, encode_chunk(chunk), range_.position,
+      scope_.bind([this, bytes, offset, obsolete_upto, last,
+                   done = std::move(done)](const Result<std::uint64_t>& stored) {
+        if (!stored.ok()) {
+          const Error& error = stored.error();
+          if (error.code() == Code::kInternal) return done(error);
+          release();
+          return done(unknown_outcome(error.code() == Code::kConflict ? taken_over(url_) : error));
+        }
+        range_.position = *stored;
+        owned_ = true;
+        if (!last) return commit(bytes, offset + kChunkBytes, obsolete_upto, done);
+        // The commit itself stays, so the topic is never empty for a stale creator.
+        if (std::exchange(range_.obsolete_upto, obsolete_upto) != obsolete_upto)
+          streams_.purge(topics_.log, obsolete_upto + 1);
+        done({});
+      }));
+}
+
+void ObjectLog::write_index(Done<void> done) {
+  IndexRecord record{.url = url_, .position = range_.position, .head = {}};
+  if (summary_.head.size() <= kChunkBytes) record.head = summary_.head;
+  const auto on_newest = [this, done](const NewestEntry& newest) {
+    if (!newest.ok()) return done(newest.error());
+    index_sequence_ = *newest ? (*newest)->sequence : 0;
+    if (!*newest) return write_index(done);
+    // A former owner must not overwrite the entry of its successor.
+    const Result<IndexRecord> other = decode_index((*newest)->bytes);
+    other.ok() && other->position >= range_.position ? done({}) : write_index(done);
+  };
+  streams_.append(topics_.index, encode_index(record), index_sequence_,
+                  scope_.bind([this, on_newest, done](const Result<std::uint64_t>& stored) {
+                    if (!stored.ok() && stored.error().code() == Code::kConflict)
+                      return streams_.last(topics_.index, scope_.bind(on_newest));
+                    if (!stored.ok()) return done(stored.error());
+                    index_sequence_ = *stored;
+                    done({});
+                  }));
+}
+
+}  // namespace syncline::cluster

@@ -1,0 +1,253 @@
+#include "cluster/router.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "bus/address.hpp"
+#include "cluster/envelope.hpp"
+#include "cluster/tuning.hpp"
+#include "room/gate.hpp"
+#include "room/internal.hpp"
+
+namespace syncline::cluster {
+namespace {
+
+/// The object whose owner must handle `message`, or null.
+const std::string* object_of(const bus::Message& message) {
+  if (bus::is_object(message.to)) return &message.to;
+  if (const auto* watch = room::internal_in<room::WatchRights>(message)) return &watch->parent.url;
+  if (const auto* stop = room::internal_in<room::UnwatchRights>(message)) return &stop->parent.url;
+  const auto* const named = room::internal_in<room::SubdocumentsNamed>(message);
+  return named != nullptr ? &named->urls.front() : nullptr;
+}
+
+bool is_internal(const bus::Message& message) {
+  return std::holds_alternative<bus::Internal>(message.body);
+}
+
+/// Updates, presence and the like mean something only to a room that has their sender as a member.
+bool needs_subscription(const bus::Message& message) {
+  return bus::request_of(message.body) == 0 && !is_internal(message);
+}
+
+/// Whether `message` needs an owner even if its object does not exist.
+bool needs_claim(const bus::Message& message) {
+  const auto* const subscribe = std::get_if<bus::Subscribe>(&message.body);
+  if (subscribe != nullptr) return subscribe->create_open;
+  return std::holds_alternative<bus::Create>(message.body) || is_internal(message);
+}
+
+}  // namespace
+
+Router::Router(room::RoomTable& table, ClusterStorage& storage, Peers& peers)
+    : table_(table), ports_(table.ports()), storage_(storage), peers_(peers) {
+  ports_.bus.set_gateway(this);
+}
+
+Router::~Router() { ports_.bus.set_gateway(nullptr); }
+
+bool Router::holds_lease() const {
+  return !view_->self.empty() && ports_.clock.now() < view_->lease_end;
+}
+
+// ---- the gateway ----
+
+bool Router::take(bus::Message& message) {
+  if (bus::is_remote(message.to)) {
+    send_remote(std::move(message));
+    return true;
+  }
+  if (is_internal(message)) {
+    const bool is_notice = room::internal_in<room::NoticeAdded>(message) != nullptr ||
+                           room::internal_in<room::NoticeRemoved>(message) != nullptr;
+    if (is_notice && !bus::is_remote(message.from))
+      for (const auto& [hub, threads] : view_->hubs) peers_.send({hub, 0}, message);
+    const auto* const named = room::internal_in<room::SubdocumentsNamed>(message);
+    if (named != nullptr && named->urls.size() > 1) {
+      for (const std::string& url : named->urls)
+        room::send_internal(ports_.bus, message.to, room::SubdocumentsNamed{{url}, named->naming});
+      return true;
+    }
+  }
+  const std::string* const url = object_of(message);
+  return url != nullptr && route(std::string(*url), message);
+}
+
+void Router::send_remote(bus::Message message) {
+  const bus::Address remote = message.to;
+  auto [endpoint, address] = split_remote(remote);
+  message.to = std::move(address);
+  peers_.send(endpoint, message);
+  // A join request can be granted after its hub has died.
+  if (std::holds_alternative<bus::Subscribed>(message.body) && view_->gone.contains(endpoint.hub))
+    ports_.bus.send({.from = remote, .to = message.from, .body = bus::Unsubscribe{}});
+}
+
+void Router::take_recipients(bus::Message& message) {
+  if (std::ranges::none_of(message.recipients, bus::is_remote)) return;
+  std::vector<bus::Address> local;
+  std::map<Endpoint, std::vector<bus::Address>> remote;
+  for (bus::Address& recipient : message.recipients) {
+    if (!bus::is_remote(recipient)) {
+      local.push_back(std::move(recipient));
+      continue;
+    }
+    auto [endpoint, address] = split_remote(recipient);
+    remote[endpoint].push_back(std::move(address));
+  }
+  for (auto& [endpoint, recipients] : remote) {
+    message.recipients = std::move(recipients);
+    peers_.send(endpoint, message);
+  }
+  message.recipients = std::move(local);
+}
+
+std::vector<bus::Address> Router::remote_tables() const {
+  std::vector<bus::Address> tables;
+  for (const auto& [hub, threads] : view_->hubs)
+    for (std::size_t shard = 0; shard < threads; ++shard)
+      tables.push_back(remote_address({hub, shard}, room::table_address(shard)));
+  return tables;
+}
+
+// ---- finding the owner ----
+
+bool Router::route(const std::string& url, bus::Message& message) {
+  if (waiting_.contains(url)) {
+    hold(url, std::move(message));
+    return true;
+  }
+  const bool owned = storage_.owns(url);
+  if (owned && holds_lease()) return false;
+  if (const auto found = routes_.find(url); found != routes_.end()) {
+    found->second.used = true;
+    // The sender has not learned yet that this hub was evicted.
+    if (bus::is_remote(message.from))
+      reject(std::move(message), fault(url + " has moved to another hub: try again"));
+    else
+      peers_.send(found->second.owner, message);
+    return true;
+  }
+  if (!owned && needs_subscription(message)) {
+    if (table_.find(url) != nullptr) return false;
+    if (std::holds_alternative<bus::Update>(message.body))
+      ports_.bus.refuse(message, room::unsubscribed(url));
+    return true;
+  }
+  const Result<void> seen = is_internal(message) ? Result<void>() : room::seen(message);
+  if (!seen.ok() || view_->failure) {
+    reject(std::move(message), seen.ok() ? *view_->failure : seen.error());
+    return true;
+  }
+  const bool create = needs_claim(message);
+  hold(url, std::move(message));
+  if (holds_lease()) locate(url, create);
+  return true;
+}
+
+void Router::hold(const std::string& url, bus::Message message) {
+  Waiting& waiting = waiting_[url];
+  if (waiting.messages.size() >= room::kWaitingMessages && bus::request_of(message.body) != 0)
+    return ports_.bus.refuse(message, Error(Code::kUnavailable, "busy",
+                                            "too many requests wait for " + url + "; try again"));
+  // Sessions and links stop reading while the backlog is full.
+  const std::size_t bytes = sizeof(message) + encode_envelope(message).size();
+  ports_.backlog->add_output(bytes);
+  waiting.bytes += bytes;
+  waiting.messages.push_back(std::move(message));
+}
+
+std::vector<bus::Message> Router::release(const std::string& url) {
+  Waiting waiting = std::move(waiting_.extract(url).mapped());
+  // In a later turn, so that the sessions which resume do not overtake these messages.
+  ports_.executor.post(
+      scope_.bind([this, bytes = waiting.bytes] { ports_.backlog->remove_output(bytes); }));
+  return std::move(waiting.messages);
+}
+
+void Router::locate(const std::string& url, bool create) {
+  waiting_.at(url).locating = true;
+  storage_.locate(url, create,
+                  scope_.bind([this, url, create](const Result<std::optional<Endpoint>>& owner) {
+                    located(url, create, owner);
+                  }));
+}
+
+void Router::located(const std::string& url, bool create,
+                     const Result<std::optional<Endpoint>>& owner) {
+  const bool found = owner.ok() && owner->has_value();
+  if (owner.ok() && !found && !create &&
+      std::ranges::any_of(waiting_.at(url).messages, needs_claim))
+    return locate(url, true);
+  // A room from before the lookup may be out of date.
+  table_.abandon(url, fault(url + " was reloaded; the change may still have been stored"));
+  if (found && (*owner)->hub != view_->self && !view_->gone.contains((*owner)->hub))
+    routes_.insert_or_assign(url, Route{**owner});
+  for (bus::Message& message : release(url)) {
+    if (found || needs_subscription(message))
+      ports_.bus.send(std::move(message));
+    else
+      reject(std::move(message), owner.ok() ? room::missing(url) : owner.error());
+  }
+}
+
+void Router::reject(bus::Message message, const Error& error) {
+  if (!is_internal(message)) return ports_.bus.refuse(message, error);
+  // A late UnwatchRights could cancel a newer watch; a missing one only costs a few messages.
+  if (room::internal_in<room::UnwatchRights>(message) == nullptr)
+    retries_.push_back(std::move(message));
+}
+
+// ---- changes of the cluster ----
+
+void Router::set_view(std::shared_ptr<const View> view) {
+  const std::shared_ptr<const View> before = std::exchange(view_, std::move(view));
+  const bool same_self = before->self == view_->self;
+  if (!same_self || before->gone != view_->gone)
+    std::erase_if(routes_, [&](const auto& route) {
+      return !same_self || view_->gone.contains(route.second.owner.hub);
+    });
+  std::vector<bus::Message> clean_up = peers_.set_view(view_);
+  if (!same_self && !before->self.empty()) give_up_objects();
+  storage_.set_self({view_->self, ports_.bus.shard()});
+  for (bus::Message& message : clean_up) ports_.bus.send(std::move(message));
+
+  if (!holds_lease() && !view_->failure) return;
+  std::vector<std::string> resumed;
+  for (const auto& [url, waiting] : waiting_)
+    if (!waiting.locating) resumed.push_back(url);
+  for (const std::string& url : resumed)
+    for (bus::Message& message : release(url)) ports_.bus.send(std::move(message));
+}
+
+void Router::give_up_objects() {
+  // The other hubs repeat or reject what they had sent to the former id.
+  const auto is_foreign = [](const bus::Message& message) { return bus::is_remote(message.from); };
+  for (auto& [url, waiting] : waiting_) std::erase_if(waiting.messages, is_foreign);
+  std::erase_if(retries_, is_foreign);
+  const Error error = fault("this hub lost its lease; the change may still have been stored");
+  storage_.lose_all(error);
+  for (const std::string& url : storage_.known_objects()) table_.abandon(url, error);
+}
+
+void Router::tick() {
+  if (holds_lease())
+    for (bus::Message& message : std::exchange(retries_, {}))
+      if (!bus::is_remote(message.from) ||
+          !view_->gone.contains(split_remote(message.from).first.hub))
+        ports_.bus.send(std::move(message));
+  if (ports_.clock.now() >= sweep_at_) sweep();
+}
+
+void Router::sweep() {
+  sweep_at_ = ports_.clock.now() + kRouteIdle;
+  storage_.sweep([this](const std::string& url) { return table_.is_open(url); });
+  for (auto at = routes_.begin(); at != routes_.end();) {
+    Route& route = at->second;
+    const bool keeps = std::exchange(route.used, false) || peers_.uses(route.owner, at->first);
+    at = keeps ? std::next(at) : routes_.erase(at);
+  }
+}
+
+}  // namespace syncline::cluster

@@ -1,0 +1,136 @@
+#include "cluster/streams.hpp"
+
+#include <iterator>
+#include <utility>
+
+namespace syncline::cluster {
+
+template <typename T>
+void Streams::run(Lane& lane, std::function<void(Done<T>)> attempt, Done<T> done) {
+  ++open_;
+  enqueue(std::make_shared<Operation<T>>(Operation<T>{lane, std::move(attempt), std::move(done)}));
+}
+
+template <typename T>
+void Streams::enqueue(std::shared_ptr<Operation<T>> operation) {
+  operation->lane.waiting.push_back([this, operation] {
+    if (!operation->deadline) operation->deadline = clock_.now() + kPatience;
+    operation->attempt(scope_.bind(
+        [this, operation](Result<T> result) { attempted(operation, std::move(result)); }));
+  });
+  start_waiting(operation->lane);
+}
+
+template <typename T>
+void Streams::attempted(const std::shared_ptr<Operation<T>>& operation, Result<T> result) {
+  --operation->lane.running;
+  start_waiting(operation->lane);
+  const bool passing = !result.ok() && result.error().code() == Code::kUnavailable;
+  if (passing && clock_.now() < *operation->deadline) {
+    executor_.after(kRetryDelay, scope_.bind([this, operation] { enqueue(operation); })).release();
+    return;
+  }
+  --open_;
+  operation->done(std::move(result));
+}
+
+void Streams::start_waiting(Lane& lane) {
+  while (lane.running < lane.limit && !lane.waiting.empty()) {
+    const auto start = std::move(lane.waiting.front());
+    lane.waiting.pop_front();
+    ++lane.running;
+    start();
+  }
+}
+
+void Streams::cancel() {
+  scope_.cancel();
+  open_ = 0;
+  for (Lane* const lane : {&appends_, &lookups_, &reads_}) *lane = {lane->limit};
+}
+
+void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected,
+                     Done<std::uint64_t> done) {
+  struct Append {
+    Topic topic;
+    Bytes bytes;
+    AppendOptions options;
+    Duration started;
+    int attempts = 0;
+  };
+  const auto append = std::make_shared<Append>(
+      Append{std::move(topic),
+             std::move(bytes),
+             {.expected = expected, .id = name_ + '-' + std::to_string(++last_id_)},
+             clock_.now()});
+  run<std::uint64_t>(
+      appends_,
+      [this, append](Done<std::uint64_t> attempt_done) {
+        ++append->attempts;
+        broker_.append(append->topic, append->bytes, append->options, std::move(attempt_done));
+      },
+      [this, append, done = std::move(done)](Result<std::uint64_t> stored) {
+        if (stored.ok()) append_durations_.add(clock_.now() - append->started);
+        if (stored.ok() || stored.error().code() != Code::kInternal) return done(std::move(stored));
+        if (on_full_) on_full_(append->topic.stream, append->bytes.size(), stored.error());
+        // An attempt that timed out may be what filled the stream.
+        done(append->attempts == 1 ? stored.error() : fault(stored.error().message()));
+      });
+}
+
+void Streams::last(Topic topic, Done<std::optional<StreamEntry>> done) {
+  run<std::optional<StreamEntry>>(
+      lookups_,
+      [this, topic = std::move(topic)](Done<std::optional<StreamEntry>> attempt_done) {
+        broker_.last(topic, std::move(attempt_done));
+      },
+      std::move(done));
+}
+
+void Streams::purge(Topic topic, std::uint64_t below) {
+  run<void>(
+      lookups_,
+      [this, topic = std::move(topic), below](Done<void> attempt_done) {
+        broker_.purge(topic, below, std::move(attempt_done));
+      },
+      [](const Result<void>&) {});
+}
+
+void Streams::read(Topic topic, std::uint64_t from, std::uint64_t upto,
+                   Done<std::vector<StreamEntry>> done) {
+  read_more(std::make_shared<Reading>(Reading{std::move(topic), from, upto, std::move(done)}));
+}
+
+void Streams::read_more(const std::shared_ptr<Reading>& reading) {
+  run<EntryBatch>(
+      reads_,
+      [this, reading](Done<EntryBatch> attempt_done) {
+        read_batch(reading->topic, reading->from, std::move(attempt_done));
+      },
+      [this, reading](Result<EntryBatch> batch) {
+        if (!batch.ok()) return reading->done(batch.error());
+        if (batch->entries.empty()) return reading->done(std::move(reading->entries));
+        reading->from = batch->entries.back().sequence + 1;
+        std::ranges::move(batch->entries, std::back_inserter(reading->entries));
+        // A later entry may have replaced one that was asked for, so the replica is read to its
+        // end.
+        if (batch->more || reading->from <= reading->upto) return read_more(reading);
+        reading->done(std::move(reading->entries));
+      });
+}
+
+void Streams::read_batch(const Topic& topic, std::uint64_t from, Done<EntryBatch> done) {
+  const auto on_last = [from, done](const Result<std::optional<StreamEntry>>& newest) {
+    if (!newest.ok()) return done(newest.error());
+    if (!*newest || (*newest)->sequence < from) return done(EntryBatch{});
+    done(fault("a NATS replica lags behind"));
+  };
+  broker_.read(
+      topic, from,
+      scope_.bind([this, topic, on_last, done = std::move(done)](Result<EntryBatch> batch) {
+        if (!batch.ok() || !batch->entries.empty()) return done(std::move(batch));
+        broker_.last(topic, on_last);
+      }));
+}
+
+}  // namespace syncline::cluster

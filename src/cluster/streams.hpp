@@ -1,0 +1,95 @@
+// Streams: the broker's stream operations, with retries and a limit on the requests in flight.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/broker.hpp"
+#include "cluster/callback_scope.hpp"
+#include "cluster/records.hpp"
+#include "cluster/tuning.hpp"
+#include "room/counters.hpp"
+
+namespace syncline::cluster {
+
+/// Every operation is retried for kPatience, and then fails with fault(). Thread: the executor.
+class Streams {
+ public:
+  using OnFull = std::function<void(const std::string& stream, std::size_t bytes, const Error&)>;
+
+  /// The references must outlive it. `name` must be unique in the cluster, and never be reused.
+  Streams(Executor& executor, const Clock& clock, Broker& broker, std::string name)
+      : executor_(executor), clock_(clock), broker_(broker), name_(std::move(name)) {}
+
+  Executor& executor() { return executor_; }
+  ObjectTopics topics_of(const std::string& url) const { return ObjectTopics(broker_.digest(url)); }
+
+  /// Stores `bytes` at most once. Only the error {kInternal, "storage"} means that they were not
+  /// stored: after kConflict, an earlier attempt may have been the cause.
+  void append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected,
+              Done<std::uint64_t> done);
+  void last(Topic topic, Done<std::optional<StreamEntry>> done);
+  /// Returns the topic's entries from sequence `from` up to `upto`, and possibly later ones.
+  void read(Topic topic, std::uint64_t from, std::uint64_t upto,
+            Done<std::vector<StreamEntry>> done);
+  /// A failure only leaves garbage until the next purge, so it is not reported.
+  void purge(Topic topic, std::uint64_t below);
+
+  /// Ends all operations without calling back.
+  void cancel();
+  bool idle() const { return open_ == 0; }
+  /// `on_full` is told of each append that a stream rejects.
+  void set_on_full(OnFull on_full) { on_full_ = std::move(on_full); }
+  const room::Durations& append_durations() const { return append_durations_; }
+
+ private:
+  struct Lane {
+    std::size_t limit;
+    std::size_t running = 0;
+    std::deque<std::function<void()>> waiting = {};
+  };
+  template <typename T>
+  struct Operation {
+    Lane& lane;
+    std::function<void(Done<T>)> attempt;
+    Done<T> done;
+    std::optional<Duration> deadline = {};
+  };
+  struct Reading {
+    Topic topic;
+    std::uint64_t from;
+    std::uint64_t upto;
+    Done<std::vector<StreamEntry>> done;
+    std::vector<StreamEntry> entries = {};
+  };
+
+  template <typename T>
+  void run(Lane& lane, std::function<void(Done<T>)> attempt, Done<T> done);
+  template <typename T>
+  void enqueue(std::shared_ptr<Operation<T>> operation);
+  template <typename T>
+  void attempted(const std::shared_ptr<Operation<T>>& operation, Result<T> result);
+  static void start_waiting(Lane& lane);
+  void read_more(const std::shared_ptr<Reading>& reading);
+  /// Fails instead of returning an empty batch from a replica that lags.
+  void read_batch(const Topic& topic, std::uint64_t from, Done<EntryBatch> done);
+
+  Executor& executor_;
+  const Clock& clock_;
+  Broker& broker_;
+  const std::string name_;
+  Lane appends_{kAppendsInFlight};
+  Lane lookups_{kLookupsInFlight};
+  Lane reads_{kReadsInFlight};
+  std::size_t open_ = 0;
+  std::uint64_t last_id_ = 0;
+  OnFull on_full_;
+  room::Durations append_durations_;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::cluster
