@@ -31,6 +31,8 @@ endfunction()
 
 include(cli.cmake)
 
+include(cluster.cmake)
+
 syncline_e2e(hocuspocus)
 syncline_e2e(hostile)
 syncline_e2e(http)

@@ -7,9 +7,12 @@ import { within } from "./support.mjs";
 /**
  * Joins `room` with an empty document. Resolves to `{ state, update(bytes), closed, close() }`.
  * `onStatus(stored)` is called for each update in order, `onUpdate(bytes)` for those of others.
+ * `signal` ends the connection, also while it is being made.
  */
-export function joinRoom(hub, room, { onStatus, onUpdate } = {}) {
-  const socket = new WebSocket(`${hub.url}/hocuspocus`, { generateMask: (mask) => mask.fill(0) });
+export function joinRoom(hub, room, { onStatus, onUpdate, token, signal } = {}) {
+  const url = `${hub.url}/hocuspocus${token ? `?token=${token}` : ""}`;
+  const socket = new WebSocket(url, { generateMask: (mask) => mask.fill(0) });
+  signal?.addEventListener("abort", () => socket.terminate());
   const sendSync = (step, bytes) =>
     socket.send(
       encoding.encode((out) => {

@@ -32,6 +32,8 @@ function checkEngine(program) {
 test("the packages declare their dependencies, and their files belong to root", () => {
   assert.match(field(debs.command, "Depends"), /libsodium23.*libsqlite3-0.*libssl3/);
   assert.match(field(debs.library, "Depends"), /libsqlite3-dev.*libsodium-dev/);
+  assert.match(field(debs.command, "Depends"), /libnats/);
+  assert.doesNotMatch(field(debs.library, "Depends"), /nats/);
   for (const deb of Object.values(debs)) {
     assert.ok(output(installed, ["--version"]).includes(field(deb, "Version")));
     for (const line of output("dpkg-deb", ["--contents", deb]).trimEnd().split("\n")) {

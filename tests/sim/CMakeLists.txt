@@ -4,6 +4,9 @@ syncline_test(sim_offline LABEL sim TIMEOUT 600
   SOURCES catch_up_test.cpp conflicts_test.cpp lifecycle_test.cpp offline_test.cpp refusals_test.cpp rules_test.cpp slow_reader_test.cpp
           compaction_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)
+syncline_test(sim_cluster LABEL sim TIMEOUT none
+  SOURCES cluster_storage_test.cpp cluster_test.cpp nats.cpp
+  LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp
   LINK syncline::host syncline::sync syncline::simulation)

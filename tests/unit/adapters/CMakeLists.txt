@@ -9,5 +9,11 @@ syncline_test(unit_adapters_asio LABEL unit
 syncline_test(unit_adapters_openssl LABEL unit SOURCES tls_test.cpp tokens_test.cpp
               LINK syncline::adapters_openssl OpenSSL::SSL OpenSSL::Crypto)
 
+# It needs NATS servers, so the test e2e.cluster_storage runs it.
+add_executable(unit_adapters_nats nats_storage_test.cpp)
+target_include_directories(unit_adapters_nats PRIVATE ${PROJECT_SOURCE_DIR}/tests)
+target_link_libraries(unit_adapters_nats PRIVATE
+  syncline_flags syncline::adapters_asio syncline::adapters_nats GTest::gtest GTest::gtest_main)
+
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
 syncline_fuzz_replay(token LABEL unit LINK syncline::adapters_openssl)

@@ -1,0 +1,15 @@
+# Hubs on real NATS servers. Without a server the scripts exit with 77, which skips them.
+add_test(NAME nats_server.build COMMAND ${PROJECT_SOURCE_DIR}/tools/nats_server.sh)
+set_tests_properties(nats_server.build PROPERTIES LABELS e2e TIMEOUT 900 FIXTURES_SETUP nats_server SKIP_RETURN_CODE 77)
+
+set(cluster_tests cluster cluster_errors cluster_ledger)
+foreach(name IN LISTS cluster_tests)
+  syncline_e2e(${name})
+endforeach()
+add_test(NAME e2e.cluster_storage
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster_storage.mjs $<TARGET_FILE:unit_adapters_nats>
+         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+foreach(name IN LISTS cluster_tests ITEMS cluster_storage)
+  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 400 FIXTURES_REQUIRED "client_js;nats_server"
+                       SKIP_RETURN_CODE 77)
+endforeach()

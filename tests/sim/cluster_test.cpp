@@ -1,0 +1,432 @@
+// Three hubs on simulated NATS: routing, takeover, eviction, and random faults.
+#include <gtest/gtest.h>
+
+#include <array>
+#include <deque>
+#include <set>
+
+#include "cluster/node.hpp"
+#include "host/host.hpp"
+#include "sim/nats.hpp"
+#include "simulation/mailbox.hpp"
+#include "simulation/network.hpp"
+#include "support/seeds.hpp"
+#include "sync/syncer.hpp"
+#include "syncline/data_object.hpp"
+#include "unit/room/support.hpp"
+
+namespace syncline::sim {
+namespace {
+
+using room::testing::kAlice;
+using room::testing::kBoard;
+using room::testing::kBob;
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using BusClient = room::testing::Session;
+
+constexpr std::size_t kHubs = 3;
+/// Long enough for a dead hub to be evicted.
+constexpr Duration kTakeover = cluster::kLease + seconds(3);
+
+/// A hub with one or two threads.
+struct Member {
+  Member(simulation::Node& node, Nats& nats, simulation::Network& network) {
+    std::vector<Executor*> executors(1 + node.random().below(2));
+    for (Executor*& executor : executors) executor = &mailboxes.emplace_back(node);
+    const auto group = std::make_shared<host::ShardGroup>(executors);
+    const std::string process = cluster::draw_process_name(node.random());
+    for (std::size_t shard = 0; shard < group->size(); ++shard) {
+      const cluster::Endpoint where{process, shard};
+      cluster::Node& part =
+          parts.emplace_back(node, node, nats.connect(node, where.inbox()), where);
+      hosts.emplace_back(node, node, node.random(), part.storage(),
+                         host::HostOptions{.cluster = &part, .group = group, .shard = shard});
+    }
+    listening = network.listen(
+        node, node.name() + ":1", [this, &node](simulation::Arrival arrival) -> Result<void> {
+          hosts[node.random().below(hosts.size())].accept(std::move(arrival.connection));
+          return {};
+        });
+  }
+
+  template <typename Counter>
+  std::uint64_t total(Counter counter) const {
+    std::uint64_t sum = 0;
+    for (const cluster::Node& part : parts) sum += part.counters().*counter;
+    return sum;
+  }
+  const room::Room* room(const std::string& url) {
+    return hosts[hosts[0].bus().shard_of(url)].rooms().find(url);
+  }
+  bool ready() const { return hosts[0].rooms().writable().ok(); }
+
+  std::deque<simulation::Mailbox> mailboxes;
+  std::deque<cluster::Node> parts;
+  std::deque<host::Host> hosts;
+  std::deque<BusClient> clients;
+  Handle listening;
+};
+
+class SimulatedHubs {
+ public:
+  explicit SimulatedHubs(std::uint64_t seed = test::unit_seed()) : world(seed) {
+    for (std::size_t i = 0; i < kHubs; ++i) {
+      nodes[i] = &world.add_node("hub" + std::to_string(i));
+      nodes[i]->start([this, i](simulation::Node& node) {
+        const auto member = std::make_shared<Member>(node, nats, network);
+        members_[i] = member;
+        return member;
+      });
+    }
+    world.run_for(seconds(5));
+  }
+  ~SimulatedHubs() {
+    for (const auto& node : world.nodes()) node->crash();
+  }
+
+  Member& hub(std::size_t i) { return *members_[i].lock(); }
+  void run() { world.run_for(milliseconds(900)); }
+
+  /// A session on the bus of hub `i`.
+  BusClient& client(std::size_t i, const char* identity) {
+    bus::Bus& bus = hub(i).hosts.back().bus();
+    ++clients_;
+    return hub(i).clients.emplace_back(bus, bus.local_address("test", clients_), identity,
+                                       clients_);
+  }
+  void create(BusClient& owner, const char* access, const std::string& url = kBoard) {
+    owner.send(url, bus::Create{.request = 100, .url = url, .access = access});
+    run();
+    owner.take_one<bus::Created>();
+  }
+  bool subscribe(BusClient& reader, const std::string& url = kBoard) {
+    reader.inbox.clear();
+    reader.sequence = 0;
+    reader.subscribe(url);
+    run();
+    return reader.has<bus::Subscribed>();
+  }
+
+  simulation::World world;
+  Nats& nats = world.add<Nats>(world);
+  simulation::Network& network = world.add<simulation::Network>(world);
+  std::array<simulation::Node*, kHubs> nodes{};
+
+ private:
+  std::array<std::weak_ptr<Member>, kHubs> members_;
+  std::uint64_t clients_ = 0;
+};
+
+/// Alice has created the board through hub 0. Bob is subscribed through hub 1.
+class Cluster : public ::testing::Test, protected SimulatedHubs {
+ protected:
+  void SetUp() override {
+    create(alice_, "open");
+    ASSERT_TRUE(subscribe(bob_));
+    alice_.set("a", 1);
+    run();
+    ASSERT_EQ(bob_.json(), R"({"a":1})");
+  }
+  void TearDown() override {
+    if (HasFailure()) std::cout << "SYNCLINE_SEED=" << world.seed() << '\n';
+  }
+
+  BusClient& alice_ = client(0, kAlice);
+  BusClient& bob_ = client(1, kBob);
+};
+
+TEST_F(Cluster, AnUpdateCrossesToAnotherHubOnceForAllItsSubscribers) {
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(subscribe(client(1, kBob)));
+  const std::uint64_t before = hub(0).total(&host::ClusterCounters::messages_forwarded);
+  alice_.set("a", 2);
+  run();
+  EXPECT_EQ(hub(0).total(&host::ClusterCounters::messages_forwarded), before + 1);
+  for (const BusClient& reader : hub(1).clients) EXPECT_EQ(reader.json(), R"({"a":2})");
+  EXPECT_EQ(hub(1).room(kBoard), nullptr);
+}
+
+TEST_F(Cluster, LostFramesAreRepeatedWithoutEndingSubscriptions) {
+  nats.loss = 0.1;
+  for (int i = 1; i <= 50; ++i) {
+    bob_.set("b", i == 25 ? Value(std::string(2 * cluster::kChunkBytes, 'x')) : Value(i));
+    world.run_for(milliseconds(20));
+  }
+  nats.loss = 0;
+  world.run_for(seconds(10));
+  EXPECT_EQ(alice_.json(), R"({"a":1,"b":50})");
+  EXPECT_EQ(bob_.take_all<bus::Ack>().back().upto, 50U);
+  EXPECT_FALSE(bob_.has<bus::Unsubscribed>());
+}
+
+TEST_F(Cluster, WritersOnAnyThreadArePausedWhileTheOwnerConfirmsNothing) {
+  const room::Backlog& backlog = *hub(1).hosts.back().rooms().ports().backlog;
+  const SharedBytes megabyte = share(Bytes(1 << 20));
+  nats.cut = {nodes[0]};
+  for (int i = 0; i < 25 && !backlog.full(); ++i) {
+    bob_.send(kBoard, bus::Presence{.awareness = megabyte});
+    world.run_for(milliseconds(50));
+  }
+  EXPECT_TRUE(backlog.full());
+  nats.cut.clear();
+  world.run_for(seconds(3));
+  EXPECT_FALSE(backlog.full());
+}
+
+TEST_F(Cluster, AnotherHubTakesOverAfterACrashAndRepeatsOnlySafeRequests) {
+  nodes[0]->crash();
+  bob_.send(kBoard, bus::Read{.request = 7, .url = kBoard});
+  bob_.send(kBoard, bus::Edit{.request = 8, .url = kBoard, .ops = {{"set", "/b", 2}}});
+  world.run_for(cluster::kLease - seconds(2));
+  EXPECT_EQ(hub(1).room(kBoard), nullptr) << "the lease has not ended";
+  world.run_for(seconds(5));
+  EXPECT_EQ(bob_.take_one<bus::Unsubscribed>().code, Code::kUnavailable);
+  EXPECT_EQ(bob_.take_one<bus::ValueReply>().value, Value::object({{"a", 1}}));
+  EXPECT_EQ(bob_.take_one<bus::Refused>().request, 8U);
+  EXPECT_EQ(hub(1).total(&host::ClusterCounters::takeovers), 1U);
+}
+
+TEST_F(Cluster, TheSessionsOfADeadHubLeaveTheirRooms) {
+  EXPECT_EQ(hub(0).room(kBoard)->members(), 2U);
+  nodes[1]->crash();
+  world.run_for(kTakeover);
+  EXPECT_EQ(hub(0).room(kBoard)->members(), 1U);
+}
+
+TEST_F(Cluster, AnOwnerThatIsCutOffAcknowledgesNothingAndServesNoStaleRead) {
+  alice_.inbox.clear();
+  nats.cut = {nodes[0]};
+  alice_.set("lost", true);
+  world.run_for(kTakeover);
+  ASSERT_TRUE(subscribe(bob_));
+  bob_.set("b", 2);
+  alice_.send(kBoard, bus::Read{.request = 7, .url = kBoard});
+  run();
+  EXPECT_TRUE(bob_.has<bus::Ack>());
+  EXPECT_FALSE(hub(0).ready());
+  EXPECT_FALSE(alice_.has<bus::ValueReply>());
+
+  nats.cut.clear();
+  world.run_for(seconds(5));
+  EXPECT_TRUE(hub(0).ready());
+  EXPECT_FALSE(alice_.has<bus::Ack>());
+  EXPECT_EQ(alice_.take_one<bus::UpdateRefused>().code, Code::kUnavailable);
+  EXPECT_EQ(alice_.take_one<bus::ValueReply>().value.find("lost"), nullptr);
+  EXPECT_EQ(hub(0).room(kBoard), nullptr);
+}
+
+TEST_F(Cluster, AnElectionLongerThanTheLeaseEndsNoSubscription) {
+  nats.quorum = false;
+  world.run_for(seconds(5));
+  bob_.set("b", 2);
+  world.run_for(seconds(7));
+  nats.quorum = true;
+  world.run_for(seconds(5));
+  EXPECT_EQ(alice_.json(), R"({"a":1,"b":2})");
+  EXPECT_TRUE(bob_.has<bus::Ack>());
+  EXPECT_FALSE(bob_.has<bus::Unsubscribed>() || alice_.has<bus::Unsubscribed>());
+}
+
+TEST_F(Cluster, WithoutAQuorumWritesAreAnswered503AndTheHubsRecover) {
+  nats.quorum = false;
+  bob_.send(kBoard, bus::Edit{.request = 8, .url = kBoard, .ops = {{"set", "/b", 2}}});
+  world.run_for(seconds(30));
+  EXPECT_EQ(bob_.take_one<bus::Refused>().code, Code::kUnavailable);
+  EXPECT_FALSE(hub(0).ready() || hub(1).ready());
+  nats.quorum = true;
+  world.run_for(seconds(5));
+  EXPECT_TRUE(subscribe(bob_));
+}
+
+TEST_F(Cluster, AStoppingHubHandsOverAtOnceAndItsLastRequestsSucceed) {
+  std::size_t running = hub(0).hosts.size();
+  for (host::Host& host : hub(0).hosts) host.shutdown([&] { --running; });
+  bob_.send(kBoard, bus::Edit{.request = 8, .url = kBoard, .ops = {{"set", "/b", 2}}});
+  ASSERT_TRUE(world.run_until([&] { return running == 0; }, seconds(3)));
+  nodes[0]->stop();
+  run();
+  EXPECT_EQ(bob_.take_one<bus::Done>().request, 8U);
+  EXPECT_TRUE(subscribe(bob_));
+  EXPECT_EQ(bob_.json(), R"({"a":1,"b":2})");
+}
+
+TEST_F(Cluster, ASubdocumentFollowsItsParentToANewOwner) {
+  const std::string book = "comm://example.org/book";
+  const std::string page = "yjs://local/page";
+  // Hub 1 owns the page, because a client of it was there first.
+  BusClient& early = client(1, kAlice);
+  early.send(page, bus::Subscribe{.request = 1, .url = page, .create_open = true});
+  BusClient& author = client(0, kAlice);
+  create(author, "private", book);
+  author.update(author.make([](crdt::Map data) { data.set("p", crdt::Subdoc{.guid = "page"}); }),
+                false, book);
+  run();
+  BusClient& guest = client(2, kBob);
+  EXPECT_FALSE(subscribe(guest, page));
+  author.send(book, bus::Invite{.request = 101, .url = book, .identity = kBob});
+  run();
+  EXPECT_TRUE(subscribe(guest, page));
+
+  nodes[0]->crash();
+  world.run_for(kTakeover);
+  client(2, kAlice).send(book, bus::Kick{.request = 1, .url = book, .identity = kBob});
+  run();
+  EXPECT_EQ(guest.take_one<bus::Unsubscribed>().code, Code::kDenied);
+}
+
+TEST_F(Cluster, AnInvitationThatADyingHubStoredButNeverAnnouncedArrives) {
+  bob_.send(std::string(bus::kRooms), bus::Hello{});
+  run();
+  nats.cut = {nodes[1]};
+  alice_.send(kBoard, bus::Invite{.request = 7, .url = kBoard, .identity = kBob});
+  run();
+  ASSERT_TRUE(alice_.has<bus::Done>());
+  nodes[0]->crash();
+  nats.cut.clear();
+  world.run_for(kTakeover + seconds(3));
+  EXPECT_EQ(bob_.take_one<bus::Invitation>().url, kBoard);
+}
+
+TEST_F(Cluster, AListEndsAlthoughAHubDies) {
+  nodes[2]->crash();
+  bob_.send(std::string(bus::kRooms), bus::List{.request = 7});
+  world.run_for(kTakeover);
+  EXPECT_EQ(bob_.take_one<bus::Entries>().entries.size(), 1U);
+}
+
+TEST_F(Cluster, AnIdleObjectIsForgottenAndReopenedWithoutANewClaim) {
+  alice_.leave();
+  bob_.leave();
+  world.run_for(4 * cluster::kRouteIdle);
+  EXPECT_EQ(hub(0).total(&host::ClusterCounters::objects_owned), 0U);
+  EXPECT_TRUE(subscribe(bob_));
+  EXPECT_EQ(hub(0).total(&host::ClusterCounters::objects_owned), 1U);
+  EXPECT_EQ(hub(0).total(&host::ClusterCounters::takeovers), 0U);
+}
+
+// ---- random faults ----
+
+constexpr const char* kLedger = "comm://example.org/ledger";
+
+/// A real client behind a load balancer. It appends to the board through its replica, and edits the
+/// ledger, of which no client has a copy that could repair a loss.
+class Writer final : private transport::Connector {
+ public:
+  Writer(SimulatedHubs& hubs, const std::string& name)
+      : node_(hubs.world.add_node(name)),
+        connector_(hubs.network.connector(node_)),
+        syncer(node_, node_, node_.random(), *this,
+               {.link = {.url = "ws://hub", .identity = "hyperty://a/" + name, .token = {}}}) {}
+
+  void write() {
+    const std::string key = node_.name() + '-' + std::to_string(++written);
+    (*board)["list"].push_back(key);
+    // Some are large, so that the ledger is folded.
+    const Value value = node_.random().chance(0.03) ? Value(std::string(100'000, 'x')) : Value(1);
+    syncer.edit(kLedger, {}, {{"set", "/" + key, value}}, [this, key](const Result<void>& stored) {
+      if (stored.ok()) acknowledged.push_back(key);
+    });
+  }
+
+ private:
+  Handle connect(
+      const std::string&, const std::string& subprotocol,
+      std::function<void(Result<std::unique_ptr<transport::Connection>>)> done) override {
+    const std::string hub = std::to_string(node_.random().below(kHubs));
+    return connector_->connect("ws://hub" + hub + ":1/sync", subprotocol, std::move(done));
+  }
+
+  simulation::Node& node_;
+  const std::unique_ptr<transport::Connector> connector_;
+
+ public:
+  std::vector<std::string> acknowledged;
+  std::size_t written = 0;
+  sync::Syncer syncer;
+  std::optional<DataObject> board;
+};
+
+template <typename T, typename Start>
+T await(SimulatedHubs& hubs, Start start) {
+  std::optional<Result<T>> result;
+  start([&result](Result<T> answer) { result.emplace(std::move(answer)); });
+  SYNCLINE_CHECK(hubs.world.run_until([&] { return result.has_value(); }, seconds(120)), "timeout");
+  return std::move(*result).take_or_throw();
+}
+
+/// Starts a fault, and returns what ends it.
+std::function<void()> start_fault(SimulatedHubs& hubs) {
+  simulation::Node* const victim = hubs.nodes[hubs.world.random().below(kHubs)];
+  switch (hubs.world.random().below(4)) {
+    case 0:
+      victim->crash();
+      return [victim] { victim->restart(); };
+    case 1:
+      hubs.nats.cut = {victim};
+      return [&hubs] { hubs.nats.cut.clear(); };
+    case 2:
+      hubs.nats.quorum = false;
+      return [&hubs] { hubs.nats.quorum = true; };
+    default:
+      hubs.nats.loss = hubs.nats.lateness = 0.2;
+      return [&hubs] { hubs.nats.loss = hubs.nats.lateness = 0; };
+  }
+}
+
+void run_random_faults(std::uint64_t seed) {
+  using Object = sync::Syncer::Object;
+  SimulatedHubs hubs(seed);
+  std::deque<Writer> writers;
+  for (const char* const name : {"a", "b", "c"}) writers.emplace_back(hubs, name);
+  sync::Syncer& first = writers.front().syncer;
+  await<Object>(hubs, [&](auto done) {
+    first.create(kBoard, Value::object({{"list", Value::array()}}), {.access = "open"}, done);
+  });
+  hubs.create(hubs.client(0, kAlice), "open", kLedger);
+  for (Writer& writer : writers)
+    writer.board.emplace(
+        await<Object>(hubs, [&](auto done) { writer.syncer.subscribe(kBoard, done); }));
+
+  simulation::SeededRandom& random = hubs.world.random();
+  const auto write_for = [&](Duration time) {
+    for (const Duration end = hubs.world.now() + time; hubs.world.now() < end;) {
+      writers[random.below(writers.size())].write();
+      // Faults often begin while a write is on its way.
+      hubs.world.run_for(random.between({}, random.chance(0.5) ? milliseconds(20) : seconds(3)));
+    }
+  };
+  for (int faults = 0; faults < 4; ++faults) {
+    write_for(random.between(seconds(2), seconds(10)));
+    const auto heal = start_fault(hubs);
+    write_for(random.between(seconds(1), seconds(25)));
+    heal();
+  }
+  hubs.world.run_for(seconds(60));
+
+  const Value ledger = await<Value>(hubs, [&](auto done) { first.read(kLedger, {}, done); });
+  const Value board = await<Value>(hubs, [&](auto done) { first.read(kBoard, {}, done); });
+  std::size_t written = 0;
+  std::size_t acknowledged = 0;
+  for (const Writer& writer : writers) {
+    written += writer.written;
+    acknowledged += writer.acknowledged.size();
+    EXPECT_EQ(writer.board->get(), board);
+    for (const std::string& key : writer.acknowledged) EXPECT_NE(ledger.find(key), nullptr) << key;
+  }
+  std::set<std::string> distinct;
+  for (const Value& item : board.find("list")->items()) distinct.insert(item.string());
+  EXPECT_GT(acknowledged, 0U);
+  EXPECT_EQ(distinct.size(), written);
+  EXPECT_EQ(board.find("list")->items().size(), written);
+  for (std::size_t i = 0; i < kHubs; ++i) EXPECT_TRUE(hubs.hub(i).ready());
+}
+
+TEST(ClusterFaults, NoAcknowledgedWriteIsLostOrAppliedTwice) {
+  // A run is slow, so each fourth seed makes one.
+  test::for_each_seed(10, [](std::uint64_t seed) {
+    if (seed % 4 == 0) run_random_faults(seed);
+  });
+}
+
+}  // namespace
+}  // namespace syncline::sim
