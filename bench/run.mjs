@@ -19,11 +19,13 @@ const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
 const clientJob = 'js_client'
 // Measured by hub/run.sh, likewise.
 const hubJob = 'hub'
+// Measured by hub/cluster.sh.
+const clusterJob = 'cluster'
 // Measured by game/run.sh, in one long round.
 const gameJob = 'game'
 // Measured by gossip/run.sh, likewise.
 const gossipJob = 'gossip'
-const jobNames = [...Object.keys(jobs), clientJob, hubJob, gameJob, gossipJob]
+const jobNames = [...Object.keys(jobs), clientJob, hubJob, clusterJob, gameJob, gossipJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -133,6 +135,11 @@ mkdirSync(`${out}/traces`, { recursive: true })
 if (given.jobs.includes(hubJob)) {
   execFileSync('bench/hub/run.sh', ['--rounds', String(given.rounds)], { stdio: 'inherit' })
   given.jobs = given.jobs.filter(job => job !== hubJob)
+  if (given.jobs.length === 0) process.exit(0)
+}
+if (given.jobs.includes(clusterJob)) {
+  execFileSync('bench/hub/cluster.sh', ['--rounds', String(Math.min(given.rounds, 3))], { stdio: 'inherit' })
+  given.jobs = given.jobs.filter(job => job !== clusterJob)
   if (given.jobs.length === 0) process.exit(0)
 }
 if (given.jobs.includes(gameJob)) {

@@ -8,7 +8,12 @@ export interface Result extends Row {
 
 const COLOURS: Record<string, string> = { syncline: "#0b7285", hocuspocus: "#9c36b5", "y-websocket": "#f08c00" };
 
-const figure = (value: number, unit: string) => `${Number(value.toPrecision(3)).toLocaleString("en-US")} ${unit}`;
+export function median(numbers: number[]): number {
+  const sorted = [...numbers].sort((a, b) => a - b);
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
+}
+
+export const figure = (value: number, unit: string) => `${Number(value.toPrecision(3)).toLocaleString("en-US")} ${unit}`;
 
 /** A Markdown table: each server's median, then Syncline's divided by that of each other server. */
 export function markdown(results: Result[], servers: string[]): string {

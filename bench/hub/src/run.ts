@@ -6,7 +6,7 @@ import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 import { Client } from "./client.js";
 import { jobs, type Job } from "./jobs.js";
-import { markdown, svg, type Result } from "./report.js";
+import { markdown, median, svg, type Result } from "./report.js";
 import { Server, serverKinds, type ServerKind } from "./servers.js";
 
 const OUTPUT = "build/bench";
@@ -71,11 +71,6 @@ async function runOnce(job: Job, kind: ServerKind): Promise<(number | null)[]> {
     clients.forEach((client) => client.close());
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-function median(numbers: number[]): number {
-  const sorted = [...numbers].sort((a, b) => a - b);
-  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2;
 }
 
 function machine(): string {

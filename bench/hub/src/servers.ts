@@ -5,12 +5,17 @@ import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-export interface ServerKind {
+export interface Program {
   name: string;
+  command(folder: string): string[];
+  /** Finds the port in its log, if that does not say "listening on 127.0.0.1:PORT". */
+  listening?: RegExp;
+}
+
+export interface ServerKind extends Program {
   protocol: "hocuspocus" | "y-websocket";
   /** Whether documents survive a restart. */
   stores: boolean;
-  command(folder: string): string[];
   path(room: string): string;
 }
 
@@ -52,16 +57,16 @@ export function memoryOf(pid: number, field: "VmRSS" | "VmHWM"): number {
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
-export class Server {
+export class Server<Kind extends Program = ServerKind> {
   stopped = false;
 
   private constructor(
-    readonly kind: ServerKind,
+    readonly kind: Kind,
     readonly port: number,
     private readonly child: ChildProcess,
   ) {}
 
-  static async start(kind: ServerKind, folder: string): Promise<Server> {
+  static async start<Kind extends Program>(kind: Kind, folder: string): Promise<Server<Kind>> {
     const [program, ...args] = kind.command(folder);
     const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
     running.add(child);
@@ -73,7 +78,7 @@ export class Server {
       });
       child.stderr.on("data", (text) => {
         log = (log + text).slice(-4000);
-        const listening = /listening on 127\.0\.0\.1:(\d+)/.exec(log);
+        const listening = (kind.listening ?? /listening on 127\.0\.0\.1:(\d+)/).exec(log);
         if (listening) resolve(Number(listening[1]));
       });
     });
