@@ -13,7 +13,9 @@ namespace syncline::doc::internal {
 struct State : std::enable_shared_from_this<State> {
   /// Null once the Doc is destroyed.
   std::unique_ptr<crdt::Doc> doc;
-  /// Called just before that.
+  /// The document's engine, for the calls of every keystroke.
+  crdt::Engine* engine = nullptr;
+  /// Called just before the document is destroyed.
   crdt::Listeners<> closing;
 };
 

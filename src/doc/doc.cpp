@@ -62,6 +62,7 @@ Doc::Doc(DocOptions options) : state_(std::make_shared<internal::State>()) {
     throw Error(Code::kMalformed,
                 "invalid client ID " + std::to_string(client) + ": it must be below 2^53");
   state_->doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client, .gc = options.gc});
+  state_->engine = &engine_of(*state_->doc);
 }
 
 Doc::~Doc() { close(state_); }
@@ -96,7 +97,16 @@ std::vector<std::pair<std::string, Kind>> Doc::roots() const {
 }
 
 void Doc::run(void (*function)(void*), void* body) {
-  document(state_).transact([=](crdt::Transaction&) { function(body); });
+  crdt::Doc& doc = document(state_);
+  // As crdt::Doc::transact, but with both ends inlined, which pays for the call through `function`.
+  crdt::Engine& engine = *state_->engine;
+  if (engine.reopen() == nullptr) return doc.transact([=](crdt::Transaction&) { function(body); });
+  try {
+    function(body);
+  } catch (...) {
+    engine.close_and_throw(std::current_exception());
+  }
+  engine.close();
 }
 
 void Doc::run(void (*function)(void*), void* body, const Value& origin) {

@@ -114,6 +114,23 @@ TEST(PublicDoc, ATransactionIsOneUpdateWithItsOrigin) {
   EXPECT_EQ(events[1].delta, (TextDelta{{.insert = Value::array({7})}}));
 }
 
+TEST(PublicDoc, AnExceptionEndsATransactionAndKeepsItsChanges) {
+  Doc doc;
+  const Text text = doc.text("t");
+  for (std::size_t i = 0; i < 4; ++i) {
+    const auto type_and_fail = [&] {
+      text.insert(i, "x");
+      doc.array("t");
+    };
+    doc.transact([&] { text.insert(i, "ab"); });
+    doc.transact([&] { text.erase(i, 2); });
+    EXPECT_EQ(failure([&] { doc.transact(type_and_fail); }), "schema");
+  }
+  Doc copy;
+  copy.apply_update(doc.encode_state_as_update());
+  EXPECT_EQ(copy.text("t").string(), "xxxx");
+}
+
 TEST(PublicDoc, ATextEventIsADeltaThatRepeatsTheChange) {
   Doc doc;
   Doc mirror;
