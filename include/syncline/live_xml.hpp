@@ -58,8 +58,8 @@ class LiveXml {
   /// Returns markup as Yjs's toString() does. Nothing is escaped, so do not serve it as HTML.
   std::string string() const;
 
-  /// As Node::observe, for children, attributes and texts at any depth. A splice of children lists
-  /// them as objects with `$type`, and `name`, `attributes` and `children` or `delta`.
+  /// As Node::observe, for children, attributes and texts at any depth. A splice lists inserted
+  /// children as objects with `$type`, and `name`, `attributes` and `children` or `delta`.
   Handle observe(std::function<void(const Changes&)> observer) const;
 
   const Path& path() const { return path_; }

@@ -128,7 +128,8 @@ test("open() begins with the same items in C++ and JavaScript, so offline edits 
   await cpp("todos", "open", initial);
   await client.goOnline();
   assert.deepEqual(await cpp("todos", "open", initial), { ...initial, todos: [...initial.todos, "offline"] });
-  assert.equal(object.doc.store.clients.size, 2);
+  const titles = [...object.doc.store.clients.values()].flat().filter((item) => item.parentSub === "title");
+  assert.equal(titles.length, 1);
 });
 
 test("the engine's API exchanges updates, positions, snapshots and awareness with Yjs", async () => {

@@ -11,7 +11,7 @@ const headers = readdirSync(directory)
 
 const captures = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1]);
 // Types that the headers define. A type that is only declared there, such as Syncer::Impl, is private.
-const types = new Set(captures(headers, /\b(?:class|struct) (?:\[\[nodiscard\]\] )?(\w+)[^;{<>]*\{/g));
+const types = new Set(captures(headers, /\b(?:class|struct) (?:\[\[nodiscard\]\] )?(\w+)(?: : [^;{]*|[^;{<>]*)\{/g));
 const functions = new Set(captures(headers, /^(?:\S.*? | {2}friend .*? (?=operator))(\w+|operator[^\s(]+)\(/gm));
 
 /** Whether `symbol` is a member of a public class, or a function that the headers declare for public types. */
@@ -21,7 +21,7 @@ export function isPublic(symbol) {
   const scopes = match[1].replace(/\[abi:\w+\]/, "").replace(/(?<!operator<?)<.*/, "").split("::");
   const name = match[2] ? scopes.pop() : "";
   if (scopes.length > 0) return scopes.every((scope) => types.has(scope));
-  return functions.has(name) && captures(match[2], /syncline::(?:doc::)?(\w+)/g).every((type) => types.has(type));
+  return functions.has(name) && captures(match[2], /syncline::(?!detail::)(?:doc::)?(\w+)/g).every((type) => types.has(type));
 }
 
 /** The demangled names that `nm` lists with `args`, of the symbol types that `kinds` matches. */
