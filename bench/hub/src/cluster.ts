@@ -54,7 +54,7 @@ async function measureSyncline(folder: string) {
 
 async function measureHocuspocus(folder: string) {
   const [port] = await freePorts(1);
-  const command = () => ["redis-server", "--bind", "127.0.0.1", "--port", `${port}`, "--dir", folder, "--logfile", "/dev/stderr"];
+  const command = () => ["redis-server", "--bind", "127.0.0.1", "--port", `${port}`, "--dir", folder];
   const redis = await Server.start({ name: "redis-server", command, listening: /port=(\d+)[^]*Ready to accept/ }, folder);
   const deployment = { hubs: await startPair(hocuspocus, folder, () => [`${port}`]), brokers: [redis] };
   const figures = { single: await oneAtATime(deployment), many: await manyAtOnce(deployment) };

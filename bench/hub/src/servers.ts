@@ -68,7 +68,7 @@ export class Server<Kind extends Program = ServerKind> {
 
   static async start<Kind extends Program>(kind: Kind, folder: string): Promise<Server<Kind>> {
     const [program, ...args] = kind.command(folder);
-    const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
+    const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
     running.add(child);
     let log = "";
     const port = await new Promise<number>((resolve, reject) => {
@@ -76,11 +76,13 @@ export class Server<Kind extends Program = ServerKind> {
         running.delete(child);
         reject(new Error(`${kind.name} did not start: ${log}`));
       });
-      child.stderr.on("data", (text) => {
+      const onOutput = (text: Buffer) => {
         log = (log + text).slice(-4000);
         const listening = (kind.listening ?? /listening on 127\.0\.0\.1:(\d+)/).exec(log);
         if (listening) resolve(Number(listening[1]));
-      });
+      };
+      child.stdout.on("data", onOutput);
+      child.stderr.on("data", onOutput);
     });
     return new Server(kind, port, child);
   }
