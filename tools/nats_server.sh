@@ -35,8 +35,7 @@ else
     remedy="put nats-server 2.14 or later on the PATH, or install a current Go to build it"
     go=$(PATH=$PATH:/usr/local/go/bin command -v go) || unavailable "$remedy"
     printf 'nats-server: building %s, which takes a few minutes\n' "$version" >&2
-    CGO_ENABLED=0 GOBIN=$folder "$go" install -gcflags=all=-dwarf=false -ldflags='-s -w' \
-      "github.com/nats-io/nats-server/v2@$version" >"$folder/build.log" 2>&1 ||
+    GOBIN=$folder "$go" install "github.com/nats-io/nats-server/v2@$version" >"$folder/build.log" 2>&1 ||
       unavailable "the build failed (see $folder/build.log): $remedy"
   fi
 fi
