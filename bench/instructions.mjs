@@ -27,7 +27,7 @@ const newest = path => statSync(path).isDirectory()
 
 function count (command, trace, job) {
   const run = spawnSync('valgrind', ['--tool=callgrind', '--collect-atstart=no', `--toggle-collect=${counted}`, '--callgrind-out-file=/dev/null',
-    command, 'bench', 'engine', '--trace', trace, '--job', job, '--repeat', '1', '--json'], { encoding: 'utf8' })
+    command, 'bench', 'engine', ...(job === 'table_load' ? [] : ['--trace', trace]), '--job', job, '--repeat', '1', '--json'], { encoding: 'utf8' })
   const collected = Number(/Collected : (\d+)/.exec(run.stderr)?.[1] ?? 0)
   if (run.status !== 0 || collected === 0 || !JSON.parse(run.stdout).text_ok) {
     console.error(`instructions: ${job} could not be counted\n${run.stdout}${run.stderr}`)
