@@ -65,7 +65,7 @@ Result<void> Tree::splice_xml(const Path& path, std::size_t index, std::size_t c
     done = node.remove(index, count);
     if (done.ok() && !children.empty()) done = node.insert(index, std::move(children));
   });
-  SYNCLINE_TRY(done);
+  if (!done.ok()) return done;
   if (Change* const made = record(Change::Type::kSplice)) {
     made->path = std::move(found.path);
     made->index = index;
