@@ -148,8 +148,8 @@ class DemoCluster {
     if (!server.wait_for("Server is ready"))
       throw Error(Code::kInternal,
                   "cannot start nats-server: put version 2.14 or later on the PATH, or run "
-                  "`make demo ARGS=--cluster`, which builds it " +
-                      server.log());
+                  "`make demo ARGS=--cluster`, which builds it" +
+                      (server.log().empty() ? "" : "; it logged: " + server.log()));
   }
 
   TemporaryDirectory directory_;
