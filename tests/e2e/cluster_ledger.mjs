@@ -21,7 +21,7 @@ const ROOMS = ["one", "two", "three", "four", "five", "six"];
 const WRITERS_PER_ROOM = 2;
 const IN_FLIGHT = 16;
 /** Milliseconds after which a client gives up a silent hub, and tries another. */
-const PATIENCE = 4000;
+const PATIENCE = 3000;
 
 const { keyFile, tokenOf } = tokenIssuer();
 const [writerToken, readerToken] = ["writer", "reader"].map((role) => tokenOf(role, role, 86_400));
@@ -69,11 +69,11 @@ async function joinAndCheck(hub, room, options) {
 
 /** Runs `session` on one hub after another. It must call `alive` in time to keep its connection. */
 async function keepConnecting(session) {
-  for (let hub = pick(hubs); running; hub = pick(hubs)) {
+  for (let i = pick([0, 1, 2]); running; i = (i + 1) % hubs.length) {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), PATIENCE);
     try {
-      await session(hub, { signal: abort.signal, alive: () => timer.refresh() });
+      await session(hubs[i], { signal: abort.signal, alive: () => timer.refresh() });
     } catch (error) {
       if (!/the hub closed the connection/.test(error.message)) problems.push(error.stack);
     }
