@@ -34,7 +34,7 @@ while read -r unit; do
 done < <(jq -r '.[].file' build/tidy/compile_commands.json)
 
 # Sources of stand-alone projects, such as the examples, and then the headers that no linted source includes.
-qt="-fPIC $(pkg-config --cflags-only-I Qt6Widgets Qt6Test | sed 's/-I/-isystem /g' | xargs)"
+qt="-fPIC $(pkg-config --cflags Qt6Widgets Qt6Test | sed -E 's/(^| )-I/\1-isystem /g' | xargs)"
 alone() { jobs+=("${1#"$PWD/"} -- -xc++ -std=c++20 -Iinclude -Isrc -Iapps/syncline -Itests $qt"); }
 headers=()
 for file in "${!pending[@]}"; do

@@ -23,7 +23,7 @@ class Reply {
   Reply(const Result<NatsMessage>& message, const std::string& stream);
 
   /// The error as cluster::Broker reports it.
-  const Result<void>& outcome() const { return outcome_; }
+  Result<void> outcome() const { return outcome_; }
   /// 0 unless the server sent an error.
   std::uint64_t error_code() const { return number("error", "err_code"); }
   /// A member of the reply, or a member of that member; null if there is none.

@@ -13,7 +13,7 @@ TEST(SyncerAsPeer, SharesAnObjectByTicketAndKeepsItAcrossARestart) {
   const test::TemporaryDirectory folder;
   Syncer alice{{.peer = PeerOptions{.gossip = "127.0.0.1:0"}}};
   const DataObject board = alice.create("peer://self/board", {{"title", "Plan"}}).get();
-  const std::string url = board.url();
+  const std::string& url = board.url();
   EXPECT_EQ(url, "peer://" + alice.identity().substr(alice.identity().rfind('/') + 1) + "/board");
   const Value ticket =
       alice.execute(kPeerCommands, "ticket", {{"url", url}, {"role", "writer"}}).get();
