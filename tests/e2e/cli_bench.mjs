@@ -46,7 +46,7 @@ test("every job of a session of one author, gzipped or not", async () => {
     for (const job of ["local", "local_update", "local_public", "remote", "merge", ...states, "memory"]) {
       const { trace, edits, cpu_ms: times, bytes, text_ok: ok, rss_bytes: memory } = await measure(path, job);
       assert.deepEqual([trace, edits, times.length, ok], ["one", 4, 3, true], job);
-      assert.equal(bytes > 0, !["local", "memory"].includes(job), job);
+      assert.equal(bytes > 0, !["local", "local_public", "memory"].includes(job), job);
       assert.equal(memory > 0, job === "memory", job);
     }
     for (const job of ["b4x100", "hub_update", "diff", "diff_loaded", "merge_small"]) {
