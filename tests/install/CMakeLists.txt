@@ -8,5 +8,4 @@ endfunction()
 syncline_install_test(configure TIMEOUT 300)
 syncline_install_test(docs TIMEOUT 300)
 syncline_install_test(packages TIMEOUT 900 PROCESSORS 2)
-# Compiles the whole library once, without optimization.
-syncline_install_test(git TIMEOUT 2400 PROCESSORS 2)
+# git.mjs compiles the whole library again, so `make soak` runs it.
