@@ -10,9 +10,13 @@ export function countMarkers(bytes: Buffer): number {
   return count;
 }
 
+let nextClientId = 2 ** 31;
+
 /** `count` updates of about 40 bytes that set 100 keys of a map in turn, and the map's last value. */
 export function mapUpdates(count: number): { updates: Uint8Array[]; content: unknown } {
   const doc = new Y.Doc();
+  // Of two concurrent writes the higher client ID wins, and only the winner's value is delivered.
+  doc.clientID = nextClientId++;
   const updates: Uint8Array[] = [];
   doc.on("update", (update) => updates.push(update));
   for (let i = 0; i < count; ++i) doc.getMap("data").set(`key${i % 100}`, `${MARKER}${i}`);
