@@ -2,29 +2,14 @@
 //
 // The script starts itself again in a new namespace, so no datagram reaches a real interface.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
-import { readlinkSync } from "node:fs";
+import { execFileSync } from "node:child_process";
 import process from "node:process";
 import { test } from "node:test";
 import { startDriver } from "./driver.mjs";
 import { pull, startStock, until } from "./stock.mjs";
+import { enterOwnNamespace, namespaceOf } from "../e2e/network_namespace.mjs";
 
-const SKIPPED = 77;
-const namespaceOf = (pid) => readlinkSync(`/proc/${pid}/ns/net`);
-const [, script, driverPath, outerNamespace] = process.argv;
-process.env.PATH += ":/usr/sbin:/sbin";
-
-if (!outerNamespace) {
-  const unshare = ["--user", "--map-root-user", "--net"];
-  if (spawnSync("unshare", [...unshare, "ip", "link", "add", "type", "veth"]).status !== 0) {
-    console.log("skipped: cannot create a network namespace with a veth pair on this machine");
-    process.exit(SKIPPED);
-  }
-  const args = [...unshare, process.execPath, script, driverPath, namespaceOf("self")];
-  process.exit(spawnSync("unshare", args, { stdio: "inherit" }).status ?? 1);
-}
-assert.notEqual(namespaceOf("self"), outerNamespace);
-assert.deepEqual(JSON.parse(execFileSync("ip", ["-json", "address"])).filter((it) => it.flags.includes("UP")), []);
+enterOwnNamespace();
 
 /** Configures one end of the pair. ssb-lan sends nothing if the interface has an IPv6 address. */
 function bringUp(pid, device, host) {
