@@ -80,7 +80,7 @@ set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 # Sources that differ from their target.
 syncline_optimize_sources(hot syncline_crdt
                           "alignment|assign|content_node|json_fidelity|likeness|obfuscate|redo|relative_position|sequence_match|snapshot|undo_manager|xml")
-syncline_optimize_sources(warm syncline_crdt "awareness|cursor|id_map|reapply|rewrite|rich_values|squash|tree_xml")
+syncline_optimize_sources(warm syncline_crdt "awareness|cursor|id_map|reapply|rewrite|rich_values|squash|tentative|tree_xml")
 syncline_optimize_sources(warm syncline_room
                           "compaction_.*|creation|edits|history(_archive|_check|_index|_query|_settings)?|invitations|room_(history|people|questions|rights)|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync

@@ -140,14 +140,14 @@ Error malformed(const char* message, const Error& reason) {
   return {Code::kMalformed, std::string(message) + " message: " + reason.message()};
 }
 
-template <typename M>
+template <typename M, typename Wire = Layout<M>>
 Result<Body> decode_as(Reader& reader, RequestId request) {
   M message;
   if constexpr (requires { message.request; }) message.request = request;
   Decoder decoder(reader);
-  Layout<M>::fields(decoder, message);
+  Wire::fields(decoder, message);
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
-  if (reader.failed()) return malformed(Layout<M>::kName, reader.error());
+  if (reader.failed()) return malformed(Wire::kName, reader.error());
   return Body(std::move(message));
 }
 
@@ -170,6 +170,13 @@ Result<Body> decode_body(std::uint64_t type, Reader& reader, RequestId request) 
 
 Bytes encode(const Body& body) {
   Writer writer;
+  Encoder encoder(writer);
+  if (const auto* update = std::get_if<Update>(&body); update != nullptr && update->tentative) {
+    writer.var_uint(Layout<TentativeUpdate>::kType);
+    writer.var_uint(0);
+    Layout<TentativeUpdate>::fields(encoder, *update);
+    return writer.take();
+  }
   std::visit(
       [&](const auto& message) {
         using M = std::decay_t<decltype(message)>;
@@ -178,7 +185,6 @@ Bytes encode(const Body& body) {
         SYNCLINE_CHECK(type != 0, "a bus-only message was sent over a wire");
         writer.var_uint(type);
         writer.var_uint(request_of(body));
-        Encoder encoder(writer);
         Layout<M>::fields(encoder, message);
       },
       body);
@@ -190,6 +196,8 @@ Result<Body> decode(ByteView frame) {
   const std::uint64_t type = reader.var_uint();
   const RequestId request = reader.var_uint();
   if (reader.failed()) return malformed("a", reader.error());
+  if (type == Layout<TentativeUpdate>::kType)
+    return decode_as<Update, Layout<TentativeUpdate>>(reader, request);
   return decode_body(type, reader, request);
 }
 

@@ -14,6 +14,8 @@ inline constexpr const char* kSubprotocol = "syncline.v1";
 inline constexpr std::string_view kUploads = "uploads";
 /// The feature of a host that accepts `compact` and `id_map`.
 inline constexpr std::string_view kCompaction = "compaction";
+/// The feature of a host that accepts `tentative_update`.
+inline constexpr std::string_view kTentative = "tentative";
 
 Bytes encode(const Body& body);
 

@@ -58,6 +58,12 @@ SYNCLINE_LAYOUT(Update, 5, "update") {
   io("relayed", m.relayed);
   io("update", m.update);
 }
+/// An Update with tentative units has a type of its own on the wire.
+struct TentativeUpdate;
+SYNCLINE_LAYOUT(TentativeUpdate, 29, "tentative_update") {
+  Layout<Update>::fields(io, m);
+  io("tentative", m.tentative);
+}
 SYNCLINE_LAYOUT(Presence, 6, "presence") {
   io("channel", m.channel);
   io("awareness", m.awareness);

@@ -87,11 +87,15 @@ struct Subscribe {
   /// Bus only: an object that does not exist is made, `open` for all, as plain Yjs clients expect.
   bool create_open = false;
 };
+/// The reason for rejecting an update whose tentative creation has a rival.
+inline constexpr const char* kCreatedMeanwhile = "created_meanwhile";
 struct Update {
   Channel channel = 0;
   std::uint64_t sequence = 0;  ///< counts this session's updates on this channel, from 1
   SharedBytes update;
   bool relayed = false;  ///< part of a step 2: others' structs may be in it
+  /// An encoded set of the units that yield to a rival (crdt/tentative.hpp); null: none.
+  SharedBytes tentative = nullptr;
 };
 struct Presence {
   Channel channel = 0;

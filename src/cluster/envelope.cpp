@@ -238,6 +238,8 @@ bus::Body read_body(FieldReader& in, const bus::Address& to) {
       Result<bus::Body> body = bus::decode(frame);
       if (!body.ok()) return substitute_for(frame, to, body.error());
       bus_only_fields(in, *body);
+      if (auto* update = std::get_if<bus::Update>(&*body); update && !in.reader.at_end())
+        update->tentative = share(in.next<Bytes>());
       return *std::move(body);
     }
   }
@@ -260,6 +262,11 @@ Bytes encode_envelope(const bus::Message& message) {
     out(BodyKind::kPresenceQuery);
   } else if (const auto* const internal = std::get_if<bus::Internal>(&body)) {
     out(BodyKind::kInternal, internal->content->message);
+  } else if (const auto* update = std::get_if<bus::Update>(&body); update && update->tentative) {
+    // During a rolling upgrade, a hub that does not know the marks ignores them here.
+    bus::Update plain = *update;
+    plain.tentative = nullptr;
+    out(BodyKind::kFrame, bus::encode(plain), *update->tentative);
   } else {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);

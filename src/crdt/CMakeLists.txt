@@ -59,6 +59,7 @@ syncline_layer(crdt SOURCES
   reapply.cpp
   rewrite.cpp
   squash.cpp
+  tentative.cpp
   alignment.cpp
   assign.cpp
   content_node.cpp

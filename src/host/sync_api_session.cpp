@@ -243,7 +243,8 @@ void SyncApiSession::welcome(bus::RequestId request) {
                     .identity = who_.identity,
                     .session = name_,
                     .limits = std::move(limits),
-                    .features = {std::string(bus::kUploads), std::string(bus::kCompaction)}});
+                    .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
+                                 std::string(bus::kTentative)}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {

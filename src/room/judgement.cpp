@@ -7,6 +7,7 @@
 #include "access/touches.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
+#include "crdt/tentative.hpp"
 #include "room/deletions.hpp"
 #include "room/placement.hpp"
 #include "room/subdocuments.hpp"
@@ -441,8 +442,23 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   if (const Result<void> placement = check_placement(update, doc); !placement.ok())
     return refused(placement.error().code(), std::string(placement.error().reason()),
                    placement.error().message(), {});
+  crdt::IdSet tentative;
+  if (!writer.tentative.empty()) {
+    encoding::Reader reader(writer.tentative);
+    tentative = crdt::IdSet::read_v1(reader);
+    if (reader.failed())
+      return refused(Code::kMalformed, {}, "invalid tentative units: " + reader.error().message(),
+                     {});
+    if (crdt::has_rival_creation(doc, update, tentative))
+      return refused(Code::kConflict, bus::kCreatedMeanwhile,
+                     "another client has created the same map, list or text in " + head.url, {});
+  }
   Judgement out =
       taken(std::move(update), doc, head, authors, writer, std::move(ids.held), ids.adds);
+  if (!tentative.empty()) {
+    out.outrun = crdt::lost_replacements(doc, out.update, tentative);
+    out.update.deletes.add(out.outrun);
+  }
   if (tells_cut && !out.refusal)
     out.refusal = taken_client_id(ids.cut.front(), writer.identity).refusal;
   return out;

@@ -35,6 +35,8 @@ struct Writer {
   const std::set<crdt::ClientId>* others = nullptr;
   /// A Yjs client's own client id, if known. It does not come to hold the other ids that it relays.
   std::optional<crdt::ClientId> own_id = {};
+  /// As in bus::Update.
+  ByteView tentative = {};
 };
 
 /// What becomes of an update.
@@ -63,6 +65,8 @@ struct Judgement {
   /// Values that the writer replaced by refused ones, now or before, and that stay: to be
   /// remembered.
   crdt::IdSet kept;
+  /// Replacements that came second. `update` deletes them, and their author must learn of that.
+  crdt::IdSet outrun;
   /// Without channel, sequence and epoch.
   std::optional<bus::UpdateRefused> refusal;
 };

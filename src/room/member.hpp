@@ -43,6 +43,8 @@ struct Parked {
   bool relayed = false;
   /// As it came: decoded it may take a hundred times as much.
   SharedBytes update;
+  /// As in bus::Update.
+  SharedBytes tentative;
   /// A unit without which it need not be judged again.
   crdt::ID awaits;
   /// How often it was judged in vain.

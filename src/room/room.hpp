@@ -294,7 +294,8 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   void update(const bus::Message& message, const bus::Update& update);
   void edit(const bus::Message& message, const bus::Edit& edit);
   std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, const Member& member);
-  Judgement judge_from(const Member& member, bool relayed, crdt::Update update);
+  Judgement judge_from(const Member& member, bool relayed, crdt::Update update,
+                       const SharedBytes& tentative = nullptr);
   /// What has to be known of an update once the document has taken its contents over.
   struct Brought {
     crdt::StateVector before;        ///< where its clients stood

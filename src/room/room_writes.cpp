@@ -65,7 +65,7 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
       large, message,
       [this, member, bytes, relayed = update.relayed,
        random = DrawnRandom(state_.guard ? ports_.random.next() : 0)](
-          const bus::Message&) mutable -> Result<Integration> {
+          const bus::Message& sent) mutable -> Result<Integration> {
         // A rejection also lists content that was rejected before, which an outline cannot tell.
         if (bytes.size() >= kOutlineBytes && state_.head.refused.empty()) {
           SYNCLINE_TRY_ASSIGN(outline, crdt::outline_update_v1(bytes, state_.doc->state_vector()));
@@ -85,8 +85,9 @@ void Room::update(const bus::Message& message, const bus::Update& update) {
         // This leaves a lazily loaded document unread.
         if (decoded.empty() && state_.head.refused.empty())
           return Integration{.judgement = {.outcome = Judgement::Outcome::kNothingNew}};
-        return integrate(*member, relayed, judge_from(*member, relayed, std::move(decoded)),
-                         random);
+        const SharedBytes& tentative = std::get<bus::Update>(sent.body).tentative;
+        return integrate(*member, relayed,
+                         judge_from(*member, relayed, std::move(decoded), tentative), random);
       },
       [this, member, counted](const bus::Message& sent, Result<Integration> result) {
         finish_update(sent, *member, std::move(result));
@@ -109,6 +110,7 @@ void Room::finish_update(const bus::Message& message, Member& member, Result<Int
     park(member, {.sequence = update.sequence,
                   .relayed = update.relayed,
                   .update = update.update,
+                  .tentative = update.tentative,
                   .awaits = judgement.awaits});
     if (ahead) retry_parked();
     return;
@@ -134,7 +136,8 @@ std::set<crdt::ClientId> Room::reserve_shown_ids(const crdt::Update& update, con
   return others;
 }
 
-Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update update) {
+Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update update,
+                           const SharedBytes& tentative) {
   const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first); };
   if (!state_.compactions.empty() && std::ranges::any_of(update.structs, is_retired)) {
     const Code code = member.plain ? Code::kGone : Code::kConflict;
@@ -150,7 +153,8 @@ Judgement Room::judge_from(const Member& member, bool relayed, crdt::Update upda
        .relayed = relayed,
        .plain = member.plain,
        .others = &others,
-       .own_id = member.plain && !relayed ? presence_->own_id(member.session) : std::nullopt});
+       .own_id = member.plain && !relayed ? presence_->own_id(member.session) : std::nullopt,
+       .tentative = tentative ? ByteView(*tentative) : ByteView()});
 }
 
 Room::Integration Room::integrate(const Member& member, bool relayed, Judgement judgement,
@@ -242,6 +246,7 @@ void Room::log_taken(const Member& member, const Judgement& judgement, Brought b
   log_update(std::move(relay), member.identity, member.id);
   crdt::IdSet gone = std::move(brought.collected);
   gone.add(judgement.refused);
+  gone.add(judgement.outrun);
   if (!gone.empty()) log_gone(gone, member.identity);
 }
 
@@ -421,7 +426,8 @@ void Room::retry_parked() {
         Result<crdt::Update> update = crdt::decode_update_v1(*parked.update);
         SYNCLINE_CHECK(update.ok(), "what waits was read before");
         renew_verdict(member);
-        Judgement judgement = judge_from(member, parked.relayed, std::move(*update));
+        Judgement judgement =
+            judge_from(member, parked.relayed, std::move(*update), parked.tentative);
         const bool waits = judgement.outcome == Judgement::Outcome::kWaits;
         const bool ahead = waits && take_ahead(member, std::move(judgement.update));
         progress = progress || ahead;

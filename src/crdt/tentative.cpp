@@ -1,0 +1,199 @@
+#include "crdt/tentative.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "crdt/engine.hpp"
+#include "crdt/inspect.hpp"
+
+namespace syncline::crdt {
+namespace {
+
+constexpr std::size_t kRivalSearchItems = 1000;
+
+/// Follows the origins of an update's units back to the document. It visits each struct once.
+class Ancestry {
+ public:
+  Ancestry(const Doc& doc, const Update& update) : doc_(doc), update_(update) {}
+
+  /// Returns the first struct in the chain of origins that leads to `item`. Its own origin, if any,
+  /// is not in the update, or does not pass `follows`.
+  const Struct& first_of(const Struct& item, FunctionRef<bool(ID)> follows) {
+    std::vector<const Struct*> passed;
+    const Struct* at = &item;
+    // A cycle ends at a struct that was passed.
+    while (first_.emplace(at, at).second) {
+      passed.push_back(at);
+      const Struct* const before = at->origin ? new_struct(*at->origin) : nullptr;
+      if (before == nullptr || !follows(*at->origin)) break;
+      at = before;
+    }
+    at = first_.at(at);
+    for (const Struct* one : passed) first_[one] = at;
+    return *at;
+  }
+
+ private:
+  const Struct* new_struct(ID id) const {
+    const auto found = update_.structs.find(id.client);
+    if (found == update_.structs.end() || id.clock < clock_of(doc_, id.client)) return nullptr;
+    const auto next = std::ranges::upper_bound(found->second, id.clock, {},
+                                               [](const Struct& one) { return one.id.clock; });
+    if (next == found->second.begin()) return nullptr;
+    const Struct& holder = *std::prev(next);
+    return holder.is_item() && id.clock < holder.id.clock + holder.length ? &holder : nullptr;
+  }
+
+  const Doc& doc_;
+  const Update& update_;
+  std::map<const Struct*, const Struct*> first_;
+};
+
+/// Returns the last value in `doc` of the key that `first` writes, if it writes one.
+std::optional<UnitView> last_value(const Doc& doc, const Struct& first) {
+  if (first.origin) {
+    const std::optional<UnitView> seen = unit_at(doc, *first.origin);
+    return seen && seen->key ? value_at(doc, seen->parent, *seen->key) : std::nullopt;
+  }
+  const std::optional<std::string_view> key = first.key();
+  if (!key) return std::nullopt;
+  return value_at(doc, {.root = first.root().value_or(""), .holder = first.holder}, *key);
+}
+
+/// Whether an element that `counts` stands in the place of the deleted element `replaced`.
+/// `right_origin` is that of the element that wants this place.
+bool is_place_taken(const StructStore& store, Ref replaced, const std::optional<ID>& right_origin,
+                    FunctionRef<bool(const Item&)> counts) {
+  const Unit end =
+      right_origin ? Unit{store.index_of(right_origin->client), right_origin->clock} : kNowhere;
+  const auto holds_end = [&](const Item& item) {
+    return item.client() == end.client && item.clock() <= end.clock && end.clock < item.end();
+  };
+  std::size_t steps = 0;
+  for (Ref ref = replaced; ref != kNone && ++steps < kRivalSearchItems; ref = store[ref].right) {
+    if (holds_end(store[ref])) break;
+    if (store[ref].visible() && counts(store[ref])) return true;
+  }
+  // If `replaced` was a replacement that lost, the winner may stand on its left.
+  for (Ref ref = replaced; ref != kNone && ++steps < 2 * kRivalSearchItems; ref = store[ref].left) {
+    const Item& item = store[ref];
+    if (item.right_origin() != end || item.origin() == kNowhere) return false;
+    if (item.visible()) return counts(item) && store[store.find(item.origin())].deleted;
+  }
+  return false;
+}
+
+/// Returns the item of a deleted list element, or kNone.
+Ref deleted_element(const StructStore& store, ID id) {
+  if (id.clock >= store.state(id.client)) return kNone;
+  const Ref ref = store.find(store.index_of(id.client), id.clock);
+  const Item& item = store[ref];
+  return item.deleted && !item.is_gc() && item.key() == kNone ? ref : kNone;
+}
+
+void write_id(encoding::Writer& writer, ID id) {
+  writer.var_uint(id.client);
+  writer.var_uint(id.clock);
+}
+
+ID read_id(encoding::Reader& reader) {
+  const ClientId client = reader.var_uint();
+  return {client, reader.var_uint()};
+}
+
+}  // namespace
+
+void Tentative::add(const Tentative& other) {
+  units.add(other.units);
+  conversions.insert(conversions.end(), other.conversions.begin(), other.conversions.end());
+}
+
+void Tentative::write(encoding::Writer& writer) const {
+  units.write_v1(writer);
+  writer.var_uint(conversions.size());
+  for (const Conversion& conversion : conversions) {
+    write_id(writer, conversion.text);
+    write_id(writer, conversion.first);
+    writer.var_string(conversion.string);
+  }
+}
+
+Tentative Tentative::read(encoding::Reader& reader) {
+  Tentative marks{.units = IdSet::read_v1(reader), .conversions = {}};
+  for (std::uint64_t left = reader.var_uint(); left > 0 && !reader.failed(); --left) {
+    Conversion& conversion = marks.conversions.emplace_back();
+    conversion.text = read_id(reader);
+    conversion.first = read_id(reader);
+    conversion.string = reader.var_string();
+  }
+  return marks;
+}
+
+bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tentative) {
+  Ancestry ancestry(doc, update);
+  for (const auto& [client, structs] : update.structs) {
+    const Clock known = clock_of(doc, client);
+    for (const Struct& made : structs) {
+      if (made.kind != StructKind::kType || made.id.clock < known) continue;
+      const Struct& first = ancestry.first_of(made, [](ID) { return true; });
+      const std::optional<UnitView> rival = last_value(doc, first);
+      if (!rival || rival->deleted || rival->type != made.type || first.origin == rival->id)
+        continue;
+      if (tentative.contains(made.id)) return true;
+      if (tentative.contains(rival->id) && !update.deletes.contains(made.id)) return true;
+    }
+  }
+  return false;
+}
+
+IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tentative) {
+  const StructStore& store = engine_of(const_cast<Doc&>(doc)).store;
+  const auto is_replaced_again = [&](ID id) {
+    return tentative.contains(id) && update.deletes.contains(id);
+  };
+  Ancestry ancestry(doc, update);
+  IdSet lost;
+  for (const auto& [client, structs] : update.structs) {
+    const Clock known = clock_of(doc, client);
+    for (const Struct& made : structs) {
+      if (!made.is_item() || made.id.clock < known || !tentative.contains(made.id) ||
+          update.deletes.contains(made.id))
+        continue;
+      const Struct& first = ancestry.first_of(made, is_replaced_again);
+      const Ref replaced = first.origin ? deleted_element(store, *first.origin) : kNone;
+      if (replaced != kNone &&
+          is_place_taken(store, replaced, first.right_origin, [](const Item&) { return true; }))
+        lost.add(client, made.id.clock, 1);
+    }
+  }
+  return lost;
+}
+
+IdSet outrun_replacements(const Doc& doc, const IdSet& tentative, const DeleteSet& deleted) {
+  const Engine& engine = engine_of(const_cast<Doc&>(doc));
+  const StructStore& store = engine.store;
+  const auto is_new = [&](const Item& item) { return engine.is_new(item.first()); };
+  IdSet lost;
+  all_parts(doc, tentative, [&](const UnitView* unit, const IdRange& part) {
+    if (unit == nullptr || unit->deleted || unit->key || part.clock != unit->id.clock) return true;
+    Origins first = origins_at(doc, unit->id);
+    while (first.origin && tentative.contains(*first.origin) &&
+           deleted_element(store, *first.origin) != kNone) {
+      // The tombstones of one place are one run, which may begin with acknowledged units.
+      Origins run = origins_at(doc, *first.origin);
+      const IdRange units{run.first.client, run.first.clock,
+                          first.origin->clock + 1 - run.first.clock};
+      if (const Clock from = tentative.intersection(units).back().clock; from > run.first.clock)
+        run.origin = ID{run.first.client, from - 1};
+      first = run;
+    }
+    if (!first.origin || !deleted.contains(*first.origin)) return true;
+    const Ref replaced = deleted_element(store, *first.origin);
+    if (replaced != kNone && is_place_taken(store, replaced, first.right_origin, is_new))
+      lost.add(part.client, part.clock, 1);
+    return true;
+  });
+  return lost;
+}
+
+}  // namespace syncline::crdt

@@ -1,0 +1,49 @@
+// Tentative writes: creations and replacements that yield to a rival which reached the hub first.
+// docs/internals/decisions/0075-tentative-writes.md has the rules.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "crdt/doc.hpp"
+
+namespace syncline::crdt {
+
+/// The marks of some local writes. Value type.
+struct Tentative {
+  /// A text that took the place of a plain string, whose characters it has from `first` on.
+  struct Conversion {
+    ID text;
+    ID first;
+    std::string string;
+
+    friend bool operator==(const Conversion&, const Conversion&) = default;
+  };
+
+  /// New containers with their initial content, and list elements that replace others.
+  IdSet units;
+  std::vector<Conversion> conversions;
+
+  bool empty() const { return units.empty(); }
+  void add(const Tentative& other);
+
+  void write(encoding::Writer& writer) const;
+  /// Fails the reader on malformed input.
+  static Tentative read(encoding::Reader& reader);
+
+  friend bool operator==(const Tentative&, const Tentative&) = default;
+};
+
+/// Whether `update` creates a container under a key where `doc` has one of that kind, which its
+/// writer had not seen, and one of the two is `tentative`.
+bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tentative);
+
+/// For a hub: returns the `tentative` elements of `update` that replace an element which `doc` has
+/// already replaced by another. REQUIRES: `doc` has all that the update depends on.
+IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tentative);
+
+/// For a client: returns the `tentative` elements of `doc` whose rivals the open transaction has
+/// added. `deleted`: the delete sets of that transaction's updates.
+IdSet outrun_replacements(const Doc& doc, const IdSet& tentative, const DeleteSet& deleted);
+
+}  // namespace syncline::crdt
