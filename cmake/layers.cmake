@@ -7,24 +7,25 @@
 # SYNCLINE_PUBLIC_<layer>    the public headers (include/syncline/NAME.hpp) that belong to it
 
 set(SYNCLINE_LAYERS
-  base encoding schema crdt doc editors object bus access storage room transport ssb peer webhook host sync hub
+  base encoding schema crdt content doc editors object bus access storage room transport ssb peer webhook host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 # Only the command links these, so programs that use the library need neither NATS nor libcurl.
 set(SYNCLINE_COMMAND_LAYERS cluster adapters_curl adapters_nats)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
 
 # The layers of syncline::doc.
-set(SYNCLINE_DOC_LAYERS base encoding crdt doc)
+set(SYNCLINE_DOC_LAYERS base encoding crdt content doc)
 
 set(SYNCLINE_USES_base "")
 set(SYNCLINE_USES_encoding base)
 set(SYNCLINE_USES_schema encoding)
 set(SYNCLINE_USES_crdt encoding)
-set(SYNCLINE_USES_doc crdt)
-set(SYNCLINE_USES_editors crdt)
-set(SYNCLINE_USES_object crdt schema)
+set(SYNCLINE_USES_content crdt)
+set(SYNCLINE_USES_doc content)
+set(SYNCLINE_USES_editors content)
+set(SYNCLINE_USES_object content schema)
 set(SYNCLINE_USES_bus encoding)
-set(SYNCLINE_USES_access crdt bus)
+set(SYNCLINE_USES_access content bus)
 set(SYNCLINE_USES_storage base)
 set(SYNCLINE_USES_room editors object access storage bus)
 set(SYNCLINE_USES_transport base)
@@ -51,7 +52,7 @@ foreach(layer IN LISTS SYNCLINE_LAYERS)
 endforeach()
 set(SYNCLINE_PUBLIC_base error handle log)
 set(SYNCLINE_PUBLIC_encoding changes path text_delta value)
-set(SYNCLINE_PUBLIC_crdt relative_position)
+set(SYNCLINE_PUBLIC_content relative_position)
 set(SYNCLINE_PUBLIC_doc doc doc_awareness doc_types doc_undo)
 set(SYNCLINE_PUBLIC_object conflict counter data_object live_text live_xml observer ordered_list set)
 set(SYNCLINE_PUBLIC_syncline described nlohmann_json peer pending syncer syncline undo_history versions)

@@ -68,7 +68,7 @@ function(syncline_optimize_sources level target pattern)
 endfunction()
 
 # The level of each target. A layer that is not named here is hot.
-syncline_optimize(engine syncline_encoding syncline_crdt)
+syncline_optimize(engine syncline_encoding syncline_crdt syncline_content)
 syncline_optimize(warm syncline_hub syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
                   syncline_editors syncline_webhook
                   syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines)
@@ -78,9 +78,10 @@ syncline_optimize(warm syncline_cluster syncline_adapters_curl syncline_adapters
 set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 
 # Sources that differ from their target.
-syncline_optimize_sources(hot syncline_crdt
-                          "alignment|assign|content_node|json_fidelity|likeness|obfuscate|redo|relative_position|sequence_match|snapshot|undo_manager|xml")
-syncline_optimize_sources(warm syncline_crdt "awareness|cursor|id_map|reapply|rewrite|rich_values|squash|tentative|tree_xml")
+syncline_optimize_sources(hot syncline_crdt "obfuscate|redo|relative_position|snapshot|undo_manager|xml")
+syncline_optimize_sources(warm syncline_crdt "awareness|id_map|reapply|rewrite|squash|tentative")
+syncline_optimize_sources(hot syncline_content "alignment|assign|content_node|json_fidelity|likeness|sequence_match")
+syncline_optimize_sources(warm syncline_content "cursor|rich_values|tree_xml|typed_form")
 syncline_optimize_sources(warm syncline_room
                           "compaction_.*|creation|edits|history(_archive|_check|_index|_query|_settings)?|invitations|room_(history|people|questions|rights)|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync
@@ -94,7 +95,7 @@ syncline_optimize_sources(hot syncline_bench bench/yjs_load)
 if(SYNCLINE_COMMAND)
   # Of several copies of an inline function, the linker keeps the first. So the best optimized come first.
   set(archives "")
-  foreach(layer crdt encoding room host sync transport bus)
+  foreach(layer crdt content encoding room host sync transport bus)
     if(TARGET syncline_${layer})
       string(APPEND archives "$<TARGET_FILE:syncline_${layer}>,")
     endif()

@@ -25,7 +25,7 @@ function(syncline_test name)
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS ${ARG_LABEL} ${timeout})
 endfunction()
 
-foreach(layer base encoding schema crdt doc editors object access bus storage room transport ssb peer webhook host sync hub adapters simulation syncline)
+foreach(layer base encoding schema crdt content doc editors object access bus storage room transport ssb peer webhook host sync hub adapters simulation syncline)
   add_subdirectory(unit/${layer})
 endforeach()
 foreach(kind property conformance sim e2e ssb instructions tidy install release docs)

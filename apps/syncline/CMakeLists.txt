@@ -6,7 +6,7 @@ add_library(syncline_json_lines STATIC
   json_lines/document.cpp json_lines/operations.cpp json_lines/positions.cpp json_lines/request.cpp json_lines/session.cpp
   json_lines/undo.cpp json_lines/updates.cpp json_lines/values.cpp)
 target_include_directories(syncline_json_lines PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline::crdt)
+target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline::content)
 
 # The engine's benchmarks: recordings in, CPU times out.
 find_package(ZLIB REQUIRED)

@@ -183,8 +183,8 @@ void create_kept(const Caller& caller, const std::string& url, const Value& data
 Value get_kept(const Caller& caller, const std::string& url, const std::string& pointer) {
   DataFile file(caller);
   const DataObject object = file.open(url);
-  const Path path = crdt::to_path(parse_pointer(pointer));
-  Value value = object.live()->read(object::kDataRoot, [&](const crdt::Tree& tree) {
+  const Path path = content::to_path(parse_pointer(pointer));
+  Value value = object.live()->read(object::kDataRoot, [&](const content::Tree& tree) {
     return editors::readable_json(tree.require(path).take_or_throw().element).take_or_throw();
   });
   file.tell_age(url);

@@ -4,9 +4,9 @@
 #include "adapters/asio/system.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
+#include "content/json_fidelity.hpp"
+#include "content/tree.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/json_fidelity.hpp"
-#include "crdt/tree.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
@@ -23,8 +23,8 @@ constexpr const char* kNoXml = "watching XML is not supported: use a Yjs client,
 /// Tells which changes concern the pointer's place, as observers of a part of an object hear them.
 std::function<bool(const Change&)> at(const std::vector<std::string>& pointer) {
   auto watched = std::make_shared<object::Places>();
-  watched->add(
-      std::make_shared<object::Observation>(object::Observation{.place = crdt::to_path(pointer)}));
+  watched->add(std::make_shared<object::Observation>(
+      object::Observation{.place = content::to_path(pointer)}));
   return [watched](const Change& change) {
     bool concerned = false;
     watched->concerned(change, [&](const auto&) { concerned = true; });
@@ -49,7 +49,7 @@ crdt::TypeKind kind_of(object::LiveObject& live, const sync::Place& place) {
 class XmlRepair {
  public:
   XmlRepair(object::LiveObject& live, std::string root)
-      : live_(live), root_(std::move(root)), seen_(!crdt::json_shows_all_xml(open())) {}
+      : live_(live), root_(std::move(root)), seen_(!content::json_shows_all_xml(open())) {}
 
   void repair(Change& change) {
     if (change.new_value) repair_new(*change.new_value, change.path);
@@ -66,8 +66,8 @@ class XmlRepair {
   crdt::SharedType& open() const { return object::open_root(live_.doc(), root_); }
 
   void repair_new(Value& value, const Path& path) {
-    const crdt::Found found = crdt::Tree(open()).find(path);
-    if (found.found() && found.type() != nullptr && !crdt::json_shows_all_xml(*found.type())) {
+    const content::Found found = content::Tree(open()).find(path);
+    if (found.found() && found.type() != nullptr && !content::json_shows_all_xml(*found.type())) {
       seen_ = true;
       value = editors::readable_json(found.element).take_or_throw();
     }

@@ -5,9 +5,9 @@
 
 #include "access/touches.hpp"
 #include "access/tuning.hpp"
+#include "content/rich_values.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/relative_position.hpp"
-#include "crdt/rich_values.hpp"
 
 namespace syncline::access {
 namespace {
@@ -47,13 +47,13 @@ std::optional<ID> value_of(const SharedType& map, const std::string& key) {
   return ID{value->id.client, value->end() - 1};
 }
 
-Action action_of(crdt::TreeTouch::Kind kind) {
+Action action_of(content::TreeTouch::Kind kind) {
   switch (kind) {
-    case crdt::TreeTouch::Kind::kAdd:
+    case content::TreeTouch::Kind::kAdd:
       return Action::kAdd;
-    case crdt::TreeTouch::Kind::kChange:
+    case content::TreeTouch::Kind::kChange:
       return Action::kChange;
-    case crdt::TreeTouch::Kind::kRemove:
+    case content::TreeTouch::Kind::kRemove:
       return Action::kRemove;
   }
   return Action::kChange;
@@ -111,7 +111,7 @@ std::optional<Foresight> Foresight::of(const Value& rules, const std::string& id
   return Foresight(std::move(verdict), identity);
 }
 
-Result<void> Foresight::judge(const crdt::TreeTouch& touch, ID since, const Authors& known,
+Result<void> Foresight::judge(const content::TreeTouch& touch, ID since, const Authors& known,
                               const std::string& url) const {
   Place place = place_of(*touch.type);
   if (touch.key)
@@ -123,9 +123,9 @@ Result<void> Foresight::judge(const crdt::TreeTouch& touch, ID since, const Auth
                : crdt::is_new_hot_write(touch.type->doc(), *step.item);
   };
   if (std::ranges::any_of(place.steps, is_new)) return {};
-  if (touch.key || crdt::is_text(touch.type->kind())) return judge(touch, place, known, url);
+  if (touch.key || content::is_text(touch.type->kind())) return judge(touch, place, known, url);
   place.steps.push_back({.key = "*", .element = true});
-  if (touch.kind != crdt::TreeTouch::Kind::kRemove) return judge(touch, place, known, url);
+  if (touch.kind != content::TreeTouch::Kind::kRemove) return judge(touch, place, known, url);
   for (std::size_t i = 0; i < touch.count; ++i) {
     place.steps.back().item = crdt::RelativePosition::at(*touch.type, touch.index + i).item;
     if (!is_new(place.steps.back())) SYNCLINE_TRY(judge(touch, place, known, url));
@@ -147,7 +147,7 @@ std::optional<PathVerdict::Ruling> Foresight::refusal(const Place& place,
   return ruling;
 }
 
-Result<void> Foresight::judge(const crdt::TreeTouch& touch, const Place& place,
+Result<void> Foresight::judge(const content::TreeTouch& touch, const Place& place,
                               const Authors& known, const std::string& url) const {
   const Action action = action_of(touch.kind);
   const auto told = [&](const PathVerdict::Ruling& ruling, const Place& at, Action what) {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "access/verdict.hpp"
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 
 namespace syncline::access {
 
@@ -21,7 +21,7 @@ class Foresight {
   /// kDenied, in the room's words, for an edit that the rules forbid whatever the author cannot
   /// know. `since`: what the transaction made up to now; edits inside of that are part of what made
   /// it. `known`: who made what, as far as that is known here.
-  Result<void> judge(const crdt::TreeTouch& touch, crdt::ID since, const Authors& known,
+  Result<void> judge(const content::TreeTouch& touch, crdt::ID since, const Authors& known,
                      const std::string& url) const;
 
  private:
@@ -29,7 +29,7 @@ class Foresight {
       : verdict_(std::move(verdict)), identity_(std::move(identity)) {}
 
   /// A touch at its place, and all that goes along with what stands there.
-  Result<void> judge(const crdt::TreeTouch& touch, const Place& place, const Authors& known,
+  Result<void> judge(const content::TreeTouch& touch, const Place& place, const Authors& known,
                      const std::string& url) const;
   /// Whether the action can be allowed there; else the last no. `way`: to the place.
   std::optional<PathVerdict::Ruling> refusal(const Place& place, const PathVerdict::Way& way,

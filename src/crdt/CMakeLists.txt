@@ -8,8 +8,6 @@ syncline_layer(crdt SOURCES
   update_merge.cpp
   update_stream.cpp
   obfuscate.cpp
-  text_difference.cpp
-  tree.cpp
   struct_store.cpp
   content.cpp
   sequence_index.cpp
@@ -46,10 +44,6 @@ syncline_layer(crdt SOURCES
   delta.cpp
   inspect.cpp
   doc.cpp
-  tree_texts.cpp
-  tree_xml.cpp
-  rich_values.cpp
-  cursor.cpp
   awareness.cpp
   memory_estimate.cpp
   pending_structs.cpp
@@ -60,12 +54,6 @@ syncline_layer(crdt SOURCES
   rewrite.cpp
   squash.cpp
   tentative.cpp
-  alignment.cpp
-  assign.cpp
-  content_node.cpp
-  json_fidelity.cpp
-  likeness.cpp
-  sequence_match.cpp
   LINK lz4 zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

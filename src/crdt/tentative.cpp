@@ -5,11 +5,10 @@
 
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/tuning.hpp"
 
 namespace syncline::crdt {
 namespace {
-
-constexpr std::size_t kRivalSearchItems = 1000;
 
 /// Follows the origins of an update's units back to the document. It visits each struct once.
 class Ancestry {
@@ -70,12 +69,14 @@ bool is_place_taken(const StructStore& store, Ref replaced, const std::optional<
     return item.client() == end.client && item.clock() <= end.clock && end.clock < item.end();
   };
   std::size_t steps = 0;
-  for (Ref ref = replaced; ref != kNone && ++steps < kRivalSearchItems; ref = store[ref].right) {
+  for (Ref ref = replaced; ref != kNone && ++steps < tuning::kRivalSearchItems;
+       ref = store[ref].right) {
     if (holds_end(store[ref])) break;
     if (store[ref].visible() && counts(store[ref])) return true;
   }
   // If `replaced` was a replacement that lost, the winner may stand on its left.
-  for (Ref ref = replaced; ref != kNone && ++steps < 2 * kRivalSearchItems; ref = store[ref].left) {
+  for (Ref ref = replaced; ref != kNone && ++steps < 2 * tuning::kRivalSearchItems;
+       ref = store[ref].left) {
     const Item& item = store[ref];
     if (item.right_origin() != end || item.origin() == kNowhere) return false;
     if (item.visible()) return counts(item) && store[store.find(item.origin())].deleted;

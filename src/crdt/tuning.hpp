@@ -29,15 +29,9 @@ inline constexpr int kJsonDepthMax = 1000;
 /// Line ends with which a text is filled up where formatting ends past its end. More is kTooLarge:
 /// one request must not make a text of any size.
 inline constexpr std::uint64_t kPaddingMax = std::uint64_t{1} << 24;
-/// Words that a comparison of two texts may find inserted or removed; its memory grows with the
-/// square. Past it, everything between the first and the last difference counts as replaced.
-inline constexpr int kWordEditsMax = 4000;
-/// Levels of shared types that a ContentNode holds. Its functions recurse, and a level takes up to
-/// four levels of JSON. Past it: kTooLarge.
-inline constexpr std::size_t kNodeDepthMax = 200;
-/// Insertions and removals that one search for a common subsequence tries; the time per element
-/// grows with it. Past it, the sequences are compared in parts.
-inline constexpr std::ptrdiff_t kMatchEditsMax = 256;
+/// Items on each side of a replaced element that are searched for a rival. Past it: both
+/// replacements stay.
+inline constexpr std::size_t kRivalSearchItems = 1000;
 /// Items of a list from which on a position index is kept; shorter lists are walked.
 inline constexpr std::size_t kIndexFrom = 48;
 /// Deleted items in a row that are passed to find a visible one, before the position index is

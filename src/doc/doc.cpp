@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <random>
 
-#include "crdt/cursor.hpp"
+#include "content/cursor.hpp"
 #include "crdt/inspect.hpp"
 #include "doc/access.hpp"
 
@@ -140,7 +140,7 @@ Handle Doc::on_update(std::function<void(const UpdateEvent&)> listener, Format f
 }
 
 std::optional<AbsolutePosition> Doc::resolve(const RelativePosition& position) const {
-  const auto found = crdt::resolve_cursor(position, document(state_));
+  const auto found = content::resolve_cursor(position, document(state_));
   if (!found) return std::nullopt;
   return AbsolutePosition{Access::wrap(*state_, *found->type), found->index};
 }

@@ -1,7 +1,7 @@
 // Array, Text and Xml.
 #include <algorithm>
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
 #include "doc/access.hpp"
 
 namespace syncline::doc {
@@ -28,7 +28,7 @@ std::vector<crdt::Input> single(crdt::Input input) {
 
 SharedType insert_type(const SharedType& parent, std::size_t index, crdt::NewType type) {
   crdt::SharedType& holder = Access::get(parent);
-  const bool embeds = crdt::is_text(holder.kind());
+  const bool embeds = content::is_text(holder.kind());
   if (embeds) index = std::min(index, crdt::Text(holder).size());
   crdt::Array list = range_of(parent, index, 0);
   // Wrapped inside the transaction, because an observer may move or delete the new type.
@@ -89,24 +89,24 @@ std::size_t Text::size() const { return crdt::Text(Access::get(*this)).size(); }
 std::string Text::string() const { return crdt::Text(Access::get(*this)).slice(0, size()); }
 
 std::optional<std::size_t> Text::find(std::string_view needle, std::size_t from) const {
-  return crdt::find_in(crdt::Text(Access::get(*this)), needle, from);
+  return content::find_in(crdt::Text(Access::get(*this)), needle, from);
 }
 
 TextDelta Text::delta() const {
-  return crdt::to_text_delta(crdt::Text(Access::get(*this)).delta());
+  return content::to_text_delta(crdt::Text(Access::get(*this)).delta());
 }
 
 TextDelta Text::delta(const Snapshot& at) const {
   crdt::SharedType& text = Access::get(*this);
   const crdt::Snapshot then = internal::readable_snapshot(text.doc(), at);
-  return crdt::to_text_delta(crdt::Text(text).delta(&then));
+  return content::to_text_delta(crdt::Text(text).delta(&then));
 }
 
 TextDelta Text::delta(const Snapshot& at, const Snapshot& previous) const {
   crdt::SharedType& text = Access::get(*this);
   const crdt::Snapshot then = internal::readable_snapshot(text.doc(), at);
   const crdt::Snapshot before = internal::readable_snapshot(text.doc(), previous);
-  return crdt::to_text_delta(crdt::Text(text).delta(&then, &before));
+  return content::to_text_delta(crdt::Text(text).delta(&then, &before));
 }
 
 Element Text::at(std::size_t index) const {
@@ -118,7 +118,7 @@ void Text::insert(std::size_t index, std::string_view text) const {
 }
 
 void Text::insert(std::size_t index, std::string_view text, const Value& attributes) const {
-  const Value checked = crdt::checked_attributes(attributes).take_or_throw();
+  const Value checked = content::checked_attributes(attributes).take_or_throw();
   crdt::Text(Access::get(*this)).insert(index, text, checked.is_null() ? Value::object() : checked);
 }
 
@@ -132,7 +132,7 @@ void Text::erase(std::size_t index, std::size_t length) const {
 }
 
 void Text::format(std::size_t index, std::size_t length, const Value& attributes) const {
-  const Value checked = crdt::checked_attributes(attributes).take_or_throw();
+  const Value checked = content::checked_attributes(attributes).take_or_throw();
   crdt::Text text(Access::get(*this));
   if (index < text.size())
     text.format(index, std::min(length, text.size() - index), checked).or_throw();
@@ -140,7 +140,7 @@ void Text::format(std::size_t index, std::size_t length, const Value& attributes
 
 void Text::apply_delta(const TextDelta& delta) const {
   crdt::Text text(Access::get(*this));
-  TextDelta checked = crdt::checked_delta(delta).take_or_throw();
+  TextDelta checked = content::checked_delta(delta).take_or_throw();
   // Yjs would pad the text with newlines.
   std::size_t rest = text.size();
   for (TextOperation& operation : checked) {
@@ -151,7 +151,7 @@ void Text::apply_delta(const TextDelta& delta) const {
   std::erase_if(checked, [](const TextOperation& operation) {
     return operation.insert.is_null() && operation.retain + operation.erase == 0;
   });
-  text.apply_delta(crdt::to_engine_delta(checked).take_or_throw()).or_throw();
+  text.apply_delta(content::to_engine_delta(checked).take_or_throw()).or_throw();
 }
 
 // ---- Xml ----

@@ -1,9 +1,10 @@
 // SharedType with its events, and Map.
 #include <algorithm>
 
-#include "crdt/cursor.hpp"
+#include "content/cursor.hpp"
+#include "content/rich_values.hpp"
+#include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/rich_values.hpp"
 #include "doc/access.hpp"
 #include "encoding/tuning.hpp"
 
@@ -30,7 +31,7 @@ TextOperation public_operation(const crdt::DeltaOp& op, bool in_text) {
   if (const auto* removal = std::get_if<crdt::Delete>(&op)) return {.erase = removal->length};
   const auto& insert = std::get<crdt::Insert>(op);
   if (in_text)
-    return {.insert = insert.elements.empty() ? insert.text : crdt::to_typed(insert.elements[0]),
+    return {.insert = insert.elements.empty() ? insert.text : content::to_typed(insert.elements[0]),
             .attributes = insert.attributes};
   Value::Array values;
   for (const crdt::Element& element : insert.elements) values.push_back(to_json(element));
@@ -49,7 +50,7 @@ Event public_event(internal::State& state, const crdt::Event& from,
     event.keys.push_back({key, static_cast<KeyChange::Action>(change.action), std::move(old)});
   }
   for (const crdt::DeltaOp& op : from.delta)
-    event.delta.push_back(public_operation(op, crdt::is_text(from.target->kind())));
+    event.delta.push_back(public_operation(op, content::is_text(from.target->kind())));
   return event;
 }
 
@@ -95,7 +96,7 @@ void SharedType::require(Kind wanted) const {
 }
 
 RelativePosition SharedType::position(std::size_t index, RelativePosition::Side side) const {
-  return crdt::make_cursor(Access::get(*this), index, side);
+  return content::make_cursor(Access::get(*this), index, side);
 }
 
 Handle SharedType::observe(std::function<void(const Event&)> observer) const {

@@ -3,17 +3,17 @@
 #include <algorithm>
 #include <cmath>
 
-#include "crdt/assign.hpp"
-#include "editors/errors.hpp"
+#include "content/assign.hpp"
+#include "content/errors.hpp"
+#include "content/typed_form.hpp"
 #include "editors/prosemirror.hpp"
-#include "editors/typed_form.hpp"
 #include "editors/xml.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::editors {
 namespace {
 
-using crdt::ContentNode;
+using content::ContentNode;
 
 bool is_json(const Value& value) {
   if (value.is_array()) return std::ranges::all_of(value.items(), is_json);
@@ -31,13 +31,14 @@ Result<void> check_json(const ContentNode& node, Path& path) {
   const bool omitted = node.value.is_undefined() && !node.key.empty();
   if (!encoding::is_utf8(node.text) || !encoding::is_utf8(node.key) || !is_json(node.formats) ||
       !(omitted || is_json(node.value)))
-    return invalid_at(path, "it has bytes, a BigInt, NaN, undefined or half of a surrogate pair");
+    return content::invalid_at(
+        path, "it has bytes, a BigInt, NaN, undefined or half of a surrogate pair");
   for (const ContentNode& entry : node.entries) {
-    const PathScope scope(path, {entry.key});
+    const content::PathScope scope(path, {entry.key});
     SYNCLINE_TRY(check_json(entry, path));
   }
   for (std::size_t i = 0; i < node.children.size(); ++i) {
-    const PathScope scope(path, {i});
+    const content::PathScope scope(path, {i});
     SYNCLINE_TRY(check_json(node.children[i], path));
   }
   return {};
@@ -47,7 +48,7 @@ Result<void> check_json(const ContentNode& node, Path& path) {
 /// write leaves those alone.
 Result<ContentNode> stored_content(const FoundDocument& found) {
   if (found.type == nullptr) return ContentNode();
-  SYNCLINE_TRY_ASSIGN(content, crdt::read_content(*found.type));
+  SYNCLINE_TRY_ASSIGN(content, content::read_content(*found.type));
   content.entries.clear();
   return std::move(content);
 }
@@ -55,7 +56,7 @@ Result<ContentNode> stored_content(const FoundDocument& found) {
 Result<Value> render(const ContentNode& content, Format format) {
   Path path;
   SYNCLINE_TRY(check_json(content, path));
-  if (format == Format::kDelta) return to_delta(content);
+  if (format == Format::kDelta) return content::to_delta(content);
   SYNCLINE_TRY_ASSIGN(tree, to_editor_tree(content));
   if (format == Format::kProseMirror) return to_prosemirror(tree);
   SYNCLINE_TRY_ASSIGN(xml, write_xml(tree));
@@ -71,7 +72,7 @@ Result<EditorNode> parse_tree(const Value& content, Format format) {
 Result<ContentNode> parse_content(const Value& content, Format format, TextStorage storage) {
   Result<ContentNode> parsed = ContentNode();
   if (format == Format::kDelta) {
-    parsed = from_delta(content);
+    parsed = content::from_delta(content);
   } else {
     SYNCLINE_TRY_ASSIGN(tree, parse_tree(content, format));
     parsed = to_stored(std::move(tree), storage);
@@ -131,8 +132,8 @@ Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Va
   const bool delta = place.format == Format::kDelta;
   doc.transact([&](crdt::Transaction&) {
     if (found.type == nullptr) current.sources = {create_document(doc, found, place)};
-    crdt::assign(std::move(current), std::move(wanted),
-                 delta ? crdt::Likeness::kJson : crdt::Likeness::kEditorTree);
+    content::assign(std::move(current), std::move(wanted),
+                    delta ? content::Likeness::kJson : content::Likeness::kEditorTree);
   });
   return {};
 }

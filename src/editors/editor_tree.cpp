@@ -3,29 +3,29 @@
 #include <algorithm>
 #include <map>
 
-#include "crdt/likeness.hpp"
-#include "editors/errors.hpp"
+#include "content/errors.hpp"
+#include "content/likeness.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/members.hpp"
 
 namespace syncline::editors {
 namespace {
 
-using crdt::ContentNode;
+using content::ContentNode;
 using crdt::TypeKind;
 
 std::vector<Mark> marks_of(const Value& formats) {
   std::vector<Mark> marks;
   if (formats.is_object())
     for (const auto& [name, value] : formats.members())
-      marks.emplace_back(crdt::mark_type(name), value);
+      marks.emplace_back(content::mark_type(name), value);
   return marks;
 }
 
 /// The suffix that lets marks of one type overlap. The bindings remove it without checking it, so
 /// it need not be their SHA-256.
 std::string overlap_suffix(const Mark& mark) {
-  const std::uint64_t hash = crdt::hash_text(mark.second.to_json());
+  const std::uint64_t hash = content::hash_text(mark.second.to_json());
   Bytes bytes;
   for (int shift = 0; shift < 48; shift += 8)
     bytes.push_back(static_cast<std::uint8_t>(hash >> shift));
@@ -37,14 +37,15 @@ Value formats_of(std::vector<Mark> marks) {
   std::map<std::string, std::size_t> of_type;
   for (const Mark& mark : marks) ++of_type[mark.first];
   for (Mark& mark : marks)
-    if (of_type[mark.first] > 1 || crdt::mark_type(mark.first) != mark.first)
+    if (of_type[mark.first] > 1 || content::mark_type(mark.first) != mark.first)
       mark.first += overlap_suffix(mark);
   encoding::unite_members(marks);
   return marks;
 }
 
 Error not_an_editor_node(const Path& path, const std::string& found) {
-  return invalid_at(path, found + ", which is not part of this format; a plain read shows it");
+  return content::invalid_at(path,
+                             found + ", which is not part of this format; a plain read shows it");
 }
 
 Result<void> add_editor_nodes(const ContentNode& content, EditorNode& parent, Path& path);
@@ -67,7 +68,7 @@ Result<void> add_editor_nodes(const ContentNode& content, EditorNode& parent, Pa
   const bool in_text = content.is(TypeKind::kXmlText);
   for (std::size_t i = 0; i < content.children.size(); ++i) {
     const ContentNode& child = content.children[i];
-    const PathScope scope(path, {i});
+    const content::PathScope scope(path, {i});
     if (child.kind == ContentNode::Kind::kCharacters) {
       parent.append(
           {.kind = EditorNode::Kind::kText, .text = child.text, .marks = marks_of(child.formats)});
@@ -115,8 +116,8 @@ Result<ContentNode> store_element(EditorNode& node, TextStorage storage, Path& p
   if (storage == TextStorage::kInline) {
     element.formats = formats_of(std::move(node.marks));
   } else if (!node.marks.empty() && element.text != "hardBreak" && element.text != "hard_break") {
-    return invalid_at(path, "the node " + encoding::write_json_short(element.text) +
-                                " has marks, but Yjs bindings store marks only on text");
+    return content::invalid_at(path, "the node " + encoding::write_json_short(element.text) +
+                                         " has marks, but Yjs bindings store marks only on text");
   }
   for (auto& [name, value] : node.value.members())
     element.entries.push_back(
@@ -130,7 +131,7 @@ Result<void> store_children(EditorNode& tree, ContentNode& parent, TextStorage s
   for (std::size_t i = 0; i < tree.children.size(); ++i) {
     EditorNode& node = tree.children[i];
     if (node.kind == EditorNode::Kind::kElement) {
-      const PathScope scope(path, {"content", i});
+      const content::PathScope scope(path, {"content", i});
       SYNCLINE_TRY_ASSIGN(element, store_element(node, storage, path));
       parent.append(std::move(element));
       continue;
@@ -162,14 +163,14 @@ void EditorNode::append(EditorNode child) {
   children.push_back(std::move(child));
 }
 
-Result<EditorNode> to_editor_tree(const crdt::ContentNode& content) {
+Result<EditorNode> to_editor_tree(const content::ContentNode& content) {
   EditorNode tree;
   Path path;
   SYNCLINE_TRY(add_editor_nodes(content, tree, path));
   return tree;
 }
 
-Result<TextStorage> text_storage_of(const crdt::ContentNode& content) {
+Result<TextStorage> text_storage_of(const content::ContentNode& content) {
   StorageUse use;
   find_storage_use(content, use);
   if (use.xml_text && use.inline_text)
@@ -177,7 +178,7 @@ Result<TextStorage> text_storage_of(const crdt::ContentNode& content) {
   return use.inline_text ? TextStorage::kInline : TextStorage::kXmlText;
 }
 
-Result<crdt::ContentNode> to_stored(EditorNode tree, TextStorage storage) {
+Result<content::ContentNode> to_stored(EditorNode tree, TextStorage storage) {
   ContentNode content;
   Path path;
   SYNCLINE_TRY(store_children(tree, content, storage, path));

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "crdt/content_node.hpp"
+#include "content/content_node.hpp"
 
 namespace syncline::editors {
 
@@ -35,13 +35,13 @@ enum class TextStorage {
 };
 
 /// Converts the children of `content`. Errors: kSchema for anything but elements, text and embeds.
-Result<EditorNode> to_editor_tree(const crdt::ContentNode& content);
+Result<EditorNode> to_editor_tree(const content::ContentNode& content);
 
 /// How `content` stores its text; kXmlText if it has none. Errors: kSchema if it uses both ways.
-Result<TextStorage> text_storage_of(const crdt::ContentNode& content);
+Result<TextStorage> text_storage_of(const content::ContentNode& content);
 
 /// Errors: kSchema for marks on an element, which kXmlText cannot store. Those on a line break are
 /// invisible, and are dropped as the bindings drop them.
-Result<crdt::ContentNode> to_stored(EditorNode tree, TextStorage storage);
+Result<content::ContentNode> to_stored(EditorNode tree, TextStorage storage);
 
 }  // namespace syncline::editors

@@ -4,10 +4,10 @@
 #include <charconv>
 #include <span>
 
+#include "content/rich_values.hpp"
+#include "content/tree.hpp"
+#include "content/tuning.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/rich_values.hpp"
-#include "crdt/tree.hpp"
-#include "crdt/tuning.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::editors {
@@ -36,8 +36,8 @@ Holds content_of_xml(SharedType& type) {
 }
 
 Holds content_of_nested(SharedType& type) {
-  if (crdt::is_text(type.kind())) return Holds::kText;
-  if (crdt::has_xml_children(type.kind())) return content_of_xml(type);
+  if (content::is_text(type.kind())) return Holds::kText;
+  if (content::has_xml_children(type.kind())) return content_of_xml(type);
   return type.kind() == TypeKind::kArray ? Holds::kList : Holds::kMap;
 }
 
@@ -124,15 +124,15 @@ std::optional<std::size_t> list_index(const std::string& step) {
   return index;
 }
 
-/// Follows the path from a root that may not have been opened, which crdt::Tree would need.
+/// Follows the path from a root that may not have been opened, which content::Tree would need.
 Result<FoundDocument> find_nested(FoundDocument found, Holds holds, const DocumentPlace& place,
                                   Purpose purpose) {
   const std::string root_label = found.label;
-  const std::string pointer = quoted_name(to_pointer(crdt::to_path(place.path)));
+  const std::string pointer = quoted_name(to_pointer(content::to_path(place.path)));
   found.label = pointer + " in " + root_label;
-  if (place.path.size() > crdt::tuning::kNodeDepthMax)
+  if (place.path.size() > content::tuning::kNodeDepthMax)
     return Error(Code::kTooLarge, "the pointer has more than " +
-                                      std::to_string(crdt::tuning::kNodeDepthMax) + " segments");
+                                      std::to_string(content::tuning::kNodeDepthMax) + " segments");
   for (const std::string& step : place.path) {
     if (holds == Holds::kText || holds == Holds::kTree)
       return Error(Code::kSchema, found.label +

@@ -1,4 +1,4 @@
-// The limits of editors' documents. crdt::tuning::kNodeDepthMax limits their depth.
+// The limits of editors' documents. content::tuning::kNodeDepthMax limits their depth.
 #pragma once
 
 #include <cstddef>

@@ -2,8 +2,8 @@
 #include <map>
 #include <set>
 
-#include "crdt/tuning.hpp"
-#include "editors/errors.hpp"
+#include "content/errors.hpp"
+#include "content/tuning.hpp"
 #include "editors/tuning.hpp"
 #include "editors/xml.hpp"
 #include "editors/xml_syntax.hpp"
@@ -220,8 +220,8 @@ class XmlReader {
 
   Result<void> read_tag(EditorNode& parent, OpenMarks& marks) {
     // The text in the deepest element takes one more level.
-    if (open_.size() + 1 >= crdt::tuning::kNodeDepthMax)
-      return crdt::nested_too_deep(to_pointer(open_));
+    if (open_.size() + 1 >= content::tuning::kNodeDepthMax)
+      return content::nested_too_deep(to_pointer(open_));
     const std::size_t start = at_;
     SYNCLINE_TRY_ASSIGN(tag, read_start_tag());
     const auto given = tag.reserved.find(kKindAttribute);
@@ -290,7 +290,7 @@ class XmlReader {
   Error error(const std::string& why, Code code = Code::kMalformed) const {
     const std::string_view before = xml_.substr(0, at_);
     const std::size_t column = encoding::utf16_length(before.substr(before.rfind('\n') + 1)) + 1;
-    return {code, invalid_at(open_, why).message() + " (line " +
+    return {code, content::invalid_at(open_, why).message() + " (line " +
                       std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
                       std::to_string(column) + ")"};
   }

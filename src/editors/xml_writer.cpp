@@ -1,6 +1,6 @@
 #include <span>
 
-#include "editors/errors.hpp"
+#include "content/errors.hpp"
 #include "editors/xml.hpp"
 #include "editors/xml_syntax.hpp"
 
@@ -27,7 +27,7 @@ class XmlWriter {
     std::span<const Mark> open;
     for (std::size_t i = 0; i < parent.children.size(); ++i) {
       const EditorNode& child = parent.children[i];
-      const PathScope scope(path_, {i});
+      const content::PathScope scope(path_, {i});
       const auto [closed, opened] = std::ranges::mismatch(open, child.marks);
       close_marks({closed, open.end()});
       for (const Mark& mark : std::span(opened, child.marks.end())) SYNCLINE_TRY(open_mark(mark));
@@ -115,8 +115,9 @@ class XmlWriter {
       const char32_t c = next.value;
       const std::string_view bytes = text.substr(0, next.bytes);
       if (!is_xml_character(c))
-        return invalid_at(path_, "XML does not allow the character " + Value(bytes).to_json() +
-                                     ": read the document as prosemirror");
+        return content::invalid_at(path_, "XML does not allow the character " +
+                                              Value(bytes).to_json() +
+                                              ": read the document as prosemirror");
       if (c == '&' || c == '<' || c == '>') {
         out_ += c == '&' ? "&amp;" : c == '<' ? "&lt;" : "&gt;";
       } else if (c == '"' && context != Context::kText) {
@@ -133,8 +134,9 @@ class XmlWriter {
   }
 
   Error unusable_name(std::string_view name) const {
-    return invalid_at(path_, encoding::write_json_short(name) +
-                                 " cannot be a name in XML: read the document as prosemirror");
+    return content::invalid_at(path_,
+                               encoding::write_json_short(name) +
+                                   " cannot be a name in XML: read the document as prosemirror");
   }
 
   static constexpr char32_t kByteOrderMark = 0xfeff;

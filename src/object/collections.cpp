@@ -15,13 +15,13 @@ constexpr const char* kSet = "a set";
 /// Whether the map has yet to be made: nothing is there, or the null of `{"votes", {}}`. Throws
 /// kSchema where the place is not `what`.
 bool missing(const Node& place, const char* what) {
-  return place.object().live()->read(place.root(), [&](const crdt::Tree& tree) {
-    const crdt::Found found = tree.find(place.path());
+  return place.object().live()->read(place.root(), [&](const content::Tree& tree) {
+    const content::Found found = tree.find(place.path());
     const auto* plain = std::get_if<Value>(&found.element);
     if (found.type(crdt::TypeKind::kUntyped) != nullptr) return true;
     if (!found.found() || (plain != nullptr && plain->is_null())) return true;
     if (found.type(crdt::TypeKind::kMap) == nullptr && (plain == nullptr || !plain->is_object()))
-      throw crdt::wrong_kind(found.path, found.element, what);
+      throw content::wrong_kind(found.path, found.element, what);
     return false;
   });
 }

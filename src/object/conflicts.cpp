@@ -17,7 +17,7 @@ bool is_within(const Path& inner, const Path& outer) {
 /// The distance between two indexes.
 std::size_t between(std::size_t a, std::size_t b) { return a > b ? a - b : b - a; }
 
-Result<void> remake_list(const Change& change, crdt::Tree& tree, const Value::Array& now,
+Result<void> remake_list(const Change& change, content::Tree& tree, const Value::Array& now,
                          std::size_t* chosen) {
   const Value::Array& removed = change.removed.items();
   std::size_t index = std::min(change.index, now.size());
@@ -36,7 +36,7 @@ Result<void> remake_list(const Change& change, crdt::Tree& tree, const Value::Ar
   return {};
 }
 
-Result<void> remake_text(const Change& change, crdt::Tree& tree, const std::string& now) {
+Result<void> remake_text(const Change& change, content::Tree& tree, const std::string& now) {
   const std::string& removed = change.removed.string();
   std::size_t index = std::min(change.index, encoding::utf16_length(now));
   bool found = removed.empty();
@@ -73,12 +73,12 @@ std::vector<Path> common_places(const Changes& ours, const Changes& theirs) {
 }
 
 std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
-  const crdt::Found found = crdt::Tree(root).find(path);
+  const content::Found found = content::Tree(root).find(path);
   if (!found.found()) return std::nullopt;
   return to_json(found.element);
 }
 
-Result<void> remake(const Change& change, crdt::Tree& tree, std::size_t* index) {
+Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {
     case Change::Type::kAdd:
     case Change::Type::kUpdate:

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 #include "crdt/types.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/path.hpp"
@@ -24,6 +24,6 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path);
 /// now, nearest to where it was, or stays at its index where that is gone. Errors as Tree's: the
 /// place, or what held it, is no longer there. `index`, if given, receives where a list's splice
 /// went. reapply() adds rich text and XML.
-Result<void> remake(const Change& change, crdt::Tree& tree, std::size_t* index = nullptr);
+Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index = nullptr);
 
 }  // namespace syncline::object

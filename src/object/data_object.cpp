@@ -3,15 +3,15 @@
 
 #include <algorithm>
 
-#include "crdt/cursor.hpp"
+#include "content/cursor.hpp"
 #include "encoding/utf16.hpp"
 #include "object/live_object.hpp"
 
 namespace syncline {
 namespace {
 
-using crdt::Found;
-using crdt::Tree;
+using content::Found;
+using content::Tree;
 using crdt::TypeKind;
 
 Path below(Path path, Step step) {
@@ -29,7 +29,7 @@ std::vector<std::string> keys_of(const Found& found) {
   } else if (plain != nullptr && plain->is_object()) {
     for (const Value::Member& member : plain->members()) keys.push_back(member.first);
   } else if (!is_empty_root(found)) {
-    throw crdt::wrong_kind(found.path, found.element, "a map: it has no keys");
+    throw content::wrong_kind(found.path, found.element, "a map: it has no keys");
   }
   std::ranges::sort(keys);
   return keys;
@@ -45,7 +45,7 @@ std::size_t size_of(const Found& found) {
     if (plain->is_string()) return encoding::utf16_length(plain->string());
   }
   if (is_empty_root(found)) return 0;
-  throw crdt::wrong_kind(found.path, found.element, "a map, list or text: it has no size");
+  throw content::wrong_kind(found.path, found.element, "a map, list or text: it has no size");
 }
 
 std::size_t length_of_list(const Found& found) {
@@ -53,9 +53,10 @@ std::size_t length_of_list(const Found& found) {
   if (found.type(TypeKind::kArray) != nullptr || (plain != nullptr && plain->is_array()) ||
       is_empty_root(found))
     return size_of(found);
-  throw crdt::wrong_kind(found.path, found.element,
-                         found.type(TypeKind::kMap) != nullptr ? "a list: iterate over its items()"
-                                                               : "a list: it has no elements");
+  throw content::wrong_kind(found.path, found.element,
+                            found.type(TypeKind::kMap) != nullptr
+                                ? "a list: iterate over its items()"
+                                : "a list: it has no elements");
 }
 
 }  // namespace
@@ -227,7 +228,7 @@ Node DataObject::operator[](std::string_view key) const {
 }
 
 Node DataObject::at(std::string_view pointer) const {
-  return {checked(), object::kDataRoot, crdt::to_path(parse_pointer(pointer))};
+  return {checked(), object::kDataRoot, content::to_path(parse_pointer(pointer))};
 }
 
 Value DataObject::get() const { return at("").get(); }
@@ -246,7 +247,7 @@ std::vector<std::string> DataObject::roots() const {
 
 std::optional<CursorLocation> DataObject::locate(const RelativePosition& cursor) const {
   const Executor::Guard guard = checked()->enter();
-  const auto found = crdt::resolve_cursor(cursor, object_->doc());
+  const auto found = content::resolve_cursor(cursor, object_->doc());
   if (!found) return std::nullopt;
   const crdt::SharedType* top = found->type;
   while (top->parent() != nullptr) top = top->parent();

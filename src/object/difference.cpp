@@ -5,9 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "crdt/cursor.hpp"
+#include "content/cursor.hpp"
+#include "content/text_difference.hpp"
+#include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/text_difference.hpp"
 #include "encoding/utf16.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
@@ -15,6 +16,7 @@
 namespace syncline::object {
 namespace {
 
+using content::type_in;
 using crdt::SharedType;
 using crdt::TypeKind;
 
@@ -32,8 +34,10 @@ struct ListRun {
 struct TextRun {
   std::string text;
 
-  static bool is_embed(const std::string& unit) { return unit.starts_with(crdt::kEmbedCharacter); }
-  void append(const std::string& unit) { text += is_embed(unit) ? crdt::kEmbedCharacter : unit; }
+  static bool is_embed(const std::string& unit) {
+    return unit.starts_with(content::kEmbedCharacter);
+  }
+  void append(const std::string& unit) { text += is_embed(unit) ? content::kEmbedCharacter : unit; }
   static std::size_t size_of(const std::string& unit) {
     return is_embed(unit) ? 1 : encoding::utf16_length(unit);
   }
@@ -52,7 +56,7 @@ std::vector<std::string> units_of(const TextDelta& content) {
     if (run.insert.is_string()) {
       append_characters(units, run.insert.string());
     } else {
-      units.push_back(std::string(crdt::kEmbedCharacter) + run.insert.to_json());
+      units.push_back(std::string(content::kEmbedCharacter) + run.insert.to_json());
     }
   }
   return units;
@@ -62,7 +66,7 @@ std::vector<std::string> units_of(const TextDelta& content) {
 std::vector<const Value*> attributes_by_unit(const TextDelta& content) {
   std::vector<const Value*> units;
   for (const TextOperation& run : content)
-    units.insert(units.end(), crdt::inserted_length(run), &run.attributes);
+    units.insert(units.end(), content::inserted_length(run), &run.attributes);
   return units;
 }
 
@@ -77,11 +81,6 @@ Value attribute_changes(const Value& from, const Value& to) {
       if (const Value* old = from.find(name); old == nullptr || *old != value)
         changed.emplace_back(name, value);
   return changed.empty() ? Value() : Value(std::move(changed));
-}
-
-SharedType* type_in(const crdt::Element& element) {
-  const auto* type = std::get_if<SharedType*>(&element);
-  return type != nullptr ? *type : nullptr;
 }
 
 /// Whether the JSON form of `element` hides a live text or XML.
@@ -142,8 +141,8 @@ class Comparison {
     const TypeKind kind = to.kind();
     if (kind == TypeKind::kMap || is_xml(kind)) maps(crdt::Map(from), crdt::Map(to));
     if (kind == TypeKind::kArray) lists(crdt::Array(from), crdt::Array(to));
-    if (crdt::has_xml_children(kind)) children(crdt::Array(from), crdt::Array(to));
-    if (crdt::is_text(kind)) texts(crdt::Text(from), crdt::Text(to));
+    if (content::has_xml_children(kind)) children(crdt::Array(from), crdt::Array(to));
+    if (content::is_text(kind)) texts(crdt::Text(from), crdt::Text(to));
   }
 
   void descend(Step step, const crdt::Element& from, const crdt::Element& to) {
@@ -168,15 +167,15 @@ class Comparison {
         continue;
       }
       Change change = change_at(below(path_, key), Change::Type::kUpdate);
-      if (before) change.old_value = xml ? crdt::to_typed(*before) : to_json(*before);
-      if (after) change.new_value = xml ? crdt::to_typed(*after) : to_json(*after);
+      if (before) change.old_value = xml ? content::to_typed(*before) : to_json(*before);
+      if (after) change.new_value = xml ? content::to_typed(*after) : to_json(*after);
       if (change.old_value == change.new_value) continue;
       if (!before) change.type = Change::Type::kAdd;
       if (!after) change.type = Change::Type::kDelete;
       change.rich = xml;
       if (xml) anchor(change, from.type(), 0);
       if (!xml && after && detail_ == Detail::kRestorable && holds_text(*after))
-        change.context = Value::object({{"content", crdt::to_typed(*after)}});
+        change.context = Value::object({{"content", content::to_typed(*after)}});
       changes_.push_back(std::move(change));
     }
     for (const std::string& key : within) descend(key, *from.get(key), *to.get(key));
@@ -194,7 +193,7 @@ class Comparison {
       if (detail_ != Detail::kRestorable) break;
       Value::Array typed;
       for (std::size_t i = 0; i < splice.inserted.items().size(); ++i)
-        typed.push_back(crdt::to_typed(elements[splice.index + i]));
+        typed.push_back(content::to_typed(elements[splice.index + i]));
       splice.context = Value::object({{"content", std::move(typed)}});
     }
     // Elements with equal JSON may still differ in their formats.
@@ -216,8 +215,8 @@ class Comparison {
       const std::size_t index = j;
       Value::Array removed;
       Value::Array inserted;
-      for (; i < next_i; ++i) removed.push_back(crdt::to_typed(before[i]));
-      for (; j < next_j; ++j) inserted.push_back(crdt::to_typed(after[j]));
+      for (; i < next_i; ++i) removed.push_back(content::to_typed(before[i]));
+      for (; j < next_j; ++j) inserted.push_back(content::to_typed(after[j]));
       if (splice(index, std::move(removed), std::move(inserted))) {
         changes_.back().rich = true;
         anchor(changes_.back(), from.type(), old_index);
@@ -231,15 +230,15 @@ class Comparison {
 
   void texts(crdt::Text from, crdt::Text to) {
     if (detail_ != Detail::kJson) {
-      const TextDelta before = crdt::to_text_delta(from.delta());
-      const TextDelta after = crdt::to_text_delta(to.delta());
+      const TextDelta before = content::to_text_delta(from.delta());
+      const TextDelta after = content::to_text_delta(to.delta());
       if (before == after) return;
-      if (crdt::is_rich(before) || crdt::is_rich(after) || root_ != kDataRoot ||
+      if (content::is_rich(before) || content::is_rich(after) || root_ != kDataRoot ||
           is_xml(to.type().kind()))
         return rich_texts(from.type(), before, after);
     }
-    const crdt::TextDifference change =
-        crdt::difference(from.slice(0, from.size()), to.slice(0, to.size()));
+    const content::TextDifference change =
+        content::difference(from.slice(0, from.size()), to.slice(0, to.size()));
     std::vector<std::string> removed;
     std::vector<std::string> inserted;
     append_characters(removed, change.removed);
@@ -276,7 +275,7 @@ class Comparison {
     for (Change& change : std::span(changes_).subspan(first)) {
       keep_until(change.index);
       const std::size_t length = encoding::utf16_length(change.inserted.string());
-      if (TextDelta inserted = crdt::slice(after, j, length); crdt::is_rich(inserted))
+      if (TextDelta inserted = content::slice(after, j, length); content::is_rich(inserted))
         change.delta = std::move(inserted);
       change.rich = is_xml(from.kind()) || change.removed == change.inserted;
       anchor(change, from, i);
@@ -294,7 +293,7 @@ class Comparison {
                          (change.removed.is_array() && !change.removed.items().empty());
     const std::int64_t side = removes || change.type == Change::Type::kFormat ? 0 : -1;
     change.context = Value::object(
-        {{"anchor", crdt::cursor_json(crdt::RelativePosition::at(from, index, side))}});
+        {{"anchor", content::cursor_json(crdt::RelativePosition::at(from, index, side))}});
   }
 
   template <typename Run, typename Unit>

@@ -152,7 +152,7 @@ void LiveObject::change(FunctionRef<void()> body) {
 }
 
 void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
-                       FunctionRef<Result<void>(crdt::Tree&)> edit) {
+                       FunctionRef<Result<void>(content::Tree&)> edit) {
   const Executor::Guard guard = enter();
   if (events_ == nullptr) ask_to_write().or_throw();
   const auto make = [&] {
@@ -161,13 +161,13 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
       if (events_ != nullptr) since_ = {doc_->client(), crdt::clock_of(*doc_, doc_->client())};
     }
     allowed_ = true;
-    crdt::Tree::Gate gate;
+    content::Tree::Gate gate;
     if (events_ != nullptr && events_->judges_places())
-      gate = [this](const crdt::TreeTouch& touch) { return events_->may_edit(touch, since_); };
+      gate = [this](const content::TreeTouch& touch) { return events_->may_edit(touch, since_); };
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
-    crdt::Tree tree(root_named(root, fallback), records, std::move(gate));
+    content::Tree tree(root_named(root, fallback), records, std::move(gate));
     const Result<void> done = edit(tree);
     if (records != nullptr) sign(std::span(*records).subspan(before));
     if (records != nullptr && root != kDataRoot)
@@ -189,14 +189,14 @@ void LiveObject::write_directly(FunctionRef<void()> body) {
   });
 }
 
-Result<void> LiveObject::check_size(const crdt::Tree& tree, const Path& path,
+Result<void> LiveObject::check_size(const content::Tree& tree, const Path& path,
                                     const Value& value) const {
   if (events_ == nullptr) return {};
   const std::size_t bytes = longest(value);
   const std::size_t most = events_->value_bytes_max();
   if (bytes <= most) return {};
   // What is written into a live text goes in pieces.
-  const crdt::Found here = tree.find(path);
+  const content::Found here = tree.find(path);
   if (value.is_string() && here.found() && here.type(crdt::TypeKind::kText) != nullptr) return {};
   return Error(Code::kTooLarge, (path.empty() ? "the top" : to_pointer(path)) + ": a value of " +
                                     std::to_string(bytes) + " bytes exceeds the size limit (" +
@@ -207,7 +207,7 @@ Result<void> LiveObject::check_size(const crdt::Tree& tree, const Path& path,
 Result<void> LiveObject::check_value(std::string_view root, const Path& path,
                                      const Value& value) const {
   const Executor::Guard guard = enter();
-  const crdt::Tree tree(root_named(root, root_kind_for(path, value)));
+  const content::Tree tree(root_named(root, root_kind_for(path, value)));
   // Member by member: each may be a live text.
   const auto check_each = [&](const auto& self, const Path& at, const Value& part) -> Result<void> {
     if (!part.is_object()) return check_size(tree, at, part);
@@ -221,11 +221,11 @@ Result<void> LiveObject::check_value(std::string_view root, const Path& path,
   if (!check_size(tree, path, value).ok()) SYNCLINE_TRY(check_each(check_each, path, value));
   // The gate is asked once all else is known to be right, and lets nothing be made.
   bool right = false;
-  const crdt::Tree::Gate gate = [&](const crdt::TreeTouch&) -> Result<void> {
+  const content::Tree::Gate gate = [&](const content::TreeTouch&) -> Result<void> {
     right = true;
     return Error(Code::kDenied, "this was a question");
   };
-  const Result<void> set = crdt::Tree(tree.root(), nullptr, gate).set(path, value);
+  const Result<void> set = content::Tree(tree.root(), nullptr, gate).set(path, value);
   return right ? Result<void>() : set;
 }
 

@@ -18,8 +18,8 @@
 
 #include "base/executor.hpp"
 #include "base/function_ref.hpp"
+#include "content/tree.hpp"
 #include "crdt/doc.hpp"
-#include "crdt/tree.hpp"
 #include "object/authors.hpp"
 #include "object/delivery.hpp"
 #include "object/roots.hpp"
@@ -45,7 +45,7 @@ class LiveObjectEvents {
   virtual bool judges_places() const { return false; }
   /// Before each change, where it is made: an error is thrown at the line that tried it, and
   /// nothing of that change was made. `since`: the first unit that the open transaction made.
-  virtual Result<void> may_edit(const crdt::TreeTouch& touch, crdt::ID since) {
+  virtual Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) {
     (void)touch;
     (void)since;
     return {};
@@ -132,17 +132,17 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void transact(FunctionRef<void()> body);
   /// One change, or one of those of the transaction that is open. Throws what may_write and `edit`
   /// return.
-  void write(FunctionRef<Result<void>(crdt::Tree&)> edit) {
+  void write(FunctionRef<Result<void>(content::Tree&)> edit) {
     write(kDataRoot, crdt::TypeKind::kMap, edit);
   }
   /// The same in any root. `fallback` is as for open_root.
   void write(std::string_view root, crdt::TypeKind fallback,
-             FunctionRef<Result<void>(crdt::Tree&)> edit);
+             FunctionRef<Result<void>(content::Tree&)> edit);
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
   /// left to the room. Throws as write does, and kConflict "inside" in a transaction.
   void write_directly(FunctionRef<void()> body);
   /// Whether `value` can be sent. kTooLarge.
-  Result<void> check_size(const crdt::Tree& tree, const Path& path, const Value& value) const;
+  Result<void> check_size(const content::Tree& tree, const Path& path, const Value& value) const;
   /// Whether `value` can be put at `path`, whatever rules and schema say. Errors as Tree::set, and
   /// kTooLarge.
   Result<void> check_value(std::string_view root, const Path& path, const Value& value) const;
@@ -151,7 +151,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   auto read(std::string_view root, const Look& look,
             crdt::TypeKind fallback = crdt::TypeKind::kUntyped) const {
     const Executor::Guard guard = enter();
-    const crdt::Tree tree(root_named(root, fallback));
+    const content::Tree tree(root_named(root, fallback));
     return look(tree);
   }
   template <typename Look>

@@ -1,8 +1,8 @@
 // LiveText: each operation enters the object and becomes one call of its Tree.
 #include "syncline/live_text.hpp"
 
-#include "crdt/cursor.hpp"
-#include "crdt/rich_values.hpp"
+#include "content/cursor.hpp"
+#include "content/rich_values.hpp"
 #include "object/live_object.hpp"
 
 namespace syncline {
@@ -17,7 +17,7 @@ auto read_text(const object::LiveObject& live, const std::string& root, const Pa
                const Look& look) {
   return live.read(
       root,
-      [&](const crdt::Tree& tree) {
+      [&](const content::Tree& tree) {
         return look(crdt::Text(*tree.require_text(path).take_or_throw().type()));
       },
       path.empty() ? crdt::TypeKind::kText : crdt::TypeKind::kUntyped);
@@ -27,7 +27,7 @@ auto read_text(const object::LiveObject& live, const std::string& root, const Pa
 
 void LiveText::insert(std::size_t index, std::string_view text) const {
   object_->write(root_, text_root(path_),
-                 [&](crdt::Tree& tree) { return tree.insert_text(path_, index, text); });
+                 [&](content::Tree& tree) { return tree.insert_text(path_, index, text); });
 }
 
 void LiveText::insert(std::size_t index, std::string_view text, const Value& attributes) const {
@@ -41,7 +41,7 @@ void LiveText::insert_embed(std::size_t index, const Value& embed, const Value& 
 
 void LiveText::erase(std::size_t index, std::size_t length) const {
   object_->write(root_, text_root(path_),
-                 [&](crdt::Tree& tree) { return tree.erase_text(path_, index, length); });
+                 [&](content::Tree& tree) { return tree.erase_text(path_, index, length); });
 }
 
 void LiveText::format(std::size_t index, std::size_t length, const Value& attributes) const {
@@ -49,7 +49,7 @@ void LiveText::format(std::size_t index, std::size_t length, const Value& attrib
 }
 
 void LiveText::apply_delta(const TextDelta& delta) const {
-  object_->write(root_, text_root(path_), [&](crdt::Tree& tree) -> Result<void> {
+  object_->write(root_, text_root(path_), [&](content::Tree& tree) -> Result<void> {
     for (const TextOperation& operation : delta) {
       if (!operation.insert.is_string())
         SYNCLINE_TRY(object_->check_size(tree, path_, operation.insert));
@@ -61,7 +61,7 @@ void LiveText::apply_delta(const TextDelta& delta) const {
 
 void LiveText::assign(std::string_view text) const {
   object_->write(root_, text_root(path_),
-                 [&](crdt::Tree& tree) { return tree.assign_text(path_, text); });
+                 [&](content::Tree& tree) { return tree.assign_text(path_, text); });
 }
 
 std::size_t LiveText::size() const {
@@ -75,23 +75,23 @@ std::string LiveText::string() const {
 
 std::optional<std::size_t> LiveText::find(std::string_view needle, std::size_t from) const {
   return read_text(*object_, root_, path_,
-                   [&](const crdt::Text& text) { return crdt::find_in(text, needle, from); });
+                   [&](const crdt::Text& text) { return content::find_in(text, needle, from); });
 }
 
 TextDelta LiveText::delta() const {
   return read_text(*object_, root_, path_,
-                   [](const crdt::Text& text) { return crdt::to_text_delta(text.delta()); });
+                   [](const crdt::Text& text) { return content::to_text_delta(text.delta()); });
 }
 
 RelativePosition LiveText::cursor(std::size_t index, RelativePosition::Side side) const {
   return read_text(*object_, root_, path_, [&](const crdt::Text& text) {
-    return crdt::make_cursor(text.type(), index, side);
+    return content::make_cursor(text.type(), index, side);
   });
 }
 
 std::optional<std::size_t> LiveText::index_of(const RelativePosition& cursor) const {
   return read_text(*object_, root_, path_, [&](const crdt::Text& text) {
-    const auto found = crdt::resolve_cursor(cursor, text.type().doc());
+    const auto found = content::resolve_cursor(cursor, text.type().doc());
     return found && found->type == &text.type() ? std::optional(found->index) : std::nullopt;
   });
 }

@@ -1,7 +1,8 @@
 // LiveXml: each operation enters the object and becomes one call of its Tree.
 #include "syncline/live_xml.hpp"
+#include "content/typed_form.hpp"
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
 #include "object/live_object.hpp"
 
 namespace syncline {
@@ -16,7 +17,9 @@ auto read_xml(const object::LiveObject& live, const std::string& root, const Pat
               const Look& look) {
   return live.read(
       root,
-      [&](const crdt::Tree& tree) { return look(*tree.require_xml(path).take_or_throw().type()); },
+      [&](const content::Tree& tree) {
+        return look(*tree.require_xml(path).take_or_throw().type());
+      },
       xml_root(path));
 }
 
@@ -29,17 +32,18 @@ std::string LiveXml::name() const {
 
 bool LiveXml::is_text() const {
   return read_xml(*object_, root_, path_,
-                  [](const crdt::SharedType& node) { return crdt::is_text(node.kind()); });
+                  [](const crdt::SharedType& node) { return content::is_text(node.kind()); });
 }
 
 LiveText LiveXml::text() const {
-  object_->read(root_, [&](const crdt::Tree& tree) { tree.require_text(path_).take_or_throw(); });
+  object_->read(root_,
+                [&](const content::Tree& tree) { tree.require_text(path_).take_or_throw(); });
   return {object_, root_, path_};
 }
 
 std::size_t LiveXml::size() const {
   return read_xml(*object_, root_, path_, [](crdt::SharedType& node) {
-    return crdt::is_text(node.kind()) ? 0 : crdt::XmlFragment(node).size();
+    return content::is_text(node.kind()) ? 0 : crdt::XmlFragment(node).size();
   });
 }
 
@@ -56,7 +60,7 @@ std::vector<LiveXml> LiveXml::children() const {
 }
 
 void LiveXml::insert(std::size_t index, const Value& child) const {
-  object_->write(root_, xml_root(path_), [&](crdt::Tree& tree) -> Result<void> {
+  object_->write(root_, xml_root(path_), [&](content::Tree& tree) -> Result<void> {
     SYNCLINE_TRY(object_->check_size(tree, path_, child));
     return tree.splice_xml(path_, index, 0, Value::Array(1, child));
   });
@@ -68,7 +72,7 @@ LiveXml LiveXml::insert_element(std::size_t index, std::string_view name,
   Value::Object typed;
   if (!attributes.is_null())
     for (const auto& [key, value] : attributes.members())
-      typed.emplace_back(key, crdt::to_typed(value));
+      typed.emplace_back(key, content::to_typed(value));
   insert(index, Value::object(
                     {{"$type", "xml-element"}, {"name", name}, {"attributes", std::move(typed)}}));
   return (*this)[index];
@@ -82,7 +86,7 @@ LiveText LiveXml::insert_text(std::size_t index, std::string_view text) const {
 
 void LiveXml::erase(std::size_t index, std::size_t count) const {
   object_->write(root_, xml_root(path_),
-                 [&](crdt::Tree& tree) { return tree.splice_xml(path_, index, count, {}); });
+                 [&](content::Tree& tree) { return tree.splice_xml(path_, index, count, {}); });
 }
 
 Value LiveXml::attributes() const {
@@ -102,15 +106,16 @@ std::optional<Value> LiveXml::attribute(std::string_view name) const {
 }
 
 void LiveXml::set_attribute(std::string_view name, const Value& value) const {
-  object_->write(root_, xml_root(path_), [&](crdt::Tree& tree) -> Result<void> {
+  object_->write(root_, xml_root(path_), [&](content::Tree& tree) -> Result<void> {
     SYNCLINE_TRY(object_->check_size(tree, path_, value));
-    return tree.set_attribute(path_, name, crdt::to_typed(value));
+    return tree.set_attribute(path_, name, content::to_typed(value));
   });
 }
 
 void LiveXml::remove_attribute(std::string_view name) const {
-  object_->write(root_, xml_root(path_),
-                 [&](crdt::Tree& tree) { return tree.set_attribute(path_, name, std::nullopt); });
+  object_->write(root_, xml_root(path_), [&](content::Tree& tree) {
+    return tree.set_attribute(path_, name, std::nullopt);
+  });
 }
 
 std::string LiveXml::string() const {

@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
+#include "content/typed_form.hpp"
 #include "encoding/utf16.hpp"
 #include "object/records.hpp"
 
@@ -77,7 +78,7 @@ class Splices {
     const std::size_t after = index_ + inserted_.size();
     // Equal text may have been inserted with other formats or embeds.
     const bool restyled =
-        after > index_ && (inserted_.rich || removed_.rich || crdt::has_formats(*event_.target));
+        after > index_ && (inserted_.rich || removed_.rich || content::has_formats(*event_.target));
     TextDelta delta = inserted_.rich ? std::move(inserted_.delta) : TextDelta();
     Value removed = std::exchange(removed_, {}).value();
     Value inserted = std::exchange(inserted_, {}).value();
@@ -135,7 +136,7 @@ struct Characters {
     if (rich && !insert.text.empty())
       delta.push_back({.insert = insert.text, .attributes = insert.attributes});
     for (const crdt::Element& embed : insert.elements)
-      delta.push_back({.insert = crdt::to_typed(embed), .attributes = insert.attributes});
+      delta.push_back({.insert = content::to_typed(embed), .attributes = insert.attributes});
     append(insert.text, insert.elements.size());
   }
   void append(const crdt::Delete& removal) {
@@ -144,7 +145,7 @@ struct Characters {
   }
   void append(const std::string& more, std::size_t embeds) {
     text += more;
-    for (; embeds > 0; --embeds) text += crdt::kEmbedCharacter;
+    for (; embeds > 0; --embeds) text += content::kEmbedCharacter;
   }
   std::size_t size() const { return encoding::utf16_length(text); }
   Value value() && { return std::move(text); }
@@ -164,9 +165,9 @@ Changes net_changes(std::span<const Event> events, const Authors& authors) {
     const TypeKind kind = event->target->kind();
     if (kind == TypeKind::kMap || is_xml(kind)) append_key_changes(*event, authors, changes);
     if (kind == TypeKind::kArray) Splices<Elements<crdt::to_json>>(*event, authors, changes).run();
-    if (crdt::has_xml_children(kind))
-      Splices<Elements<crdt::to_typed>>(*event, authors, changes).run();
-    if (crdt::is_text(kind)) Splices<Characters>(*event, authors, changes).run();
+    if (content::has_xml_children(kind))
+      Splices<Elements<content::to_typed>>(*event, authors, changes).run();
+    if (content::is_text(kind)) Splices<Characters>(*event, authors, changes).run();
   }
   return changes;
 }

@@ -31,14 +31,14 @@ std::optional<std::string> position_in(const crdt::Element& entry) {
 /// Returns the entries in no particular order, or nullopt if the map does not exist yet.
 std::optional<OrderedEntries> read_entries(const Node& node) {
   return node.object().live()->read(
-      node.root(), [&](const crdt::Tree& tree) -> std::optional<OrderedEntries> {
-        const crdt::Found found = tree.find(node.path());
+      node.root(), [&](const content::Tree& tree) -> std::optional<OrderedEntries> {
+        const content::Found found = tree.find(node.path());
         const auto* plain = std::get_if<Value>(&found.element);
         if (!found.found() || found.type(crdt::TypeKind::kUntyped) != nullptr ||
             (plain != nullptr && plain->is_null()))
           return std::nullopt;
         if (found.type(crdt::TypeKind::kMap) == nullptr)
-          throw crdt::wrong_kind(found.path, found.element, "an ordered list");
+          throw content::wrong_kind(found.path, found.element, "an ordered list");
         const crdt::Map map(*found.type());
         OrderedEntries entries;
         for (std::string& id : map.keys()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
@@ -22,7 +23,7 @@ bool edits_sequence(const Change& change) {
   return change.type == Change::Type::kSplice || change.type == Change::Type::kFormat;
 }
 
-Result<Target> find_target(const Change& change, const Value& anchor, crdt::Tree& tree) {
+Result<Target> find_target(const Change& change, const Value& anchor, content::Tree& tree) {
   Target recorded{change.path, change.index};
   if (!edits_sequence(change)) recorded.path.pop_back();
   SYNCLINE_TRY_ASSIGN(position, crdt::RelativePosition::from_json(anchor));
@@ -39,7 +40,7 @@ Result<Target> find_target(const Change& change, const Value& anchor, crdt::Tree
   return Target{found->type->path(), found->index};
 }
 
-Result<void> reapply_to_text(const Change& change, const Target& target, crdt::Tree& tree) {
+Result<void> reapply_to_text(const Change& change, const Target& target, content::Tree& tree) {
   SYNCLINE_TRY_ASSIGN(found, tree.require_text(target.path));
   TextDelta delta{{.retain = target.index}};
   delta.insert(delta.end(), change.delta.begin(), change.delta.end());
@@ -52,20 +53,20 @@ Result<void> reapply_to_text(const Change& change, const Target& target, crdt::T
   return tree.apply_delta(target.path, delta);
 }
 
-Result<void> reapply_to_children(const Change& change, const Target& target, crdt::Tree& tree) {
+Result<void> reapply_to_children(const Change& change, const Target& target, content::Tree& tree) {
   SYNCLINE_TRY_ASSIGN(found, tree.require_xml(target.path));
   const crdt::Array children(*found.type());
   const std::size_t index = std::min(target.index, children.size());
   const Value::Array& removed = change.removed.items();
   std::size_t count = 0;
   while (count < removed.size() && index + count < children.size() &&
-         crdt::to_typed(children.get(index + count)) == removed[count])
+         content::to_typed(children.get(index + count)) == removed[count])
     ++count;
   return tree.splice_xml(target.path, index, count, change.inserted.items());
 }
 
 /// Turns the strings that remake() wrote at and below `path` back into texts and XML.
-Result<void> restore_types(const Path& path, const Value& typed, crdt::Tree& tree) {
+Result<void> restore_types(const Path& path, const Value& typed, content::Tree& tree) {
   const Value* const type = typed.find("$type");
   if (type == nullptr || *type == "value") return {};
   if (*type == "map") {
@@ -81,8 +82,8 @@ Result<void> restore_types(const Path& path, const Value& typed, crdt::Tree& tre
     return {};
   }
   SYNCLINE_TRY_ASSIGN(found, tree.require(path));
-  if (found.type() != nullptr && crdt::to_typed(found.element) == typed) return {};
-  SYNCLINE_TRY_ASSIGN(input, crdt::from_typed(typed));
+  if (found.type() != nullptr && content::to_typed(found.element) == typed) return {};
+  SYNCLINE_TRY_ASSIGN(input, content::from_typed(typed));
   return tree.convert(path, std::move(input));
 }
 
@@ -95,7 +96,7 @@ crdt::TypeKind root_kind_for(const Change& change) {
   return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
 }
 
-Result<void> reapply(const Change& change, crdt::Tree& tree) {
+Result<void> reapply(const Change& change, content::Tree& tree) {
   if (const Value* anchor = change.context.find("anchor")) {
     SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree));
     if (!edits_sequence(change))

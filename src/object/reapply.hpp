@@ -1,7 +1,7 @@
 // Repeats rejected edits, in any root and with their formats, on a document that has moved on.
 #pragma once
 
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {
@@ -13,6 +13,6 @@ crdt::TypeKind root_kind_for(const Change& change);
 /// find their place by its IDs if the document has them, and otherwise by path and index. A removal
 /// is skipped if something else is there now. Errors: as Tree's; kNotFound if the place was
 /// deleted.
-Result<void> reapply(const Change& change, crdt::Tree& tree);
+Result<void> reapply(const Change& change, content::Tree& tree);
 
 }  // namespace syncline::object

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {
@@ -21,7 +21,7 @@ inline Path below(Path path, Step step) {
 }
 
 inline bool is_xml(crdt::TypeKind kind) {
-  return crdt::has_xml_children(kind) || kind == crdt::TypeKind::kXmlText;
+  return content::has_xml_children(kind) || kind == crdt::TypeKind::kXmlText;
 }
 
 }  // namespace syncline::object

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "content/tree.hpp"
 #include "crdt/event.hpp"
-#include "crdt/tree.hpp"
 #include "object/live_object.hpp"
 #include "object/tuning.hpp"
 
@@ -21,7 +21,7 @@ class TreeSource final : public schema::Source {
   explicit TreeSource(crdt::SharedType& root) : tree_(root) {}
 
   std::optional<Shape> shape(const Path& path) const override {
-    const crdt::Found found = tree_.find(path);
+    const content::Found found = tree_.find(path);
     if (!found.found()) return std::nullopt;
     if (const auto* value = std::get_if<Value>(&found.element)) return shape_of(*value);
     const auto* type = std::get_if<crdt::SharedType*>(&found.element);
@@ -52,7 +52,7 @@ class TreeSource final : public schema::Source {
     return {value.is_string() ? Kind::kString : Kind::kOther};
   }
 
-  crdt::Tree tree_;
+  content::Tree tree_;
 };
 
 void note_list(const crdt::Event& event, Touched& list) {

@@ -2,8 +2,8 @@
 
 #include <optional>
 
+#include "content/tree.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/tree.hpp"
 #include "editors/document.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
@@ -19,7 +19,7 @@ constexpr const char* kTreeRoot = "data";
 
 Result<Path> path_of(const std::string& pointer) {
   try {
-    return crdt::to_path(parse_pointer(pointer));
+    return content::to_path(parse_pointer(pointer));
   } catch (const Error& error) {
     return error;
   }
@@ -72,7 +72,7 @@ Value empty_of(TypeKind kind) {
 }
 
 Result<Value> get(crdt::SharedType& root, const Path& path) {
-  SYNCLINE_TRY_ASSIGN(found, crdt::Tree(root).require(path));
+  SYNCLINE_TRY_ASSIGN(found, content::Tree(root).require(path));
   return editors::readable_json(found.element);
 }
 
@@ -89,8 +89,8 @@ Result<void> check_kind(crdt::SharedType& root, TypeKind kind, const std::string
 
 /// The edit "replace": what is there goes, even a live text, and the value comes.
 Result<void> replace(crdt::SharedType& root, const Path& path, const Value& value) {
-  crdt::Tree tree(root);
-  const crdt::Found found = tree.find(path);
+  content::Tree tree(root);
+  const content::Found found = tree.find(path);
   if (!found.found() || found.type(TypeKind::kText) == nullptr || path.empty())
     return tree.set(path, value);
   // A list closes up over what is removed, so the value is inserted where it was.
@@ -110,8 +110,8 @@ Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& val
     return Error(Code::kTooLarge, "the pointer has " + std::to_string(path.size()) +
                                       " segments, but the limit is " +
                                       std::to_string(encoding::kMaxDepth));
-  crdt::Tree tree(root);
-  const crdt::Found found = tree.find(path);
+  content::Tree tree(root);
+  const content::Found found = tree.find(path);
   if (path.empty() || (found.found() && found.type(TypeKind::kText) != nullptr))
     return tree.assign_text(path, value.string());
   const bool appends = !found.found() && found.type(TypeKind::kArray) != nullptr;
@@ -127,10 +127,10 @@ Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& val
 
 Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op) {
   SYNCLINE_TRY_ASSIGN(path, path_of(op.pointer));
-  if (op.op == "set") return crdt::Tree(root).set(path, op.value);
+  if (op.op == "set") return content::Tree(root).set(path, op.value);
   if (op.op == "delete") {
-    if (!crdt::Tree(root).find(path).found()) return get(root, path).error();
-    return crdt::Tree(root).remove(path);
+    if (!content::Tree(root).find(path).found()) return get(root, path).error();
+    return content::Tree(root).remove(path);
   }
   if (op.op == "text") return set_text(root, path, op.value);
   if (op.op == "replace") return replace(root, path, op.value);

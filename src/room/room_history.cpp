@@ -1,7 +1,7 @@
 // A room's part in history: it starts and stops recording, archives before a fold, and reverts.
 #include <utility>
 
-#include "crdt/assign.hpp"
+#include "content/assign.hpp"
 #include "crdt/inspect.hpp"
 #include "object/client_id.hpp"
 #include "room/drawn_random.hpp"
@@ -20,7 +20,7 @@ Result<crdt::Update> update_towards(const crdt::Doc& target, const crdt::Doc& do
   Bytes update;
   const Handle listening =
       copy.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
-  SYNCLINE_TRY(crdt::assign_roots(copy, target));
+  SYNCLINE_TRY(content::assign_roots(copy, target));
   return update.empty() ? crdt::Update() : crdt::decode_update_v1(update);
 }
 

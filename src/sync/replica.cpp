@@ -546,7 +546,7 @@ class KnownAuthors final : public access::Authors {
 
 }  // namespace
 
-Result<void> Replica::may_edit(const crdt::TreeTouch& touch, crdt::ID since) {
+Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) {
   const KnownAuthors known(authors_, live_->doc(), context_->identity());
   return foresight_->judge(touch, since, known, url_);
 }

@@ -187,7 +187,7 @@ class Replica final : public object::LiveObjectEvents,
   // LiveObjectEvents
   Result<void> may_write() override;
   bool judges_places() const override { return foresight_.has_value(); }
-  Result<void> may_edit(const crdt::TreeTouch& touch, crdt::ID since) override;
+  Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

@@ -433,8 +433,9 @@ void Replica::put_wanted() {
   try {
     live_->transact([&] {
       for (const auto& [place, value] : wanted)
-        live_->write(
-            [&](crdt::Tree& tree) { return value ? tree.set(place, *value) : tree.remove(place); });
+        live_->write([&](content::Tree& tree) {
+          return value ? tree.set(place, *value) : tree.remove(place);
+        });
     });
   } catch (const Error& error) {
     log::warning("sync", url_ + ": a decision could not be carried out: " + error.message());

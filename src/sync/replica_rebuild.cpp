@@ -160,7 +160,7 @@ Changes Replica::remake_lost(Changes changes) {
       for (const Change& change : changes) {
         try {
           live_->write(change.root, object::root_kind_for(change),
-                       [&](crdt::Tree& tree) { return object::reapply(change, tree); });
+                       [&](content::Tree& tree) { return object::reapply(change, tree); });
         } catch (const Error&) {
           failed.push_back(change);
         }
@@ -196,13 +196,13 @@ Result<void> Replica::remake(const ParkedEdit& parked) {
   // Tried on a copy first: a transaction cannot be taken back.
   crdt::Doc copy({.client = object::draw_client_id(context_->random())});
   copy.load_own_state(live_->doc().encode_state_as_update_v1());
-  crdt::Tree::Gate gate;
+  content::Tree::Gate gate;
   if (judges_places())
-    gate = [&](const crdt::TreeTouch& touch) { return may_edit(touch, {copy.client(), 0}); };
+    gate = [&](const content::TreeTouch& touch) { return may_edit(touch, {copy.client(), 0}); };
   try {
     for (const Change& change : changes) {
-      crdt::Tree tree(object::open_root(copy, change.root, object::root_kind_for(change)), {},
-                      gate);
+      content::Tree tree(object::open_root(copy, change.root, object::root_kind_for(change)), {},
+                         gate);
       SYNCLINE_TRY(object::reapply(change, tree));
     }
   } catch (const Error& error) {  // The root has another type by now.

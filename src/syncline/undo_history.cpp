@@ -57,10 +57,10 @@ class UndoHistory::Impl {
       manager.emplace(live->doc(), std::move(options));
       return {};
     }
-    const crdt::Tree tree(object::open_root(live->doc(), node_.root()));
+    const content::Tree tree(object::open_root(live->doc(), node_.root()));
     SYNCLINE_TRY_ASSIGN(found, tree.require(node_.path()));
     if (found.type() == nullptr)
-      return crdt::wrong_kind(found.path, found.element, "a map, list, live text or XML");
+      return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
     manager.emplace(std::vector{found.type()}, std::move(options));
     return {};
   }

@@ -5,7 +5,7 @@
 
 #include "base/check.hpp"
 #include "bench/jobs.hpp"
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 #include "object/live_object.hpp"
 #include "syncline/data_object.hpp"
 
@@ -15,7 +15,7 @@ namespace {
 /// A task of a board, as a data object.
 Bytes small_object() {
   crdt::Doc doc({.client = kFirstClient});
-  crdt::Tree tree(*doc.root(object::kDataRoot, crdt::TypeKind::kMap).value());
+  content::Tree tree(*doc.root(object::kDataRoot, crdt::TypeKind::kMap).value());
   const Value task = Value::object({{"title", "Paint the fence"},
                                     {"done", false},
                                     {"effort", 3},

@@ -1,11 +1,11 @@
 #include "json_lines/values.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <limits>
 
+#include "content/typed_form.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/lib0.hpp"
 #include "encoding/tuning.hpp"
@@ -13,23 +13,8 @@
 namespace syncline::json_lines {
 namespace {
 
-struct TypeName {
-  crdt::TypeKind kind;
-  const char* name;
-};
-constexpr std::array kTypeNames{
-    TypeName{crdt::TypeKind::kMap, "map"},
-    TypeName{crdt::TypeKind::kArray, "array"},
-    TypeName{crdt::TypeKind::kText, "text"},
-    TypeName{crdt::TypeKind::kXmlElement, "xml-element"},
-    TypeName{crdt::TypeKind::kXmlFragment, "xml-fragment"},
-    TypeName{crdt::TypeKind::kXmlHook, "xml-hook"},
-    TypeName{crdt::TypeKind::kXmlText, "xml-text"},
-};
-
 crdt::TypeKind read_type_name(const std::string& name) {
-  for (const TypeName& entry : kTypeNames)
-    if (name == entry.name) return entry.kind;
+  if (const auto kind = content::kind_named(name)) return *kind;
   bad_request("unknown shared type \"" + name + "\"");
 }
 
@@ -320,11 +305,7 @@ Value write_element(const crdt::Element& element) { return write_element_at(elem
 
 Value write_type(crdt::SharedType& type) { return write_type_at(type, 0); }
 
-const char* type_name(crdt::TypeKind kind) {
-  for (const TypeName& entry : kTypeNames)
-    if (kind == entry.kind) return entry.name;
-  return "unknown";
-}
+const char* type_name(crdt::TypeKind kind) { return content::kind_name(kind); }
 
 Value write_path(const Path& path) {
   Value::Array steps;

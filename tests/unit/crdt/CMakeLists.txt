@@ -23,7 +23,6 @@ syncline_test(unit_crdt LABEL unit
     snapshot_test.cpp
     stored_state_test.cpp
     update_v2_test.cpp
-    tree_test.cpp
     relative_position_test.cpp
     undo_manager_test.cpp
     long_text_test.cpp
@@ -33,7 +32,7 @@ syncline_test(unit_crdt LABEL unit
     remote_overwrite_test.cpp
     hot_keys_test.cpp
     compaction_test.cpp
-  LINK syncline::crdt)
+  LINK syncline::content)
 target_compile_definitions(unit_crdt PRIVATE
   SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
 

@@ -3,15 +3,17 @@
 
 #include <string>
 
+#include "content/tree.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/squash.hpp"
-#include "crdt/tree.hpp"
 #include "random_replica.hpp"
 #include "support/document_check.hpp"
 #include "support/seeds.hpp"
 
 namespace syncline::crdt {
 namespace {
+
+using content::Tree;
 
 class HotKeysTest : public ::testing::Test {
  protected:

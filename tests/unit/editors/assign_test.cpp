@@ -1,11 +1,11 @@
-#include "crdt/sequence_match.hpp"
+#include "content/sequence_match.hpp"
 #include "support/seeds.hpp"
 #include "unit/editors/support.hpp"
 
 namespace syncline::editors::test {
 namespace {
 
-using crdt::ContentNode;
+using content::ContentNode;
 using crdt::TypeKind;
 
 ContentNode random_content(Chance& chance, int depth);
@@ -59,12 +59,12 @@ void join_runs(ContentNode& node) {
 }
 
 ContentNode content_of(Replica& replica) {
-  return crdt::read_content(*replica.doc.root("doc", TypeKind::kUntyped).value()).value();
+  return content::read_content(*replica.doc.root("doc", TypeKind::kUntyped).value()).value();
 }
 
 Value shown(ContentNode content) {
   content.type = TypeKind::kXmlFragment;
-  return to_typed_form(content);
+  return content::to_typed(content);
 }
 
 TEST(Assign, ReachesAnyContentAlsoAfterConcurrentEdits) {
@@ -78,7 +78,9 @@ TEST(Assign, ReachesAnyContentAlsoAfterConcurrentEdits) {
       for (std::size_t edits = 1 + chance.below(6); edits > 0; --edits)
         mutate_content(chance, wanted, 3);
       join_runs(wanted);
-      const auto assign = [&] { crdt::assign(content_of(writer), wanted, crdt::Likeness::kExact); };
+      const auto assign = [&] {
+        content::assign(content_of(writer), wanted, content::Likeness::kExact);
+      };
       assign();
       ASSERT_EQ(shown(content_of(writer)), shown(wanted));
       ASSERT_EQ(writer.bytes_written(assign), 0U);
@@ -96,13 +98,13 @@ TEST(Assign, RestoresAllRootsWithoutOpeningThem) {
   crdt::Map(*old.doc.root("data", TypeKind::kMap).value()).set("child", crdt::Subdoc{"guid", {}});
   now.store("text", R"([{"insert":"one three"}])");
   now.store("later", R"([{"insert":"new"}])");
-  ASSERT_TRUE(crdt::assign_roots(now.doc, old.doc).ok());
+  ASSERT_TRUE(content::assign_roots(now.doc, old.doc).ok());
   for (const auto& [name, kind] : now.doc.roots()) EXPECT_EQ(kind, TypeKind::kUntyped) << name;
   EXPECT_EQ(read_document(now.doc, {Format::kDelta, "text"}).value(),
             read_document(old.doc, {Format::kDelta, "text"}).value());
   EXPECT_EQ(read_document(now.doc, {Format::kDelta, "later"}).value(), Value::array());
   EXPECT_EQ(now.doc.subdocs().at(0).guid, "guid");
-  EXPECT_EQ(now.bytes_written([&] { crdt::assign_roots(now.doc, old.doc).or_throw(); }), 0U);
+  EXPECT_EQ(now.bytes_written([&] { content::assign_roots(now.doc, old.doc).or_throw(); }), 0U);
 }
 
 TEST(Assign, RejectsDeepNestingBeforeItChangesAnything) {
@@ -110,7 +112,7 @@ TEST(Assign, RejectsDeepNestingBeforeItChangesAnything) {
   deep.store("a", R"([{"insert":"text"}])");
   crdt::SharedType* map = deep.doc.root("b", TypeKind::kMap).value();
   for (int level = 0; level < 201; ++level) map = crdt::Map(*map).set("k", crdt::NewType());
-  const Result<void> assigned = crdt::assign_roots(target.doc, deep.doc);
+  const Result<void> assigned = content::assign_roots(target.doc, deep.doc);
   EXPECT_CONTAINS(assigned.error().message(), "deeper than 200 levels at /k/k/");
   EXPECT_TRUE(target.doc.roots().empty());
 }
@@ -134,7 +136,7 @@ TEST(MatchSequences, FindsACommonSubsequenceAndTheLongestForShortInput) {
       std::vector<std::uint64_t> a(chance.below(size)), b(chance.below(size));
       for (auto* sequence : {&a, &b})
         for (std::uint64_t& element : *sequence) element = chance.below(alphabet);
-      const std::vector<crdt::Match> found = crdt::match_sequences(a, b);
+      const std::vector<content::Match> found = content::match_sequences(a, b);
       for (std::size_t i = 0; i < found.size(); ++i) {
         ASSERT_EQ(a.at(found[i].from), b.at(found[i].to));
         ASSERT_TRUE(i == 0 || (found[i - 1].from < found[i].from && found[i - 1].to < found[i].to));

@@ -68,7 +68,7 @@ TEST(EditorDocument, IsStoredAsTheBindingsStoreIt) {
     {"type":"heading","attrs":{"level":2,"id":null},"content":[
       {"type":"text","text":"a"},{"type":"text","text":"b","marks":[{"type":"bold"}]},
       {"type":"hardBreak","marks":[{"type":"bold"}]}]}]})"));
-  EXPECT_EQ(to_typed_form(crdt::read_content(replica.at({0})).value()), Value::parse(R"(
+  EXPECT_EQ(content::to_typed(content::read_content(replica.at({0})).value()), Value::parse(R"(
     {"$type":"xml-element","name":"heading","attributes":{"level":2},"children":[
       {"$type":"xml-text","delta":[{"insert":"a"},{"insert":"b","attributes":{"bold":{}}}]},
       {"$type":"xml-element","name":"hardBreak","children":[]}]})"));

@@ -5,9 +5,9 @@
 
 #include <random>
 
-#include "crdt/assign.hpp"
+#include "content/assign.hpp"
+#include "content/typed_form.hpp"
 #include "editors/document.hpp"
-#include "editors/typed_form.hpp"
 
 namespace syncline::editors::test {
 
@@ -45,8 +45,9 @@ struct Replica {
   /// Stores a delta exactly, as no binding would normalize it.
   void store(const std::string& root, std::string_view delta) {
     crdt::SharedType& type = *doc.root(root, crdt::TypeKind::kUntyped).value();
-    crdt::assign(crdt::read_content(type).value(), from_delta(Value::parse(delta)).take_or_throw(),
-                 crdt::Likeness::kExact);
+    content::assign(content::read_content(type).value(),
+                    content::from_delta(Value::parse(delta)).take_or_throw(),
+                    content::Likeness::kExact);
   }
   /// The type at these child indexes.
   crdt::SharedType& at(std::initializer_list<std::size_t> indexes) const {

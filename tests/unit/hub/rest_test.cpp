@@ -1,7 +1,7 @@
 // Objects over plain HTTP: every verb, who may, and what cannot be meant.
 #include "bus/address.hpp"
+#include "content/tree.hpp"
 #include "crdt/doc.hpp"
-#include "crdt/tree.hpp"
 #include "encoding/json.hpp"
 #include "host/loopback_connector.hpp"
 #include "hub/tuning.hpp"
@@ -107,7 +107,7 @@ TEST_F(RestTest, MergesWhatADocumentGainedSinceItWasFetched) {
   crdt::Doc doc({.client = 7});
   ASSERT_TRUE(doc.apply_update_v1(view_of(whole.body)).ok());
   const crdt::StateVector before = doc.state_vector();
-  crdt::Tree tree(*doc.root("data", crdt::TypeKind::kMap).value());
+  content::Tree tree(*doc.root("data", crdt::TypeKind::kMap).value());
   ASSERT_TRUE(tree.push_back({"n"}, 2).ok());
   const Bytes difference = doc.encode_state_as_update_v1(before);
   const std::string update(text_of(difference));

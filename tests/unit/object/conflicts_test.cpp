@@ -13,7 +13,7 @@ namespace {
 std::unique_ptr<crdt::Doc> document(const Value& tree, const std::vector<std::string>& texts = {}) {
   auto doc = test::Replica::make_doc(1);
   crdt::SharedType* const root = *doc->root(kDataRoot, crdt::TypeKind::kMap);
-  crdt::Tree edit(*root);
+  content::Tree edit(*root);
   EXPECT_TRUE(edit.set({}, tree).ok());
   for (const std::string& text : texts) EXPECT_TRUE(edit.make_text({text}).ok());
   return doc;
@@ -31,7 +31,7 @@ Changes changes(const Value& from, const Value& to, const std::vector<std::strin
 Value remade(const Value& from, const Value& to, const Value& now,
              const std::vector<std::string>& texts = {}) {
   const auto doc = document(now, texts);
-  crdt::Tree tree(root_of(*doc));
+  content::Tree tree(root_of(*doc));
   for (const Change& change : changes(from, to, texts)) EXPECT_TRUE(remake(change, tree).ok());
   return root_of(*doc).to_json();
 }
@@ -89,7 +89,7 @@ TEST(Remake, TextsAreEditedInPlace) {
 
 TEST(Remake, SaysWhereTheParentIsGone) {
   const auto doc = document({{"b", 1}});
-  crdt::Tree tree(root_of(*doc));
+  content::Tree tree(root_of(*doc));
   const Changes made = changes({{"a", {{"x", 1}}}}, {{"a", {{"x", 2}}}});
   ASSERT_EQ(made.size(), 1u);
   const Result<void> result = remake(made[0], tree);

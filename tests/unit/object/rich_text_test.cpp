@@ -1,7 +1,8 @@
 // Roots, rich text, XML and cursors of data objects, and repeating their edits elsewhere.
 #include <random>
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
+#include "content/typed_form.hpp"
 #include "object/difference.hpp"
 #include "object/reapply.hpp"
 #include "object_support.hpp"
@@ -237,13 +238,13 @@ TEST(RichText, ReapplyingADifferenceGivesTheSameDocument) {
     const auto before = copy_of(alice.live->doc());
     for (int i = 0; i < 5; ++i) editor.edit(alice.object);
     for (const Change& change : object::restorable_difference(*before, alice.live->doc())) {
-      crdt::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
+      content::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
       const Result<void> done = object::reapply(change, tree);
       ASSERT_TRUE(done.ok()) << change << ": " << done.error().message();
     }
     for (const char* root : {"data", "text", "xml"})
-      ASSERT_EQ(crdt::to_typed(&object::open_root(*before, root)),
-                crdt::to_typed(&object::open_root(alice.live->doc(), root)))
+      ASSERT_EQ(content::to_typed(&object::open_root(*before, root)),
+                content::to_typed(&object::open_root(alice.live->doc(), root)))
           << "round " << round;
   }
 }

@@ -1,6 +1,7 @@
 // Random edits, reverts, compactions, pauses and crashes, compared with a list of the contents that
 // the versions must have.
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
+#include "content/typed_form.hpp"
 #include "history_support.hpp"
 #include "support/seeds.hpp"
 
@@ -18,7 +19,7 @@ constexpr std::array<std::pair<const char*, TypeKind>, 4> kModelRoots{
 Value typed_content(crdt::Doc& doc) {
   Value content = Value::object();
   for (const auto& [name, kind] : kModelRoots)
-    content.set(name, crdt::to_typed(doc.root(name, kind).value()));
+    content.set(name, content::to_typed(doc.root(name, kind).value()));
   return content;
 }
 
@@ -34,8 +35,8 @@ class RandomEditor {
 
  private:
   void edit(crdt::SharedType& type) {
-    if (crdt::is_text(type.kind())) return edit_text(crdt::Text(type));
-    const bool xml = crdt::has_xml_children(type.kind());
+    if (content::is_text(type.kind())) return edit_text(crdt::Text(type));
+    const bool xml = content::has_xml_children(type.kind());
     if (type.kind() == TypeKind::kMap || (type.kind() == TypeKind::kXmlElement && chance(0.2))) {
       crdt::Map map(type);
       const std::string key = word();

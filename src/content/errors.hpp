@@ -8,7 +8,7 @@
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::editors {
+namespace syncline::content {
 
 /// kSchema: "at /content/2: WHY".
 inline Error invalid_at(const Path& path, const std::string& why) {
@@ -49,4 +49,4 @@ class PathScope {
   std::size_t size_;
 };
 
-}  // namespace syncline::editors
+}  // namespace syncline::content

@@ -1,10 +1,10 @@
-#include "crdt/likeness.hpp"
+#include "content/likeness.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <map>
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 std::uint64_t hash_value(const Value& value) {
@@ -167,4 +167,4 @@ Value format_changes(const Value& from, const Value& to, Likeness likeness) {
   return changes.empty() ? Value() : Value(changes);
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

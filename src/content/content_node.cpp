@@ -1,12 +1,20 @@
-#include "crdt/content_node.hpp"
+#include "content/content_node.hpp"
 
+#include "content/tuning.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/format_cursor.hpp"
-#include "crdt/tuning.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
+
+using crdt::Attributes;
+using crdt::Item;
+using crdt::kNone;
+using crdt::Ref;
+using crdt::StructKind;
+using crdt::StructStore;
+using crdt::TypeState;
 
 Result<void> copy_type(SharedType& type, ContentNode& node, std::size_t depth);
 
@@ -86,6 +94,12 @@ Result<ContentNode> read_content(SharedType& type) {
   return node;
 }
 
+Result<ContentNode> read_content(const Element& element) {
+  ContentNode node;
+  SYNCLINE_TRY(copy_element(element, node, 0));
+  return node;
+}
+
 Error nested_too_deep(const std::string& where) {
   constexpr std::size_t kShownBytes = 60;
   return {Code::kTooLarge, "nested_too_deep",
@@ -93,4 +107,4 @@ Error nested_too_deep(const std::string& where) {
               encoding::to_wire_utf8(where.substr(0, kShownBytes)) + "..."};
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,13 +1,13 @@
 // Five stages each refine the gaps that the stage before left: equal lines, equal words and
 // children, types with the same ID, similar types, and the common start and end of what remains.
 // Hashes only propose matches; a collision cannot change the resulting content.
-#include "crdt/alignment.hpp"
+#include "content/alignment.hpp"
 
 #include <algorithm>
 
-#include "crdt/sequence_match.hpp"
+#include "content/sequence_match.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 bool continues_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
@@ -284,4 +284,4 @@ std::vector<CommonSpan> align(const FlatSequence& from, const FlatSequence& to, 
   return Aligner(from, to, likeness).run();
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,15 +1,15 @@
 // Myers' algorithm ("An O(ND) Difference Algorithm and Its Variations", 1986) with a bounded number
 // of edits. Sequences that differ more are split at the elements that occur once in each, as in
 // patience diff. Without such elements, the search continues from the furthest point it reached.
-#include "crdt/sequence_match.hpp"
+#include "content/sequence_match.hpp"
 
 #include <algorithm>
 #include <cstdlib>
 #include <unordered_map>
 
-#include "crdt/tuning.hpp"
+#include "content/tuning.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 using Hashes = std::span<const std::uint64_t>;
@@ -204,4 +204,4 @@ std::vector<Match> match_sequences(std::span<const std::uint64_t> from,
   return SequenceMatcher(from, to).run();
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,113 +1,14 @@
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
 
 #include <algorithm>
-#include <array>
 
+#include "content/typed_form.hpp"
 #include "crdt/engine.hpp"
-#include "crdt/tuning.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
-
-constexpr const char* kTypeMember = "$type";
-
-/// The name of a kind and the members that hold its keys and its elements.
-struct TypedForm {
-  TypeKind kind;
-  std::string_view name;
-  std::string_view keys;
-  std::string_view elements;
-};
-constexpr std::array<TypedForm, 7> kTypedForms{{
-    {TypeKind::kMap, "map", "entries", ""},
-    {TypeKind::kArray, "array", "", "values"},
-    {TypeKind::kText, "text", "attributes", ""},
-    {TypeKind::kXmlText, "xml-text", "attributes", ""},
-    {TypeKind::kXmlElement, "xml-element", "attributes", "children"},
-    {TypeKind::kXmlFragment, "xml-fragment", "", "children"},
-    {TypeKind::kXmlHook, "xml-hook", "entries", ""},
-}};
-
-Value typed_at(const Element& element, int depth);
-
-TextDelta delta_at(const std::vector<TextPart>& parts, int depth) {
-  TextDelta delta;
-  std::string run;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    const auto string_at = [&](std::size_t at) -> const Value* {
-      const auto* value = at < parts.size() ? std::get_if<Value>(&parts[at].content) : nullptr;
-      return value != nullptr && value->is_string() ? value : nullptr;
-    };
-    const Value& attributes = parts[i].attributes;
-    if (string_at(i) == nullptr) {
-      delta.push_back({.insert = typed_at(parts[i].content, depth + 1), .attributes = attributes});
-      continue;
-    }
-    run += string_at(i)->string();
-    if (string_at(i + 1) == nullptr || parts[i + 1].attributes != attributes)
-      delta.push_back({.insert = std::exchange(run, {}), .attributes = attributes});
-  }
-  return delta;
-}
-
-Value typed_at(const Element& element, int depth) {
-  if (const auto* plain = std::get_if<Value>(&element)) {
-    if (plain->find(kTypeMember) == nullptr) return *plain;
-    return Value::object({{kTypeMember, "value"}, {"value", *plain}});
-  }
-  if (const auto* subdoc = std::get_if<Boxed<Subdoc>>(&element))
-    return Value::object(
-        {{kTypeMember, "doc"}, {"guid", (**subdoc).guid}, {"options", (**subdoc).options}});
-  SharedType& type = *std::get<SharedType*>(element);
-  const auto form = std::ranges::find(kTypedForms, type.kind(), &TypedForm::kind);
-  // One level of types takes up to three levels of JSON.
-  if (form == kTypedForms.end() || depth > tuning::kJsonDepthMax / 4) return Value::object();
-  Value::Object typed{{kTypeMember, form->name}};
-  if (!type.node_name().empty()) typed.emplace_back("name", type.node_name());
-  if (!form->keys.empty()) {
-    const Map map(type);
-    Value::Object entries;
-    for (const std::string& key : map.keys())
-      entries.emplace_back(key, typed_at(*map.get(key), depth + 1));
-    if (!entries.empty()) typed.emplace_back(form->keys, std::move(entries));
-  }
-  if (!form->elements.empty()) {
-    Value::Array elements;
-    for (const Element& one : Array(type).elements()) elements.push_back(typed_at(one, depth + 1));
-    typed.emplace_back(form->elements, std::move(elements));
-  }
-  if (is_text(type.kind()))
-    typed.emplace_back("delta", delta_to_value(delta_at(Text(type).delta(), depth)));
-  return typed;
-}
-
-/// Throws kSchema or kMalformed.
-Input read_typed(const Value& typed) {
-  const Value* const name = typed.find(kTypeMember);
-  if (name == nullptr) return typed;
-  if (*name == "value") return typed["value"];
-  if (*name == "doc") return Subdoc{.guid = typed["guid"].string(), .options = typed["options"]};
-  const auto form = std::ranges::find(kTypedForms, name->string(), &TypedForm::name);
-  if (form == kTypedForms.end()) detail::throw_wrong_kind(*name, "the name of a shared type");
-  NewType made;
-  made.kind = form->kind;
-  if (form->kind == TypeKind::kXmlElement || form->kind == TypeKind::kXmlHook)
-    made.name = encoding::to_wire_utf8(typed["name"].string());
-  if (const Value* entries = form->keys.empty() ? nullptr : typed.find(form->keys))
-    for (const auto& [key, entry] : entries->members())
-      made.entries.emplace_back(encoding::to_wire_utf8(key), read_typed(entry));
-  if (const Value* elements = form->elements.empty() ? nullptr : typed.find(form->elements))
-    for (const Value& one : elements->items()) made.values.push_back(read_typed(one));
-  if (const Value* delta = is_text(form->kind) ? typed.find("delta") : nullptr) {
-    const TextDelta content = checked_delta(delta_from_value(*delta)).take_or_throw();
-    if (!std::ranges::all_of(content, inserted_length))
-      detail::throw_wrong_kind(*delta, "a delta with only inserts");
-    made.delta = to_engine_delta(content).take_or_throw();
-  }
-  return made;
-}
 
 /// Formats and embeds travel as JSON text.
 Result<Value> through_json(const Value& value) {
@@ -128,15 +29,25 @@ std::optional<std::size_t> find_in(const Text& text, std::string_view needle, st
   return from + encoding::utf16_length(std::string_view(rest).substr(0, offset));
 }
 
-Value to_typed(const Element& element) { return typed_at(element, 0); }
-
-Result<Input> from_typed(const Value& typed) try {
-  return read_typed(typed);
-} catch (const Error& error) {
-  return Error(Code::kSchema, "invalid shared type: " + error.message());
+TextDelta to_text_delta(const std::vector<TextPart>& parts) {
+  TextDelta delta;
+  std::string run;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const auto string_at = [&](std::size_t at) -> const Value* {
+      const auto* value = at < parts.size() ? std::get_if<Value>(&parts[at].content) : nullptr;
+      return value != nullptr && value->is_string() ? value : nullptr;
+    };
+    const Value& attributes = parts[i].attributes;
+    if (string_at(i) == nullptr) {
+      delta.push_back({.insert = to_typed(parts[i].content), .attributes = attributes});
+      continue;
+    }
+    run += string_at(i)->string();
+    if (string_at(i + 1) == nullptr || parts[i + 1].attributes != attributes)
+      delta.push_back({.insert = std::exchange(run, {}), .attributes = attributes});
+  }
+  return delta;
 }
-
-TextDelta to_text_delta(const std::vector<TextPart>& parts) { return delta_at(parts, 0); }
 
 std::size_t inserted_length(const TextOperation& operation) {
   if (operation.insert.is_string()) return encoding::utf16_length(operation.insert.string());
@@ -242,4 +153,4 @@ Result<Delta> to_engine_delta(const TextDelta& delta) {
   return converted;
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "crdt/rich_values.hpp"
-#include "crdt/tree.hpp"
+#include "content/rich_values.hpp"
+#include "content/tree.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 struct Run {
@@ -187,4 +187,4 @@ Result<void> Tree::splice(const Path& path, Text text, std::size_t index, std::s
   return {};
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,6 +1,6 @@
 // Trees over roots of every kind, and the texts below them. What maps do through handles is tested
 // in unit/object.
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,10 +9,10 @@
 #include <tuple>
 
 #include "../../support/seeds.hpp"
-#include "crdt/text_difference.hpp"
+#include "content/text_difference.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 struct OneRoot {
@@ -184,4 +184,4 @@ TEST(TextDifference, NeverCutsACharacter) {
 }
 
 }  // namespace
-}  // namespace syncline::crdt
+}  // namespace syncline::content

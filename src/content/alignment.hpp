@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "crdt/likeness.hpp"
+#include "content/likeness.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// The children of a node as one string: characters as they are, and one byte for any other child.
 /// REQUIRES: the node outlives it.
@@ -43,4 +43,4 @@ struct CommonSpan {
 /// went through prepare_comparison().
 std::vector<CommonSpan> align(const FlatSequence& from, const FlatSequence& to, Likeness likeness);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

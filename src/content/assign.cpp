@@ -1,16 +1,21 @@
-#include "crdt/assign.hpp"
+#include "content/assign.hpp"
 
 #include <map>
 #include <set>
 
-#include "crdt/alignment.hpp"
+#include "content/alignment.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rich_edit.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
+
+using crdt::Attributes;
+using crdt::RichEdit;
+using crdt::RunningTransaction;
+using crdt::TypeState;
 
 /// The input for a value, a subdocument, or a type without its content.
 Input input_of(const ContentNode& node) {
@@ -263,4 +268,4 @@ Result<void> assign_roots(Doc& doc, const Doc& source) {
   return assign_named_roots(doc, source, names);
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "crdt/types.hpp"
+#include "content/engine_names.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 struct ContentNode {
   enum class Kind : std::uint8_t {
@@ -52,8 +52,9 @@ struct ContentNode {
 /// Copies `type` and everything in it. It need not have been opened. Errors: kTooLarge if types
 /// nest deeper than tuning::kNodeDepthMax.
 Result<ContentNode> read_content(SharedType& type);
+Result<ContentNode> read_content(const Element& element);
 
 /// The error for nodes that nest deeper than tuning::kNodeDepthMax. `where` is cut short.
 Error nested_too_deep(const std::string& where);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

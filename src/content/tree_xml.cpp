@@ -1,11 +1,12 @@
 // The edits of a tree's XML nodes: their children and attributes.
 #include <utility>
 
-#include "crdt/rich_values.hpp"
-#include "crdt/tree.hpp"
+#include "content/rich_values.hpp"
+#include "content/tree.hpp"
+#include "content/typed_form.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 Result<Found> Tree::require_xml(const Path& path) const {
   SYNCLINE_TRY_ASSIGN(found, require_node(path));
@@ -109,4 +110,4 @@ Result<void> Tree::set_attribute(const Path& path, std::string_view name,
   return {};
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// After `index` code units, `removed` becomes `inserted`.
 struct TextDifference {
@@ -26,4 +26,4 @@ TextDifference difference(std::string_view from, std::string_view to);
 /// Texts that differ in more than tuning::kWordEditsMax words give one result.
 std::vector<TextDifference> word_differences(std::string_view from, std::string_view to);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,17 +1,13 @@
-// Converts rich text and nested shared types to values and back.
-//
-// The typed form of an element keeps what JSON loses. A plain value is itself, and a shared type
-// is an object with a "$type" member, as in docs/reference/engine.md. A plain object that has such
-// a member is wrapped as {"$type": "value", "value": ...}.
+// Converts rich text to deltas and back.
 #pragma once
 
 #include <string_view>
 #include <vector>
 
-#include "crdt/types.hpp"
+#include "content/engine_names.hpp"
 #include "syncline/text_delta.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// U+FFFC, which stands for an embed in a string.
 inline constexpr std::string_view kEmbedCharacter = "\xef\xbf\xbc";
@@ -25,10 +21,6 @@ bool has_formats(const SharedType& text);
 
 /// Returns the position of the first match at or after `from`. An embed is kEmbedCharacter.
 std::optional<std::size_t> find_in(const Text& text, std::string_view needle, std::size_t from);
-
-Value to_typed(const Element& element);
-/// Errors: kSchema for an invalid form.
-Result<Input> from_typed(const Value& typed);
 
 /// Returns runs of a text as inserts, with embeds in typed form. Joins equally formatted runs.
 TextDelta to_text_delta(const std::vector<TextPart>& parts);
@@ -49,4 +41,4 @@ Result<TextDelta> checked_delta(const TextDelta& delta);
 /// Converts a checked delta for the engine. Errors: kSchema for an invalid typed embed.
 Result<Delta> to_engine_delta(const TextDelta& delta);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

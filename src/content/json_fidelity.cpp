@@ -1,13 +1,23 @@
-#include "crdt/json_fidelity.hpp"
+#include "content/json_fidelity.hpp"
 
 #include <algorithm>
 
+#include "content/rich_values.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/format_cursor.hpp"
-#include "crdt/rich_values.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
+
+using crdt::Engine;
+using crdt::Item;
+using crdt::KeyMap;
+using crdt::kNone;
+using crdt::Ref;
+using crdt::SharedValue;
+using crdt::StructKind;
+using crdt::TypeIndex;
+using crdt::TypeState;
 
 bool contains_object(const Value& value) {
   return value.is_object() ||
@@ -33,7 +43,7 @@ bool json_shows_item(const TypeState& parent, const Item& item, const TypeState*
   if (kind != TypeKind::kXmlText) return printable;
   if (item.kind != StructKind::kFormat) return item.kind == StructKind::kString;
   const SharedValue format = format_value(parent.engine.store, item);
-  if (format == nullptr || !format->is_object()) return !contains_object(value_of(format));
+  if (format == nullptr || !format->is_object()) return !contains_object(crdt::value_of(format));
   return std::ranges::none_of(format->members(), contains_object, &Value::Member::second);
 }
 
@@ -61,4 +71,4 @@ bool json_shows_all_xml(const SharedType& type) {
   return true;
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

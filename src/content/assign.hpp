@@ -7,10 +7,10 @@
 
 #include <string_view>
 
+#include "content/likeness.hpp"
 #include "crdt/doc.hpp"
-#include "crdt/likeness.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// Gives the type that `current` was read from the entries and children of `wanted`. REQUIRES: the
 /// type has not changed since read_content(); the text and keys of `wanted` are UTF-8.
@@ -26,4 +26,4 @@ Result<void> assign_root(Doc& doc, const Doc& source, std::string_view name);
 /// The same for every root of either document.
 Result<void> assign_roots(Doc& doc, const Doc& source);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,12 +1,12 @@
 // Comparing and cutting texts at the borders of characters.
-#include "crdt/text_difference.hpp"
+#include "content/text_difference.hpp"
 
 #include <algorithm>
 
-#include "crdt/tuning.hpp"
+#include "content/tuning.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 std::size_t common_prefix(std::string_view a, std::string_view b) {
@@ -140,4 +140,4 @@ std::vector<TextDifference> word_differences(std::string_view from, std::string_
   return found;
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

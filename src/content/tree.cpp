@@ -1,29 +1,19 @@
 // How JSON trees map to shared types: finding places, comparing, and the edits of a tree.
-#include "crdt/tree.hpp"
+#include "content/tree.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <utility>
 
-#include "crdt/rich_values.hpp"
+#include "content/rich_values.hpp"
 #include "encoding/members.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 namespace {
 
 // ---- places ------------------------------------------------------------------------------------
-
-SharedType* shared_type(const Element& element) {
-  const auto* type = std::get_if<SharedType*>(&element);
-  return type != nullptr ? *type : nullptr;
-}
-
-bool is_type(const Element& element, TypeKind kind) {
-  const SharedType* type = shared_type(element);
-  return type != nullptr && type->kind() == kind;
-}
 
 const char* describe(const Value& value) {
   switch (value.kind()) {
@@ -110,7 +100,7 @@ std::optional<std::size_t> index_of(const Step& step, std::size_t size) {
 bool same(const Element& element, const Value& value) {
   if (const auto* plain = std::get_if<Value>(&element)) return *plain == value;
   if (is_type(element, TypeKind::kMap)) {
-    const Map map(*shared_type(element));
+    const Map map(*type_in(element));
     if (!value.is_object() || map.size() != value.members().size()) return false;
     return std::ranges::all_of(value.members(), [&](const Value::Member& member) {
       const std::optional<Element> mine = map.get(member.first);
@@ -119,7 +109,7 @@ bool same(const Element& element, const Value& value) {
   }
   if (is_type(element, TypeKind::kArray)) {
     if (!value.is_array()) return false;
-    const std::vector<Element> mine = Array(*shared_type(element)).elements();
+    const std::vector<Element> mine = Array(*type_in(element)).elements();
     return std::ranges::equal(mine, value.items(), same);
   }
   return to_json(element) == value;
@@ -202,10 +192,10 @@ Path to_path(std::vector<std::string> tokens) {
 }
 
 SharedType* Found::type(TypeKind kind) const {
-  return is_type(element, kind) ? shared_type(element) : nullptr;
+  return is_type(element, kind) ? type_in(element) : nullptr;
 }
 
-SharedType* Found::type() const { return shared_type(element); }
+SharedType* Found::type() const { return type_in(element); }
 
 /// A place that a value can be put into: a member of a map or an element of a list.
 struct Tree::Slot {
@@ -296,7 +286,7 @@ Result<void> Tree::reach(const Path& path, Slot& slot) const {
   Found parent = follow(std::span(path).first(path.size() - 1));
   if (!parent.found()) return nowhere(parent, path);
   const Step& step = path.back();
-  slot.holder = shared_type(parent.element);
+  slot.holder = type_in(parent.element);
   if (parent.type(TypeKind::kMap) != nullptr && std::holds_alternative<std::string>(step)) {
     slot.above = std::move(parent.path);
     slot.step = encoding::to_wire_utf8(std::get<std::string>(step));
@@ -371,7 +361,7 @@ bool Tree::overwrite(const Path& path, const Value& value) const {
     if (key == nullptr || map == nullptr || map->kind() != TypeKind::kMap) return false;
     if (&step != &path.back()) {
       const std::optional<Element> member = Map(*map).get(*key);
-      map = member ? shared_type(*member) : nullptr;
+      map = member ? type_in(*member) : nullptr;
     } else if (!Map(*map).overwrite(*key, value, old)) {
       return false;
     }
@@ -395,11 +385,11 @@ Result<void> Tree::replace(Slot&& slot, Value&& value) {
   }
   if (slot.old) {
     if (is_type(*slot.old, TypeKind::kText) && value.is_string())
-      return assign(slot.path(), Text(*shared_type(*slot.old)), value.string());
+      return assign(slot.path(), Text(*type_in(*slot.old)), value.string());
     if (same(*slot.old, value)) {
       // A plain object from another client becomes a live one; to observers it is the same value.
       const bool goes_live =
-          shared_type(*slot.old) == nullptr && (value.is_object() || value.is_array());
+          type_in(*slot.old) == nullptr && (value.is_object() || value.is_array());
       return goes_live ? put(slot, shared(value)) : Result<void>();
     }
   }
@@ -614,7 +604,7 @@ Result<void> Tree::ask_to_replace(const Value& root) const {
   for (const auto& [key, member] : root.members()) {
     const std::optional<Element> old = Map(*root_).get(key);
     if (old && same(*old, member)) continue;
-    SharedType* const text = old && is_type(*old, TypeKind::kText) ? shared_type(*old) : nullptr;
+    SharedType* const text = old && is_type(*old, TypeKind::kText) ? type_in(*old) : nullptr;
     if (text != nullptr && member.is_string()) {
       SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = text}));
     } else {
@@ -632,4 +622,4 @@ Change* Tree::record(Change::Type type) const {
   return &records_->emplace_back(type);
 }
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

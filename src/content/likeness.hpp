@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "crdt/content_node.hpp"
+#include "content/content_node.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// Each level ignores what the one before it ignores.
 enum class Likeness {
@@ -38,4 +38,4 @@ bool is_blank_child(const ContentNode& child, Likeness likeness);
 /// The formats to apply so that `from` becomes `to`; null if they are alike. A null member removes.
 Value format_changes(const Value& from, const Value& to, Likeness likeness);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

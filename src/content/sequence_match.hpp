@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// The indexes of two equal elements.
 struct Match {
@@ -19,4 +19,4 @@ struct Match {
 std::vector<Match> match_sequences(std::span<const std::uint64_t> from,
                                    std::span<const std::uint64_t> to);
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

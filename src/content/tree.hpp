@@ -12,14 +12,14 @@
 #include <string_view>
 #include <vector>
 
+#include "content/engine_names.hpp"
+#include "content/text_difference.hpp"
 #include "crdt/doc.hpp"
-#include "crdt/text_difference.hpp"
-#include "crdt/types.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/path.hpp"
 #include "syncline/value.hpp"
 
-namespace syncline::crdt {
+namespace syncline::content {
 
 /// An edit of a tree that is about to be made, and changes something.
 struct TreeTouch {
@@ -151,4 +151,4 @@ class Tree {
   Gate gate_;
 };
 
-}  // namespace syncline::crdt
+}  // namespace syncline::content

@@ -1,0 +1,26 @@
+// The limits and thresholds of comparing and assigning content.
+#pragma once
+
+#include <cstddef>
+
+namespace syncline::content::tuning {
+
+/// Words that a comparison of two texts may find inserted or removed; its memory grows with the
+/// square. Past it, everything between the first and the last difference counts as replaced.
+inline constexpr int kWordEditsMax = 4000;
+/// Levels of shared types that a ContentNode holds. Its functions recurse, and a level takes up to
+/// four levels of JSON. Past it: kTooLarge.
+inline constexpr std::size_t kNodeDepthMax = 200;
+/// Insertions and removals that one search for a common subsequence tries; the time per element
+/// grows with it. Past it, the sequences are compared in parts.
+inline constexpr std::ptrdiff_t kMatchEditsMax = 256;
+
+/// Up to so many numbers or booleans, such as a position or a colour, are one value. A longer list
+/// is compared element by element.
+inline constexpr std::size_t kTupleSizeMax = 16;
+/// Siblings that are searched for the stored kinds of a new value. Past it: the default kinds.
+inline constexpr std::size_t kModelsMax = 4;
+/// Elements on each side that help to recognise a record that is assigned to an index.
+inline constexpr std::size_t kNeighboursMax = 8;
+
+}  // namespace syncline::content::tuning
