@@ -9,8 +9,8 @@ import * as Y from "yjs";
 import { appendUpdate, joinRoom } from "./frames.mjs";
 import { startHub, temporaryDirectory, within } from "./support.mjs";
 
-const UPDATES = Number(process.env.SYNCLINE_LEDGER_UPDATES ?? 20_000);
-const KILLS = Number(process.env.SYNCLINE_LEDGER_KILLS ?? 5);
+const UPDATES = Number(process.env.SYNCLINE_DURABILITY_UPDATES ?? 20_000);
+const KILLS = Number(process.env.SYNCLINE_DURABILITY_KILLS ?? 5);
 const ROOMS = ["one", "two", "three", "four"];
 const WRITERS_PER_ROOM = 3;
 const IN_FLIGHT = 64;
@@ -78,5 +78,5 @@ test(`${UPDATES} acknowledged updates survive ${KILLS} kills`, async () => {
     await within(Promise.all([...readers, ...writers].map(({ closed }) => closed)), "end of the connections");
   }
   assert.ok(acknowledged >= UPDATES);
-  console.log(`ledger: ${acknowledged} updates acknowledged, ${KILLS} kills, none lost`);
+  console.log(`durability: ${acknowledged} updates acknowledged, ${KILLS} kills, none lost`);
 });
