@@ -80,8 +80,8 @@ fi
 workspaces=(--workspace clients/js --workspace web --workspace examples/browser_editor --workspace examples/todo)
 stamps=(node_modules/.syncline-build node_modules/.syncline-test node_modules/.syncline-bench)
 if [ "$1" != build ] && [ "$1" != package ]; then
-  workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tests/docs --workspace tools/lint
-               --workspace docs/api)
+  workspaces+=(--workspace tests/e2e --workspace tests/editors --workspace tests/ledger --workspace tests/docs
+               --workspace tools/lint --workspace docs/api)
   stamps=("${stamps[@]:1}")
 fi
 if [ "$1" = bench ]; then

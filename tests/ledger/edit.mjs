@@ -1,0 +1,87 @@
+// Draws an edit, and performs it: a change (changes.mjs) at a place, written in an idiom (idioms/).
+import { isDeepStrictEqual } from "node:util";
+import _ from "lodash";
+import { nodesOf, tokensOf } from "./board.mjs";
+import { CHANGES } from "./changes.mjs";
+import { effectsOf } from "./effects.mjs";
+import { idiomsFor } from "./idioms/idiom.mjs";
+import { Fault } from "./model.mjs";
+
+const LETTERS = "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+/** Edits in one run. Each needs a letter, and a bit of the counter. */
+export const EDITS_MAX = LETTERS.length - 1;
+
+/** Returns what an idiom needs in order to perform `step` on `copy`, or null if the step does not apply to it. */
+function plan(copy, step) {
+  const [node, twin] = nodesOf(copy).filter(({ place }) => place === step.place);
+  const change = CHANGES[step.change];
+  if (!node || twin || !change.on(node)) return null;
+  // A record that concurrent moves have doubled may have this place in only one of its copies.
+  const record = step.place.match(/^.*#[^/]+/)?.[0];
+  if (record && nodesOf(copy).filter(({ place }) => place === record).length > 1) return null;
+  const planned = change.plan(node, { ...step, token: `t${step.number}`, letter: LETTERS[step.number] });
+  if (!planned) return null;
+  const after = structuredClone(copy);
+  if (planned.next === undefined) _.unset(after, node.path);
+  else _.set(after, node.path, structuredClone(planned.next));
+  // The idiom gets values of its own, since a client may keep or freeze them.
+  return { ...node, ...structuredClone(planned), after };
+}
+
+const allows = (idiom, edit) => idiom.condition?.(edit) ?? true;
+
+/** Draws the step of an edit that `writer` can make in one of the run's members, or null. */
+export async function chooseEdit(run, writer, chance, number) {
+  const held = run.copies.get(writer);
+  const fromCopy = Boolean(held) && chance.chance(0.7);
+  const copy = fromCopy ? held.copy : await writer.read();
+  if (!copy) return null;
+  const nodes = nodesOf(copy).filter(({ path }) => run.setup.members.includes(path[0]));
+  const options = Object.entries(CHANGES)
+    .filter(([, { on, needs }]) => nodes.some(on) && (!needs || run.setup.features.includes(needs)))
+    .map(([name, { weight = 1 }]) => [weight * 10, name]);
+  for (let attempt = 0; attempt < 10 && options.length > 0; attempt++) {
+    const change = chance.weighted(options);
+    const node = chance.pick(nodes.filter(CHANGES[change].on));
+    const step = { by: writer.name, change, place: node.place, number, ...CHANGES[change].choose?.(node, chance) };
+    const edit = plan(copy, step);
+    const idioms = Object.entries(edit ? idiomsFor(writer.idioms, change) : {});
+    const [idiom] = chance.pick(idioms.filter(([, each]) => Boolean(each.fromCopy) === fromCopy && allows(each, edit))) ?? [];
+    if (idiom) return { ...step, idiom };
+  }
+  return null;
+}
+
+/** Whether `error` is a correct refusal to write, after which nothing has changed. */
+function isRefusal(error, idiom, edit, step) {
+  if (idiom.fromCopy && error.code === 412) return true;
+  return [403, 422].includes(error.code) && (edit.guarded || CHANGES[step.change].needs === "schema");
+}
+
+export async function performEdit(run, writer, step) {
+  const idiom = idiomsFor(writer.idioms, step.change)[step.idiom];
+  if (idiom.atOnce || !writer.link) await run.sync(writer);
+  const { copy: before, basis } = idiom.fromCopy ? (run.copies.get(writer) ?? {}) : { copy: await run.read(writer) };
+  const edit = before && plan(before, step);
+  if (!edit || !allows(idiom, edit)) return;
+  run.copies.delete(writer);
+  const after = structuredClone(edit.after);
+  try {
+    await writer.write(idiom, edit);
+  } catch (error) {
+    if (isRefusal(error, idiom, edit, step)) return;
+    throw new Fault("write failed", error.message);
+  }
+  const moved = edit.moves?.map((name) => `${edit.place}/#${name}`);
+  const effects = effectsOf(before, after, { moved, destroyed: edit.destroys ? [edit.place] : [] });
+  const replaces = edit.replaces && { token: edit.replaces, by: `t${step.number}` };
+  Object.assign(run.ledger.record(writer.name, effects, { basis, replaces }), { moved, overwrote: edit.destroys && edit.place });
+
+  await writer.settle?.();
+  const shown = await run.read(writer);
+  if (!idiom.fromCopy && !isDeepStrictEqual(tokensOf(shown), tokensOf(after))) {
+    const [member] = edit.path;
+    throw new Fault("wrong result", `${writer.name} has ${member} = ${JSON.stringify(shown[member])}, not ${JSON.stringify(after[member])}`);
+  }
+  if (idiom.atOnce || !writer.link) await run.sync(writer);
+}

@@ -1,0 +1,155 @@
+// The events between edits.
+//
+//   weight    how often it is drawn; an edit has the weight 100
+//   needs     the feature of a profile that it needs
+//   for       selects the writers that it can happen to; without it, it concerns no single writer
+//   choose    draws its `argument`
+//   perform   makes it happen, and tells the ledger what that means for the promise
+import { isDeepStrictEqual } from "node:util";
+import { isWithin, kindOf } from "./board.mjs";
+import { effectsOf, movedBetween } from "./effects.mjs";
+import { Fault } from "./model.mjs";
+import { clock } from "./world/clock.mjs";
+
+const isClient = (writer) => writer.link;
+const isTab = (writer) => writer.disk;
+const someFrames = (chance) => chance.pick([1, 2, undefined, undefined]);
+
+const OPEN = [
+  { effect: "allow", actions: ["read", "subscribe", "presence", "write"], who: "*" },
+  { effect: "allow", actions: ["delete", "administer"], who: "owner" },
+];
+const LOCK = { effect: "deny", actions: "write", who: "hyperty://example.org/*", path: "/budget" };
+
+/** An undo is an edit, whose effects the ledger reads from the writer's copy. It may remove only the writer's own work. */
+async function undo(run, writer, direction) {
+  const before = await run.read(writer);
+  await writer.undo(direction);
+  await writer.settle();
+  const after = await run.read(writer);
+  const own = run.ledger.editsOf(writer.name);
+  const overwritten = own.flatMap(({ overwrote }) => overwrote || []);
+  const effects = effectsOf(before, after, { moved: own.flatMap(({ moved }) => moved ?? []), destroyed: overwritten });
+  const isOwn = (token) => own.some(({ puts }) => puts.some((put) => put.token === token));
+  for (const { token, place } of effectsOf(before, after).takes) {
+    const isContained = effects.destroyed.some((container) => container !== place && isWithin(place, container));
+    const isKept = effects.puts.some((put) => put.token === token);
+    if (!isOwn(token) && !isContained && !isKept) throw new Fault("undid another's edit", `${writer.name} removed ${token} at ${place}`);
+  }
+  run.copies.delete(writer);
+  run.ledger.record(writer.name, effects);
+}
+
+async function revert({ hub, ledger }, _writer, fraction) {
+  const { last } = await hub.json("/history?limit=1");
+  const at = 2 + Math.floor(fraction * (last - 1));
+  const [before, wanted] = [await hub.stored(), await hub.json(`/data?at=${at}`)];
+  await hub.ok("POST", "/revert", { body: { at } });
+  const after = await hub.stored();
+  const [old, now] = [before.toJSON(), after.toJSON()];
+  if (!isDeepStrictEqual(now, wanted)) throw new Fault("wrong revert", `the hub has ${JSON.stringify(now)}, not ${JSON.stringify(wanted)}`);
+  const moved = movedBetween(old, now);
+  // A plain string is one value, and so is each writer's part of a counter.
+  if (kindOf(after.get("summary")) === "plain" && after.get("summary") !== before.get("summary")) moved.push("summary");
+  ledger.synced("reverter");
+  ledger.record("reverter", effectsOf(old, now, { moved, destroyed: isDeepStrictEqual(old.votes, now.votes) ? [] : ["votes"] })).onlyOnHub = true;
+  ledger.synced("reverter");
+}
+
+async function restart(run, writer, how) {
+  await writer.close(how);
+  run.copies.delete(writer);
+  await run.open(writer);
+}
+
+export const EVENTS = {
+  sync: { weight: 35, for: isClient, perform: (run, writer) => run.sync(writer) },
+  send: { weight: 15, for: isClient, choose: someFrames, perform: (run, writer, frames) => run.push(writer, frames) },
+  receive: { weight: 15, for: isClient, choose: someFrames, perform: (run, writer, frames) => run.pull(writer, frames) },
+  audit: { weight: 3, perform: (run) => run.audit() },
+  copy: {
+    weight: 15,
+    for: (writer) => writer.copy,
+    async perform(run, writer) {
+      if (!writer.link) await run.sync(writer);
+      run.copies.set(writer, { copy: await writer.copy(), basis: run.ledger.basisOf(writer.name) });
+    },
+  },
+
+  disconnect: {
+    needs: "offline",
+    weight: 8,
+    for: isClient,
+    async perform(_run, writer) {
+      await writer.link.cut();
+      await writer.settle();
+    },
+  },
+  // Until its next sync a client hears nothing, so a long wait makes its socket look dead.
+  wait: { needs: "offline", weight: 8, choose: (chance) => chance.pick([20, 600, 5000, 40_000]), perform: (_run, _writer, ms) => clock.advance(ms) },
+
+  undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
+  redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
+  revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
+  compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
+
+  "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
+  "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },
+
+  "save and restart": {
+    needs: "restarts",
+    weight: 8,
+    for: (writer) => writer.file || isTab(writer),
+    async perform(run, writer) {
+      await run.save(writer);
+      await restart(run, writer);
+    },
+  },
+  "stall disk": { needs: "reloads", weight: 8, for: isTab, perform: (_run, writer) => writer.disk.stall() },
+  reload: { needs: "reloads", weight: 10, for: isTab, perform: (run, writer) => restart(run, writer, { crash: false }) },
+  crash: {
+    needs: "reloads",
+    weight: 5,
+    for: isTab,
+    async perform(run, writer) {
+      for (const edit of run.ledger.editsOf(writer.name).filter(({ saved }) => !saved)) {
+        edit.onlyOnHub = true;
+        edit.mayBeLost ||= edit.delivered === Infinity;
+      }
+      await restart(run, writer, { crash: true });
+    },
+  },
+
+  "restart hub": {
+    needs: "hub restarts",
+    weight: 4,
+    async perform({ hub }) {
+      await hub.stop();
+      await hub.start();
+    },
+  },
+  "back up": {
+    needs: "restore",
+    weight: 6,
+    async perform(run) {
+      if (run.backupTime) return;
+      await run.hub.backUp();
+      run.backupTime = run.ledger.time;
+    },
+  },
+  // Clients send back what the hub has lost, or report it (decision 0013).
+  restore: {
+    needs: "restore",
+    weight: 6,
+    async perform(run) {
+      if (!run.backupTime) return;
+      await run.hub.restore();
+      for (const edit of run.ledger.edits.filter(({ delivered }) => delivered > run.backupTime)) {
+        edit.delivered = Infinity;
+        edit.mayBeRejected = true;
+        edit.mayBeLost ||= edit.onlyOnHub || edit.writer === "rest";
+      }
+      run.backupTime = 0;
+    },
+  },
+};

@@ -1,0 +1,24 @@
+// What the tables of idioms share. A table maps each change of changes.mjs to the ways in which one
+// kind of writer can make it. The idioms under `any` serve every change that an assignment can express.
+//
+// An idiom receives the change's plan, and also the node's `path`, `layout` and `place`, and the
+// whole copy as it should be `after` the change.
+import { CHANGES } from "../changes.mjs";
+
+/** Limits an idiom to the edits that satisfy `condition`. */
+export const only = (condition, idiom) => Object.assign(idiom, { condition });
+
+/** Marks an idiom that changes the copy that its writer took in an earlier "copy" event. */
+export const fromCopy = (idiom) => Object.assign(idiom, { fromCopy: true });
+
+/** Marks an idiom that keeps the promise only if it reaches the hub first, so its writer syncs around it. */
+export const atOnce = (idiom) => Object.assign(idiom, { atOnce: true });
+
+/** The idioms of `table` for a change, by name. */
+export function idiomsFor(table, change) {
+  const { like = change, special } = CHANGES[change];
+  return { ...(!special && table.any), ...table[like] };
+}
+
+/** The value at the first `depth` steps of the edit's path, as it should be afterwards. */
+export const valueAfter = ({ after, path }, depth) => path.slice(0, depth).reduce((value, step) => value[step], after);

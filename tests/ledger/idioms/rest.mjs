@@ -1,0 +1,19 @@
+// The ways to write through REST.
+import { fromCopy, valueAfter } from "./idiom.mjs";
+
+export const IDIOMS = {
+  any: {
+    "PUT the value": ({ put, path, next }) => put(path, next),
+    "PUT the top member": (edit) => edit.put(edit.path.slice(0, 1), valueAfter(edit, 1)),
+    "PUT the board": ({ put, after }) => put([], after),
+    "PUT with If-Match": fromCopy(({ put, after, etag }) => put([], after, { headers: { "If-Match": etag } })),
+  },
+  "set cell": { "PUT the element": ({ put, path, index, element }) => put([...path, index], element) },
+  append: { "PUT at -": ({ put, path, element }) => put([...path, "-"], element) },
+  remove: { DELETE: ({ remove, path, index }) => remove([...path, index]) },
+  put: { "PUT the member": ({ put, path, name }) => put([...path, name], name) },
+  delete: { DELETE: ({ remove, path, name }) => remove([...path, name]) },
+  "create text": { "PUT as=text": ({ put, path, next }) => put(path, next, { query: "?as=text" }) },
+  drop: { DELETE: ({ remove, path }) => remove(path) },
+  overwrite: { "PUT as=replace": ({ put, path, next }) => put(path, next, { query: "?as=replace" }) },
+};

@@ -1,0 +1,77 @@
+// The ledger: a seeded test that no edit is lost to another write. README.md explains it.
+//
+//     node tests/ledger/ledger.mjs SYNCLINE PROFILE [CPP-WRITER]
+import "./world/clock.mjs"; // first: it replaces the timers
+import { existsSync } from "node:fs";
+import process from "node:process";
+import { Fault } from "./model.mjs";
+import { PROFILES, setupOf } from "./profiles.mjs";
+import { Run } from "./run.mjs";
+import { describe, shrink } from "./script.mjs";
+import { Hub } from "./world/hub.mjs";
+import { CppProcess } from "./writers/cpp.mjs";
+
+/** The hub and C++ draw their own client IDs, so a race may need several runs to go the same way. */
+const ATTEMPTS = 3;
+
+const [profileName, cppProgram] = process.argv.slice(3);
+const profile = PROFILES[profileName];
+if (!profile) {
+  console.error(`usage: node ${process.argv[1]} SYNCLINE ${Object.keys(PROFILES).join("|")} [CPP-WRITER]`);
+  process.exit(2);
+}
+const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 30, SYNCLINE_SHRINK_SECONDS = 30 } = process.env;
+const first = Number(SYNCLINE_SEED ?? SYNCLINE_FIRST_SEED);
+const count = SYNCLINE_SEED ? 1 : Number(SYNCLINE_SEEDS);
+
+// Most of a run's time would be spent in fsync.
+if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
+const hub = await new Hub().start();
+const processes = new Map();
+
+function cppProcess(name) {
+  if (processes.get(name)?.ended) processes.get(name).stop();
+  if (!processes.has(name) || processes.get(name).ended) processes.set(name, new CppProcess(cppProgram));
+  return processes.get(name);
+}
+
+/** The first exception that a client has thrown outside any call of the current run. */
+let uncaught = null;
+for (const name of ["uncaughtException", "unhandledRejection"]) process.on(name, (error) => (uncaught ??= error));
+
+/** Returns `{ fault, script }` from the first of `attempts` runs that fails, or null. */
+async function findFault(setup, attempts, script) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
+    const run = new Run(setup, hub, cppProcess);
+    uncaught = null;
+    const thrown = await run.play(script).then(() => null, (error) => error);
+    const error = uncaught ?? thrown;
+    if (error) return { fault: error instanceof Fault ? error : new Fault("exception", error.stack), script: run.script };
+  }
+  return null;
+}
+
+async function report(setup, { fault, script }) {
+  const fails = async (shorter) => {
+    const found = await findFault(setup, ATTEMPTS, shorter);
+    if (found?.fault.kind !== fault.kind) return false;
+    fault = found.fault;
+    return true;
+  };
+  const shortest = await shrink(script, fails, performance.now() + SYNCLINE_SHRINK_SECONDS * 1000);
+  console.log(`seed ${setup.seed}: ${fault.message}\n${describe(setup, shortest)}`);
+  console.log(`  repeat: SYNCLINE_SEED=${setup.seed} node ${process.argv.slice(1).join(" ")}\n`);
+}
+
+const failed = [];
+for (let seed = first; seed < first + count; seed++) {
+  const setup = setupOf(profile, seed);
+  const found = await findFault(setup, SYNCLINE_SEED ? ATTEMPTS * 3 : 1);
+  if (!found) continue;
+  failed.push(seed);
+  await report(setup, found);
+}
+console.log(`${profileName}: ${count - failed.length} of ${count} seeds passed, from ${first}${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
+for (const each of processes.values()) each.stop();
+await hub.stop();
+process.exit(failed.length > 0 ? 1 : 0);

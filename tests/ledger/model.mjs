@@ -1,0 +1,162 @@
+// The ledger itself: who put and took each token, and so which tokens a copy must and may have.
+//
+// The model does not merge. It knows only that one edit precedes another if the same writer made
+// both, or if the hub had the first when the second's writer last synced. Other edits are concurrent.
+import { INITIAL, isInvalid, isWithin, kindOf, nodesOf, storedAt, tokensOf } from "./board.mjs";
+import { countTokens, effectsOf } from "./effects.mjs";
+
+/** A broken promise. Two faults with the same `kind` count as the same when a script is shrunk. */
+export class Fault extends Error {
+  constructor(kind, details) {
+    super(`${kind}: ${details}`);
+    this.kind = kind;
+  }
+}
+
+const precedes = (a, b) => a.time < b.time && !a.mayBeLost && (a.writer === b.writer || a.delivered <= b.basis);
+const has = (list, token) => list.some((found) => found.token === token);
+
+export class Ledger {
+  time = 0;
+  edits = [];
+  /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
+  #entries = new Map();
+  #syncedAt = new Map();
+  /** The tokens whose rejection a writer was told. */
+  #reported = new Set();
+
+  constructor() {
+    this.record("creator", effectsOf({}, INITIAL));
+    this.synced("creator");
+  }
+
+  /** The time up to which `writer` has every edit that the hub has. */
+  basisOf(writer) {
+    return this.#syncedAt.get(writer) ?? 2;
+  }
+
+  /** Notes that `writer` and the hub have each other's edits. */
+  synced(writer) {
+    this.#syncedAt.set(writer, ++this.time);
+    for (const edit of this.editsOf(writer)) edit.delivered = Math.min(edit.delivered, this.time);
+  }
+
+  editsOf(writer) {
+    return this.edits.filter((edit) => edit.writer === writer);
+  }
+
+  /**
+   * Adds an edit with the `effects` of effects.mjs. Events may later set two flags on it:
+   * `mayBeLost` if the promise does not cover it, and `mayBeRejected` if a report excuses it.
+   */
+  record(writer, effects, { basis = this.basisOf(writer), replaces } = {}) {
+    const touched = [...effects.puts, ...effects.takes];
+    const invalid = effects.puts.some(({ token }) => isInvalid(token));
+    const mayBeRejected = invalid || touched.some(({ guarded }) => guarded);
+    const edit = { ...effects, writer, basis, replaces, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+    for (const { token, place, register, count, copy } of effects.puts) {
+      if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
+      const { puts } = this.#entries.get(token);
+      // Rewriting one of two copies leaves two copies.
+      puts.push({ edit, count, copy: puts.length > 0 && (copy || puts.some((put) => put.copy)) });
+    }
+    for (const { token, all } of effects.takes) this.#entries.get(token).takes.push({ edit, all });
+    this.edits.push(edit);
+    return edit;
+  }
+
+  /** Notes a write that its author was told is rejected. */
+  report(writer, { root, path, content }) {
+    if (root !== "data" || path.length === 0) throw new Fault("report without a path", `${writer} got ${JSON.stringify({ root, path, content })}`);
+    const words = JSON.stringify(content ?? null);
+    for (const { token, place } of this.#entries.values()) {
+      if (isWithin(place, path[0]) && mentions(words, token, content)) this.#reported.add(token);
+    }
+  }
+
+  /** Checks what holds for every copy at any time: it has all its members, and each token is in its place. */
+  inspect(copy, whose) {
+    for (const { layout, value, place } of nodesOf(copy)) {
+      if ((value ?? null) === null && !layout.optional) throw new Fault("missing member", `${whose} has no ${place}`);
+      if (layout.length && value.length !== layout.length) throw new Fault("wrong length", `${whose} has ${place} = ${JSON.stringify(value)}`);
+    }
+    for (const { token, place } of tokensOf(copy)) {
+      const written = this.#entries.get(token)?.place;
+      if (!written) throw new Fault("unknown token", `${whose} has ${JSON.stringify(token)} at ${place}`);
+      if (written !== place) throw new Fault("misplaced", `${whose} has ${token} at ${place}; it was written to ${written}`);
+    }
+  }
+
+  /** Checks the promise on the hub's Y.Map, once it has every edit. */
+  audit(data) {
+    const copy = data.toJSON();
+    this.inspect(copy, "the hub");
+    this.#auditKinds(data, copy);
+    const present = countTokens(copy);
+    for (const entry of this.#entries.values()) {
+      const { token, place } = entry;
+      const count = present.get(token)?.count ?? 0;
+      const most = this.#most(entry);
+      if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `the hub has ${count} of ${token} at ${place}`);
+      if (count === 0 && this.#isRequired(entry, present)) {
+        throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `the hub has no ${token} at ${place}`);
+      }
+    }
+    this.#auditReplacements(present);
+  }
+
+  #auditKinds(data, copy) {
+    for (const { layout, value, place, path, plain } of nodesOf(copy)) {
+      if (value === undefined) continue;
+      const isEdited = () => this.edits.slice(1).some(({ puts, takes }) => [...puts, ...takes].some((found) => isWithin(found.place, place)));
+      const expected = plain || (layout.type === "string" && !isEdited()) ? "plain" : layout.kind;
+      const stored = kindOf(storedAt(data, path));
+      if (expected && stored !== expected) throw new Fault("wrong kind", `${place} is stored as ${stored}, not as ${expected}`);
+    }
+  }
+
+  /** Of concurrent replacements of one element, only one may stay. */
+  #auditReplacements(present) {
+    const isOriginal = (token) => this.#entries.get(token).puts.length === 1;
+    const stayed = this.edits.filter(({ replaces }) => replaces && present.has(replaces.by) && isOriginal(replaces.by) && isOriginal(replaces.token));
+    for (const { replaces } of stayed) {
+      const rivals = stayed.filter((other) => other.replaces.token === replaces.token).map((other) => other.replaces.by);
+      if (rivals.length > 1) throw new Fault("replaced twice", `${rivals.join(" and ")} both stand for ${replaces.token}`);
+    }
+  }
+
+  /** How often a token may be there: once, and once more for each concurrent move or restoration. */
+  #most({ puts, takes }) {
+    const certain = takes.filter(({ edit, all }) => all && !edit.mayBeLost && !edit.mayBeRejected);
+    const isTaken = (put) =>
+      certain.some(({ edit }) => precedes(put.edit, edit) || (put === puts[0] && put.edit !== edit && !(puts[1]?.edit.time < edit.time)));
+    const left = puts.filter((put) => !isTaken(put));
+    return left.reduce((sum, { copy, count }) => sum + (copy ? count : 0), 0) + (left.some(({ copy }) => !copy) ? 1 : 0);
+  }
+
+  #isRequired(entry, present) {
+    // A missing record is judged by its own token.
+    const containers = entry.place.split("/").filter((step) => step.startsWith("#")).map((step) => step.slice(1));
+    if (containers.some((name) => name !== entry.token && !present.has(name))) return false;
+    if (this.#reported.has(entry.token) && entry.puts.some(({ edit }) => edit.mayBeRejected)) return false;
+    return entry.puts.some(({ edit }) => !edit.mayBeLost && !this.edits.some((other) => this.#mayRemove(other, edit, entry)));
+  }
+
+  /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
+  #mayRemove(other, edit, { token, place, register }) {
+    if (other === edit || other.invalid || precedes(other, edit)) return false;
+    if (edit.replaces?.by === token && has(other.takes, edit.replaces.token)) return true;
+    if (has(other.puts, token)) return false;
+    return (
+      has(other.takes, token) ||
+      other.destroyed.some((container) => isWithin(place, container)) ||
+      (register && other.puts.some((rival) => rival.place === place && !has(edit.takes, rival.token)))
+    );
+  }
+}
+
+/** Whether the rejected `content`, whose JSON text is `words`, has the token. */
+function mentions(words, token, content) {
+  if (token.length === 1) return typeof content === "string" ? content.includes(token) : new RegExp(`"(notes|memo|summary)":"[^"]*${token}`).test(words);
+  return words.includes(token.startsWith("(") ? token.slice(1, -1) : `"${token}"`);
+}

@@ -1,0 +1,177 @@
+// One run: a new object, its writers, and the ledger of what they do.
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import * as Y from "yjs";
+import { Chance } from "../property/support.mjs";
+import { INITIAL, LAYOUT, SCHEMA, toYjs } from "./board.mjs";
+import { chooseEdit, EDITS_MAX, performEdit } from "./edit.mjs";
+import { EVENTS } from "./events.mjs";
+import { Fault, Ledger } from "./model.mjs";
+import { describeStep } from "./script.mjs";
+import { clock } from "./world/clock.mjs";
+import { Disk } from "./world/disk.mjs";
+import { CppWriter } from "./writers/cpp.mjs";
+import { JavaScriptWriter } from "./writers/javascript.mjs";
+import { RestWriter } from "./writers/rest.mjs";
+import { YjsWriter } from "./writers/yjs.mjs";
+
+/** Real milliseconds after which a client counts as stuck. The hub waits 5 s for a gap to close. */
+const PATIENCE_MS = 12_000;
+/** Leaves out the steps whose printed line matches, in order to look past a known fault. */
+const SKIPPED = process.env.SYNCLINE_LEDGER_SKIP ? new RegExp(process.env.SYNCLINE_LEDGER_SKIP) : null;
+
+export class Run {
+  ledger = new Ledger();
+  /** The steps so far. */
+  script = [];
+  /** By writer, the `{ copy, basis }` that it has read and will write back. */
+  copies = new Map();
+  writers = [];
+  backupTime = 0;
+
+  /** `setup` comes from profiles.mjs. `cppProcess(name)` returns the process of a C++ writer. */
+  constructor(setup, hub, cppProcess) {
+    Object.assign(this, { setup, hub, cppProcess });
+  }
+
+  /** Plays `script`, or else steps that the seed draws. Throws a Fault if the promise is broken. */
+  async play(script) {
+    try {
+      await this.#start();
+      for (let i = 0; i < (script?.length ?? this.setup.steps); i++) {
+        const step = script ? script[i] : await this.#chooseStep(i);
+        if (step && !SKIPPED?.test(describeStep(step))) await this.#perform(step);
+      }
+      await this.audit();
+    } finally {
+      for (const writer of this.writers) await writer.close?.();
+    }
+  }
+
+  async #start() {
+    const { seed, features, writers } = this.setup;
+    clock.reset(new Chance(seed));
+    const doc = new Y.Doc();
+    for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
+    await this.hub.create(doc, features.includes("schema") ? SCHEMA : undefined);
+    for (const [name, kind] of Object.entries(writers)) {
+      const writer = this.#newWriter(name, kind);
+      this.writers.push(writer);
+      if (!writer.link) continue;
+      await this.open(writer, { online: true });
+      await this.sync(writer);
+      await this.save(writer);
+    }
+  }
+
+  #newWriter(name, kind) {
+    const { hub, ledger } = this;
+    switch (kind) {
+      case "cpp": return new CppWriter(name, hub, this.cppProcess(name));
+      case "javascript": return new JavaScriptWriter(name, hub, new Disk());
+      case "second tab": return new JavaScriptWriter(name, hub, this.writers.find((first) => `${first.name}2` === name).disk);
+      case "rest": return new RestWriter(name, hub);
+      default: return new YjsWriter(name, hub, () => ledger.editsOf(name).forEach((edit) => (edit.mayBeLost ||= edit.delivered === Infinity)));
+    }
+  }
+
+  /** Each step has its own random numbers, so that a race with another winner changes few later steps. */
+  async #chooseStep(index) {
+    const chance = new Chance(this.setup.seed * 1000 + index);
+    const events = Object.entries(EVENTS).filter(([, { needs }]) => !needs || this.setup.features.includes(needs));
+    const event = chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
+    if (!event) {
+      const number = this.script.filter(({ change }) => change).length + 1;
+      return number <= EDITS_MAX && chooseEdit(this, chance.pick(this.writers), chance, number);
+    }
+    const { for: applies, choose } = EVENTS[event];
+    const writer = applies && chance.pick(this.writers.filter(applies));
+    return (writer || !applies) && { event, by: writer?.name, argument: choose?.(chance) };
+  }
+
+  async #perform(step) {
+    this.script.push(step);
+    const writer = this.writers.find(({ name }) => name === step.by);
+    if (step.change) await performEdit(this, writer, step);
+    else await EVENTS[step.event].perform(this, writer, step.argument);
+    await clock.advance(0);
+  }
+
+  /** Starts a client. Unless it may go `online`, it must open the object from its storage. */
+  async open(writer, { online = false } = {}) {
+    let isOpen = false;
+    const opening = Promise.resolve(writer.open()).finally(() => (isOpen = true));
+    opening.catch(() => {}); // awaited below
+    await this.#until(`${writer.name} does not open the object`, async () => {
+      await writer.settle();
+      if (!isOpen && !(online && (await this.#exchange(writer)))) await writer.wait();
+      return isOpen;
+    });
+    await opening;
+  }
+
+  async save(writer) {
+    await writer.save?.();
+    for (const edit of this.ledger.editsOf(writer.name)) edit.saved = true;
+  }
+
+  async read(writer) {
+    const copy = await writer.read();
+    if (copy) this.ledger.inspect(copy, writer.name);
+    return copy;
+  }
+
+  push(writer, frames) {
+    return writer.link.push(frames);
+  }
+
+  async pull(writer, frames) {
+    const received = await writer.link.pull(frames);
+    if (received) await writer.settle();
+    return received;
+  }
+
+  async #exchange(writer) {
+    const sent = await this.push(writer);
+    return (await this.pull(writer)) || sent;
+  }
+
+  /** Lets a writer's traffic flow until it and the hub have the same content. */
+  async sync(writer) {
+    let own, stored;
+    const difference = () => Object.keys({ ...own, ...stored }).filter((key) => !isDeepStrictEqual(own[key], stored[key]))
+      .map((key) => `; it has ${key} = ${JSON.stringify(own[key])}, and the hub ${JSON.stringify(stored[key])}`);
+    await this.#until(() => `${writer.name} does not catch up${difference().join("")}`, async () => {
+      if (!writer.link) return true;
+      let caughtUp = await writer.hasCaughtUp();
+      while (await this.#exchange(writer)) caughtUp = false;
+      if (caughtUp || (await writer.hasCaughtUp())) {
+        [own, stored] = await Promise.all([writer.read(), this.hub.json("/data")]);
+        if (isDeepStrictEqual(own, stored) && !(await this.#exchange(writer))) return true;
+      }
+      await writer.wait();
+      return false;
+    });
+    for (const report of writer.takeReports?.() ?? []) this.ledger.report(writer.name, report);
+    this.ledger.synced(writer.name);
+  }
+
+  /** Syncs all writers until the hub stays the same, and checks the promise. */
+  async audit() {
+    for (let etag, previous = null; etag !== previous; ) {
+      previous = etag ?? (await this.hub.ok("GET", "")).etag;
+      for (const writer of this.writers) await this.sync(writer);
+      ({ etag } = await this.hub.ok("GET", ""));
+    }
+    this.ledger.audit(await this.hub.stored());
+  }
+
+  async #until(problem, attempt) {
+    const end = performance.now() + PATIENCE_MS;
+    for (let round = 0; !(await attempt()); round++) {
+      if (performance.now() > end) throw new Fault("stuck", typeof problem === "string" ? problem : problem());
+      if (round > 100) await sleep(20);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+// A browser's storage in memory, shared by its tabs. As in IndexedDB, requests complete in order.
+// The script can stall it, and end a tab while its writes are under way.
+
+export class Disk {
+  /** By URL, the records by key. */
+  #objects = new Map();
+  /** Requests that have not completed: `{ tab, run }`. */
+  #queue = [];
+  /** By URL, the holder of its lock and then the waiting requests: `{ tab, grant }`. */
+  #locks = new Map();
+  #watchers = new Set();
+  #stalled = false;
+
+  stall() {
+    this.#stalled = true;
+  }
+
+  resume() {
+    this.#stalled = false;
+    for (const { run } of this.#queue.splice(0)) run();
+  }
+
+  /** Returns the `Storage` of a new tab. */
+  open() {
+    const tab = {
+      isAlive: true,
+      keys: () => this.#request(tab, () => [...this.#objects].flatMap(([url, records]) => [...records.keys()].map((key) => [url, key]))),
+      read: (url) => this.#request(tab, () => structuredClone(this.#objects.get(url) ?? new Map())),
+      write: (changes) => this.#request(tab, this.#write.bind(this, structuredClone(changes))),
+      lock: (url) => this.#lock(tab, url),
+      watch: (listener) => {
+        const watcher = { tab, listener };
+        this.#watchers.add(watcher);
+        return () => this.#watchers.delete(watcher);
+      },
+      close: async () => {},
+    };
+    return tab;
+  }
+
+  /** Ends a tab: it gets no more answers, and loses its locks. After a crash, its unfinished writes are lost. */
+  end(tab, { crash }) {
+    tab.isAlive = false;
+    if (crash) this.#queue = this.#queue.filter((request) => request.tab !== tab);
+    for (const url of this.#locks.keys()) this.#release(url, (request) => request.tab === tab);
+  }
+
+  #request(tab, perform) {
+    return new Promise((resolve) => {
+      if (!tab.isAlive) return;
+      const run = () => {
+        const result = perform();
+        if (tab.isAlive) resolve(result);
+      };
+      if (this.#stalled) this.#queue.push({ tab, run });
+      else run();
+    });
+  }
+
+  #write(changes) {
+    for (const { url, key, value } of changes) {
+      if (!this.#objects.has(url)) this.#objects.set(url, new Map());
+      if (value) this.#objects.get(url).set(key, value);
+      else this.#objects.get(url).delete(key);
+    }
+    for (const { tab, listener } of this.#watchers) queueMicrotask(() => tab.isAlive && listener(structuredClone(changes)));
+  }
+
+  #lock(tab, url) {
+    return new Promise((resolve) => {
+      if (!tab.isAlive) return;
+      const request = { tab, grant: () => resolve(() => this.#release(url, (other) => other === request)) };
+      this.#locks.set(url, [...(this.#locks.get(url) ?? []), request]);
+      this.#locks.get(url)[0].grant();
+    });
+  }
+
+  #release(url, ends) {
+    this.#locks.set(url, this.#locks.get(url).filter((request) => !ends(request)));
+    this.#locks.get(url)[0]?.grant();
+  }
+}

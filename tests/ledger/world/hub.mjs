@@ -1,0 +1,96 @@
+// The real hub, and requests to the object of the current run.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { Agent, request } from "node:http";
+import { join } from "node:path";
+import * as Y from "yjs";
+import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+
+const OWNER = "hyperty://owners.example.org/olga";
+
+export class Hub {
+  #agent = new Agent({ keepAlive: true });
+  #folder = temporaryDirectory();
+  #data = temporaryDirectory();
+  #process;
+  #rooms = 0;
+
+  get url() {
+    return this.#process.url;
+  }
+
+  async start() {
+    const config = join(this.#folder, "hub.json");
+    writeFileSync(config, JSON.stringify({ history: ["**"] }));
+    // With one thread, a reply leaves after the effects of everything that the hub read before.
+    this.#process = await startHub({ data: this.#data, more: ["--config", config, "--threads", "1"] });
+    return this;
+  }
+
+  /** Kills the hub. It must have stored what it has acknowledged. */
+  async stop() {
+    this.#agent.destroy();
+    await this.#process.stop("SIGKILL");
+  }
+
+  backUp() {
+    return this.#command("backup");
+  }
+
+  async restore() {
+    await this.stop();
+    await this.#command("restore");
+    await this.start();
+  }
+
+  async #command(name) {
+    const { status, stderr } = await run([name, join(this.#folder, "backup.db"), "--data", this.#data]);
+    assert.equal(status, 0, stderr);
+  }
+
+  /** Creates the object of a new run from a Y.Doc. Its content is version 2. */
+  async create(doc, schema) {
+    if (this.room) await this.request("DELETE", "");
+    this.room = `board-${++this.#rooms}`;
+    await this.ok("POST", "", { objects: "", body: { url: this.room, access: "open", schema } });
+    await this.ok("POST", "/update", { body: Y.encodeStateAsUpdate(doc) });
+  }
+
+  /** Resolves to `{ status, etag, bytes }`. `body` is bytes or a JSON value. */
+  request(method, route, { body, headers, identity = OWNER, objects = `/${this.room}` } = {}) {
+    const path = `/api/v1/objects${objects}${route}${route.includes("?") ? "&" : "?"}identity=${identity}`;
+    return new Promise((resolve, reject) => {
+      const options = { host: "127.0.0.1", port: this.#process.port, agent: this.#agent, method, path, headers };
+      request(options, (response) => {
+        const chunks = [];
+        response.on("data", (chunk) => chunks.push(chunk));
+        response.on("end", () => resolve({ status: response.statusCode, etag: response.headers.etag, bytes: Buffer.concat(chunks) }));
+      })
+        .on("error", (error) => reject(new Error(`${error.message}; the hub logged: ${this.#process.stderr.slice(-1000)}`)))
+        .end(body instanceof Uint8Array ? body : JSON.stringify(body));
+    });
+  }
+
+  /** As `request`, but throws an error with the status as its `code` unless the request succeeds. */
+  async ok(method, route, options) {
+    const response = await this.request(method, route, options);
+    if (response.status < 300) return response;
+    throw Object.assign(new Error(`${method} ${route}: ${response.status} ${response.bytes}`), { code: response.status });
+  }
+
+  async json(route) {
+    return JSON.parse((await this.ok("GET", route)).bytes);
+  }
+
+  /** Waits until the hub has stored, and has answered, every update that it has read. */
+  drain() {
+    return this.ok("GET", "/data/title").catch(() => {});
+  }
+
+  /** The content as a Y.Map, which shows the stored kinds. */
+  async stored() {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, (await this.ok("GET", "/update")).bytes);
+    return doc.getMap("data");
+  }
+}

@@ -1,0 +1,86 @@
+// The network between one client and the hub. It holds every frame until the script releases it, so
+// the seed decides which edits are concurrent.
+import { WebSocket } from "ws";
+
+/** Resolves when the other side has read everything that was sent, and has been read in turn. */
+export function roundTrip(socket) {
+  if (socket?.readyState !== WebSocket.OPEN) return Promise.resolve();
+  return new Promise((resolve) => {
+    const done = () => {
+      socket.off("pong", done).off("close", done);
+      resolve();
+    };
+    socket.on("pong", done).on("close", done).ping();
+  });
+}
+
+export class Link {
+  /** The client's current connection: `{ client, up, down, socket }`, or null. */
+  #connection = null;
+
+  constructor(hub) {
+    this.hub = hub;
+  }
+
+  get isAttached() {
+    return this.#connection !== null;
+  }
+
+  /**
+   * Accepts a connection from `client`, which has a `path`, `protocols`, and the callbacks `opened`,
+   * `received` and `closed`. Returns its `send` and `close`.
+   */
+  attach(client) {
+    this.#drop();
+    const connection = (this.#connection = { client, up: [], down: [], socket: null });
+    return {
+      send: (frame) => connection.up.push(Buffer.from(frame)),
+      close: () => this.#connection === connection && this.#drop(),
+    };
+  }
+
+  /** Passes up to `count` held frames to the hub, and waits until it has stored them. Returns whether there were any. */
+  async push(count = Infinity) {
+    const connection = this.#connection;
+    if (!connection) return false;
+    if (!connection.socket) await this.#dial(connection);
+    const frames = connection.up.splice(0, count);
+    if (frames.length === 0 || connection.socket.readyState !== WebSocket.OPEN) return false;
+    for (const frame of frames) connection.socket.send(frame);
+    await roundTrip(connection.socket);
+    await this.hub.drain();
+    return true;
+  }
+
+  /** Passes up to `count` held events to the client. Returns whether there were any. */
+  async pull(count = Infinity) {
+    const connection = this.#connection;
+    if (!connection) return false;
+    await roundTrip(connection.socket);
+    const events = connection.down.splice(0, count);
+    for (const deliver of events) if (this.#connection === connection) await deliver();
+    return events.length > 0;
+  }
+
+  /** Breaks the connection. Held frames are lost. */
+  async cut(code = 1006) {
+    await this.#drop()?.client.closed(code);
+  }
+
+  #drop() {
+    const connection = this.#connection;
+    this.#connection = null;
+    connection?.socket?.terminate();
+    return connection;
+  }
+
+  async #dial(connection) {
+    const { client, down } = connection;
+    const socket = (connection.socket = new WebSocket(this.hub.url + client.path, client.protocols, { perMessageDeflate: false }));
+    socket.on("error", () => {}); // "close" follows
+    socket.on("message", (frame) => down.push(() => client.received(frame)));
+    socket.on("close", (code) => down.push(() => this.cut(code)));
+    await new Promise((resolve) => socket.once("open", resolve).once("close", resolve));
+    if (socket.readyState === WebSocket.OPEN && this.#connection === connection) await client.opened();
+  }
+}

@@ -1,0 +1,224 @@
+// The C++ writer of the ledger. It uses only the public API.
+//
+// Each line of standard input is a request, {"op": ..., "path": [...], "value": ..., "index": ...}.
+// Each gets one line of output: {"result": ...}, or {"error": ..., "code": ...}.
+#include <poll.h>
+#include <unistd.h>
+
+#include <array>
+#include <iostream>
+#include <map>
+#include <memory>
+#include <set>
+#include <syncline/described.hpp>
+#include <syncline/nlohmann_json.hpp>
+#include <syncline/syncline.hpp>
+
+namespace ledger {
+
+using syncline::DataObject;
+using syncline::Node;
+using syncline::Value;
+using Strings = std::vector<std::string>;
+using Dictionary = std::map<std::string, std::string>;
+
+struct Card {
+  std::string id, title, notes;
+  Strings tags;
+  std::optional<Strings> links;
+};
+BOOST_DESCRIBE_STRUCT(Card, (), (id, title, notes, tags, links))
+
+struct Row {
+  std::string name, label;
+  Strings tags;
+};
+BOOST_DESCRIBE_STRUCT(Row, (), (name, label, tags))
+
+struct Shape {
+  std::string key;
+  Dictionary val;
+};
+BOOST_DESCRIBE_STRUCT(Shape, (), (key, val))
+
+/// A part of the layout in board.mjs. Assigning it must preserve the other members.
+struct Board {
+  std::string title, notes;
+  Dictionary point, labels;
+  std::vector<int> position;
+  Strings tags, cells;
+  std::vector<Card> cards;
+  std::vector<Row> rows;
+  std::vector<Shape> shapes;
+  std::optional<Strings> extras;
+  std::optional<Dictionary> index;
+};
+BOOST_DESCRIBE_STRUCT(Board, (),
+                      (title, notes, point, labels, position, tags, cells, cards, rows, shapes,
+                       extras, index))
+
+/// The parameters of a write.
+struct Write {
+  Node node;
+  Value value;
+  std::size_t index = 0;
+
+  template <typename T>
+  T as() const {
+    return DataObject::local(Value::object({{"value", value}}))["value"].as<T>();
+  }
+};
+
+const std::map<std::string, void (*)(Write&)> kWrites{
+    {"assign", [](Write& w) { w.node = w.value; }},
+    {"assign json", [](Write& w) { w.node = nlohmann::json::parse(w.value.to_json()); }},
+    {"assign vector", [](Write& w) { w.node = w.as<Strings>(); }},
+    {"assign map", [](Write& w) { w.node = w.as<Dictionary>(); }},
+    {"assign Card", [](Write& w) { syncline::view<Card>(w.node) = w.as<Card>(); }},
+    {"assign cards", [](Write& w) { w.node = w.as<std::vector<Card>>(); }},
+    {"assign Board", [](Write& w) { syncline::view<Board>(w.node) = w.as<Board>(); }},
+    {"push_back", [](Write& w) { w.node.push_back(w.value); }},
+    {"insert", [](Write& w) { w.node.insert(w.index, w.value); }},
+    {"erase", [](Write& w) { w.node.erase(w.index); }},
+    {"remove", [](Write& w) { w.node.remove(); }},
+    {"text insert", [](Write& w) { w.node.text().insert(w.index, w.value.string()); }},
+    {"text erase", [](Write& w) { w.node.text().erase(w.index, 1); }},
+    {"text assign", [](Write& w) { w.node.text().assign(w.value.string()); }},
+    {"text string", [](Write& w) { w.value = w.node.text().string(); }},
+    {"ordered push_back", [](Write& w) { syncline::OrderedList(w.node).push_back(w.value); }},
+    {"ordered erase", [](Write& w) { syncline::OrderedList(w.node).erase(w.value.string()); }},
+    {"ordered move",
+     [](Write& w) { syncline::OrderedList(w.node).move(w.value.string(), w.index); }},
+    {"counter add", [](Write& w) { syncline::Counter(w.node).add(w.value.as<std::int64_t>()); }},
+    {"set add", [](Write& w) { syncline::Set(w.node).add(w.value); }},
+    {"set remove", [](Write& w) { syncline::Set(w.node).remove(w.value); }},
+};
+
+/// One life of the program, from "start" to "stop".
+class Session {
+ public:
+  explicit Session(const Value& request)
+      : syncer_({.identity = request["identity"].string(),
+                 .hub = request["hub"].string(),
+                 .data = request["data"].string(),
+                 .poll = true}),
+        opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))) {}
+
+  syncline::Syncer& syncer() { return syncer_; }
+
+  Value perform(const std::string& op, const Value& request) {
+    if (op == "is open") return finish_opening();
+    if (op == "save") return save();
+    if (op == "catch up") return catch_up();
+    if (op == "read") return object_.get();
+    if (op == "undo") return history_->undo();
+    if (op == "redo") return history_->redo();
+    if (op == "copy") return view_->get().title;
+
+    Write write = parse(request);
+    if (op == "assign copy") {
+      *view_ = write.as<Board>();
+    } else {
+      kWrites.at(op)(write);
+    }
+    history_->end_step();
+    return {};
+  }
+
+ private:
+  bool finish_opening() {
+    if (!opening_.ready()) return false;
+    object_ = opening_.get();
+    history_.emplace(object_);
+    view_.emplace(syncline::view<Board>(object_));
+    return true;
+  }
+
+  /// Returns the rejected changes that no earlier call has returned.
+  Value save() {
+    syncer_.save().get();
+    Value::Array reports;
+    for (const syncline::Parked& parked : syncer_.parked()) {
+      if (!reported_.insert(parked.id).second) continue;
+      for (const syncline::Change& change : parked.changes) {
+        Value::Array path;
+        for (const std::string& step : syncline::parse_pointer(syncline::to_pointer(change.path)))
+          path.emplace_back(step);
+        reports.push_back({{"root", change.root},
+                           {"path", path},
+                           {"content", change.new_value.value_or(change.inserted)}});
+      }
+    }
+    return reports;
+  }
+
+  /// Returns whether the `catch_up` that an earlier call started has succeeded.
+  bool catch_up() {
+    if (!catching_up_) catching_up_ = syncer_.catch_up(object_.url());
+    if (!catching_up_->ready()) return false;
+    try {
+      std::exchange(catching_up_, std::nullopt)->get();
+      return object_.unacknowledged() == 0;
+    } catch (const syncline::Error& error) {
+      if (error.code() != syncline::Code::kUnavailable) throw;
+      return false;
+    }
+  }
+
+  Node find(const Value::Array& path, std::size_t depth) const {
+    if (depth == 0) return object_.at("");
+    const Node parent = find(path, depth - 1);
+    const Value& step = path[depth - 1];
+    return step.is_string() ? parent[step.string()] : parent[step.as<std::size_t>()];
+  }
+
+  Write parse(const Value& request) const {
+    const Value::Array& path = request["path"].items();
+    const Value* const value = request.find("value");
+    const Value* const index = request.find("index");
+    return {find(path, path.size()), value ? *value : Value(),
+            index ? index->as<std::size_t>() : 0};
+  }
+
+  syncline::Syncer syncer_;
+  syncline::Pending<DataObject> opening_;
+  DataObject object_;
+  std::optional<syncline::UndoHistory> history_;
+  std::optional<syncline::View<Board>> view_;
+  std::optional<syncline::Pending<syncline::Unit>> catching_up_;
+  std::set<std::uint64_t> reported_;
+};
+
+Value answer(std::unique_ptr<Session>& session, const Value& request) try {
+  const std::string& op = request["op"].string();
+  if (op != "start" && op != "stop")
+    return Value::object({{"result", session->perform(op, request)}});
+  session.reset();
+  if (op == "start") session = std::make_unique<Session>(request);
+  return Value::object();
+} catch (const syncline::Error& error) {
+  return {{"error", error.message()}, {"code", static_cast<int>(error.code())}};
+}
+
+}  // namespace ledger
+
+int main() {
+  std::unique_ptr<ledger::Session> session;
+  std::string input;
+  std::array<char, 65536> buffer{};
+  while (true) {
+    std::array<pollfd, 2> sources{
+        {{STDIN_FILENO, POLLIN, 0}, {session ? session->syncer().descriptor() : -1, POLLIN, 0}}};
+    poll(sources.data(), sources.size(), -1);
+    if (session) session->syncer().poll();
+    if (sources[0].revents == 0) continue;
+    const ssize_t count = read(STDIN_FILENO, buffer.data(), buffer.size());
+    if (count <= 0) return 0;
+    input.append(buffer.data(), static_cast<std::size_t>(count));
+    for (std::size_t end = input.find('\n'); end != std::string::npos; end = input.find('\n')) {
+      std::cout << ledger::answer(session, syncline::Value::parse(input.substr(0, end))) << '\n'
+                << std::flush;
+      input.erase(0, end + 1);
+    }
+  }
+}

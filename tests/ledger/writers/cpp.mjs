@@ -1,0 +1,122 @@
+// A C++ program with a data file: writer.cpp, which connects to a Link through a local proxy.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { WebSocketServer } from "ws";
+import { temporaryDirectory } from "../../e2e/support.mjs";
+import { IDIOMS } from "../idioms/cpp.mjs";
+import { Link, roundTrip } from "../world/link.mjs";
+
+/** The process and its proxy, which serve one run after the other. */
+export class CppProcess {
+  folder = temporaryDirectory();
+  #waiting = [];
+
+  constructor(program) {
+    this.child = spawn(program, { stdio: ["pipe", "pipe", "inherit"] });
+    this.child.stdin.on("error", () => {}); // "exit" reports it
+    createInterface({ input: this.child.stdout }).on("line", (line) => this.#waiting.shift()(JSON.parse(line)));
+    this.child.on("exit", (status, signal) => {
+      this.ended = { error: `the C++ writer ended with ${signal ?? status}` };
+      for (const answer of this.#waiting.splice(0)) answer(this.ended);
+    });
+    this.proxy = new WebSocketServer({ host: "127.0.0.1", port: 0 });
+    this.listening = once(this.proxy, "listening");
+  }
+
+  async call(op, parameters) {
+    this.child.stdin.write(`${JSON.stringify({ op, ...parameters })}\n`);
+    const { result, error, code } = this.ended ?? (await new Promise((resolve) => this.#waiting.push(resolve)));
+    if (error) throw Object.assign(new Error(`${op}: ${error}`), { code });
+    return result;
+  }
+
+  stop() {
+    this.child.stdin.end();
+    this.proxy.close();
+  }
+}
+
+export class CppWriter {
+  idioms = IDIOMS;
+  #process;
+  #socket;
+  #reports = [];
+
+  constructor(name, hub, process) {
+    Object.assign(this, { name, hub, link: new Link(hub) });
+    this.#process = process;
+    this.file = join(process.folder, "data.db");
+    for (const suffix of ["", "-wal", "-shm"]) rmSync(this.file + suffix, { force: true });
+    process.proxy.removeAllListeners("connection").on("connection", (socket, { url }) => this.#accept(socket, url));
+  }
+
+  #accept(socket, path) {
+    this.#socket = socket;
+    const { send, close } = this.link.attach({
+      path,
+      protocols: socket.protocol,
+      opened() {},
+      received: (frame) => socket.send(frame),
+      closed: () => socket.terminate(),
+    });
+    socket.on("message", send).on("close", close).on("error", () => {});
+  }
+
+  async open() {
+    await this.#process.listening;
+    const hub = `ws://127.0.0.1:${this.#process.proxy.address().port}`;
+    await this.#process.call("start", { hub, identity: `hyperty://example.org/${this.name}`, data: this.file, room: this.hub.room });
+    while (!(await this.#process.call("is open"))) await sleep(1);
+  }
+
+  /** Stops the program. Its edits are in the data file, since `settle` saves them. */
+  async close() {
+    await this.link.cut();
+    await this.#process.call("stop");
+  }
+
+  read() {
+    return this.#process.call("read");
+  }
+
+  /** Copies the struct from its view, for a later assignment. */
+  async copy() {
+    await this.#process.call("copy");
+    return this.read();
+  }
+
+  async write(idiom, edit) {
+    await this.#process.call(...idiom(edit));
+  }
+
+  undo(direction) {
+    return this.#process.call(direction);
+  }
+
+  takeReports() {
+    return this.#reports.splice(0);
+  }
+
+  /** Waits until the program is connected, has handled its frames, and has sent what follows from them. */
+  async settle() {
+    while (!this.link.isAttached && !this.#process.ended) await sleep(1);
+    await roundTrip(this.#socket);
+    this.#reports.push(...(await this.#process.call("save")));
+    await roundTrip(this.#socket);
+  }
+
+  async hasCaughtUp() {
+    const done = await this.#process.call("catch up");
+    await this.settle();
+    return done;
+  }
+
+  /** Its timers run on real time. */
+  wait() {
+    return sleep(1);
+  }
+}

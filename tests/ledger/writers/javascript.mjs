@@ -1,0 +1,101 @@
+// A browser tab with the JavaScript client. Tabs of one user share a Disk.
+import { createRequire } from "node:module";
+import { Syncer } from "@syncline/client";
+import { useUndo } from "@syncline/client/react";
+import { IDIOMS } from "../idioms/javascript.mjs";
+import { clock, turn } from "../world/clock.mjs";
+import { Link } from "../world/link.mjs";
+import { HUB_URL, socketClass } from "../world/socket.mjs";
+
+// The hook must get the copy of React that the client uses.
+const require = createRequire(new URL("../../../clients/js/package.json", import.meta.url));
+const { createElement } = require("react");
+const { act, create } = require("react-test-renderer");
+
+export class JavaScriptWriter {
+  idioms = IDIOMS;
+  #syncer;
+  #storage;
+  #page;
+  #flush = null;
+  #reports = [];
+
+  constructor(name, hub, disk) {
+    Object.assign(this, { name, hub, disk, link: new Link(hub) });
+  }
+
+  /** Loads the page. The promise needs the network unless the object is stored. */
+  async open() {
+    const storage = (this.#storage = this.disk.open());
+    const identity = `hyperty://example.org/${this.name.replace(/\d$/, "")}`;
+    const WebSocket = socketClass(this.link, () => storage.isAlive);
+    this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity });
+    this.#flush = null;
+    this.object = await this.#syncer.subscribe(this.hub.room);
+    this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
+    this.#reports.push(...this.object.rejected);
+    const Page = () => {
+      this.history = useUndo(this.object);
+      return null;
+    };
+    act(() => void (this.#page = create(createElement(Page))));
+  }
+
+  /** Ends the page without giving it time to finish anything. */
+  async close({ crash = true } = {}) {
+    this.disk.end(this.#storage, { crash });
+    act(() => this.#page?.unmount());
+    this.#syncer.close().catch(() => {});
+    await this.link.cut();
+    await turn();
+  }
+
+  read() {
+    return this.object.toJSON();
+  }
+
+  async write(idiom, edit) {
+    const board = this.object.value;
+    const parent = edit.path.slice(0, -1).reduce((view, step) => view[step], board);
+    const key = edit.path.at(-1);
+    idiom({ ...edit, object: this.object, board, parent, key, view: parent[key] });
+    await turn();
+  }
+
+  async undo(direction) {
+    this.history[direction]();
+    await turn();
+  }
+
+  async save() {
+    this.disk.resume();
+    await this.#syncer.save();
+  }
+
+  takeReports() {
+    return this.#reports.splice(0).flatMap(({ writes }) => writes.map(({ root, path, value, inserted }) => ({ root, path, content: value ?? inserted })));
+  }
+
+  settle() {
+    return turn();
+  }
+
+  /** Whether a flush that an earlier call started has ended. */
+  async hasCaughtUp() {
+    this.disk.resume();
+    if (!this.#flush) {
+      const flush = (this.#flush = {});
+      this.object.flush().then(() => (flush.done = true), (error) => (flush.error = error));
+    }
+    await turn();
+    const { done, error } = this.#flush;
+    if (error) throw error;
+    if (done) this.#flush = null;
+    return Boolean(done) && this.#syncer.state === "connected" && this.object.pending === 0;
+  }
+
+  wait() {
+    this.disk.resume();
+    return clock.runNext();
+  }
+}
