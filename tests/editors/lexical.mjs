@@ -1,12 +1,14 @@
 // Headless Lexical with its Yjs binding.
 import { createHeadlessEditor } from "@lexical/headless";
+import { LinkNode } from "@lexical/link";
+import { ListItemNode, ListNode } from "@lexical/list";
 import { HeadingNode } from "@lexical/rich-text";
 import { createBinding, syncLexicalUpdateToYjs, syncYjsChangesToLexical } from "@lexical/yjs";
 
 /** An editor on the root "root" of `doc`, which must still be empty. `provider` needs an awareness. */
 export function lexical(doc, provider) {
   const editor = createHeadlessEditor({
-    nodes: [HeadingNode],
+    nodes: [HeadingNode, LinkNode, ListItemNode, ListNode],
     onError: (error) => {
       throw error;
     },
