@@ -179,6 +179,7 @@ export const CHANGES = {
   "set invalid": {
     on: ({ place }) => place === "title" || place === "point/label",
     needs: "schema",
+    weight: 1.5,
     like: "set",
     plan: (_, { token }) => ({ next: `!${token}` }),
   },

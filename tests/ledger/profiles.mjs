@@ -1,25 +1,29 @@
 // The profiles, and how a seed draws the setup of its run from one.
 //
 // A run uses only a few of the writers, members and features, so that its edits meet. Each writer and
-// feature has the probability with which a run has it.
+// feature has the probability with which a run has it. A member that is listed twice is drawn twice as often.
 import { Chance } from "../property/support.mjs";
 import { LAYOUT } from "./board.mjs";
 
+const ALL_MEMBERS = Object.keys(LAYOUT.members);
+
 export const PROFILES = {
   writes: {
+    steps: 40,
     writers: { ann: ["javascript", 0.7], bob: ["javascript", 0.4], cat: ["cpp", 0.7], dan: ["cpp", 0.3], rest: ["rest", 0.4], yjs: ["yjs", 0.4] },
     features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1 },
+    members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
   recovery: {
+    steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.6], rest: ["rest", 0.3] },
-    features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.5, rules: 0.25, restore: 0.15 },
+    features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.25, restore: 0.15 },
+    members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
 };
 
 /** The members on which a feature acts. */
-const MEMBERS_OF = { schema: ["title", "point", "tags", "seats"], rules: ["budget"] };
-/** The members with the most ways to go wrong are drawn more often. */
-const MEMBERS = [...Object.keys(LAYOUT.members), "cards", "cards", "cards", "rows", "rows", "shapes", "cells"];
+const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget"] };
 
 export function setupOf(profile, seed) {
   const chance = new Chance(-seed);
@@ -27,8 +31,8 @@ export function setupOf(profile, seed) {
   while (writers.length < 2) writers = Object.entries(profile.writers).filter(([, [, probability]]) => chance.chance(probability));
   const features = Object.keys(profile.features).filter((name) => chance.chance(profile.features[name]));
   const members = [
-    ...Array.from({ length: chance.from(1, 3) }, () => chance.pick(MEMBERS)),
+    ...Array.from({ length: chance.from(1, 3) }, () => chance.pick(profile.members)),
     ...features.filter((name) => name in MEMBERS_OF).map((name) => chance.pick(MEMBERS_OF[name])),
   ];
-  return { seed, features, members, steps: 40, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
+  return { seed, features, members, steps: profile.steps, writers: Object.fromEntries(writers.map(([name, [kind]]) => [name, kind])) };
 }
