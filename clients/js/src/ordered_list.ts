@@ -1,6 +1,7 @@
 // A list whose elements can be moved without being duplicated. It is a map from IDs to
 // { position, value }, and shares that form with the C++ OrderedList (src/object/positions.hpp).
 import { SynclineError } from "./error.js";
+import { isPlain } from "./json.js";
 import { randomId } from "./random.js";
 
 /** The stored form of an ordered list. Use it as the member's type, and `{}` as its initial value. */
@@ -12,6 +13,15 @@ const SALT_DIGITS = 4;
 
 const digitAt = (position: string, index: number): number => Math.max(0, DIGITS.indexOf(position[index] ?? "0"));
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
+
+/** Returns "" for an invalid position, which sorts before all valid ones. */
+function positionOf({ position }: { position?: unknown }): string {
+  return typeof position === "string" && POSITION.test(position) ? position : "";
+}
+
+function isElement(entry: unknown): boolean {
+  return isPlain(entry) && (Object.hasOwn(entry, "value") || positionOf(entry) !== "");
+}
 
 /** Adds or subtracts one, in a digit that lies further right the closer `from` is to that end of the range. */
 function stepOutward(from: string, up: boolean): string {
@@ -48,7 +58,8 @@ function positionBetween(low: string | undefined, high: string | undefined): str
 /**
  * Wraps a member of a view: `new OrderedList(object.value.cards)`. Of concurrent moves of one element,
  * one wins. Edits of its value survive a move, and a removal wins over both. An element is named by its
- * ID or its index. Calls throw 404 for an unknown one, and 422 if the member is not an ordered list.
+ * ID or its index. Calls throw 404 for an unknown one, and 422 if the member is not an object. An
+ * entry without a valid position comes first if it has a value, and is ignored otherwise.
  */
 export class OrderedList<T = unknown> implements Iterable<T> {
   constructor(private readonly entries: OrderedEntries<T>) {
@@ -58,7 +69,7 @@ export class OrderedList<T = unknown> implements Iterable<T> {
   }
 
   get size(): number {
-    return Object.keys(this.entries).length;
+    return Object.values(this.entries).filter(isElement).length;
   }
   /** The IDs in order. They are stable, so they suit React keys. */
   ids(): string[] {
@@ -103,17 +114,13 @@ export class OrderedList<T = unknown> implements Iterable<T> {
   }
 
   private sorted(): { id: string; position: string }[] {
-    const all = Object.entries(this.entries).map(([id, entry]) => {
-      const position: unknown = entry?.position;
-      if (typeof position === "string" && POSITION.test(position)) return { id, position };
-      throw new SynclineError(422, "schema", `"${id}" is not an element of an ordered list: it needs a valid "position"`);
-    });
+    const all = Object.entries(this.entries).flatMap(([id, entry]) => (isElement(entry) ? [{ id, position: positionOf(entry) }] : []));
     return all.sort((a, b) => compare(a.position, b.position) || compare(a.id, b.id));
   }
 
   private idOf(element: string | number): string {
     const id = typeof element === "string" ? element : this.ids()[element];
-    if (id !== undefined && Object.hasOwn(this.entries, id)) return id;
+    if (id !== undefined && Object.hasOwn(this.entries, id) && isElement(this.entries[id])) return id;
     throw new SynclineError(404, "not_found", `the ordered list has no element ${JSON.stringify(element)}`);
   }
 
@@ -127,7 +134,7 @@ export class OrderedList<T = unknown> implements Iterable<T> {
     if (!Number.isInteger(index) || index < 0 || index > others.length) {
       throw new SynclineError(404, "not_found", `index ${index} is out of range for the ordered list`);
     }
-    const low = others[index - 1]?.position;
-    return positionBetween(low, others.find(({ position }) => low === undefined || position > low)?.position);
+    const low = others[index - 1]?.position ?? "";
+    return positionBetween(low || undefined, others.find(({ position }) => position > low)?.position);
   }
 }

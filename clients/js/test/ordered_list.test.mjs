@@ -69,5 +69,14 @@ test("it rejects unknown elements and other values", () => {
   assert.throws(() => list.at("constructor"), { code: 404 });
   assert.throws(() => list.insert(-1, "b"), { code: 404 });
   assert.throws(() => new OrderedList([]), { code: 422 });
-  assert.throws(() => new OrderedList({ a: 1 }).ids(), { code: 422 });
+});
+
+test("it stays readable and writable whatever is stored in it", () => {
+  const entries = { n: 1, z: { value: "z" }, nothing: null, y: { position: "0", value: "y" }, list: [], empty: {}, a: { position: "V", value: "a" } };
+  const list = new OrderedList(entries);
+  assert.deepEqual([list.size, list.ids(), list.values()], [3, ["y", "z", "a"], ["y", "z", "a"]]);
+  assert.throws(() => list.at("nothing"), { code: 404 });
+  list.insert(2, "b");
+  list.move("y", 3);
+  assert.deepEqual(list.values(), ["z", "b", "a", "y"]);
 });
