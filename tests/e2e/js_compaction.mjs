@@ -54,7 +54,7 @@ async function assertContent(object, expected) {
 
 test("compact shrinks the object, and an idle copy reports no change", async () => {
   const { url, theirs, alice, mine, refusals } = await shared({ queue: [], nested: { list: [{ a: 1 }, 2], text: new Y.Text("hi") } });
-  for (let n = 0; n < 100; ++n) for (const key of "ab") theirs.value.queue.splice(0, 2, { [key]: n }, key);
+  for (let n = 0; n < 100; ++n) for (const key of "ab") theirs.value.queue.splice(0, theirs.value.queue.push({ [key]: n }, key) - 2);
   theirs.value.done = true;
   await holds(mine, ({ done }) => done, "the last write");
   const [element, before, reports] = [mine.value.nested.list[0], mine.doc, []];

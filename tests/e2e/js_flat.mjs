@@ -245,5 +245,6 @@ test("a schema rejects one hot value of a turn, and the others stay", async () =
   }
   await object.flush();
   assert.deepEqual([object.value, await alice.read(object.url)], [expected, expected]);
-  assert.deepEqual(object.rejected.map(({ writes }) => writes), [[{ type: "set", root: "data", path: ["c", "pos"], value: { x: "text", y: 1 } }]]);
+  const set = (key, value) => ({ type: "set", root: "data", path: ["c", "pos", key], value });
+  assert.deepEqual(object.rejected.map(({ writes }) => new Set(writes)), [new Set([set("x", "text"), set("y", 1)])]);
 });

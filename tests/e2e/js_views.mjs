@@ -51,7 +51,13 @@ function drawMutation(root, below) {
   const [one, other] = [member(), member()];
   const swap = `if (${one} !== undefined && ${other} !== undefined && typeof ${one} !== "function" && typeof ${other} !== "function") ` +
     `[${one}, ${other}] = [${other}, ${one}]`;
-  if (!Array.isArray(node)) return pick([`${one} = ${value()}`, `${one} = [${value()}, ${value()}]`, `delete ${one}`, swap]);
+  const common = [
+    swap,
+    `const old = ${one}; ${one} = ${value()}; return old`,
+    `const old = ${one}; ${one} = JSON.parse(JSON.stringify(old) ?? "0"); return old`,
+    `if (typeof ${one} === "object") ${one} = { a: ${one} }`,
+  ];
+  if (!Array.isArray(node)) return pick([`${one} = ${value()}`, `${one} = [${value()}, ${value()}]`, `delete ${one}`, ...common]);
   const index = () => below(node.length + 3) - 2;
   return pick([
     `${one} = ${value()}`,
@@ -59,19 +65,23 @@ function drawMutation(root, below) {
     `delete ${one}`,
     `${at}.push(${value()}, ${value()})`,
     `${at}.unshift(${value()})`,
-    `${at}.pop()`,
-    `${at}.shift()`,
-    `${at}.splice(${index()}, ${index()}, ${value()})`,
-    `${at}.splice(${index()})`,
+    `return ${at}.pop()`,
+    `return ${at}.shift()`,
+    `return ${at}.splice(${index()}, ${index()}, ${value()})`,
+    `return ${at}.splice(${index()})`,
     `${at}.push(...${at}.splice(${index()}, 2))`,
-    `Array.prototype.splice.call(${at}, ${index()}, 1)`,
+    `return Array.prototype.splice.call(${at}, ${index()}, 1)`,
+    `Array.prototype.unshift.call(${at}, ${value()}, ${value()})`,
+    `Array.prototype.reverse.call(${at})`,
+    `Array.prototype.sort.call(${at}, (a, b) => String(JSON.stringify(b)).length - String(JSON.stringify(a)).length)`,
     `${at}.sort((a, b) => String(JSON.stringify(a)).length - String(JSON.stringify(b)).length)`,
     `${at}.reverse()`,
     `${at}.fill(${below(9)}, ${index()}, ${index()})`,
     `if (!${at}.some((item) => typeof item === "object")) ${at}.copyWithin(${index()}, ${index()})`,
     `${at}.length = ${below(node.length + 2)}`,
     `${at} = ${at}.filter((_, index) => index % 3 !== 1)`,
-    swap,
+    `${at} = [...${at}].reverse()`,
+    ...common,
   ]);
 }
 
@@ -109,12 +119,13 @@ for (const seed of seeds) {
     const below = generator(seed);
     const steps = [];
     for (let round = 0; round < 100; ++round) {
-      for (let left = 1 + below(10); left > 0; --left) {
+      const [removed, held] = [[], []];
+      for (let left = 1 + below(round % 10 === 0 ? 100 : 10); left > 0; --left) {
         steps.push(drawMutation(plain, below));
         const mutate = new Function("root", steps.at(-1));
-        mutate(plain);
-        mutate(mine.value.tree);
-        assert.deepEqual(mine.value.tree, plain, steps.join(";\n"));
+        removed.push(mutate(plain));
+        held.push(mutate(mine.value.tree));
+        assert.deepEqual([mine.value.tree, held], [plain, removed], steps.join(";\n"));
       }
       mine.value.round = round;
       await holds(theirs, (content) => content.round === round, `round ${round}`);
@@ -159,6 +170,33 @@ test("a write that the rules forbid throws at its line, and the other writes of 
   assert.equal(value.steps[0], step);
   assert.deepEqual(value, { title: "Plan", steps: [{ n: 1 }], notes: { list: ["before", "after"] } });
   assert.deepEqual(await alice.read(url), value);
+});
+
+test("an assignment replaces the value where the rules allow that but not the finer edits", async () => {
+  const everyone = [allow(["subscribe", "read"], "*"), allow(["write"], "owner")];
+  for (const [rules, write, expected] of [
+    [[allow(["add", "remove"], "*", ["/steps/*"])], (value) => (value.steps[0] = { id: 1, n: 2 }), [{ id: 1, n: 2 }]],
+    [[allow(["change"], "*", ["/steps"]), { ...allow(["add"], bob.identity, ["/steps/*"]), effect: "deny" }], (value) => (value.steps = [...value.steps, { id: 2 }]), [{ id: 1, n: 1 }, { id: 2 }]],
+  ]) {
+    const url = unique();
+    await alice.create(url, { steps: [{ id: 1, n: 1 }] }, { access: { combine: "deny-overrides", rules: [...everyone, ...rules] } });
+    const object = await bob.subscribe(url);
+    write(object.value);
+    await within(object.flush(), "the acknowledgement");
+    assert.deepEqual(await alice.read(url, "/steps"), expected);
+  }
+});
+
+test("an assignment replaces an element that only the hub knows to be the writer's own", async () => {
+  const url = unique();
+  const rules = [allow(["subscribe", "read"], "*"), allow(["add"], "*", ["/steps/*"]), allow(["remove"], "creator", ["/steps/*"]), allow(["change"], "group:staff")];
+  await alice.create(url, { steps: [] }, { access: { combine: "deny-overrides", rules } });
+  const object = await bob.subscribe(url);
+  object.value.steps.push({ id: 1, n: 1 });
+  await object.flush();
+  object.value.steps[0] = { id: 1, n: 2 };
+  await within(object.flush(), "the acknowledgement");
+  assert.deepEqual([await alice.read(url, "/steps"), object.rejected], [[{ id: 1, n: 2 }], []]);
 });
 
 const SHORT = { maxLength: 5 };

@@ -1,6 +1,8 @@
 // Change records: what happened to an object, in the words of the C++ API.
 import * as Y from "yjs";
+import { isText, spliceOf, units } from "./difference.js";
 import { plain } from "./json.js";
+import { Assigned, slotOf } from "./view/assigned.js";
 
 export type Path = (string | number)[];
 
@@ -22,7 +24,7 @@ export type Change = { path: Path; by: string | null; local: boolean; cause?: Ca
  * What a transaction took away, as JSON of what it was before: a deleted type says that it is empty.
  * Valid inside the observer only: afterwards the contents are gone.
  */
-function former(value: unknown, event: Y.YEvent<any>): unknown {
+function former(value: unknown, event: Y.YEvent<any>, embed = ""): unknown {
   if (!(value instanceof Y.AbstractType)) return value;
   const wasThere = (item: Y.Item): boolean => !event.adds(item) && (!item.deleted || event.deletes(item));
   const members = (): Record<string, unknown> => {
@@ -41,7 +43,7 @@ function former(value: unknown, event: Y.YEvent<any>): unknown {
   }
   if (value instanceof Y.Array) return items;
   // Of a text, its characters; embeds are no strings. Of XML, the source.
-  const inside = items.filter((item) => typeof item === "string").join("");
+  const inside = items.map((item) => (typeof item === "string" ? item : embed)).join("");
   if (!(value instanceof Y.XmlElement)) return inside;
   const name = value.nodeName.toLowerCase();
   const attributes = Object.entries(members()).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -56,10 +58,52 @@ export function changesOf(
 ): Change[] {
   const changes: Change[] = [];
   for (const event of events) {
-    if (event.target instanceof Y.Map) keyChanges(event, by, local, changes);
-    else splices(event, by, local, changes);
+    const assigned = Assigned.find(event.transaction);
+    if (assigned?.covers(event.target)) continue;
+    const slots = assigned?.slotsOf(event.target);
+    if (event.target instanceof Y.Map) keyChanges(event, by, local, changes, slots);
+    else if (!slots) splices(event, by, local, changes);
+    else {
+      const at = { path: event.path, by, local };
+      for (const splice of assigned!.script ?? assignedSplices(event, slots)) changes.push({ type: "splice", ...at, ...splice });
+    }
   }
   return changes;
+}
+
+/** The fields of a "splice" change. */
+export type ChangeSplice = { index: number; removed: number; inserted: unknown[] | string };
+
+/** The splices of a list or text, as if the elements in `slots` had been replaced whole. */
+function assignedSplices(event: Y.YEvent<any>, slots: Set<string>): ChangeSplice[] {
+  const { target } = event;
+  const runs: ChangeSplice[] = [];
+  if (isText(target)) {
+    const before = former(target, event, "\ufffc") as string;
+    runs.push(spliceOf(before, units(target)));
+  } else {
+    let index = 0;
+    for (let item: Y.Item | null = target._start; item; item = item.right) {
+      const wasThere = !event.adds(item) && (!item.deleted || event.deletes(item));
+      for (let at = 0; at < item.length && (wasThere || !item.deleted); ++at) {
+        if (wasThere && !item.deleted && !slots.has(slotOf(Y.createID(item.id.client, item.id.clock + at)))) {
+          ++index;
+          continue;
+        }
+        const last = runs.at(-1);
+        if (!last || last.index + last.inserted.length < index) runs.push({ index, removed: 0, inserted: [] });
+        const run = runs.at(-1)!;
+        if (wasThere) ++run.removed;
+        if (!item.deleted) index = run.index + (run.inserted as unknown[]).push(plain(item.content.getContent()[at]));
+      }
+    }
+  }
+  return runs.flatMap(removalAndInsertion);
+}
+
+/** Yjs reports a replacement as these two. */
+export function removalAndInsertion({ index, removed, inserted }: ChangeSplice): ChangeSplice[] {
+  return [...(removed > 0 ? [{ index, removed, inserted: [] }] : []), ...(inserted.length > 0 ? [{ index, removed: 0, inserted }] : [])];
 }
 
 function keyChanges(
@@ -67,9 +111,13 @@ function keyChanges(
   by: string | null,
   local: boolean,
   into: Change[],
+  assigned?: Set<string>,
 ): void {
   const target = event.target as unknown as Y.Map<unknown>;
-  for (const [key, { action, oldValue }] of event.changes.keys) {
+  for (const key of (event as unknown as Y.YMapEvent<unknown>).keysChanged) {
+    const inPlace = assigned?.has(key) && target.has(key) ? { action: "update", oldValue: target.get(key) } : undefined;
+    const { action, oldValue } = event.keys.get(key) ?? inPlace ?? {};
+    if (!action) continue;
     const at = { path: [...event.path, key], by, local };
     if (action === "delete") into.push({ type: "delete", ...at, old: former(oldValue, event) });
     else if (action === "add") into.push({ type: "add", ...at, new: plain(target.get(key)) });

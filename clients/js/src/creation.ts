@@ -50,6 +50,6 @@ export function initialState(url: string, initial: object): Uint8Array {
   draft.transact(() => fill(draft.getMap("data"), initial));
   const doc = new Y.Doc();
   doc.clientID = hash(`${url} ${Y.encodeStateAsUpdate(draft).join()}`);
-  doc.transact(() => fill(doc.getMap("data"), Object.fromEntries([...draft.getMap("data")])));
+  doc.transact(() => draft.getMap("data").forEach((value, key) => doc.getMap("data").set(key, value instanceof Y.AbstractType ? value.clone() : value)));
   return Y.encodeStateAsUpdate(doc);
 }

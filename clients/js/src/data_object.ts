@@ -20,6 +20,7 @@ import { Replica } from "./replica.js";
 import type { MayWrite } from "./rights.js";
 import type { Journal } from "./storage/journal.js";
 import { ViewTree } from "./view/tree.js";
+import type { WriteOptions } from "./view/tree.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
@@ -60,7 +61,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       url,
       {
         doc: () => this.document,
-        seal: () => this.updates.seal(),
+        seal: () => this.seal(),
         replaceDocument: (...all) => this.replaceDocument(...all),
         channelOpened: () => {
           this.presence.renew();
@@ -82,22 +83,27 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    */
   get value(): T {
     this.tree ??= new ViewTree(this.document, {
-      write: (change, commit) => this.write(change, commit),
+      foresight: this.replica.rights.foresight,
+      reporting: () => this.reporting,
+      requireWriter: () => this.requireWriter(),
+      mayDivide: () => this.schema !== null,
+      write: (change, commit, options) => this.write(change, commit, options),
       writeQuietly: (type, change) => {
         this.requireWriter();
         return !this.replica.rights.foresight.judges && this.updates.writeQuietly(type, change);
       },
     });
-    this.tree.catchUp();
+    this.tree.refreshOpen();
     return this.tree.root.object as T;
   }
   /** The Yjs document. It is replaced at `rebuilt`. */
   get doc(): Y.Doc {
+    this.tree?.settle();
     return this.document;
   }
   /** The content as a Y.Map. It is replaced at `rebuilt`. */
   get data(): Y.Map<any> {
-    return this.document.getMap("data");
+    return this.doc.getMap("data");
   }
   /**
    * Presence, as the awareness of y-protocols. It is replaced at `rebuilt`. A state of more than
@@ -132,7 +138,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   }
   /** The number of local updates that the hub has not acknowledged. */
   get pending(): number {
-    return this.replica.pending + (this.updates.batching ? 1 : 0);
+    return this.replica.pending + (this.updates.batching || this.tree?.reordering ? 1 : 0);
   }
   /** The local edits that were undone, oldest first. They stay until `syncer.discard()`. */
   get rejected(): RejectedEdit[] {
@@ -167,6 +173,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     const alone = this.document._transactionCleanups.length === 0;
     return this.document.transact((transaction) => {
       const result = body(this.data);
+      this.tree?.settle();
       if (alone && transaction.local) this.check(transaction);
       return result;
     });
@@ -175,7 +182,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends. */
   flush(): Promise<void> {
     if (this.over) return Promise.reject(this.over);
-    this.updates.seal();
+    this.seal();
     const isSettled = this.replica.watchQueue();
     if (isSettled()) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -204,6 +211,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /** @internal Queues the view writes of this turn. */
   seal(): void {
+    this.tree?.literals.poll();
     this.updates.seal();
   }
 
@@ -216,6 +224,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /** @internal */
   end(error: SynclineError): void {
     if (this.over) return;
+    this.seal();
     this.over = error;
     this.updates.stop();
     this.replica.stop(error);
@@ -229,15 +238,18 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.replica.rights.requireWriter();
   }
 
-  private write(change: () => void, commit: (transaction: Y.Transaction) => void): void {
+  private write(change: () => void, commit: (transaction: Y.Transaction) => void, { checked, indivisible }: WriteOptions): void {
     this.requireWriter();
     const separate = this.document._transaction === null;
-    this.updates.write((transaction) => {
+    const body = (transaction: Y.Transaction): void => {
       change();
-      if (separate) this.check(transaction);
+      if (separate && checked) this.check(transaction);
       this.viewed = transaction;
       commit(transaction);
-    });
+    };
+    if (!indivisible || !separate) return this.updates.write(body);
+    this.updates.seal();
+    this.document.transact(body);
   }
 
   /** Takes the open transaction back and throws, if the rules forbid part of it. */
@@ -270,6 +282,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.document = doc;
     doc.getMap("data"); // gives the root its type before updates arrive
     this.updates = new LocalUpdates(doc, {
+      sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
       captured: (...all) => this.replica.captured(...all),

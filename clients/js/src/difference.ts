@@ -58,7 +58,7 @@ export function rewrite(text: Y.Text, value: string, cursor = value.length): voi
 }
 
 /** The one splice that leads from `before` to `after`, at `indexMax` or before it. It cuts no character in two. */
-function spliceOf<T extends unknown[] | string>(
+export function spliceOf<T extends unknown[] | string>(
   before: T,
   after: T,
   indexMax = Infinity,
@@ -71,6 +71,11 @@ function spliceOf<T extends unknown[] | string>(
   while (end < shorter - index && equalityDeep(before.at(-end - 1), after.at(-end - 1))) ++end;
   if (end > 0 && isHalf(before.at(-end), 0xdc00)) --end;
   return { index, removed: before.length - end - index, inserted: after.slice(index, after.length - end) as T };
+}
+
+/** Whether a view shows `value` as a string. */
+export function isText(value: unknown): value is Y.Text {
+  return value instanceof Y.Text && !(value instanceof Y.XmlText);
 }
 
 /** A text as its splices count it: an embed is one unit, U+FFFC. */

@@ -62,6 +62,17 @@ export class Foresight {
     return null;
   }
 
+  /** Whether the rules are known to forbid `action` on a member of `type`, on an element (null), or on a text itself. */
+  forbids(type: Y.AbstractType<any>, key: string | null, action: Action): boolean {
+    const { root, steps } = type._item ? this.placeOf(type._item) : { root: "data", steps: [] };
+    return !!this.rules?.forbidding({ root, steps: type instanceof Y.Text ? steps : [...steps, { key, own: null }] }, action);
+  }
+
+  /** Whether the hub might allow replacing a value but not changing it, by data that only the hub has. */
+  get mayFavourReplacing(): boolean {
+    return this.rules?.mayFavourReplacing ?? false;
+  }
+
   /** What an item that came or went does to a type that stays. */
   private touch(item: Y.Item, { made, deleted }: Draft): Touch | null {
     const parent = parentOf(item);

@@ -20,6 +20,7 @@ export type { EditOp, Entry, Json } from "./codec.js";
 export { SynclineError } from "./error.js";
 export { OrderedList } from "./ordered_list.js";
 export type { OrderedEntries } from "./ordered_list.js";
+export { replace } from "./view/node.js";
 export { toShared } from "./json.js";
 export type { Shareable } from "./json.js";
 export type { Participant, Trace } from "./trace.js";

@@ -1,5 +1,6 @@
 // JSON to shared types and back: objects are Y.Map, arrays Y.Array, everything else stays a plain value.
 import * as Y from "yjs";
+import { fromTyped, isTyped } from "./assign/typed.js";
 import type { Json } from "./codec.js";
 import { SynclineError } from "./error.js";
 
@@ -11,20 +12,23 @@ export type Shareable =
   | readonly Shareable[]
   | { readonly [key: string]: Shareable };
 
-/** @internal Lets a view take part in a conversion. */
+/** @internal Lets views and stored kinds take part in a conversion. */
 export interface Conversion {
   /** The objects that will contain the value. Meeting one of them again is a cycle. */
   ancestors: Set<object>;
-  /** Reads a member. A view returns a live text where programs see a string. */
-  member(holder: object, key: string): unknown;
+  /** Converts a member or an element. */
+  part(holder: object, key: string | number, at: string): unknown;
 }
+
+/** @internal The maps and lists that were converted without content. */
+export const createdEmpty = new WeakSet<object>();
 
 /**
  * Converts `value` for a Y.Map or Y.Array, so that several clients can edit it at once. Throws 400
  * for a value that cannot be shared: a Date, a Map, a function, a cycle, a bigint beyond 64 bits.
  */
 export function toShared(value: Shareable): unknown {
-  return convert(value, "", plainConversion());
+  return convertTyped(value, "", plainConversion());
 }
 
 /** Sets each member of `initial` in `map`. Throws 400 as toShared() does. */
@@ -35,31 +39,45 @@ export function fill(map: Y.Map<unknown>, initial: object): void {
   for (const [key, item] of members(initial, "", conversion)) map.set(key, item);
 }
 
-/** @internal As toShared(). `at` is the value's path, for messages. */
+/** @internal As toShared(), but `value` itself is no typed form. `at` is its path, for messages. */
 export function convert(value: unknown, at: string, conversion: Conversion): unknown {
-  if (typeof value !== "object" || value === null) {
-    if (typeof value === "function" || typeof value === "symbol") throw unshareable(`a ${typeof value}`, at);
-    if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) throw unshareable("a bigint", at);
-    return value;
-  }
   if (value instanceof Y.AbstractType) return value.doc ? value.clone() : value; // a type has only one parent
-  if (value instanceof Uint8Array) return new Uint8Array(value); // Yjs does not accept a Buffer
-  if (!Array.isArray(value) && !isPlain(value)) throw unshareable(`a ${(value as object).constructor?.name || "value"}`, at);
-  if (conversion.ancestors.has(value)) throw unshareable("a cycle", at, "a value must not contain itself");
-  conversion.ancestors.add(value);
-  const shared = Array.isArray(value)
-    ? Y.Array.from(convertElements(value, at, 0, conversion) as never[])
-    : new Y.Map(members(value, at, conversion));
+  if (!isContainer(value)) return leaf(value, at);
+  enter(value, at, conversion.ancestors);
+  const parts = Array.isArray(value) ? Array.from(value, (_, index) => element(conversion.part(value, index, `${at}/${index}`), `${at}/${index}`)) : members(value, at, conversion);
   conversion.ancestors.delete(value);
+  const shared = Array.isArray(value) ? Y.Array.from(parts as never[]) : new Y.Map(parts as [string, unknown][]);
+  if (parts.length === 0) createdEmpty.add(shared);
   return shared;
 }
 
-/** @internal Converts list elements. As in JSON, holes and `undefined` become null. */
-export function convertElements(values: readonly unknown[], at: string, first: number, conversion: Conversion): unknown[] {
-  return Array.from(values, (value, index) => {
-    if (typeof value === "bigint") throw unshareable("a bigint", `${at}/${first + index}`, "Yjs lists cannot hold one");
-    return convert(value ?? null, `${at}/${first + index}`, conversion);
-  });
+/** @internal Checks a converted list element. As in JSON, `undefined` becomes null. */
+export function element(shared: unknown, at: string): unknown {
+  if (typeof shared === "bigint") throw unshareable("a bigint", at, "Yjs lists cannot hold one");
+  return shared ?? null;
+}
+
+/**
+ * @internal Copies `value` for storing as one plain Yjs value. Throws 400 as toShared() does, and for
+ * a shared type in it. `literal`: a typed form is ordinary data.
+ */
+export function toPlain(value: unknown, at: string, literal = false, ancestors = new Set<object>()): unknown {
+  if (value instanceof Y.AbstractType || (!literal && isTyped(value))) {
+    throw unshareable("a shared type", at, "it would be inside a plain value; use replace() to change that value's kind");
+  }
+  if (!isContainer(value)) return leaf(value, at);
+  enter(value, at, ancestors);
+  const part = (item: unknown, key: string | number): unknown => toPlain(item, `${at}/${key}`, literal, ancestors);
+  const copy = Array.isArray(value)
+    ? Array.from(value, (item, index) => part(item ?? null, index))
+    : Object.fromEntries(Object.entries(value).map(([key, item]) => [key, part(item, key)]));
+  ancestors.delete(value);
+  return copy;
+}
+
+/** @internal Whether `value` is an array or an object literal. */
+export function isContainer(value: unknown): value is object {
+  return Array.isArray(value) || isPlain(value);
 }
 
 /** A value as JSON. Unlike Y.Map's toJSON(), this keeps a member named "__proto__". */
@@ -76,14 +94,33 @@ export function isPlain(value: unknown): value is object {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
+function convertTyped(value: unknown, at: string, conversion: Conversion): unknown {
+  return isTyped(value) ? fromTyped(value, at) : convert(value, at, conversion);
+}
+
 function plainConversion(): Conversion {
-  return { ancestors: new Set(), member: (holder, key) => Reflect.get(holder, key) };
+  const conversion: Conversion = { ancestors: new Set(), part: (holder, key, at) => convertTyped(Reflect.get(holder, key), at, conversion) };
+  return conversion;
 }
 
 function members(value: object, at: string, conversion: Conversion): [string, unknown][] {
-  return Object.keys(value).map((key) => [key, convert(conversion.member(value, key), `${at}/${key}`, conversion)]);
+  return Object.keys(value).map((key) => [key, conversion.part(value, key, `${at}/${key}`)]);
 }
 
-function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
+function leaf(value: unknown, at: string): unknown {
+  if (typeof value === "function" || typeof value === "symbol") throw unshareable(`a ${typeof value}`, at);
+  if (typeof value === "bigint" && BigInt.asIntN(64, value) !== value) throw unshareable("a bigint", at);
+  if (value instanceof Uint8Array) return new Uint8Array(value); // Yjs does not accept a Buffer
+  if (typeof value === "object" && value !== null) throw unshareable(`a ${value.constructor?.name || "value"}`, at);
+  return value;
+}
+
+function enter(container: object, at: string, ancestors: Set<object>): void {
+  if (ancestors.has(container)) throw unshareable("a cycle", at, "a value must not contain itself");
+  ancestors.add(container);
+}
+
+/** @internal */
+export function unshareable(what: string, at: string, remedy = "use JSON, a Uint8Array or a Yjs type"): SynclineError {
   return new SynclineError(400, "malformed", `cannot share ${what}${at && ` at ${at}`}: ${remedy}`);
 }

@@ -25,6 +25,8 @@ const EVENTS = [
 const OWN_LISTENERS = 3 + SingleWrites.LISTENERS;
 
 export interface UpdateSink {
+  /** Called before the view writes of a turn are handed over, so that the view can complete them. */
+  sealing(): void;
   /** Called at the end of each transaction, before its observers run. */
   transacted(transaction: Y.Transaction): void;
   /** Whether a transaction stays local. Asked before its observers run. */
@@ -100,6 +102,7 @@ export class LocalUpdates {
 
   /** Hands over the view writes of this turn now. */
   readonly seal = (): void => {
+    this.sink.sealing();
     const { batch, doc, quiet } = this;
     if (!batch) return;
     this.batch = this.quiet = null;
@@ -136,6 +139,7 @@ export class LocalUpdates {
 
   private join(transaction: Y.Transaction): void {
     this.skipped.add(transaction);
+    if (!this.batch && transaction.deleteSet.clients.size === 0 && tailsOf(transaction).length === 0) return;
     const { clients } = this.open(transaction).deletions;
     for (const [client, ranges] of transaction.deleteSet.clients) {
       const all = clients.get(client) ?? clients.set(client, []).get(client)!;

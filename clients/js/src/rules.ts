@@ -49,6 +49,8 @@ interface Rule {
 }
 
 export class Rules {
+  /** Some rule needs the hub's data, and some rule treats a removal better than a change. */
+  readonly mayFavourReplacing: boolean;
   private readonly combine: string;
   /** Those about this writer's writes, in the order in which they are asked. */
   private readonly rules: Rule[];
@@ -58,6 +60,12 @@ export class Rules {
     const { combine, rules } = access as unknown as { combine: string; rules: Written[] };
     this.combine = combine;
     this.rules = rules.flatMap((rule, i) => read(rule, i + 1, writer) ?? []).sort((a, b) => a.priority - b.priority);
+    const needsHub = ({ when, who }: Written): boolean => !!when || who.some((each) => each === "creator" || is(writer, each) === null);
+    const favours = ({ effect, actions }: Written): boolean => {
+      const [has, lacks] = effect === "allow" ? ["remove", "change"] : ["change", "remove"];
+      return actions.includes(has) && !actions.includes(lacks) && !actions.includes("write");
+    };
+    this.mayFavourReplacing = rules.some(needsHub) && rules.some(favours);
   }
 
   /**

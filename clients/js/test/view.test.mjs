@@ -2,25 +2,9 @@
 import assert from "node:assert/strict";
 import * as Y from "yjs";
 import { toShared } from "../dist/index.js";
+import { pair } from "./pair.mjs";
 import { ARRAY_RECORDS, changeArray, INDEX_RECORDS, recording, turn } from "./records.mjs";
 import { ALICE, BOARD, BOB, scenario, until } from "./scenario.mjs";
-
-/** Runs `body` with Alice's and Bob's views of one object. `shared()` waits until Bob has Alice's writes. */
-function pair(name, initial, body) {
-  scenario(name, async (hub, syncer) => {
-    const bobs = syncer(BOB);
-    const alice = await syncer(ALICE).create(BOARD, initial, { access: "open" });
-    const bob = await bobs.subscribe(BOARD);
-    const shared = async () => {
-      await alice.flush();
-      await bobs.ping();
-      assert.deepEqual(bob.toJSON(), alice.toJSON());
-      for (const each of [alice, bob]) assert.deepEqual(JSON.parse(JSON.stringify(each.value)), JSON.parse(JSON.stringify(each.toJSON())));
-    };
-    await body({ hub, alice, bob, mine: alice.value, theirs: bob.value, shared });
-    await shared();
-  });
-}
 
 pair("the writes of one turn leave as one message and are readable at once", { list: [] }, async ({ hub, alice, mine, theirs, shared }) => {
   const { data } = alice;

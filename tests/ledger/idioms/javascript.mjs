@@ -1,11 +1,12 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
 import * as client from "@syncline/client";
-import { produce } from "immer";
+import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
 import { only, valueAfter } from "./idiom.mjs";
 
 const { OrderedList } = client;
+const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
 const isInList = ({ path, place }) => typeof path[1] === "number" && path.length === 3 && !place.startsWith("cells");
 const hasCopyingMethods = () => "toSpliced" in Array.prototype; // since Node 20
@@ -13,7 +14,7 @@ const hasCopyingMethods = () => "toSpliced" in Array.prototype; // since Node 20
 /** Makes an idiom that assigns the result of `compute` to the node. */
 const assigning = (compute) => (edit) => (edit.parent[edit.key] = compute(edit));
 /** Makes an idiom that runs `mutate` on an immer draft of the node, and assigns the result. */
-const immer = (mutate) => assigning((edit) => produce(edit.view, (draft) => void mutate(draft, edit)));
+const immer = (mutate) => assigning((edit) => unfrozen.produce(edit.view, (draft) => void mutate(draft, edit)));
 
 /** Converts the string to a text if necessary, and edits that. */
 function editAsText({ object, parent, key, next }) {

@@ -60,14 +60,3 @@ export function listChanges(list: Y.Array<unknown>, known: Y.ID[]): ListChanges 
 export function elementIds(list: Y.Array<unknown>): Y.ID[] {
   return listChanges(list, []).splices[0]?.ids ?? [];
 }
-
-/** Runs `insert` inside an open transaction, and returns the IDs of the elements that it added to `list`. */
-export function insertedIds(list: Y.Array<unknown>, insert: () => void): Y.ID[] {
-  const { store, clientID } = list.doc!;
-  const start = Y.getState(store, clientID);
-  insert();
-  if (Y.getState(store, clientID) === start) return [];
-  const structs = store.clients.get(clientID)!;
-  const added = structs.slice(Y.findIndexSS(structs, start)).filter((struct) => (struct as Y.Item).parent === list);
-  return added.flatMap(({ id, length }) => Array.from({ length }, (_, at) => Y.createID(clientID, id.clock + at)));
-}

@@ -1,18 +1,20 @@
 // The view of a Y.Map: a plain object.
 import * as Y from "yjs";
-import { rewrite } from "../difference.js";
-import { convert } from "../json.js";
+import type { Members } from "../assign/content.js";
+import { textOf } from "../assign/kinds.js";
+import { editText } from "../assign/plan.js";
+import { isText } from "../difference.js";
+import { Assigned } from "./assigned.js";
 import { nodeOf, TRAPS, ViewNode } from "./node.js";
-import { isText } from "./tree.js";
 import type { ViewTree } from "./tree.js";
 
-type Members = Record<string, unknown>;
-
-function isScalar(value: unknown): value is string | number | boolean {
+function isSimple(value: unknown): value is string | number | boolean {
   return typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 }
 
 export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
+  /** The keys that another client was the last to write or delete. */
+  foreign: Set<string> | null = null;
   /** The formatted content of the live texts that this node held when it was removed. */
   private texts: Map<string, unknown[]> | null = null;
 
@@ -20,38 +22,56 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     super(tree, {}, TRAPS);
   }
 
-  assign(key: string, value: unknown): void {
-    this.tree.catchUp();
-    if (Object.is(this.target[key], value) && Object.hasOwn(this.target, key)) return;
+  assign(key: string, value: unknown, whole = false): void {
+    const { tree } = this;
+    tree.catchUp();
+    if (Object.is(this.target[key], value) && Object.hasOwn(this.target, key) && !whole) return;
     if (!this.attached) {
       this.texts?.delete(key);
       return this.store(key, value);
     }
-    const old = this.type?.get(key);
-    if (isText(old) && typeof value === "string") return this.tree.write(this, () => rewrite(old, value), () => this.store(key, value));
-    const simple = this.type && isScalar(value) && (isScalar(old) || old === undefined || old === null);
-    if (simple && this.tree.writer.writeQuietly(this.type!, () => this.tree.hot.set(this.type!, key, value))) this.store(key, value);
-    else this.overwrite(key, value);
+    const { type } = this;
+    if (!type) return this.assignPlain(key, value);
+    this.foreign?.delete(key);
+    const old = type.get(key);
+    if (isText(old) && typeof value === "string" && !whole) {
+      const change = (): unknown => editText(old, value) > 1 && tree.writer.reporting() && Assigned.of(old.doc!._transaction!).add(old, []);
+      return tree.write(change, () => this.store(key, value));
+    }
+    if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null)) return this.overwrite(key, value, whole);
+    const change = (): void => tree.hot.set(type, key, value);
+    if (tree.writer.writeQuietly(type, change)) this.store(key, value);
+    else tree.write(change, () => this.store(key, value));
   }
 
   erase(key: string): boolean {
     this.tree.catchUp();
     if (!Object.hasOwn(this.target, key)) return true;
     if (!this.attached) return this.drop(key);
+    if (this.json) {
+      const { [key]: _, ...rest } = this.json as Members;
+      this.tree.writePlain(this, rest, () => this.drop(key));
+      return true;
+    }
     const change = (): void => {
       nodeOf(this.target[key])?.preserve();
+      this.foreign?.delete(key);
       this.type!.delete(key);
     };
-    this.tree.write(this, change, () => this.drop(key));
+    this.tree.write(change, () => this.drop(key));
     return true;
   }
 
   load(source: Y.Map<unknown> | object, given: Members | undefined): void {
     this.texts = null;
-    for (const [key, shared] of source instanceof Y.Map ? source : Object.entries(source)) {
+    const { target } = this;
+    const add = (shared: unknown, key: string): void => {
       const value = this.tree.mirror(shared, this, given?.[key]);
-      Object.defineProperty(this.target, key, { value, writable: true, enumerable: true, configurable: true });
-    }
+      if (key !== "__proto__") target[key] = value;
+      else Object.defineProperty(target, key, { value, writable: true, enumerable: true, configurable: true });
+    };
+    if (source instanceof Y.Map) source.forEach(add);
+    else for (const [key, shared] of Object.entries(source)) add(shared, key);
   }
 
   refresh(keys: Iterable<string | null> = new Set([...Object.keys(this.target), ...this.type!.keys()])): void {
@@ -59,41 +79,55 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     for (const key of keys) {
       if (key === null) continue;
       const has = Object.hasOwn(this.target, key);
-      if (!type.has(key)) {
-        if (has) this.drop(key);
-      } else if (!has || !this.tree.mirrors(this.target[key], type.get(key))) {
-        if (has) this.release(this.target[key]);
-        this.store(key, this.tree.mirror(type.get(key), this));
-      }
+      if (has === type.has(key) && (!has || this.tree.mirrors(this.target[key], type.get(key)))) continue;
+      if (this.tree.remote) (this.foreign ??= new Set()).add(key);
+      else this.foreign?.delete(key);
+      if (type.has(key)) this.exchange(key, type.get(key));
+      else this.drop(key);
     }
   }
 
-  override member(key: string): unknown {
+  member(key: string): unknown {
     const live = this.type?.get(key);
     if (isText(live)) return live;
     const delta = this.attached ? undefined : this.texts?.get(key);
-    if (!delta) return this.target[key];
-    const text = new Y.Text();
-    text.applyDelta(delta);
-    return text;
+    return delta ? textOf(delta) : this.target[key];
   }
 
-  protected overwrite(key: string, value: unknown): void {
-    const shared = isScalar(value) ? value : this.converted((at, conversion) => convert(value, `${at}/${key}`, conversion));
-    const old = this.target[key];
-    const change = (): void => {
-      nodeOf(old)?.preserve();
-      this.tree.hot.set(this.type!, key, shared);
-    };
-    this.tree.replace(this, change, () => {
-      this.release(old);
-      this.store(key, this.tree.mirror(shared, this, value));
+  storePlain(child: ViewNode, json: object): void {
+    const key = this.keyOf(child) as string;
+    this.foreign?.delete(key);
+    this.tree.hot.set(this.type!, key, json);
+  }
+
+  inherit(previous: this): void {
+    this.foreign = previous.foreign;
+  }
+
+  protected preserveTexts(): void {
+    this.type?.forEach((live, key) => isText(live) && (this.texts ??= new Map()).set(key, live.toDelta()));
+  }
+
+  private overwrite(key: string, value: unknown, whole: boolean): void {
+    this.tree.assign(this, {
+      given: [value],
+      old: [this.target[key]],
+      whole,
+      plan: (plan, at) => plan.member(this, key, value, `${at}/${key}`),
+      report: (assigned) => assigned.add(this.type!, [key]),
+      commit: (shared) => this.exchange(key, shared, value),
     });
   }
 
-  protected preserveMember(key: string): void {
-    const live = this.type?.get(key);
-    if (isText(live)) (this.texts ??= new Map()).set(key, live.toDelta());
+  private assignPlain(key: string, value: unknown): void {
+    const json = this.tree.converted(this, [value], (kinds, at) => kinds.plain(value, `${at}/${key}`));
+    this.tree.writePlain(this, { ...this.json, [key]: json }, () => this.exchange(key, json, value));
+  }
+
+  /** Shows `shared` under `key`, in a new view unless `given` has one for it. */
+  private exchange(key: string, shared: unknown, given?: unknown): void {
+    this.release(this.target[key], key);
+    this.store(key, this.tree.mirror(shared, this, given));
   }
 
   private store(key: string, value: unknown): void {
@@ -102,7 +136,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   }
 
   private drop(key: string): true {
-    this.release(this.target[key]);
+    this.release(this.target[key], key);
     this.remove(key);
     this.changed();
     return true;

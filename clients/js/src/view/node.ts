@@ -5,9 +5,10 @@
 // value until it is inserted again.
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
-import type { Conversion } from "../json.js";
+import type { Shareable } from "../json.js";
 import { Recorder } from "../observe/recorder.js";
 import { subjects } from "../observe/subject.js";
+import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
 
 export type Container = Y.Map<unknown> | Y.Array<unknown>;
@@ -18,6 +19,19 @@ export function nodeOf(value: unknown): ViewNode | undefined {
   return subject instanceof ViewNode ? subject : undefined;
 }
 
+/**
+ * Stores `value` as a new value, where an assignment would change the old one. Other clients'
+ * concurrent edits inside the old value are lost. `parent` is an object or array of a view.
+ */
+export function replace<T extends object, K extends keyof T>(parent: T, key: K, value: T[K] | Shareable): void {
+  const node = nodeOf(parent);
+  if (!node) throw new TypeError("replace() expects a view: pass object.value or an object or array in it");
+  node.assign(String(key), value, true);
+}
+
+/** The watchers of nodes that were just detached. They are called with the next change. */
+const displaced = new Set<() => void>();
+
 export abstract class ViewNode<T extends object = object, C extends Container = Container> extends Recorder<T> {
   readonly object: T;
   declare parent: ViewNode | null;
@@ -25,11 +39,17 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   type: C | null = null;
   /** The plain JSON that this node mirrors, if another client stored it without shared types. */
   json: object | null = null;
+  /** The shared type that this node mirrors or last mirrored. Null for plain JSON. */
+  lastType: C | null = null;
+  /** Where this node was removed, and the element that replaced it in a list. */
+  former: { parent: ViewNode; key: string | null; successor?: ViewNode | undefined } | null = null;
+  /** Marks the last assignment that left this node in its place. */
+  keptBy: symbol | null = null;
   /** Called after each change at or below this node. */
   watchers: Set<() => void> | null = null;
 
-  private readonly traps: ProxyHandler<T>;
-  private frozen: unknown;
+  readonly traps: ProxyHandler<T>;
+  private frozen: object | undefined;
 
   constructor(
     public tree: ViewTree,
@@ -46,8 +66,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     return this.type !== null || this.json !== null;
   }
 
-  /** Handles `view[key] = value`. */
-  abstract assign(key: string, value: unknown): void;
+  /** Handles `view[key] = value`. `whole`: the old value is replaced instead of changed. */
+  abstract assign(key: string, value: unknown, whole?: boolean): void;
   /** Handles `delete view[key]`. */
   abstract erase(key: string): boolean;
   /**
@@ -57,34 +77,50 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   abstract load(source: C | object, given: object | undefined): void;
   /** Updates the target from the shared type, with records. `keys` limits it to those members. */
   abstract refresh(keys?: Iterable<string | null>): void;
-  /** Replaces `child` by an equal view, without records. */
-  swap(child: ViewNode, replacement: ViewNode): void {
-    Object.defineProperty(this.target, this.keyOf(child)!, { value: replacement.object });
+  /** Reads a member or an element for a copy of this node: a live text where programs see a string. */
+  abstract member(key: string | number): unknown;
+  /** Stores `json` in place of the plain JSON of `child`, inside a write. */
+  abstract storePlain(child: ViewNode, json: object): void;
+  /** Continues what `previous`, which mirrored the same type, knows about its writers and readers. */
+  abstract inherit(previous: this): void;
+
+  /** Replaces the view under `key` by an equal one, without records. */
+  swap(key: string | number, replacement: ViewNode): void {
+    Object.defineProperty(this.target, key, { value: replacement.object });
+    this.changed();
   }
 
   /** The nodes directly below this one. */
   children(): ViewNode[] {
-    return Object.values(this.target).flatMap((value) => (nodeOf(value)?.parent === this ? [nodeOf(value)!] : []));
-  }
-
-  /** Saves the live texts and XML at and below this node, whose content a removal is about to delete. */
-  preserve(): void {
-    for (const [key, value] of Object.entries(this.target)) {
-      if (value instanceof Y.AbstractType) this.tree.preserved.set(value, value.clone());
-      else this.preserveMember(key);
+    const children = [];
+    for (const value of Array.isArray(this.target) ? this.target : Object.values(this.target)) {
+      const child = nodeOf(value);
+      if (child?.parent === this) children.push(child);
     }
-    for (const child of this.children()) child.preserve();
+    return children;
   }
 
-  /** Reads a member for a copy of this node. */
-  member(key: string): unknown {
-    return Reflect.get(this.target, key);
+  /** Saves the live texts and XML at and below this node, which a write is about to change or delete. */
+  preserve(): void {
+    if (this.tree.plan?.keeps(this)) return;
+    for (const value of Array.isArray(this.target) ? this.target : Object.values(this.target)) {
+      if (value instanceof Y.AbstractType) this.tree.preserved.set(value, value.clone());
+    }
+    this.preserveTexts();
+    for (const child of this.children()) child.preserve();
   }
 
   /** Ends the link to the document, here and below. */
   detach(): void {
+    if (this.tree.plan?.keeps(this)) return;
     this.type = this.json = null;
+    this.watchers?.forEach((watcher) => displaced.add(watcher));
     for (const child of this.children()) child.detach();
+  }
+
+  override keyOf(child: ViewNode): string | number | undefined {
+    if (Array.isArray(this.target)) return super.keyOf(child);
+    return Object.keys(this.target).find((key) => Reflect.get(this.target, key) === child.object);
   }
 
   /** Makes this node's proxy act as that of `successor`, which has taken its place. */
@@ -107,11 +143,13 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
 
   /** A frozen copy of the content. Parts that did not change are shared with the previous copy. */
   snapshot(): unknown {
+    if (this.frozen) return this.frozen;
     const { target } = this;
     const copy = (value: unknown): unknown => nodeOf(value)?.snapshot() ?? value;
-    this.frozen ??= Object.freeze(
+    this.frozen = Object.freeze(
       Array.isArray(target) ? target.map(copy) : Object.fromEntries(Object.entries(target).map(([key, value]) => [key, copy(value)])),
     );
+    readings.snapshotTaken(this, this.frozen);
     return this.frozen;
   }
 
@@ -120,60 +158,37 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     return this.parent ? `${this.parent.pointer}/${this.parent.keyOf(this)}` : "";
   }
 
-  /** Replaces the plain JSON of `child` by shared types. */
-  promote(child: ViewNode): void {
-    this.overwrite(String(this.keyOf(child)), child.object);
+  /** This node's proxy and those of its ancestors. */
+  lineage(): object[] {
+    return [this.object, ...(this.parent?.lineage() ?? [])];
   }
 
-  /** Stores `value` under `key`, even if an equal value is there. */
-  protected abstract overwrite(key: string, value: unknown): void;
+  protected abstract preserveTexts(): void;
 
-  protected abstract preserveMember(key: string): void;
-
-  /** Converts a value that will be stored in this node. Adds this node's path to an error. */
-  protected converted<R>(convert: (at: string, conversion: Conversion) => R): R {
-    const conversion = (): Conversion => ({
-      ancestors: new Set(this.lineage()),
-      member: (holder, key) => {
-        const value = nodeOf(holder)?.member(key) ?? Reflect.get(holder, key);
-        return this.tree.takePreserved(value);
-      },
-    });
-    try {
-      return convert("", conversion());
-    } catch (error) {
-      // Finding the path takes a search in each ancestor, so it is done only now.
-      if (error instanceof SynclineError && this.parent) convert(this.pointer, conversion());
-      throw error;
-    }
-  }
-
-  /** Detaches the view of a value that this node no longer holds. */
-  protected release(value: unknown): void {
+  /** Detaches the view of a value that this node no longer holds, under `key` or as an element. */
+  protected release(value: unknown, key: string | null = null): void {
     const child = nodeOf(value);
-    if (child?.parent !== this) return;
+    if (child?.parent !== this || this.tree.plan?.keeps(child)) return;
     child.parent = null;
+    child.former = { parent: this, key };
     child.detach();
   }
 
   /** Drops the snapshots that contain this node, and calls their watchers. */
   protected changed(): void {
     this.frozen = undefined;
-    this.parent?.changed();
+    if (this.parent) this.parent.changed();
+    else if (displaced.size > 0) for (const watcher of [...displaced]) if (displaced.delete(watcher)) watcher();
     this.watchers?.forEach((watcher) => watcher());
-  }
-
-  private lineage(): object[] {
-    return [this.object, ...(this.parent?.lineage() ?? [])];
   }
 }
 
-interface Traps<T extends object> extends ProxyHandler<T> {
-  node: ViewNode;
+export interface Traps<N extends ViewNode> {
+  node: N;
 }
 
 /** The traps of every view. Each proxy's handler inherits them and adds its `node`. */
-export const TRAPS: ProxyHandler<object> & ThisType<Traps<object>> = {
+export const TRAPS: ProxyHandler<object> & ThisType<Traps<ViewNode>> = {
   set(target, key, value, receiver) {
     if (receiver !== this.node.object) return Reflect.set(target, key, value, receiver);
     this.node.assign(stringKey(key), value);
@@ -194,7 +209,7 @@ export const TRAPS: ProxyHandler<object> & ThisType<Traps<object>> = {
     throw unsupported("a prototype");
   },
   preventExtensions() {
-    throw unsupported("a frozen, sealed or non-extensible object");
+    throw new SynclineError(400, "malformed", "a view cannot be frozen or sealed: give a library such as immer a snapshot, or a copy from toJSON()");
   },
 };
 

@@ -2,29 +2,66 @@
 // docs/internals/decisions/0030-views-mirror-the-document.md explains the design.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { units } from "../difference.js";
+import { Kinds } from "../assign/kinds.js";
+import { Plan } from "../assign/plan.js";
+import { isTyped } from "../assign/typed.js";
+import { isText, units } from "../difference.js";
+import { logError, SynclineError } from "../error.js";
+import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
-import { isPlain } from "../json.js";
+import { isContainer } from "../json.js";
 import { itemAt } from "../updates.js";
+import { Remote } from "../wire.js";
+import { Assigned } from "./assigned.js";
 import { ListNode } from "./list_node.js";
+import { Literals } from "./literals.js";
 import { MapNode } from "./map_node.js";
 import { nodeOf } from "./node.js";
 import type { Container, ViewNode } from "./node.js";
+import type { Reordering } from "./reordering.js";
 
-/** How a view changes its document. Both methods throw if the write is not allowed. */
+export interface WriteOptions {
+  /** Whether a write that the rules forbid throws. Otherwise the hub rejects it. */
+  checked: boolean;
+  /** Whether the hub must accept or reject its edits together. */
+  indivisible: boolean;
+}
+
+/** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
-  /** Runs `change` in a transaction and, unless the access rules forbid it, `commit` in the same one. */
-  write(change: () => void, commit: (transaction: Y.Transaction) => void): void;
+  readonly foresight: Foresight;
+  /** Whether `changed` events are computed. */
+  reporting(): boolean;
+  requireWriter(): void;
+  /** Whether the writes of a turn may be divided after a rejection, to find the invalid one. */
+  mayDivide(): boolean;
+  /** Runs `change` in a transaction and then `commit` in the same one, unless the rules forbid it. */
+  write(change: () => void, commit: (transaction: Y.Transaction) => void, options: WriteOptions): void;
   /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
   writeQuietly(type: Container, change: () => void): boolean;
 }
 
-/** Whether a view shows `value` as a string. */
-export function isText(value: unknown): value is Y.Text {
-  return value instanceof Y.Text && !(value instanceof Y.XmlText);
+/** A write that assigns values in one node. */
+export interface Assignment<R> {
+  /** The values that are assigned, and those that the node shows in their place. */
+  given: unknown[];
+  old: unknown[];
+  /** Replaces the old values instead of changing them. */
+  whole: boolean;
+  /** Adds the steps to `plan`, and changes nothing. `at` is the node's path. */
+  plan(plan: Plan, at: string): R;
+  /** Tells `assigned` what local observers see as replaced. */
+  report(assigned: Assigned, planned: R): void;
+  /** Updates the view. */
+  commit(planned: R): void;
 }
 
 const nodes = new WeakMap<object, ViewNode>();
+
+/** The node that was last bound to `type`. */
+export function nodeFor(type: object): ViewNode | undefined {
+  return nodes.get(type);
+}
 
 /**
  * The copies that were made in this turn of views that were attached elsewhere, by original. A swap
@@ -37,7 +74,18 @@ export class ViewTree {
   hot: HotKeys;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
   readonly preserved = new WeakMap<object, unknown>();
+  readonly literals = new Literals(this);
+  /** The index writes to a list that the document does not have yet. */
+  reordering: Reordering | null = null;
+  /** The plan of the assignment that is being made. */
+  plan: Plan | null = null;
+  /** Whether the changes that are being brought in are another client's. */
+  remote = false;
 
+  /** Whether a write is being made. */
+  private busy = false;
+  /** Whether the line that caused the current write has already returned. */
+  private late = false;
   /** The last transaction that held nothing but a write of this view. */
   private own: Y.Transaction | null = null;
   /** How far another transaction had come at the last write of this view inside it. */
@@ -53,39 +101,125 @@ export class ViewTree {
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
-  /** Makes a write of `node`: `change` in the document, then `commit` in the view. */
-  write(node: ViewNode, change: () => void, commit: () => void): void {
-    if (node.json) promote(node);
+  /** Makes a write: `change` in the document, then `commit` in the view. */
+  write(change: () => void, commit: () => void, indivisible = false): void {
     const alone = this.doc._transaction === null;
-    this.writer.write(change, (transaction) => {
+    const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
-      commit();
-      if (copies.size > 0) this.completeMoves();
+      this.finish(commit);
       if (!alone) this.caughtUp = progressOf(transaction);
-    });
+    };
+    this.writer.write(change, finish, { checked: !this.late, indivisible });
   }
 
-  /** As `write`, for a change that replaces one value of `node`. */
-  replace(node: ViewNode, change: () => void, commit: () => void): void {
-    if (!node.type || !this.writer.writeQuietly(node.type, change)) return this.write(node, change, commit);
-    commit();
-    if (copies.size > 0) this.completeMoves();
+  /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
+  replace(type: Container, change: () => void, commit: () => void): void {
+    if (this.writer.writeQuietly(type, change)) this.finish(commit);
+    else this.write(change, commit);
+  }
+
+  /** Plans and makes an assignment in `node`, which mirrors a shared type. */
+  assign<R>(node: ViewNode, assignment: Assignment<R>): void {
+    this.literals.pollRecent();
+    const planFor = (replaces: boolean): [Plan, R] =>
+      this.converted(node, assignment.given, (kinds, at) => {
+        const plan = new Plan(kinds, replaces, assignment.whole);
+        return [plan, assignment.plan(plan, at)];
+      });
+    let [plan, planned] = planFor(assignment.whole);
+    if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!)) [plan, planned] = planFor(true);
+    const change = (): void =>
+      this.following(plan, () => {
+        for (const value of assignment.old) nodeOf(value)?.preserve();
+        plan.run();
+      });
+    const commit = (): void =>
+      this.following(plan, () => {
+        if (this.writer.reporting()) assignment.report(Assigned.of(this.doc._transaction!), planned);
+        plan.orderKeys();
+        assignment.commit(planned);
+      });
+    const indivisible = plan.edits > 1 && this.writer.mayDivide();
+    if (!indivisible && plan.isQuiet(node.type!)) this.replace(node.type!, change, commit);
+    else this.write(change, commit, indivisible);
+  }
+
+  /** Makes a write in `node`, which mirrors plain JSON, by storing the whole plain value again with `json` in it. */
+  writePlain(node: ViewNode, json: object, commit: () => void): void {
+    const path: [ViewNode, object][] = [[node, json]];
+    for (; node.parent!.json; node = node.parent!) {
+      const [holder, key] = [node.parent!.json, node.parent!.keyOf(node)!];
+      json = Array.isArray(holder) ? Object.assign([...holder], { [key]: json }) : { ...holder, [key]: json };
+      path.push([node.parent!, json]);
+    }
+    const finish = (): void => {
+      for (const [each, content] of path) each.json = content;
+      commit();
+    };
+    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => node.parent!.storePlain(node, json), finish);
+    this.writer.requireWriter();
+    this.finish(finish);
+  }
+
+  /** Runs `convert`, which prepares `given` for storing in `node`. Adds the node's path to an error. */
+  converted<R>(node: ViewNode, given: unknown[], convert: (kinds: Kinds, at: string) => R): R {
+    const { busy } = this;
+    this.busy = true;
+    try {
+      return convert(new Kinds(node), "");
+    } catch (error) {
+      // Finding the path takes a search in each ancestor, so it is done only now.
+      if (error instanceof SynclineError && node.parent) convert(new Kinds(node), node.pointer);
+      // A comparison has no end in a cycle. The conversion reports it.
+      if (error instanceof RangeError) for (const value of given) new Kinds(node).convert(value, node.pointer);
+      throw error;
+    } finally {
+      this.busy = busy;
+    }
+  }
+
+  /** Makes the writes that the program has made only in the view or in a linked literal. */
+  settle(): void {
+    if (this.reordering) this.afterwards(() => this.reordering!.settle());
+    this.literals.pollRecent();
+  }
+
+  /** Runs writes whose line has already returned. The hub checks their rules, and other errors are logged. */
+  afterwards(body: () => void): void {
+    if (this.busy || this.late) return;
+    this.late = true;
+    try {
+      body();
+    } catch (error) {
+      logError(error);
+    } finally {
+      this.late = false;
+      this.caughtUp = null;
+    }
   }
 
   /** Brings in the changes of a transaction that has ended. */
   transacted(transaction: Y.Transaction): void {
     if (transaction === this.own) return;
+    if (this.reordering) this.settle();
     this.refresh(transaction);
     this.young.clear();
   }
 
-  /** Brings in the changes of transactions that are still open, or whose observers have yet to run. */
+  /** Makes the view and the document equal, before a write. */
   catchUp(): void {
+    if (this.reordering) this.settle();
+    this.refreshOpen();
+  }
+
+  /** Brings in the changes of transactions that are still open, or whose observers have yet to run. */
+  refreshOpen(): void {
     const transactions = this.doc._transactionCleanups;
     if (transactions.length === 0) return;
     const open = this.doc._transaction;
     if (open && open === this.caughtUp?.transaction && progressOf(open).changes === this.caughtUp.changes) return;
-    for (const transaction of transactions) this.refresh(transaction);
+    if (this.reordering) this.settle();
+    for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
   }
 
   /** Continues on `doc`. `translate` maps the ID of a reapplied item to its new ID. */
@@ -99,9 +233,10 @@ export class ViewTree {
         rebind(child, item && item.parent === type && !item.deleted ? item.content.getContent()[0] : undefined);
       }
       bind(node, type as Container);
-      if (node instanceof ListNode) node.ids = node.ids.map(translate);
+      if (node instanceof ListNode) for (const id of node.ids) Object.assign(id, translate(id));
       bound.push(node);
     };
+    this.remote = doc !== this.doc;
     this.doc = doc;
     this.hot = HotKeys.of(doc);
     rebind(this.root, doc.getMap("data"));
@@ -113,22 +248,34 @@ export class ViewTree {
     if (typeof shared !== "object" || shared === null) return shared;
     if (isText(shared)) return units(shared);
     const live = shared instanceof Y.Map || shared instanceof Y.Array;
-    if (!live && !Array.isArray(shared) && !isPlain(shared)) return shared;
+    if (!live && !isContainer(shared)) return shared;
 
     const original = nodeOf(given);
+    if (live && original?.type === shared) {
+      original.parent = parent;
+      return given;
+    }
     const list = shared instanceof Y.Array || Array.isArray(shared);
-    const node = original && !original.attached ? original : list ? new ListNode(this) : new MapNode(this);
+    // A Yjs type or a typed form is no guide to the content.
+    const guide = isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given)) ? (original?.target ?? given) : undefined;
+    const node: ViewNode = guide && original && !original.attached ? original : list ? new ListNode(this) : new MapNode(this);
     if (original?.attached) {
       if (copies.size === 0) queueMicrotask(() => copies.clear());
       copies.set(original, node);
     }
     node.tree = this;
     node.parent = parent;
-    if (live) bind(node, shared);
-    else node.json = shared;
+    node.former = node.lastType = null;
+    if (live) {
+      const previous = nodes.get(shared);
+      if (previous) node.inherit(previous);
+      bind(node, shared);
+    } else {
+      node.json = shared;
+    }
     if (this.doc._transaction && this.doc._transaction !== this.own) this.young.add(node);
-    // A Yjs type that the program passed is no guide to the content.
-    (node as ViewNode).load(shared, given instanceof Y.AbstractType ? undefined : (given as object | undefined));
+    node.load(shared, guide);
+    if (guide && !original) this.literals.link(guide, node);
     return node.object;
   }
 
@@ -146,7 +293,28 @@ export class ViewTree {
     return (removed && this.preserved.get(value)) || value;
   }
 
+  private following(plan: Plan, body: () => void): void {
+    this.plan = plan;
+    try {
+      body();
+    } finally {
+      this.plan = null;
+    }
+  }
+
+  private finish(commit: () => void): void {
+    const { busy } = this;
+    this.busy = true;
+    try {
+      commit();
+      if (copies.size > 0) this.completeMoves();
+    } finally {
+      this.busy = busy;
+    }
+  }
+
   private refresh(transaction: Y.Transaction): void {
+    this.remote = transaction.origin instanceof Remote;
     for (const [type, keys] of transaction.changed) {
       if (type._item?.deleted) continue; // its view keeps the content that it had
       const text = isText(type);
@@ -161,14 +329,21 @@ export class ViewTree {
     for (const [original, copy] of copies) {
       if (original.attached) continue;
       copies.delete(original);
-      const { parent, type, tree } = copy;
-      if (!parent || !type || !equalityDeep(original.snapshot(), copy.snapshot())) continue;
-      tree.mirror(type, parent, original.object);
-      parent.swap(copy, original);
-      copy.forwardTo(original);
+      const { parent, tree } = copy;
+      const shared = copy.type ?? copy.json;
+      if (!parent || !shared || !equalityDeep(original.snapshot(), copy.snapshot()) || !isFree(original)) continue;
+      const index = parent.keyOf(copy)!;
       copy.detach();
+      tree.mirror(shared, parent, original.object);
+      parent.swap(index, original);
+      copy.forwardTo(original);
     }
   }
+}
+
+/** Whether no part of a detached node has been inserted elsewhere. */
+function isFree(node: ViewNode): boolean {
+  return !node.attached && Object.values(node.target).every((value) => typeof value !== "object" || value === null || (nodeOf(value) ? isFree(nodeOf(value)!) : !isContainer(value)));
 }
 
 interface Progress {
@@ -198,12 +373,6 @@ function progressOf(transaction: Y.Transaction): Progress {
 }
 
 function bind(node: ViewNode, type: Container): void {
-  node.type = type;
+  node.type = node.lastType = type;
   nodes.set(type, node);
-}
-
-/** Plain JSON can only be replaced as a whole, so the first write into it converts it to shared types. */
-function promote(node: ViewNode): void {
-  if (node.parent!.json) promote(node.parent!);
-  else node.parent!.promote(node);
 }

@@ -1,0 +1,102 @@
+// Converts assigned values to the Yjs kinds that are stored at their place, or beside it.
+import * as Y from "yjs";
+import { isText, units } from "../difference.js";
+import { convert, isContainer, isPlain, plain, toPlain, unshareable } from "../json.js";
+import type { Conversion } from "../json.js";
+import { nodeOf } from "../view/node.js";
+import type { ViewNode } from "../view/node.js";
+import { equal, isScalar } from "./content.js";
+import { contentOfTyped, fromTyped, isTyped } from "./typed.js";
+import type { TypedForm } from "./typed.js";
+
+/** How many siblings show the kinds of a new value. */
+export const SIBLINGS_MAX = 8;
+
+/** Returns the JSON content of a view, a typed form or XML. Its parts may need opening again. */
+export function open(value: unknown): unknown {
+  if (isScalar(value)) return value;
+  const node = nodeOf(value);
+  if (node) return node.target;
+  if (value instanceof Y.AbstractType) return value.doc ? plain(value) : value;
+  return isTyped(value) ? contentOfTyped(value) : value;
+}
+
+/** Whether `given` is a typed form, and not data that replaces other data with a "$type". */
+export function isTypedOver(given: unknown, stored: unknown): given is TypedForm {
+  if (nodeOf(given) || !isTyped(given)) return false;
+  return !(stored instanceof Y.Map ? stored.has("$type") : isPlain(stored) && "$type" in stored);
+}
+
+export function isXml(value: unknown): value is Y.XmlFragment | Y.XmlText {
+  return value instanceof Y.XmlFragment || value instanceof Y.XmlText;
+}
+
+/** A new text with the content of `delta`. */
+export function textOf(delta: unknown[]): Y.Text {
+  const text = new Y.Text();
+  text.applyDelta(delta);
+  return text;
+}
+
+export class Kinds {
+  /** The views that will contain the values, and the containers that are being converted. */
+  readonly ancestors: Set<object>;
+
+  constructor(private readonly holder: ViewNode) {
+    this.ancestors = new Set(holder.lineage());
+  }
+
+  /** Reads a part of an assigned value. A view returns a live text where programs see a string. */
+  part(holder: object, key: string | number): unknown {
+    const node = nodeOf(holder);
+    return this.holder.tree.takePreserved(node ? node.member(key) : Reflect.get(holder, key));
+  }
+
+  /** Converts a value that has no place yet. It is stored like the first of `siblings` that has its shape. */
+  convert(given: unknown, at: string, siblings: readonly unknown[] = []): unknown {
+    if (typeof given === "string") return isText(siblings.find((each) => typeof each === "string" || isText(each))) ? new Y.Text(given) : given;
+    if (!isContainer(given)) return convert(this.holder.tree.takePreserved(given), at, { ancestors: this.ancestors, part: this.part });
+    if (isTypedOver(given, siblings[0])) return fromTyped(given, at);
+    const node = nodeOf(given);
+    // A view brings its own kinds.
+    if (node) return node.lastType ? this.parts(given, at, (value, _, path) => this.convert(value, path)) : this.plain(given, at);
+
+    const isList = Array.isArray(given);
+    const alike = siblings.filter((each) => (isContainer(each) ? Array.isArray(each) === isList : each instanceof (isList ? Y.Array : Y.Map)));
+    if (isContainer(alike[0]) && !hasSharedType(given, new Set())) return this.plain(given, at);
+    if (isList) {
+      const elements = alike.flatMap((each) => (each instanceof Y.Array ? each.slice(0, Math.min(each.length, SIBLINGS_MAX)) : []));
+      return this.parts(given, at, (value, _, path) => this.convert(value, path, elements));
+    }
+    const members = (key: string): unknown[] => alike.flatMap((each) => (each instanceof Y.Map && each.has(key) ? [each.get(key)] : []));
+    return this.parts(given, at, (value, key, path) => this.convert(value, path, isScalar(value) && typeof value !== "string" ? [] : members(key as string)));
+  }
+
+  /** Converts a value that takes over from `stored`, as the same record. */
+  convertOver(given: unknown, at: string, stored: unknown): unknown {
+    if (typeof given === "string" && (isText(stored) || isXml(stored))) {
+      if (given === stored.toString() || (isText(stored) && given === units(stored))) return stored.clone();
+      if (isXml(stored)) throw unshareable("a string", at, "XML is stored there; assign its typed form, or use replace()");
+    }
+    if (!isContainer(given) || isTypedOver(given, stored)) return this.convert(given, at, [stored]);
+    if (isContainer(stored)) return this.plain(given, at);
+    if (nodeOf(given)) return this.convert(given, at);
+    if (stored instanceof Y.Map && !Array.isArray(given)) return this.parts(given, at, (value, key, path) => this.convertOver(value, path, stored.get(key as string)));
+    return stored instanceof Y.Array && equal(stored, given, open) ? stored.clone() : this.convert(given, at, [stored]);
+  }
+
+  /** Converts a value that is stored as plain JSON, or inside it. */
+  plain(given: unknown, at: string): unknown {
+    return toPlain(given, at, nodeOf(given) !== undefined, this.ancestors);
+  }
+
+  private parts(container: object, at: string, each: (value: unknown, key: string | number, at: string) => unknown): unknown {
+    const conversion: Conversion = { ancestors: this.ancestors, part: (holder, key, path) => each(this.part(holder, key), key, path) };
+    return convert(container, at, conversion);
+  }
+}
+
+function hasSharedType(value: unknown, seen: Set<object>): boolean {
+  if (value instanceof Y.AbstractType || isTyped(value)) return true;
+  return isContainer(value) && seen.size < seen.add(value).size && Object.values(value).some((part) => hasSharedType(part, seen));
+}

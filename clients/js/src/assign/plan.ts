@@ -1,0 +1,242 @@
+// Plans an assignment through a view as the edits that make the stored value equal the given one.
+// Planning changes nothing, so a value that cannot be stored leaves the document as it was.
+// docs/internals/decisions/0074-one-assignment.md has the rules.
+import * as Y from "yjs";
+import { isText, units } from "../difference.js";
+import type { Foresight } from "../foresight.js";
+import { isContainer, isPlain } from "../json.js";
+import type { Action } from "../rules.js";
+import type { ListNode } from "../view/list_node.js";
+import type { MapNode } from "../view/map_node.js";
+import { nodeOf } from "../view/node.js";
+import type { Container, ViewNode } from "../view/node.js";
+import { readings } from "../view/readings.js";
+import { rebased } from "./base.js";
+import { equal, isScalar, sameKey } from "./content.js";
+import type { Members } from "./content.js";
+import { isTypedOver, isXml, open, SIBLINGS_MAX } from "./kinds.js";
+import type { Kinds } from "./kinds.js";
+import { editList } from "./list_edits.js";
+import { ListPlan } from "./list_plan.js";
+import type { ListSplice } from "./list_plan.js";
+import { contentOfTyped, describes, fromTyped } from "./typed.js";
+import type { TypedForm } from "./typed.js";
+import { wordEdits } from "./words.js";
+
+/** A member with up to this many numbers or booleans is one value, such as a position or a colour. */
+const TUPLE_MAX = 16;
+
+/** The members that hold the kind of an editor's node. An open editor cannot follow a change of one. */
+const KIND_NAMES = ["__type", "cell_type", "output_type"];
+
+interface Step {
+  type: Container | Y.Text;
+  /** Null in a list or text. */
+  key: string | null;
+  /** What the access rules are asked. */
+  actions: Action[];
+  /** Whether it only overwrites one value. */
+  overwrites: boolean;
+  run(): void;
+}
+
+/** Makes a live text read `value`, inside a write. Returns the number of edits. */
+export function editText(text: Y.Text, value: string): number {
+  const edits = wordEdits(units(text), value);
+  for (const { index, removed, inserted } of edits) {
+    text.delete(index, removed);
+    text.insert(index, inserted);
+  }
+  return edits.length;
+}
+
+export class Plan {
+  /** The lists that were assigned whole, with their elements afterwards. */
+  readonly lists = new Map<object, ListPlan>();
+  /** The number of separate edits. */
+  edits = 0;
+
+  private readonly token = Symbol("plan");
+  private readonly steps: Step[] = [];
+  private readonly orders: [Y.Map<unknown>, string[]][] = [];
+
+  /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones. */
+  constructor(
+    readonly kinds: Kinds,
+    readonly replaces: boolean,
+    readonly explicit: boolean,
+  ) {}
+
+  /** Whether the view `node` was assigned to its own place, so that it stays attached. */
+  keeps(node: ViewNode): boolean {
+    return node.keptBy === this.token;
+  }
+
+  /** Plans `node[key] = given`, and returns what is then stored there. `base`: the value as the program read it. */
+  member(node: MapNode, key: string, given: unknown, at: string, base?: unknown): unknown {
+    const type = node.type!;
+    const [had, stored, shown] = [type.has(key), type.get(key), node.target[key]];
+    let shared;
+    if (this.explicit) shared = this.kinds.convert(given, at);
+    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? plainSiblings(type, given) : []);
+    else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
+    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(open(shown), open(given)))) shared = this.kinds.convertOver(given, at, stored);
+    else shared = this.value(stored, shown, given, at, base);
+    if (had && Object.is(shared, stored)) return stored;
+    const run = (): void => {
+      node.foreign?.delete(key);
+      node.tree.hot.set(type, key, shared);
+    };
+    ++this.edits;
+    this.steps.push({ type, key, actions: [had ? "change" : "add"], overwrites: true, run });
+    return shared;
+  }
+
+  /** Plans a splice of `node`. */
+  splice(node: ListNode, splice: ListSplice, at: string): ListPlan {
+    const list = new ListPlan(this, node, splice, at);
+    const { edits } = list;
+    if (edits.length === 0) return list;
+    const actions: Action[] = [];
+    if (edits.some(({ values }) => values.length > 0)) actions.push("add");
+    if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
+    const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
+    // The elements that a program pushes or removes are separate writes.
+    this.edits += splice.all ? edits.reduce((sum, { values, removed }) => sum + Math.max(values.length, removed.length), 0) : edits.length;
+    this.steps.push({ type: node.type!, key: null, actions, overwrites, run: () => editList(node.type!, edits) });
+    return list;
+  }
+
+  /**
+   * Plans the change of `stored`, which the view shows as `shown`, into `given`. Returns `stored` if it
+   * can be changed in place, and otherwise the value that replaces it.
+   */
+  value(stored: unknown, shown: unknown, given: unknown, at: string, base?: unknown): unknown {
+    if (Object.is(given, stored)) return stored;
+    if (isScalar(stored) || this.kinds.ancestors.has(given as object)) return this.kinds.convert(given, at);
+    const node = nodeOf(shown);
+    if (given === shown) {
+      if (node?.type) node.keptBy = this.token;
+      return stored;
+    }
+    if (isTypedOver(given, stored)) return this.typed(stored, shown, given, at);
+    if (node?.type instanceof Y.Map && isPlain(given) && !changesKind(node.target as Members, given as Members)) this.map(node as MapNode, given as Members, at, base);
+    else if (node?.type instanceof Y.Array && Array.isArray(given)) this.list(node as ListNode, given, at, base);
+    else if (isText(stored) && typeof given === "string") {
+      // A copy from toJSON() has no characters for embeds.
+      if (given !== stored.toString()) this.text(stored, given);
+    } else if (isXml(stored) ? given !== stored.toString() : stored instanceof Y.AbstractType || given instanceof Y.AbstractType || !equal(stored, given, targetOf)) {
+      return this.kinds.convertOver(given, at, stored);
+    }
+    return stored;
+  }
+
+  /** Whether the access rules might deny these edits, although they allow replacing the value in `top`. */
+  mayBeDenied(foresight: Foresight, top: Container): boolean {
+    if (!foresight.judges || this.steps.every(({ type }) => type === top)) return false;
+    if (foresight.mayFavourReplacing && this.steps.some(({ type }) => type !== top && !(type instanceof Y.Array && type.parent === top && top instanceof Y.Map))) return true;
+    return this.steps.some(({ type, key, actions }) => actions.some((action) => foresight.forbids(type, key, action)));
+  }
+
+  /** Whether the steps only overwrite values, and nothing observes the types between them and `top`. */
+  isQuiet(top: Container): boolean {
+    const isUnobserved = (type: Step["type"]): boolean => type === top || (type._eH.l.length + type._dEH.l.length === 0 && isUnobserved(type.parent as Container));
+    return this.steps.length > 0 && this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type));
+  }
+
+  /** Makes the edits, inside a write. */
+  run(): void {
+    for (const step of this.steps) step.run();
+  }
+
+  /** Gives the changed maps the key order of the assigned objects. It is not shared. */
+  orderKeys(): void {
+    for (const [{ _map: items }, keys] of this.orders) {
+      for (const key of keys) {
+        const item = items.get(key);
+        if (item && items.delete(key)) items.set(key, item);
+      }
+    }
+  }
+
+  private map(node: MapNode, given: Members, at: string, read: unknown): void {
+    const type = node.type!;
+    const view = nodeOf(given);
+    const base = (readings.sourceOf(given)?.lastType === type ? given : isPlain(read) ? read : undefined) as Members | undefined;
+    const isTheirs = (key: string): boolean =>
+      base !== undefined && !!node.foreign?.has(key) && Object.hasOwn(base, key) === Object.hasOwn(given, key) && equal(base[key], given[key], open);
+    const [keys, oldKeys] = [Object.keys(view?.target ?? given), [...type.keys()]];
+    let ordered = keys.length === oldKeys.length;
+    keys.forEach((key, index) => {
+      ordered &&= key === oldKeys[index];
+      // The texts of an earlier view of this map are edited, and those of another map are copied.
+      const value = view?.lastType === type && isText(type.get(key)) ? given[key] : this.kinds.part(given, key);
+      const same = isScalar(value) && Object.is(value, node.target[key]) && Object.hasOwn(node.target, key);
+      if (!same && !isTheirs(key)) this.member(node, key, value, `${at}/${key}`, base?.[key]);
+    });
+    if (ordered) return;
+    this.orders.push([type, keys]);
+    const present = new Set(keys);
+    for (const key of oldKeys) {
+      if (present.has(key) || isTheirs(key)) continue;
+      const run = (): void => {
+        node.foreign?.delete(key);
+        type.delete(key);
+      };
+      ++this.edits;
+      this.steps.push({ type, key, actions: ["remove"], overwrites: false, run });
+    }
+  }
+
+  private list(node: ListNode, given: unknown[], at: string, read: unknown): void {
+    const view = nodeOf(given);
+    const base = view ? undefined : (readings.baseOf(given, node) ?? (Array.isArray(read) ? readings.baseOf(read, node) : undefined));
+    const own = (view?.target as unknown[] | undefined) ?? given;
+    const items = view && view.lastType !== node.type ? own.map((_, index) => this.kinds.part(given, index)) : own;
+    const splice = { index: 0, count: node.target.length, all: true, ...(base ? rebased(node, given, base) : { items: items.slice() }) };
+    this.lists.set(node.type!, this.splice(node, splice, at));
+  }
+
+  private text(text: Y.Text, value: string, then = (): void => {}): void {
+    ++this.edits;
+    this.steps.push({ type: text, key: null, actions: ["change"], overwrites: false, run: () => (editText(text, value), then()) });
+  }
+
+  private typed(stored: unknown, shown: unknown, form: TypedForm, at: string): unknown {
+    if (describes(form, stored, at)) return stored;
+    const content = contentOfTyped(form);
+    if ((form.$type === "map" && stored instanceof Y.Map) || (form.$type === "array" && stored instanceof Y.Array)) return this.value(stored, shown, content, at);
+    if (form.$type !== "text" || !isText(stored) || form.attributes || (content as string).includes("\ufffc")) return fromTyped(form, at);
+    const format = (): void => {
+      const none = Object.fromEntries(stored.toDelta().flatMap(({ attributes = {} }) => Object.keys(attributes).map((name) => [name, null])));
+      stored.applyDelta((form.delta as { insert: string; attributes?: object }[]).map(({ insert, attributes }) => ({ retain: insert.length, attributes: { ...none, ...attributes } })));
+    };
+    if (form.delta) this.text(stored, content as string, format);
+    else if (content !== shown) this.text(stored, content as string);
+    return stored;
+  }
+}
+
+function changesKind(old: Members, given: Members): boolean {
+  return KIND_NAMES.some((name) => typeof old[name] === "string" && old[name] !== given[name]);
+}
+
+function targetOf(value: unknown): unknown {
+  return nodeOf(value)?.target ?? value;
+}
+
+function isOtherTuple(old: unknown, given: unknown): boolean {
+  const isTuple = (list: unknown): list is unknown[] =>
+    Array.isArray(list) && list.length <= TUPLE_MAX && Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean");
+  return isTuple(old) && isTuple(given) && old.length === given.length && !equal(old, given, open);
+}
+
+/** Returns a sibling that makes a new member plain, if the first members of a map below the root are all plain. */
+function plainSiblings(map: Y.Map<unknown>, given: object): unknown[] {
+  let count = 0;
+  for (const value of map._item ? map.values() : []) {
+    if (!isContainer(value)) return [];
+    if (++count === 4 * SIBLINGS_MAX) break;
+  }
+  return count > 0 ? [Array.isArray(given) ? [] : {}] : [];
+}
