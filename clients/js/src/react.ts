@@ -13,6 +13,7 @@ import type { ObjectState } from "./react/leases.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 import { nodeOf } from "./view/node.js";
 import type { ViewNode } from "./view/node.js";
+import { occupant, watchPlace } from "./view/place.js";
 
 export type { ObjectState, UndoState };
 
@@ -56,7 +57,7 @@ export function useValue(view: object | null | undefined, select = (snapshot: un
   // React reads several times per render and expects the same result, also from a selector that builds objects.
   let last: { snapshot: unknown; selected: unknown } | undefined;
   const read = (): unknown => {
-    const snapshot = node ? node.snapshot() : view;
+    const snapshot = node ? occupant(node).snapshot() : view;
     if (!last || last.snapshot !== snapshot) last = { snapshot, selected: select(snapshot) };
     return last.selected;
   };
@@ -69,7 +70,7 @@ export function useValue(view: object | null | undefined, select = (snapshot: un
  */
 export function useItems<T>(list: readonly T[] | null | undefined): readonly T[] {
   const node = requireView(list, "useItems");
-  return useStore(useWatcher(node), () => [...((node?.target as T[] | undefined) ?? [])], shallowEqual);
+  return useStore(useWatcher(node), () => itemsOf<T>(node), shallowEqual);
 }
 
 /**
@@ -127,14 +128,12 @@ function useStore<T>(subscribe: (changed: () => void) => Unsubscribe, read: () =
 }
 
 function useWatcher(node: ViewNode | undefined): (changed: () => void) => Unsubscribe {
-  return useCallback(
-    (changed) => {
-      if (!node) return NOTHING;
-      (node.watchers ??= new Set()).add(changed);
-      return () => void node.watchers?.delete(changed);
-    },
-    [node],
-  );
+  return useCallback((changed) => (node ? watchPlace(node, changed) : NOTHING), [node]);
+}
+
+function itemsOf<T>(node: ViewNode | undefined): T[] {
+  const target = node && occupant(node).target;
+  return Array.isArray(target) ? [...target] : [];
 }
 
 function requireView(view: unknown, hook: string): ViewNode | undefined {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createElement as h, memo, StrictMode } from "react";
 import { act, create } from "react-test-renderer";
+import { replace } from "../dist/index.js";
 import { useConnectionState, useItems, useObject, usePending, usePresence, useUndo, useValue } from "../dist/react.js";
 import { turn } from "./records.mjs";
 import { ALICE, BOARD, BOB, scenario } from "./scenario.mjs";
@@ -79,6 +80,25 @@ scenario("only the components whose part changed render again", async (_, syncer
     await act(async () => write());
     await page.shows(shown);
     assert.deepEqual([...rendered], expected);
+  }
+});
+
+scenario("a hook shows the value that has taken its view's place", async (_, syncer) => {
+  const { value } = await syncer(ALICE).create(BOARD, { plan: { steps: [{ id: 1, n: 1 }, { id: 2, n: 2 }] } }, { access: "open" });
+  const theirs = (await syncer(BOB).subscribe(BOARD)).value;
+  const { steps } = value.plan;
+  const last = steps[1];
+  const page = await mount([h(() => String(useItems(steps).map(({ id }) => id)), { key: 1 }), h(() => String(useValue(last).n), { key: 2 })]);
+  for (const [write, shown] of [
+    [() => (value.plan.steps = [{ id: 2, n: 3 }]), "2|3"],
+    [() => value.plan.steps.push({ id: 4 }), "2,4|3"],
+    [() => (value.plan.steps[0].n = 5), "2,4|5"],
+    [() => replace(theirs, "plan", { steps: [{ id: 6 }, { id: 2, n: 7 }] }), "6,2|7"],
+    [() => delete value.plan, "1,2|2"],
+    [() => (value.plan = { steps: [{ id: 2, n: 8 }] }), "2|8"],
+  ]) {
+    await act(async () => void write());
+    await page.shows(shown);
   }
 });
 
