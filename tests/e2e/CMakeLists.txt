@@ -10,9 +10,10 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 
 # Its own tests need no hub.
 add_test(NAME client_js.unit
-         COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/codec.test.mjs test/connection.test.mjs
+         COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/assign.test.mjs test/codec.test.mjs test/connection.test.mjs
                  test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/ordered_list.test.mjs
                  test/presence.test.mjs test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
+                 test/undo.test.mjs
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
 set_tests_properties(client_js.unit PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
 

@@ -1,6 +1,6 @@
 // The undo history of one object's local edits, shared by the components that show it.
-import * as Y from "yjs";
 import type { DataObject } from "../data_object.js";
+import { SharedUndoManager } from "./undo_manager.js";
 
 /** The result of `useUndo`. */
 export interface UndoState {
@@ -17,7 +17,7 @@ const histories = new WeakMap<object, History>();
 
 export class History {
   state = NO_HISTORY;
-  private manager!: Y.UndoManager;
+  private manager!: SharedUndoManager;
   private readonly listeners = new Set<() => void>();
 
   private constructor(private readonly object: DataObject<object>) {
@@ -46,17 +46,19 @@ export class History {
   }
 
   private start(): void {
-    this.manager = new Y.UndoManager(this.object.data);
+    this.manager = new SharedUndoManager(this.object.data);
     for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const) this.manager.on(event, this.refresh);
     this.refresh();
   }
 
   private readonly undo = (): void => {
+    this.object.seal();
     this.manager.undo();
     this.refresh();
   };
 
   private readonly redo = (): void => {
+    this.object.seal();
     this.manager.redo();
     this.refresh();
   };

@@ -1,0 +1,49 @@
+// The undo history behind useUndo, with a second user.
+import assert from "node:assert/strict";
+import { History } from "../dist/react/history.js";
+import { pair } from "./pair.mjs";
+
+function historyOf(object) {
+  History.watch(object, () => {});
+  return History.find(object).state;
+}
+
+pair("undoing an overwrite that won a race restores the previous value", { title: "Plan", size: { w: 1 } }, async ({ alice, bob, mine, theirs, shared }) => {
+  const [hers, his] = [historyOf(alice), historyOf(bob)];
+  Object.assign(mine, { title: "Hers", size: 1 });
+  Object.assign(theirs, { title: "His", size: 2 });
+  await shared();
+  const won = { ...mine };
+  const [winner, loser] = mine.title === "Hers" ? [hers, his] : [his, hers];
+  for (const [step, expected] of [[loser.undo, won], [winner.undo, { title: "Plan", size: { w: 1 } }], [winner.redo, won]]) {
+    step();
+    await shared();
+    assert.deepEqual(mine, expected);
+  }
+});
+
+pair("an undo leaves another user's later write", { title: "Plan", cells: ["-", "-"] }, async ({ alice, mine, theirs, shared }) => {
+  const { undo } = historyOf(alice);
+  mine.title = mine.cells[0] = mine.cells[1] = "Hers";
+  await shared();
+  theirs.title = theirs.cells[0] = "His";
+  await shared();
+  undo();
+  assert.deepEqual(mine, { title: "His", cells: ["His", "-"] });
+});
+
+pair("undoing a creation leaves a container that holds another user's content", { votes: null }, async ({ alice, mine, theirs, shared }) => {
+  const { undo } = historyOf(alice);
+  (mine.tags ??= []).push("hers");
+  (mine.votes ??= {}).alice = 1;
+  (mine.unused ??= []).push("hers");
+  mine.notes = { $type: "text" };
+  mine.card = { title: "hers" };
+  await shared();
+  theirs.tags.push("his");
+  theirs.votes.bob = theirs.card.n = 2;
+  theirs.notes = "his";
+  await shared();
+  undo();
+  assert.deepEqual(mine, { tags: ["his"], votes: { bob: 2 }, notes: "his" });
+});
