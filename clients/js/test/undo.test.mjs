@@ -32,6 +32,15 @@ pair("an undo leaves another user's later write", { title: "Plan", cells: ["-", 
   assert.deepEqual(mine, { title: "His", cells: ["His", "-"] });
 });
 
+pair("undoing a removal restores a member that another user set meanwhile", { rows: [{ label: "a" }] }, async ({ alice, mine, theirs, shared }) => {
+  const { undo } = historyOf(alice);
+  mine.rows.pop();
+  theirs.rows[0].label = "b";
+  await shared();
+  undo();
+  assert.deepEqual(mine.rows, [{ label: "a" }]);
+});
+
 pair("undoing a creation leaves a container that holds another user's content", { votes: null }, async ({ alice, mine, theirs, shared }) => {
   const { undo } = historyOf(alice);
   (mine.tags ??= []).push("hers");

@@ -29,7 +29,14 @@ export class SharedUndoManager extends Y.UndoManager {
     const { doc } = this;
     const skipped: Deletions[] = [];
     const skip = ({ client, clock }: Y.ID, len: number): unknown => skipped.push({ clients: new Map([[client, [{ clock, len }]]]) });
+    for (const item of itemsOf(doc, step.deletions)) {
+      // A concurrent write into a removed map was deleted on arrival. It must not keep the member from being restored.
+      const holder = (item.parent as Y.Map<unknown>)._item;
+      if (item.parentSub === null || !holder || !Y.isDeleted(step.deletions, holder.id)) continue;
+      for (let next = item.right; next && !Y.isDeleted(step.deletions, next.id); next = next.right) skip(next.id, next.length);
+    }
     for (const item of itemsOf(doc, step.insertions)) {
+      if (isForeign(item)) continue;
       if (item.parentSub === null) {
         // Restoring an element whose replacement was replaced in turn would make the list longer.
         for (const id of replacedBy(item, step)) if (this.wasDeletedByOthers(item)) skip(id, 1);
@@ -70,7 +77,7 @@ function* itemsOf(doc: Y.Doc, { clients }: Deletions): Iterable<Y.Item> {
     for (const { clock, len } of ranges) {
       for (let at = Y.findIndexSS(structs, clock); at < structs.length && structs[at]!.id.clock < clock + len; ++at) {
         const struct = structs[at];
-        if (struct instanceof Y.Item && !isForeign(struct)) yield struct;
+        if (struct instanceof Y.Item) yield struct;
       }
     }
   }
