@@ -1,10 +1,6 @@
 // node bench/js_client.mjs PATH-OF-SYNCLINE [ROUNDS]: the cost of a field write through a view of @syncline/client, beside
 // Y.Map.set, SyncedStore and valtio-yjs, and the CPU time of idle observed views. Prints Markdown.
 // A cell is the median CPU time of this process over alternating rounds. The hub runs in another process.
-import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import process from 'node:process'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { syncedStore } from '@syncedstore/core'
@@ -14,6 +10,7 @@ import { proxy } from 'valtio/vanilla'
 import { bind } from 'valtio-yjs'
 import { WebSocket } from 'ws'
 import * as Y from 'yjs'
+import { withHub } from './local_hub.mjs'
 
 const [command, rounds = 7] = process.argv.slice(2)
 const IDLE_VIEWS = 100_000
@@ -102,19 +99,10 @@ async function idle (syncer) {
   return `${IDLE_VIEWS} idle views: ${observed} ms of CPU in ${IDLE_MS} ms when observed, ${without} ms when not.`
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'syncline-bench-'))
-const hub = spawn(command, ['hub', '--listen', '127.0.0.1:0', '--data', directory], { stdio: ['ignore', 'ignore', 'pipe'] })
-try {
-  const address = await new Promise((resolve, reject) => {
-    hub.on('error', reject).on('exit', () => reject(new Error('the hub ended')))
-    hub.stderr.on('data', text => /listening on (\S+:\d+)/.exec(text)?.slice(1).forEach(resolve))
-  })
+await withHub(command, async address => {
   const syncer = new Syncer({ url: `ws://${address}`, identity: 'hyperty://bench/writer', WebSocket })
   console.log(`| a field write in JavaScript | ${Object.keys(writers).join(' | ')} |\n|---|---|---|---|---|`)
   for (const workload of workloads) console.log(await row(syncer, workload))
   console.log(`\nMedian CPU time of ${rounds} alternating rounds; n× = times the view's.\n${await idle(syncer)}`)
   await syncer.close()
-} finally {
-  hub.kill('SIGKILL')
-  rmSync(directory, { recursive: true, force: true })
-}
+})

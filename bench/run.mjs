@@ -15,8 +15,8 @@ import { table, wins } from './report.mjs'
 const out = 'build/bench'
 const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
-// Measured by js_client.mjs, which has other rivals and prints a table of its own.
-const clientJob = 'js_client'
+// Each is measured by the script of its name, which prints a table of its own.
+const clientJobs = ['js_client', 'assign']
 // Measured by hub/run.sh, likewise.
 const hubJob = 'hub'
 // Measured by hub/cluster.sh.
@@ -26,7 +26,7 @@ const gameJob = 'game'
 // Measured by gossip/run.sh and history/run.sh, likewise.
 const gossipJob = 'gossip'
 const historyJob = 'history'
-const jobNames = [...Object.keys(jobs), clientJob, hubJob, clusterJob, gameJob, gossipJob, historyJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -155,10 +155,10 @@ for (const own of [gossipJob, historyJob].filter(job => given.jobs.includes(job)
   given.jobs = given.jobs.filter(job => job !== own)
   if (given.jobs.length === 0) process.exit(0)
 }
-if (given.jobs.includes(clientJob)) {
-  const figures = execFileSync(process.execPath, ['bench/js_client.mjs', syncline, String(given.rounds)], { encoding: 'utf8' })
+for (const clientJob of clientJobs.filter(job => given.jobs.includes(job))) {
+  const figures = execFileSync(process.execPath, ['--expose-gc', `bench/${clientJob}.mjs`, syncline, String(given.rounds)], { encoding: 'utf8' })
   console.log(figures)
-  writeFileSync(`${out}/js_client.md`, figures)
+  writeFileSync(`${out}/${clientJob}.md`, figures)
   given.jobs = given.jobs.filter(job => job !== clientJob)
   if (given.jobs.length === 0) process.exit(0)
 }
