@@ -12,6 +12,7 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 add_test(NAME client_js.unit
          COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/assign.test.mjs test/codec.test.mjs test/connection.test.mjs
                  test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/ordered_list.test.mjs
+                 test/parts.test.mjs
                  test/presence.test.mjs test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
                  test/undo.test.mjs
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
@@ -45,6 +46,7 @@ syncline_e2e(js_compaction TIMEOUT 300)
 syncline_e2e(js_flat)
 syncline_e2e(js_foresight)
 syncline_e2e(js_offline)
+syncline_e2e(js_tentative)
 syncline_e2e(js_views)
 syncline_e2e(y_sweet)
 syncline_e2e(y_websocket)

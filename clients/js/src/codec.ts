@@ -145,6 +145,7 @@ const layouts = {
   id_map: [26, { url: string, incarnation: string }],
   history: [27, { url: string, op: string, arguments: any }],
   inspect: [28, { url: string, op: string, arguments: any }],
+  tentative_update: [29, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],

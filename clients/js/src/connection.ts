@@ -90,6 +90,9 @@ export interface ConnectionHandlers {
 }
 
 export class Connection {
+  /** The optional parts of the protocol that the hub has, as it said last. */
+  features: string[] = [];
+
   private socket: WebSocketLike | null = null;
   private attempts = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -293,6 +296,7 @@ export class Connection {
     if (message.type === "welcome") {
       this.connectedAt = Date.now();
       this.session = message.session;
+      this.features = message.features;
       const { message_bytes } = (message.limits ?? {}) as { message_bytes?: unknown };
       if (typeof message_bytes === "number") this.bytesMax = message_bytes;
       this.listen();

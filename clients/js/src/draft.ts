@@ -3,6 +3,7 @@
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
 import { clientsOf } from "./single_writes.js";
+import { Marks } from "./tentative/marks.js";
 
 export const parentOf = (item: Y.Item): Y.AbstractType<any> => item.parent as Y.AbstractType<any>;
 
@@ -40,6 +41,7 @@ export class Draft {
       structs.length = first;
       if (first === 0) store.clients.delete(client);
     }
+    Marks.of(transaction.doc).rolledBack();
     // These ids will be used again, so nothing may name them: no type that the caller still holds, nothing that was undone.
     for (const { content } of this.made) {
       if (content instanceof Y.ContentType) Object.assign(content.type, content.type._copy());

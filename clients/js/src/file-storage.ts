@@ -29,6 +29,7 @@ class FileStorage implements Storage {
   private opened: { file: LogFile; unlock(): void } | null = null;
   private last: Promise<unknown> = Promise.resolve();
   private readonly locks = new Locks();
+  private readonly listeners = new Set<(records: RecordChange[]) => void>();
 
   constructor(private readonly path: string) {}
 
@@ -40,8 +41,14 @@ class FileStorage implements Storage {
     return this.withFile(({ records }) => new Map(records.get(url)));
   }
 
-  write(changes: RecordChange[]): Promise<void> {
-    return this.withFile((file) => file.write(changes));
+  async write(changes: RecordChange[]): Promise<void> {
+    await this.withFile((file) => file.write(changes));
+    for (const listener of this.listeners) listener(changes);
+  }
+
+  watch(listener: (records: RecordChange[]) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
   }
 
   lock(url: string): Promise<() => void> {

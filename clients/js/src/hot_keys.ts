@@ -3,6 +3,7 @@
 import { uint32 } from "lib0/random";
 import * as Y from "yjs";
 import { SingleWrites } from "./single_writes.js";
+import { Marks } from "./tentative/marks.js";
 import { itemAt, tailsSince } from "./updates.js";
 import type { Tail } from "./updates.js";
 
@@ -64,8 +65,25 @@ export class HotKeys {
     const last = map._map.get(key);
     const client = last ? this.clientAfter(last) : null;
     const content = client === null ? null : contentOf(value);
+    const old = isContainer(value) ? (map.get(key) ?? null) : undefined;
+    const start = old === undefined ? 0 : Y.getState(this.doc.store, this.doc.clientID);
     if (content) this.append(transaction, last!, client!, content);
     else Y.Map.prototype.set.call(map, key, value);
+    if (old === null || typeof old === "string") this.markCreation(value as Y.AbstractType<unknown>, old, start);
+  }
+
+  /** Marks `type`, which was just set over `old`, if it is a creation. The main ID was at the clock `start` before. */
+  private markCreation(type: Y.AbstractType<unknown>, old: string | null, start: number): void {
+    const { doc } = this;
+    const { id } = type._item!;
+    const clock = id.client === doc.clientID ? start + 1 : start;
+    const content = { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
+    if (old !== null && !((type as unknown) instanceof Y.Text && String(type) === old)) return;
+    // Formats have IDs too, and then the characters are not at their indexes.
+    Marks.of(doc).created(id, content, old?.length === content.len ? old : undefined);
+    // The open transaction may go on to create members of the new maps.
+    if ((type as unknown) instanceof Y.Map) overrideSet(type as unknown as Y.Map<unknown>);
+    this.adoptMaps(tailsSince(doc, new Map([[doc.clientID, clock]]), [doc.clientID]));
   }
 
   /**
@@ -133,6 +151,10 @@ export class HotKeys {
     const structs = this.doc.store.clients.get(client);
     return structs?.[structs.length - 1];
   }
+}
+
+function isContainer(value: unknown): boolean {
+  return value instanceof Y.AbstractType && [Y.Map, Y.Array, Y.Text].some((kind) => value.constructor === kind);
 }
 
 /** The item whose place `item` took: the key's previous value, or a deleted left neighbour in a list. */

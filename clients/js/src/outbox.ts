@@ -1,10 +1,12 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import { hasRefused } from "./incarnation.js";
-import { lacking, merged, replacedIn, runsOf } from "./queue.js";
-import type { Queued } from "./queue.js";
+import { lacking, merged, runsOf } from "./queue.js";
+import type { Edit, Queued } from "./queue.js";
+import { partsOf } from "./recovery/parts.js";
 import { squash } from "./squash.js";
-import { idsOf, pieces, without } from "./updates.js";
+import { marksIn } from "./tentative/marks.js";
+import type { Mark } from "./tentative/marks.js";
+import { deletionsFrom, pieces, updateOf } from "./updates.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -13,21 +15,16 @@ const BACKLOG_BYTES = 4 * 1024;
 /** The same under a schema, where a merge costs precision if the hub rejects a write. */
 const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 
-/** An update, with how it was made. */
-export type Edit = Pick<Queued, "update" | "relayed" | "viaView" | "refused">;
-
 export class Outbox {
   items: Queued[] = [];
   /** The number of the last update that was added. */
   last = 0;
-  /** The client IDs of this session, and of the earlier ones whose edits it sends. */
-  readonly own = new Set<number>();
   private sequence = 0;
   /** The bytes that were queued offline since the last merge, and those that it left. */
   private backlog = { added: 0, merged: 0 };
 
   /** `transmit` sends an update under a sequence number. It returns false if there is no channel. */
-  constructor(private readonly transmit: (item: Queued, sequence: number) => boolean) {}
+  constructor(private readonly transmit: (edit: Edit, sequence: number) => boolean) {}
 
   /** The number of the oldest update. Everything below it is acknowledged or rejected. */
   get first(): number {
@@ -41,9 +38,12 @@ export class Outbox {
     return this.items.slice(first);
   }
 
-  /** `clients`: the client IDs of the update's structs. */
-  add(edit: Edit, clients = idsOf(edit.update).map(({ client }) => client)): Queued {
-    for (const client of clients) this.own.add(client);
+  /** The tentative units of the queue. */
+  get marks(): Mark[] {
+    return this.items.flatMap(({ marks }) => marks);
+  }
+
+  add(edit: Edit): Queued {
     const item = this.queued(edit, ++this.last);
     this.items.push(item);
     return item;
@@ -53,27 +53,29 @@ export class Outbox {
    * Queues, ahead of all else, the content of `doc` that the hub lacks. `own`: earlier sessions wrote
    * it. Otherwise the hub has lost it, and it may be any client's.
    */
-  addMissing(doc: Y.Doc, url: string, hubStateVector: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
+  addMissing(doc: Y.Doc, hubStateVector: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
     const { update, queue } = lacking(doc, hubStateVector, this.items);
-    const whole = without(update, new Map(), hasRefused(doc, url) ? [replacedIn(doc)] : []);
+    this.items = queue;
+    this.prepend(update, { own, bytesMax });
+  }
+
+  /** As `addMissing`, for a given update. */
+  prepend(whole: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
     const updates = whole.length > bytesMax ? pieces(whole, bytesMax) : [whole];
-    this.own.add(doc.clientID);
-    if (own) for (const { client } of idsOf(whole)) this.own.add(client);
-    this.items = [...updates.map((update) => this.queued({ update, relayed: true, viaView: false, refused: false }, 0)), ...queue];
+    this.items = [...updates.map((update) => this.queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.items];
   }
 
-  /** Puts `items` in the place of `item`. Returns the updates after them. */
-  replace(item: Queued, items: Queued[]): Queued[] {
-    const at = this.items.indexOf(item);
-    this.items.splice(at, 1, ...items);
-    return this.items.slice(at + items.length);
-  }
-
-  /** Replaces `item` by unsent items for `updates`, and returns those. */
-  split(item: Queued, updates: Uint8Array[]): Queued[] {
-    const parts = updates.map((update) => ({ ...item, update, sequence: 0 }));
-    this.replace(item, parts);
-    return parts;
+  /** Replaces `item`, which `doc` has applied, by its single writes. Returns those, or null if it is one write. */
+  split(item: Queued, doc: Y.Doc): Queued[] | null {
+    const parts = (item.viaView || item.relayed) && !item.single ? partsOf(item.update, doc, item.viaView) : [];
+    if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
+    const items = parts.map(({ structs, deletes, hollow }) => {
+      const update = updateOf(structs, deletionsFrom(deletes));
+      const edit = { ...item, update, marks: marksIn(update, item.marks), hollow: hollow && !item.restores };
+      return { ...this.queued(edit, item.number), keys: item.keys, fixed: true, single: true };
+    });
+    this.items = this.items.flatMap((each) => (each === item ? items : [each]));
+    return items;
   }
 
   /** Removes and returns the items that match. */
@@ -98,26 +100,25 @@ export class Outbox {
    * Called for each update that is queued offline. Merges this session's updates whenever they have
    * grown by a quarter, and reports each merge. Under a schema, a transaction must stay by itself.
    */
-  mergeBacklog(bytesMax: number, schema: boolean, report: (run: Queued[], item: Queued) => void): void {
+  mergeBacklog(bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
     const { backlog } = this;
     backlog.added += this.items.at(-1)!.update.length;
     if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
-    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ restored, viaView }) => !restored && (viaView || !schema));
+    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ adopted, viaView }) => !adopted && (viaView || !schema));
     this.items = runs.map((run) => {
       const item = merged(run, squash);
-      if (run.length > 1) report(run, item);
+      if (run.length > 1) report(item);
       return item;
     });
     this.backlog = { added: 0, merged: this.items.reduce((sum, { update }) => sum + update.length, 0) };
   }
 
-  send(items: Queued[]): void {
-    for (const item of items) {
-      if (item.sequence !== 0) continue; // an observer's write has sent it meanwhile
-      if (!this.transmit(item, this.sequence + 1)) return; // the next channel sends everything again
-      item.sequence = ++this.sequence;
-      item.sent = true;
-    }
+  /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
+  send(item: Queued, edit: Edit = item): boolean {
+    if (!this.transmit(edit, this.sequence + 1)) return false;
+    item.sequence = ++this.sequence;
+    item.fixed = true;
+    return true;
   }
 
   /** Marks everything as unsent, for the next channel. */
@@ -127,7 +128,8 @@ export class Outbox {
     for (const item of this.items) item.sequence = 0;
   }
 
-  private queued({ update, relayed, viaView, refused }: Edit, number: number): Queued {
-    return { update, relayed, viaView, refused, number, sequence: 0, sent: false, restored: false, own: this.own };
+  /** An item for `edit`, which is not in the queue yet. */
+  queued({ update, marks, relayed, viaView, restores, hollow = false }: Edit, number: number): Queued {
+    return { update, marks, relayed, viaView, restores, hollow, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
   }
 }

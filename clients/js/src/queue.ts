@@ -1,29 +1,62 @@
-// The local changes that the room has not acknowledged yet, in the order they were made, and what
-// becomes of them while they wait: few are made of many, what is refused leaves its ids, and the
-// rest is replayed on the room's state.
+// The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
+import type { SynclineError } from "./error.js";
 import { clocksOf, stateOf } from "./incarnation.js";
-import { finerHalves } from "./halves.js";
-import { addWhatBuildsOn, emptied, idsOf, standsOn, updateOf, without } from "./updates.js";
-import type { Ids } from "./updates.js";
+import type { Place } from "./recovery/insertions.js";
+import type { Location } from "./recovery/paths.js";
+import type { Write } from "./recovery/writes.js";
+import { mergeMarks } from "./tentative/marks.js";
+import type { Mark } from "./tentative/marks.js";
+import { deletionsFrom, standsOn, updateOf, without } from "./updates.js";
 
-export interface Queued {
+/** An update, with how it was made. */
+export interface Edit {
   update: Uint8Array;
-  /** Counts the local changes; of merged ones the first. 0: what the room was found to lack. */
-  number: number;
-  /** Its number on the current channel; 0: not sent on it. */
-  sequence: number;
-  /** It went out once, perhaps on an earlier channel: the room may know it, so it stays as it is. */
-  sent: boolean;
+  marks: Mark[];
+  /** It may hold other clients' structs. */
   relayed: boolean;
-  /** It came from the storage. Another tab or an earlier session may have sent it. */
-  restored: boolean;
-  /** It holds the writes that views made in one turn. Each of them is an edit of its own. */
+  /** It holds the writes that views made in one turn. The hub may accept some of them and reject others. */
   viaView: boolean;
-  /** Whose ids are used up where the content is refused. */
-  own: ReadonlySet<number>;
-  /** Its content was refused; the ids are left, because later ones count on. */
-  refused: boolean;
+  /** It holds content that the hub has lost. */
+  restores: boolean;
+  /** It cannot be sent as it is; see `Part`. */
+  hollow?: boolean;
+  /** For a stored edit: the place of each value, by its ID. */
+  places?: Map<string, Place & Location>;
+}
+
+/** What became of an edit while its document is being rebuilt. */
+export type Outcome =
+  | { kind: "accepted" }
+  /** `partly`: the hub may have accepted some of its writes. */
+  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
+  /** Another tab has reapplied or rejected it. */
+  | { kind: "taken" };
+
+export interface Queued extends Edit {
+  /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
+  number: number;
+  /** Its number on the current channel, or 0 if it awaits no answer there. */
+  sequence: number;
+  /** The hub or another tab may know it, so it is not merged with others. */
+  fixed: boolean;
+  /** It is a single write of an edit that was divided. */
+  single?: boolean;
+  /** It came from the storage. Another tab or an earlier session wrote it. */
+  adopted?: boolean;
+  /** The keys of its records in the storage. */
+  keys: string[];
+  /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
+  unapplied?: boolean;
+  /** The incarnation of an unapplied edit, if that is not the document's. */
+  incarnation?: string;
+  /** During a rebuild: the update that was last sent for it. */
+  posted?: Uint8Array;
+  outcome: Outcome | null;
+  /** How often the hub has rejected it for a cause that a rebuild removes. */
+  setbacks: number;
+  /** During a rebuild: its writes that have no place any more. */
+  lost: Write[];
 }
 
 /** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
@@ -32,7 +65,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
   let bytes = 0;
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
-    const joins = last && [last, item].every((each) => !each.sent && !each.relayed && !each.refused && mergeable(each));
+    const joins = last && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -46,13 +79,10 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
 
 /** One item that does what a run of them does. */
 export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Array): Queued {
-  return run.length === 1 ? run[0]! : { ...run[0]!, update: merge(run.map(({ update }) => update)) };
-}
-
-/** What is left of an item that was refused: its ids. Others' stay free: they may still bring what was there. */
-export function withoutContent(item: Queued): Queued[] {
-  const ids = idsOf(item.update).filter(({ client }) => item.own.has(client));
-  return ids.length > 0 ? [{ ...item, update: emptied(ids), refused: true, sequence: 0 }] : [];
+  if (run.length === 1) return run[0]!;
+  const update = merge(run.map(({ update }) => update));
+  const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
+  return { ...run[0]!, update, marks, viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
@@ -63,7 +93,7 @@ export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: Pick<Que
 
 /** What a document has deleted and none of these updates deletes, as an update; null for nothing. */
 export function deletedAlone(doc: Y.Doc, updates: Uint8Array[]): Uint8Array | null {
-  const deletions = without(stateOf(doc, Y.encodeStateVector(doc)), new Map(), updates);
+  const deletions = without(stateOf(doc, Y.encodeStateVector(doc)), new Map(), [...updates, impliedIn(doc)]);
   return Y.decodeUpdate(deletions).ds.clients.size > 0 ? deletions : null;
 }
 
@@ -90,33 +120,33 @@ export function lacking(
   roomStateVector: Uint8Array,
   queue: Queued[],
 ): { update: Uint8Array; queue: Queued[] } {
-  const known = clocksAfter(queue, roomStateVector);
+  const update = beyond(doc, roomStateVector, queue);
+  const isAll = !hasMore(doc, roomStateVector, [{ update }, ...queue]);
+  if (isAll && standsOn(update, Y.decodeStateVector(roomStateVector))) return { update, queue };
+  return { update: without(stateOf(doc, roomStateVector), new Map(), [impliedIn(doc)]), queue: [] };
+}
+
+/** The content of `doc` between the hub's state and the queue, with the deletions that the queue does not make. */
+export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: Pick<Queued, "update">[]): Uint8Array {
+  const known = clocksAfter(queue, hubStateVector);
   const ends = new Map<number, number>();
   for (const { update } of queue) {
     for (const [client, clock] of Y.parseUpdateMeta(update).from) {
       if (clock > (known.get(client) ?? 0)) ends.set(client, Math.min(clock, ends.get(client) ?? clock));
     }
   }
-  const more = stateOf(doc, Y.encodeStateVector(known));
-  const update = without(more, ends, queue.map((each) => each.update));
-  const isAll = !hasMore(doc, roomStateVector, [{ update }, ...queue]);
-  if (isAll && standsOn(update, Y.decodeStateVector(roomStateVector))) return { update, queue };
-  return { update: stateOf(doc, roomStateVector), queue: [] };
+  return without(stateOf(doc, Y.encodeStateVector(known)), ends, [...queue.map(({ update }) => update), impliedIn(doc)]);
 }
 
 /**
- * The deletions of values that others took the place of. These do it by themselves wherever they come;
- * where they were refused, the value before them has to stay.
+ * The deletions that follow from other changes: of overwritten members, and of the content of deleted
+ * containers. They are never sent alone, since the hub may reject the change that they follow from.
  */
-export function replacedIn(doc: Y.Doc): Uint8Array {
-  const clients = new Map<number, { clock: number; len: number }[]>();
-  for (const [client, structs] of doc.store.clients) {
-    const isReplaced = (struct: Y.Item | Y.GC): boolean =>
-      struct instanceof Y.Item && struct.parentSub !== null && struct.right !== null;
-    const ranges = structs.filter(isReplaced).map(({ id: { clock }, length }) => ({ clock, len: length }));
-    if (ranges.length > 0) clients.set(client, ranges);
-  }
-  return updateOf([], { clients });
+function impliedIn(doc: Y.Doc): Uint8Array {
+  const isImplied = (struct: Y.Item | Y.GC): boolean =>
+    !(struct instanceof Y.Item) || (struct.parentSub !== null && struct.right !== null) || (struct.parent as Y.AbstractType<unknown>)._item?.deleted === true;
+  const structs = [...doc.store.clients.values()].flatMap((all) => all.filter((struct) => struct.deleted && isImplied(struct)));
+  return updateOf([], deletionsFrom(structs.map(({ id, length }) => ({ ...id, len: length }))));
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */
@@ -130,41 +160,4 @@ function clocksAfter(queue: Pick<Queued, "update">[], roomStateVector: Uint8Arra
     }
   }
   return clocks;
-}
-
-/**
- * Makes `doc` of the room's state, `base`, and of what can be replayed on it, which is returned. What
- * builds on what is not there, or on what is `gone`, is left out, and that alone. `before`: the
- * document that has all of the queue.
- */
-export function replay(
-  queue: Queued[],
-  base: Uint8Array[],
-  gone: Ids[],
-  before: Y.Doc,
-  doc: Y.Doc,
-): Queued[] {
-  for (const update of base) Y.applyUpdate(doc, update);
-  const known = clocksOf(doc);
-  const has = (client: number, clock: number): boolean => clock <= (known.get(client) ?? 0);
-  const kept: Queued[] = [];
-  const left = [...queue];
-  while (left.at(-1)?.refused) left.pop(); // nothing counts on these ids
-  left.reverse();
-  for (let item = left.pop(); item; item = left.pop()) {
-    const { update } = item;
-    const ids = idsOf(update);
-    if (item.refused && ids.every(({ client, to }) => has(client, to))) continue; // the room has them
-    if (standsOn(update, known) && !addWhatBuildsOn(gone, update)) {
-      Y.applyUpdate(doc, update);
-      kept.push(item);
-      for (const { client, to } of ids) if (!has(client, to)) known.set(client, to);
-      continue;
-    }
-    const follows = ids.every(({ client, from }) => has(client, from));
-    const parts = follows ? finerHalves(update, before) : null;
-    if (parts) left.push(...parts.reverse().map((part) => ({ ...item, update: part })));
-    else if (follows) left.push(...withoutContent(item));
-  }
-  return kept;
 }

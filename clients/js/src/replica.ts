@@ -2,30 +2,34 @@
 //
 // Local updates are queued and sent one by one; the hub acknowledges them cumulatively once they are
 // stored. After a lost connection the replica subscribes again from its position and sends what is
-// still queued; the hub skips what it already has. recovery/ handles rejected updates, and
-// compaction/ an object that the hub has rewritten under new IDs.
+// still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
 import * as Y from "yjs";
 import type { Cause } from "./changes.js";
 import { CORRECTION } from "./codec.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
-import { carryOver, compactionOf } from "./compaction/carry_over.js";
-import type { Compaction } from "./compaction/carry_over.js";
-import { IdMap } from "./compaction/id_map.js";
 import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
-import { finerHalves } from "./halves.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./outbox.js";
-import { deletedAlone, hasMore, takesAway } from "./queue.js";
-import type { Queued } from "./queue.js";
+import { beyond, deletedAlone, hasMore, takesAway } from "./queue.js";
+import type { Edit, Queued } from "./queue.js";
+import { Compactions } from "./recovery/compaction.js";
+import { Notices } from "./recovery/notices.js";
+import type { Notice } from "./recovery/notices.js";
+import { originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
+import { successorsOf } from "./recovery/translation.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
+import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
+import { encodeMarks, Marks } from "./tentative/marks.js";
+import { bringsRival, losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { idsOf, tidiesUp } from "./updates.js";
+import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
+import type { Units } from "./updates.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
@@ -33,8 +37,15 @@ import type { Wire } from "./wire.js";
 const RETRY_PAUSE = 1000;
 /** Retries of content that only other clients can restore. By then they are back at a restarted hub. */
 const RETRIES_FOR_OTHERS = 30;
+/** A `gap` counts as this many of those retries, because the hub waits 5 s before it answers. */
+const RETRIES_PER_GAP = 5;
+/** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
+const SETBACKS_MAX = 8;
 /** The most that a message adds to the size of its update. */
 const MESSAGE_OVERHEAD = 64;
+
+/** The sequence of an update that must wait for the next channel. */
+const NEVER_ACKNOWLEDGED = Infinity;
 
 const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
@@ -58,11 +69,14 @@ export class Replica {
   channel = 0;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
-  /** Set while the document is known to predate a compaction. */
-  compaction: Compaction | null = null;
+  readonly compactions = new Compactions();
 
-  private readonly outbox = new Outbox((item, sequence) => this.transmit(item, sequence));
+  private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
+  private readonly notices: Notices;
   private readonly recovery: Recovery;
+  private cause: Cause = "refused";
+  /** A channel that was ended for a rebuild. The answers that were on their way still count. */
+  private draining = 0;
   private incarnation = "";
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
@@ -78,7 +92,8 @@ export class Replica {
     readonly journal: Journal | null,
   ) {
     this.rights = new Rights(wire, url, () => this.channel !== 0);
-    this.recovery = new Recovery(url, this.outbox, wire.rejected);
+    this.notices = new Notices(url, wire.rejected);
+    this.recovery = new Recovery(this.outbox, this.notices, (item, edit) => this.post(item, edit));
   }
 
   get pending(): number {
@@ -87,6 +102,11 @@ export class Replica {
 
   get rebuilding(): boolean {
     return this.recovery.active;
+  }
+
+  /** Whether the document, or a stored edit, is known to predate a compaction. */
+  get compacted(): boolean {
+    return this.compactions.wanted.length > 0;
   }
 
   /** Whether the hub has ever confirmed the object, in this session or a stored one. */
@@ -100,7 +120,7 @@ export class Replica {
     return () => {
       // The content of a document from elsewhere is queued only when the hub has said what it lacks.
       const known = this.position !== null || (this.doc.store.clients.size === 0 && !this.creation);
-      return known && !this.rebuilding && !this.compaction && this.outbox.first > Math.max(last, this.recovery.lastReapplied);
+      return known && !this.rebuilding && !this.compacted && this.outbox.first > last;
     };
   }
 
@@ -111,35 +131,29 @@ export class Replica {
     this.creation = creation;
     const { access, schema, durable } = creation;
     this.rights.learn({ owner: this.wire.identity, access, schema, durable, mayWrite: "all" });
-    this.applyQuietly(creation.state);
+    this.applyQuietly([creation.state]);
     this.journal?.proposed(creation);
   }
 
-  /** Continues from the storage. Edits that another tab has stored may be added at any time. */
-  restore({ metadata, incarnation, creation, base, edits, firstLeft }: StoredCopy): void {
-    this.host.seal();
-    if (this.compaction && firstLeft !== undefined) this.compaction.firstUnhandled = Math.min(firstLeft, this.outbox.last + 1);
-    if (creation) this.propose(creation);
-    if (metadata) this.rights.learn(metadata);
-    if (incarnation) this.markIncarnation(this.doc, incarnation);
-    for (const update of base) this.applyQuietly(update);
-    for (const { key, edit } of edits) {
-      this.journal!.adopted(key, Object.assign(this.outbox.add(edit), { restored: true }));
-      this.applyQuietly(edit.update, this.wire.identity);
+  /** Continues from the storage. Without `all`, it takes only what other tabs have added to this document. */
+  restore(copy: StoredCopy, all: boolean): void {
+    const { host, outbox, pending } = this;
+    host.seal();
+    if (copy.creation) this.propose(copy.creation);
+    if (copy.metadata) {
+      this.rights.learn(copy.metadata);
+      this.markIncarnation(this.doc, copy.incarnation);
     }
-    if (edits.length > 0) this.host.emit("pending", this.pending);
+    const apply = (updates: Uint8Array[], own: boolean): void => this.applyQuietly(updates, own ? this.wire.identity : "");
+    if (takeIn(copy, { outbox, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
+    if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
   /** The fields of the next `subscribe` request. */
   request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
-    const whole = this.whole || this.creation !== null || this.compaction !== null;
+    const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
-    return { url: this.url, since: whole ? null : this.position, state_vector, live: true };
-  }
-
-  /** Takes the hub's answer to `id_map`. */
-  mapped({ incarnation, map, restored = false }: { incarnation: string; map: Uint8Array | null; restored?: boolean }): void {
-    Object.assign(this.compaction!, { to: incarnation, ids: map && new IdMap(map, this.compaction!.from, incarnation), restored });
+    return { url: this.url, since: whole ? this.recovery.position : this.position, state_vector, live: true };
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -150,7 +164,8 @@ export class Replica {
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.journal?.received(this.creation!.state);
     this.creation = null;
-    if (earlier) return this.wire.resubscribe(this.url);
+    this.whole = false;
+    if (earlier || this.rebuilding) return this.wire.resubscribe(this.url);
     this.position = position;
     this.openChannel(channel);
   }
@@ -158,60 +173,32 @@ export class Replica {
   subscribed(message: MessageOf<"subscribed">): void {
     this.host.seal();
     const { channel, epoch, owner, access, position, durable, schema } = message;
-    if (this.needsIdMap(position.incarnation)) {
-      this.setChannel(channel);
-      return this.reopen();
-    }
-    const { whole, creation } = this;
-    const compaction = this.dueCompaction(position.incarnation);
-    this.whole = false;
-    this.creation = this.compaction = null;
+    const { whole, creation, doc } = this;
+    this.closeChannel();
+    this.setChannel(channel);
+    const from = this.incarnationAt(position.incarnation);
+    if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
     const clocks = Y.decodeStateVector(message.state_vector);
-    const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= (clocks.get(client) ?? 0));
-    const foreign = !compaction && creation && !(creation.orOpen && hubHas(creation.state));
-    const rebuilds = compaction || foreign || (whole && this.rebuilding);
-    // Another tab, or a session that crashed, has sent it. The hub may have rejected it then.
-    const begun = (item: Queued): boolean =>
-      this.journal !== null && !item.sent && !item.relayed && idsOf(item.update).some(({ client, from }) => from < (clocks.get(client) ?? 0));
-    // Of a merged update, the other tab may have known only the first part.
-    const delivered = (item: Queued): boolean => begun(item) && hubHas(item.update);
+    const compaction = from === position.incarnation ? null : this.compactions.get(from, position.incarnation);
+    const end = (client: number): number => (compaction ? compaction.ids?.end(client) : clocks.get(client)) ?? 0;
+    const isKnown = !creation || (compaction && this.confirmed) || (creation.orOpen && idsOf(creation.state).every(({ client, to }) => to <= end(client)));
+    if (isKnown && !compaction && !this.notices.replacing && isOfAnother(doc.store.clients.keys(), this.url, position.incarnation)) return this.recreated();
 
-    if (!rebuilds && isOfAnother(this.doc.store.clients.keys(), this.url, position.incarnation)) {
-      this.setChannel(channel);
-      return this.recreated();
-    }
-    if (!rebuilds && this.outbox.items.some(begun)) {
-      this.setChannel(channel);
-      this.recovery.begin(-1);
-      return this.reopen(true);
-    }
     const mayWrite = message.may_write as MayWrite;
-    const deletions = !rebuilds && this.mayHaveDeletions(message);
-    const first = this.position === null;
     this.rights.learn({ owner, access, epoch, durable, mayWrite, schema });
     if (!message.complete) this.rights.foresight.forgetAuthors();
-    this.position = position;
-    if (compaction) this.followCompaction(message, compaction, first);
-    else if (rebuilds) this.rebuild(message, foreign ? creation : null, delivered);
-    else this.catchUp(message);
-    this.setChannel(channel);
+    this.whole = false;
+    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return;
+    if (!whole) return this.reopen();
 
-    // A hub that lost its part of a rejected update gets that from the document, and validates all of it again.
-    if (deletions || this.rebuilding) this.outbox.take(({ refused, relayed }) => refused || relayed);
-    const more = hasMore(this.doc, message.state_vector, this.outbox.items);
-    if (mayWrite !== "none" && (more || deletions)) {
-      this.outbox.addMissing(this.doc, this.url, message.state_vector, { own: first, bytesMax: this.bytesMax });
-    }
-    if (this.rebuilding || (mayWrite !== "none" && hasRefused(this.doc, this.url))) {
-      // The connection, or an earlier session, ended before the rebuild.
-      this.recovery.resume();
-      this.openChannel(channel);
-      return this.rebuildWhenReady();
-    }
-    if (mayWrite === "none" && !rebuilds && this.revertReader(message.missing, more, deletions, whole)) return;
-    this.openChannel(channel);
-    this.host.emit("access", null);
-    this.reportRefusals();
+    const { outbox, notices, url, compactions, bytesMax } = this;
+    const isNew = this.position === null && !this.journal;
+    const { origin, cause } = originOf({ url, doc, outbox, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
+    if (cause !== "refused") this.cause = cause;
+    this.recovery.start(doc, { ...message, missing: message.missing.map(({ update }) => unmarked(update)) }, origin);
+    this.position = position;
+    this.cancelRetry();
+    this.continueRebuild();
   }
 
   /** The connection is gone, and the channel with it. */
@@ -224,16 +211,52 @@ export class Replica {
   stop(error: SynclineError): void {
     this.closeChannel();
     clearTimeout(this.retry);
-    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.recovery.rejectAll(error, this.doc);
+    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.addEdits(error, this.outbox.take(() => true), this.doc);
     if (error.code === 410) this.journal?.clear();
+    this.reportRefusals(({ edit }) => edit !== null);
   }
 
   /** Gives up an object that the hub will not create. `keep`: the program may have written to it. */
   abandon(error: SynclineError, keep: boolean): void {
     this.host.seal();
     this.outbox.take(() => true);
-    if (keep) this.recovery.report(error, [], [stateOf(this.doc)], this.doc);
+    if (keep) this.notices.addUpdate(error, [], stateOf(this.doc), this.doc);
     this.journal?.clear();
+  }
+
+  /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
+  private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
+    const { doc, outbox, mayWrite } = this;
+    for (const item of outbox.items) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
+    const deletions = this.mayHaveDeletions(message);
+    const first = this.position === null;
+    // A document from elsewhere may hold what the hub rejected before its session could rebuild it.
+    const tainted = mayWrite && hasRefused(doc, this.url);
+    const diverges = tainted || this.wasReapplied(clocks) || this.bringsRival(message.missing);
+    if (!diverges) {
+      this.creation = null;
+      this.compactions.clear();
+      this.position = message.position;
+      this.catchUp(message);
+    }
+    if (deletions) outbox.take(({ relayed, keys }) => relayed && keys.length === 0);
+    const more = hasMore(doc, message.state_vector, outbox.items);
+    if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.bytesMax });
+    if (diverges) {
+      this.recovery.begin({ wait: tainted });
+      return false;
+    }
+    if (!mayWrite && this.revertReader(message, more, deletions, whole)) return true;
+    this.openChannel(message.channel);
+    this.host.emit("access", null);
+    this.reportRefusals();
+    return true;
+  }
+
+  /** Whether another tab or an earlier session has reapplied local edits under new IDs. */
+  private wasReapplied(hubClocks: Map<number, number>): boolean {
+    const ahead = [...clocksOf(this.doc)].filter(([client, clock]) => clock > (hubClocks.get(client) ?? 0)).map(([client]) => client);
+    return ahead.some((client) => successorsOf(client, (each) => hubClocks.has(each)).length > 0);
   }
 
   // ---- Local updates ----
@@ -251,11 +274,15 @@ export class Replica {
     const hot = HotKeys.of(this.doc);
     const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
-    this.recovery.noteQueued(update);
-    const item = this.outbox.add({ update: viaView ? update : unmarked(update), relayed, viaView, refused: false }, clients);
-    this.journal?.queued(item);
+    const marks = Marks.of(this.doc).take(update);
+    this.enqueue({ update: viaView ? update : unmarked(update), marks, relayed, viaView, restores: false });
+  }
+
+  private enqueue(edit: Edit): void {
+    const item = this.outbox.add(edit);
+    this.journal?.queued(item, this.doc);
     if (this.channel === 0 && !this.rebuilding) {
-      this.outbox.mergeBacklog(this.bytesMax, this.rights.metadata.schema !== null, (run, merged) => this.journal?.merged(run, merged));
+      this.outbox.mergeBacklog(this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
@@ -275,46 +302,44 @@ export class Replica {
   }
 
   private sendQueue(): void {
-    if (this.channel === 0) return;
+    if (this.channel === 0 || this.rebuilding) return;
     // A schema accepts or rejects an update as a whole, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
-    const { unsent } = this.outbox;
-    for (const item of unsent) if (item.update.length > this.bytesMax) this.rejectTooLarge(item);
-    this.outbox.send(this.outbox.unsent);
+    // A listener's write may send the queue meanwhile.
+    for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || !this.post(item, item))) return;
   }
 
-  private transmit({ update, relayed }: Queued, sequence: number): boolean {
-    const { channel } = this;
-    if (channel === 0 || !this.wire.send({ type: "update", request: 0, channel, sequence, relayed, update })) return false;
+  /** Sends `edit` for `item`. Returns false if it could not. */
+  private post(item: Queued, edit: Edit): boolean {
+    if (this.rebuilding) item.posted = edit.update;
+    if (edit.update.length <= this.bytesMax) return this.outbox.send(item, edit);
+    // The hub would close the connection at such a message, every time.
+    const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
+    this.reject(item, new SynclineError(413, "too_large", message), []);
+    return false;
+  }
+
+  private transmit({ update, relayed, marks }: Edit, sequence: number): boolean {
+    const fields = { request: 0, channel: this.channel, sequence, relayed, update };
+    const tentative = marks.length > 0 && this.wire.tentative ? encodeMarks(marks) : null;
+    const fits = tentative && update.length + tentative.length <= this.bytesMax;
+    if (this.channel === 0 || !this.wire.send(fits ? { type: "tentative_update", ...fields, tentative } : { type: "update", ...fields })) return false;
     this.trace("syncer", "bus", "post report change");
     return true;
   }
 
-  /** The hub would close the connection at such a message, every time. */
-  private rejectTooLarge(item: Queued): void {
-    const halves = item.viaView && finerHalves(item.update, this.doc);
-    if (halves) {
-      for (const half of this.outbox.split(item, halves)) if (half.update.length > this.bytesMax) this.rejectTooLarge(half);
-      return;
-    }
-    const message = `an edit of ${item.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
-    this.reject(item, new SynclineError(413, "too_large", message), []);
-  }
-
   private acknowledged(upto: number): void {
-    const items = this.outbox.take(({ sequence }) => sequence !== 0 && sequence <= upto);
+    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
+    // The queue and the stored edits stay as they were made until the rebuild replaces all of them at once.
+    const items = this.rebuilding ? this.outbox.items.filter(isAnswered) : this.outbox.take(isAnswered);
     if (items.length === 0) return;
     this.trace("bus", "syncer", "acknowledge");
-    this.settled(items);
-  }
-
-  /** Follows up on updates that have left the queue. */
-  private settled(items: Queued[]): void {
-    this.recovery.noteAnswered(items);
-    // The stored edits stay as they were made until a rebuild replaces all of them at once.
-    if (!this.rebuilding) this.journal?.acknowledged(this.outbox.first);
+    if (this.rebuilding) {
+      for (const item of items) Object.assign(item, { sequence: 0, outcome: item.outcome ?? { kind: "accepted" } });
+      return this.continueRebuild();
+    }
+    this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
-    this.rebuildWhenReady();
     this.reportSynced();
   }
 
@@ -322,11 +347,12 @@ export class Replica {
 
   received(message: Message): void {
     this.host.seal();
+    if ("channel" in message && message.channel !== this.channel && message.type !== "ack" && message.type !== "update_refused") return;
     switch (message.type) {
       case "updated":
         return this.updated(message);
       case "ack":
-        this.advance(message.seq);
+        if (message.channel === this.channel) this.advance(message.seq);
         return this.acknowledged(message.upto);
       case "update_refused":
         return this.updateRefused(message);
@@ -351,8 +377,20 @@ export class Replica {
     // Subscribing again from the position fills a gap.
     if (this.position && message.first > this.position.seq + 1) return this.reopen();
     this.rights.metadata.epoch = message.epoch;
-    this.apply(message.parts);
+    if (this.rebuilding) {
+      for (const { update } of message.parts) this.recovery.received(unmarked(update));
+    } else if (this.bringsRival(message.parts)) {
+      // Yjs would delete one of the two containers.
+      return this.rebuild({ wait: false });
+    } else {
+      this.apply(message.parts);
+    }
     this.advance(message.seq);
+  }
+
+  private bringsRival(parts: Part[]): boolean {
+    const { marks } = this.outbox;
+    return marks.length > 0 && parts.some(({ update }) => bringsRival(update, this.doc, marks));
   }
 
   private catchUp({ position, missing }: MessageOf<"subscribed">): void {
@@ -374,15 +412,28 @@ export class Replica {
       this.rights.foresight.noteAuthor(update, by);
       const content = unmarked(update);
       this.journal?.received(content);
-      this.applyQuietly(content, by);
+      let losers: Units[] = [];
+      // In one transaction, so that observers never see an element together with its rival.
+      this.applyQuietly([content], by, (transaction) => {
+        const { marks } = this.outbox;
+        if (marks.length === 0) return;
+        losers = losingReplacements(content, this.doc, marks, (client) => HotKeys.of(this.doc).owns(client));
+        deleteUnits(transaction, losers);
+      });
+      if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
     }
   }
 
-  /** Applies an update without sending it. An observer that throws does not interrupt the caller. */
-  private applyQuietly(update: Uint8Array, by = ""): void {
+  /** Applies updates without sending them. An observer that throws does not interrupt the caller. */
+  private applyQuietly(updates: Uint8Array[], by = "", then?: (transaction: Y.Transaction) => void): void {
+    if (updates.length === 0) return;
     this.host.seal();
     this.applying = true;
-    undisturbed(() => Y.applyUpdate(this.doc, update, new Remote(by || null)));
+    const body = (transaction: Y.Transaction): void => {
+      for (const update of updates) Y.applyUpdate(this.doc, update);
+      then?.(transaction);
+    };
+    undisturbed(() => Y.transact(this.doc, body, new Remote(by || null), false));
     this.applying = false;
   }
 
@@ -398,7 +449,7 @@ export class Replica {
   private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
     this.closeChannel();
     if (code === 503 && reason === "compacted") {
-      this.compaction = compactionOf(this.incarnation);
+      this.compactions.want(this.incarnation);
       return this.reopen();
     }
     if (code === 503) return this.retryLater();
@@ -408,82 +459,65 @@ export class Replica {
 
   // ---- Compaction ----
 
-  /** Whether the hub, at `incarnation`, has compacted the object, and the map to that incarnation is still to be requested. */
-  private needsIdMap(incarnation: string): boolean {
+  /** The incarnation that the document's IDs belong to, if the hub has `incarnation`. Empty if it is not known. */
+  private incarnationAt(incarnation: string): string {
     const base = baseOf(incarnation);
     // A copy that `open` made offline has the object's first IDs, if both began with the same content.
-    const from = this.incarnation || (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base));
-    if (from === incarnation || baseOf(from) !== base || this.recovery.replacing || this.compaction?.to === incarnation) return false;
-    this.compaction ??= compactionOf(from);
-    return true;
+    return this.incarnation || (this.creation?.orOpen ? base : markedIncarnation(this.doc, this.url, base));
   }
 
-  /** The compaction whose map leads from this replica's document to `incarnation`, if there is one. */
-  private dueCompaction(incarnation: string): Compaction | null {
-    const { compaction, creation } = this;
-    if (compaction?.to !== incarnation || compaction.from === incarnation || baseOf(compaction.from) !== baseOf(incarnation)) return null;
-    const isKnown = !creation || this.confirmed || idsOf(creation.state).every(({ client, to }) => to <= (compaction.ids?.end(client) ?? 0));
-    return isKnown && !this.recovery.replacing ? compaction : null;
-  }
-
-  /** Replaces the document by the hub's. `first`: this session has not subscribed before. */
-  private followCompaction(message: MessageOf<"subscribed">, compaction: Compaction, first: boolean): void {
-    const { doc: before, journal, outbox, recovery, url } = this;
-    if (first && !journal && this.mayWrite) {
-      // A document from elsewhere does not say which of its edits the hub has acknowledged.
-      outbox.addMissing(before, url, Y.encodeStateVector(compaction.ids?.clocks ?? new Map()), { own: true, bytesMax: this.bytesMax });
-    }
-    this.replaceDocument(message, "compacted", (doc, base) => {
-      for (const update of base) Y.applyUpdate(doc, update);
-      return carryOver(compaction, { url, outbox, recovery }, before, doc);
-    });
+  /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
+  private needsIdMaps(from: string, to: string): boolean {
+    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.map(({ incarnation }) => incarnation ?? to)];
+    const missing = all.filter((each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to));
+    for (const each of missing) this.compactions.want(each);
+    return missing.length > 0;
   }
 
   // ---- Rejections ----
 
   private updateRefused(message: MessageOf<"update_refused">): void {
     const item = this.outbox.items.find(({ sequence }) => sequence === message.sequence);
-    if (!item) return;
+    if (!item || item.outcome) return;
     const { code, reason, correction, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
-    const othersMayRestore = item.relayed && reason === "client_id_taken" && this.retries++ < RETRIES_FOR_OTHERS;
-    if (othersMayRestore || correction === CORRECTION.none) {
-      // The update was not validated. Halving it lets the part without missing dependencies through.
-      const halves = item.relayed && reason === "gap" && finerHalves(item.update, this.doc);
-      this.outbox.split(item, halves || [item.update]);
-      return this.retryLater();
+    const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel;
+    if (needsOthers ? (this.retries += reason === "gap" ? RETRIES_PER_GAP : 1) <= RETRIES_FOR_OTHERS : correction === CORRECTION.none) {
+      // The update was not validated.
+      item.sequence = NEVER_ACKNOWLEDGED;
+      return message.channel === this.channel ? this.retryLater() : undefined;
     }
     const error = new SynclineError(code, reason, message.message, message.rule);
-    if (correction === CORRECTION.deletes && !item.viaView && !this.journal && reason !== "depends_on_refused") {
-      this.outbox.replace(item, []);
-      this.recovery.report(error, paths, [item.update], this.doc);
-      this.applyQuietly(new Uint8Array([0, ...message.deletes])); // an update without structs
-      this.reportRefusals();
-      return this.settled([]);
-    }
-    // An update that holds several edits is bisected until the invalid one is alone.
-    const halves = (item.relayed || item.viaView) && code === 422 && finerHalves(item.update, this.doc);
-    if (!halves) return this.reject(item, error, paths);
-    this.outbox.send(this.outbox.split(item, halves));
-    // Another client may fill the IDs with placeholders first, and then no rejection arrives.
-    this.recovery.begin();
-    this.rebuildWhenReady();
+    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") return this.reject(item, error, paths);
+    // The document needs no rebuild, so editors stay bound to it.
+    this.outbox.take((each) => each === item);
+    this.notices.addUpdate(error, paths, item.update, this.doc);
+    this.applyQuietly([new Uint8Array([0, ...message.deletes])]); // an update without structs
+    this.reportRefusals();
+    this.host.emit("pending", this.pending);
+    this.reportSynced();
   }
 
   private reject(item: Queued, error: SynclineError, paths: string[]): void {
-    this.outbox.send(this.recovery.reject(item, error, paths, this.doc, this.mayWrite));
-    this.rebuildWhenReady();
+    const { code, reason } = error;
+    item.sequence = 0;
+    const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
+    // The hub judges an update as a whole, so its writes are sent again one by one.
+    const divided = (code === 422 || reason === "too_large") && this.outbox.split(item, this.doc);
+    if (!passing && !divided) item.outcome = { kind: "rejected", error, paths, partly: code === 403 && this.mayWrite && item.setbacks++ === 0 };
+    if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
+    this.rebuild({ wait: reason !== "created_meanwhile" });
   }
 
   /** Starts a rebuild if the document of a session that may only read was changed. Returns whether it did. */
-  private revertReader(missing: Part[], more: boolean, deletions: boolean, whole: boolean): boolean {
+  private revertReader({ missing, state_vector }: MessageOf<"subscribed">, more: boolean, deletions: boolean, whole: boolean): boolean {
     const updates = missing.map(({ update }) => update);
     const alone = deletions ? deletedAlone(this.doc, [...updates, ...this.outbox.items.map(({ update }) => update)]) : null;
     if (more || (whole && alone && updates.some((update) => takesAway(alone, update)))) {
-      this.recovery.report(this.rights.denied("; changes made offline were undone"), [], [], this.doc);
-      this.recovery.begin();
-      this.rebuildWhenReady();
+      const changes = without(beyond(this.doc, state_vector, this.outbox.items), new Map(), updates);
+      this.notices.addUpdate(this.rights.denied("; changes made offline were undone"), [], changes, this.doc);
+      this.rebuild({ wait: true });
       return true;
     }
     if (whole || !alone) return false;
@@ -495,55 +529,52 @@ export class Replica {
 
   /** Nothing of a deleted object may be mixed into the new one at its URL. */
   private recreated(): void {
-    if (!this.recovery.replacing) {
+    if (!this.notices.replacing) {
       const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
-      this.recovery.rejectAll(new SynclineError(410, "recreated", message), this.doc);
+      this.notices.addEdits(new SynclineError(410, "recreated", message), this.outbox.take(() => true), this.doc);
     }
-    this.recovery.begin(-1);
-    this.rebuildWhenReady();
+    this.rebuild({ wait: false });
   }
 
-  /** Asks for the hub's whole state, once for all rejections of what was sent until now. */
-  private rebuildWhenReady(): void {
-    if (!this.rebuilding) return;
-    undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
-    if (this.channel !== 0 && this.recovery.ready) this.reopen(true);
+  // ---- Rebuilding ----
+
+  /** Asks for the hub's state. The hub drops the updates that wait for a rejected one when their channel ends. */
+  private rebuild(options: { wait: boolean }): void {
+    this.recovery.begin(options);
+    const { channel } = this;
+    if (channel === 0) return;
+    this.wire.send({ type: "unsubscribe", request: 0, channel });
+    this.channel = 0;
+    this.draining = channel;
+    this.cancelRetry();
+    this.wire.resubscribe(this.url);
   }
 
-  /** Replaces the document. `creation`: this replica began as an object that the hub's is not. */
-  private rebuild(message: MessageOf<"subscribed">, creation: Creation | null, delivered: (item: Queued) => boolean): void {
-    const { doc: before, outbox, recovery } = this;
-    if (creation && !creation.orOpen) {
-      outbox.take(() => true);
-      const text = `${this.url} already exists; the object that was created offline was replaced by it`;
-      recovery.report(new SynclineError(409, "exists", text), [], [stateOf(before)], before);
-    }
-    // Writes made since the object was found to be replaced belong to the old one.
-    if (recovery.replacing && outbox.items.length > 0) {
-      recovery.rejectAll(new SynclineError(410, "recreated", `${this.url} was replaced during a write, which was undone`), before);
-    }
-    // A session that may not write may not use up IDs either.
-    if (!this.mayWrite) outbox.take(({ refused }) => refused);
-    this.replaceDocument(message, recovery.replacing || creation ? "recreated" : "refused", (doc, base) =>
-      creation?.orOpen ? recovery.transplant(before, doc, base, creation.state) : recovery.rebuild(before, doc, base, delivered),
-    );
+  /** Sends the next edits of the rebuild, or replaces the document. */
+  private continueRebuild(): void {
+    const { recovery, outbox, journal, notices, host } = this;
+    if (!recovery.advance()) return;
+    const { incarnation } = this.position!;
+    if (outbox.items.some(({ outcome }) => outcome?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
+    const { doc, state, translate } = recovery.finish(journal !== null);
+    const { cause } = this;
+    this.cause = "refused";
+    this.creation = null;
+    this.compactions.clear();
+    this.markIncarnation(doc, incarnation);
+    journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
+    host.replaceDocument(doc, translate, cause);
+    host.seal();
+    host.emit("pending", this.pending);
+    host.channelOpened();
+    this.sendQueue();
+    host.emit("access", null);
+    this.reportRefusals();
+    this.reportSynced();
   }
 
-  /** Continues on a new document. `fill` gives it the hub's state, `base`, and the edits, and returns their new IDs. */
-  private replaceDocument({ missing, position }: MessageOf<"subscribed">, cause: Cause, fill: (doc: Y.Doc, base: Uint8Array[]) => (id: Y.ID) => Y.ID): void {
-    const { gc, gcFilter, guid, meta } = this.doc;
-    const doc = new Y.Doc({ gc, gcFilter, guid, meta });
-    const base = missing.map(({ update }) => unmarked(update));
-    const translate = fill(doc, base);
-    this.markIncarnation(doc, position.incarnation);
-    this.journal?.replace(this.rights.metadata, position.incarnation, base, this.outbox.items);
-    this.host.replaceDocument(doc, translate, cause);
-    this.host.seal();
-    this.host.emit("pending", this.pending);
-  }
-
-  private reportRefusals(): void {
-    for (const notice of this.recovery.takeNotices()) {
+  private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
+    for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
       this.host.emit("refused", { ...notice, doc: this.doc });
     }
@@ -558,8 +589,7 @@ export class Replica {
   }
 
   private openChannel(channel: number): void {
-    clearTimeout(this.retry);
-    this.retry = undefined;
+    this.cancelRetry();
     this.setChannel(channel);
     this.outbox.rewind();
     this.host.channelOpened();
@@ -569,17 +599,24 @@ export class Replica {
 
   private closeChannel(): void {
     this.setChannel(0);
+    this.wire.channels.delete(this.draining);
+    this.draining = 0;
     this.outbox.rewind();
+    this.recovery.interrupt();
   }
 
   /** Ends the channel and subscribes on a new one. `whole`: ask for the hub's whole state. */
-  private reopen(whole = false): void {
+  reopen(whole = false): void {
     this.whole = whole;
-    clearTimeout(this.retry);
-    this.retry = undefined;
+    this.cancelRetry();
     if (this.channel !== 0) this.wire.send({ type: "unsubscribe", request: 0, channel: this.channel });
     this.closeChannel();
     this.wire.resubscribe(this.url);
+  }
+
+  private cancelRetry(): void {
+    clearTimeout(this.retry);
+    this.retry = undefined;
   }
 
   private retryLater(): void {
@@ -590,7 +627,6 @@ export class Replica {
     this.host.seal();
     if (this.pending > 0 || this.channel === 0 || this.rebuilding) return;
     this.retries = 0;
-    this.recovery.noteSynced();
     this.host.emit("synced", null);
   }
 

@@ -5,12 +5,11 @@ import type { ConnectionState } from "./connection.js";
 import type { Creation } from "./creation.js";
 import type { DataObject } from "./data_object.js";
 import { SynclineError } from "./error.js";
-import { clocksOf, stateOf } from "./incarnation.js";
+import { stateOf } from "./incarnation.js";
+import type { MapAnswer } from "./recovery/compaction.js";
 import { atMost, isTransient, RETRY_PAUSE } from "./requests.js";
 import type { Request, RequestOptions, Requests } from "./requests.js";
-
-/** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
-const UPLOAD_MAX = 10_000;
+import { Tabs } from "./storage/tabs.js";
 
 /** What a subscription needs from its syncer. */
 export interface Session {
@@ -34,6 +33,8 @@ export class Subscription {
   closing: Promise<void> | null = null;
   /** Creates the object if the hub does not have it. */
   fallback: Creation | null;
+  /** Null without a storage. */
+  readonly tabs: Tabs | null;
 
   private handedOut = false;
   /** Whether a request for a channel is under way, or will be made when the storage is read. */
@@ -41,8 +42,6 @@ export class Subscription {
   /** Whether a `create` may already have reached the hub. */
   private createSent = false;
   private attached: () => void = () => {};
-  /** Whether this tab holds the storage's lock for the object. */
-  private hasTurn = false;
 
   constructor(
     private readonly session: Session,
@@ -50,6 +49,7 @@ export class Subscription {
     intent: Intent,
   ) {
     this.fallback = intent.creation?.orOpen ? intent.creation : null;
+    this.tabs = object.replica.journal && new Tabs(object, () => this.handedOut && session.state() !== "connected");
     this.opened = this.open(intent).then(
       () => (object.ended ? Promise.reject(object.ended) : object),
       (error: SynclineError) => {
@@ -65,8 +65,7 @@ export class Subscription {
     if (object.ended || this.attaching || session.state() !== "connected") return;
     this.attaching = true;
     try {
-      const { journal, compaction } = object.replica;
-      if (journal && (compaction || reconnected)) await this.takeTurn();
+      if (this.tabs?.needsTurn(reconnected)) await this.tabs.takeTurn();
       await this.negotiate({});
     } catch (error) {
       this.attaching = false;
@@ -97,12 +96,13 @@ export class Subscription {
     }
     if (creation && !creation.orOpen) replica.propose(creation);
     if (stored) {
-      replica.restore(stored);
+      replica.restore(stored, true);
       this.createSent = true;
     }
     if (stored || (replica.journal && creation)) await this.openLocally(stored !== null);
     else await Promise.race([this.negotiate({ repeatable: true, patient }), this.object.once("ended")]);
     this.handedOut = true;
+    this.tabs?.catchUp();
   }
 
   /** Attaches in the background. A new object waits for the hub's answer only while there is a connection. */
@@ -120,7 +120,7 @@ export class Subscription {
   private async negotiate(options: RequestOptions): Promise<void> {
     const { replica } = this.object;
     const subscribe = async (): Promise<void> => {
-      if (replica.compaction) await this.askIdMap(replica.compaction.from);
+      for (const incarnation of replica.compactions.wanted) await this.askIdMap(incarnation);
       await this.ask({ type: "subscribe", ...replica.request() }, options);
     };
     if (replica.creation?.orOpen === false) {
@@ -155,7 +155,7 @@ export class Subscription {
   private async askIdMap(incarnation: string): Promise<void> {
     const { replica, url } = this.object;
     const { value } = (await this.session.requests.send({ type: "id_map", url, incarnation })) as MessageOf<"value">;
-    replica.mapped(value as unknown as Parameters<typeof replica.mapped>[0]);
+    replica.compactions.answered(incarnation, value as unknown as MapAnswer);
   }
 
   private async ask(request: Request, options: RequestOptions): Promise<void> {
@@ -170,23 +170,6 @@ export class Subscription {
       this.attached();
     };
     await session.requests.send(request, { ...options, answered });
-  }
-
-  /** Picks up the edits that other tabs left in the storage, and waits until no other tab is sending them. */
-  private async takeTurn(): Promise<void> {
-    const { object } = this;
-    const journal = object.replica.journal!;
-    const release = this.hasTurn ? null : await journal.lock();
-    const more = await journal.loadMore(() => clocksOf(object.doc)).catch(() => null);
-    if (more && !object.ended) object.replica.restore(more);
-    if (!release) return;
-    if (object.pending === 0 && !object.replica.compaction) return release();
-    this.hasTurn = true;
-    void atMost(UPLOAD_MAX, object.flush()).then(async () => {
-      this.hasTurn = false;
-      await journal.save().catch(() => {});
-      release();
-    });
   }
 
   private fail(error: SynclineError): void {

@@ -4,6 +4,7 @@ import { DataObject } from "./data_object.js";
 import { SynclineError } from "./error.js";
 import { REJECTED } from "./recovery/rejected.js";
 import { CREATION, EDIT, Journal } from "./storage/journal.js";
+import type { RecordChange } from "./storage/storage.js";
 import type { Store } from "./storage/store.js";
 import { Subscription } from "./subscription.js";
 import type { Intent, Session } from "./subscription.js";
@@ -49,7 +50,7 @@ export class Subscriptions {
     const keys = (await this.store?.keys()) ?? [];
     const urlsWith = (...prefixes: string[]): Set<string> =>
       new Set(keys.filter(([, key]) => prefixes.some((prefix) => key.startsWith(prefix))).map(([url]) => url));
-    for (const url of urlsWith(REJECTED)) this.wire.rejected.restore(url, await this.store!.read(url));
+    for (const url of urlsWith(REJECTED)) await this.wire.rejected.read(url);
     if (this.session.state() === "closed") return;
     const unsent = [...urlsWith(EDIT, CREATION)];
     await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false })).opened));
@@ -66,8 +67,21 @@ export class Subscriptions {
     await this.store?.save();
   }
 
+  /** Handles records that some tab, possibly this one, has written or deleted. */
+  storageChanged(records: Pick<RecordChange, "url" | "key">[]): void {
+    for (const url of new Set(records.filter(({ key }) => key.startsWith(REJECTED)).map(({ url }) => url))) this.wire.rejected.read(url).catch(() => {});
+    for (const { url, key } of records) this.all.get(url)?.tabs?.changed(key);
+  }
+
   connected(): void {
     for (const subscription of this.all.values()) void subscription.attach(true);
+  }
+
+  disconnected(): void {
+    for (const { object, tabs } of [...this.all.values()]) {
+      object.disconnected();
+      tabs?.catchUp();
+    }
   }
 
   private add(url: string, intent: Intent, doc = new Y.Doc()): Subscription {

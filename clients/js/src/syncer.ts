@@ -123,6 +123,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.wire = this.makeWire(trace);
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
+    this.store?.watch((records) => this.subscriptions.storageChanged(records));
     this.resumed = this.subscriptions.resume();
     this.resumed.catch(storageFailed);
     this.link.open();
@@ -279,7 +280,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   async sendEvent(url: string, name: string, value: Json = null): Promise<void> {
     url = objectUrl(url);
     const object = this.subscriptions.get(url)?.object;
-    if (object?.replica.compaction) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
+    if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
     const channel = object?.channel ?? 0;
     if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
     await this.requests.send({ type: "event", channel, name, value, by: "" });
@@ -397,6 +398,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       get privileged() {
         return link.privileged;
       },
+      get tentative() {
+        return link.features.includes("tentative");
+      },
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
@@ -436,7 +440,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private stateChanged(state: ConnectionState, error: SynclineError | null): void {
     if (state !== "connected") {
       this.requests.disconnected(error ?? new SynclineError(503, "unavailable", "the connection was lost"), state === "refused");
-      for (const object of this.subscriptions.objects) object.disconnected();
+      this.subscriptions.disconnected();
     }
     this.emit("state", { state, error });
   }

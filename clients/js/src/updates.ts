@@ -22,6 +22,46 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
   return struct instanceof Y.Item ? struct : null;
 }
 
+/** `len` units of one client, from `clock` on. */
+export interface Units {
+  client: number;
+  clock: number;
+  len: number;
+}
+
+/** The structs of `doc` that have some of these units. */
+export function structsIn(doc: Y.Doc, { client, clock, len }: Units): (Y.Item | Y.GC)[] {
+  if (len <= 0 || clock >= Y.getState(doc.store, client)) return [];
+  const all = doc.store.clients.get(client)!;
+  const first = Y.findIndexSS(all, clock);
+  let end = first + 1;
+  while (end < all.length && all[end]!.id.clock < clock + len) ++end;
+  return all.slice(first, end);
+}
+
+/** A delete set of these units, sorted and merged. */
+export function deletionsFrom(units: Units[]): Deletions {
+  const clients: Deletions["clients"] = new Map();
+  for (const { client, clock, len } of units) {
+    if (len > 0) (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len });
+  }
+  return Y.mergeDeleteSets([{ clients }]);
+}
+
+export function unitsIn({ clients }: Deletions): Units[] {
+  return [...clients].flatMap(([client, ranges]) => ranges.map(({ clock, len }) => ({ client, clock, len })));
+}
+
+/** Deletes units that the transaction's document has. */
+export function deleteUnits(transaction: Y.Transaction, units: Units[]): void {
+  // This splits the ranges off their items.
+  Y.iterateDeletedStructs(transaction, deletionsFrom(units), (struct) => {
+    if (!(struct instanceof Y.Item)) return;
+    struct.delete(transaction);
+    (struct.parent as Y.AbstractType<unknown>)._searchMarker?.splice(0);
+  });
+}
+
 /** The structs of one client from a clock on. */
 export interface Tail {
   client: number;
@@ -64,22 +104,6 @@ export function emptied(ids: Ids[]): Uint8Array {
   for (const { client, from, to } of ids) numbers(1, client, from, 0, to - from);
   numbers(0); // no deletions
   return encoding.toUint8Array(encoder);
-}
-
-/**
- * Adds to `gone`, ids with nothing under them, what of `update` builds on them: Yjs makes nothing of
- * that either. Says whether anything does.
- */
-export function addWhatBuildsOn(gone: Ids[], update: Uint8Array): boolean {
-  if (gone.length === 0) return false;
-  const isGone = (id: Y.ID | null): boolean => id !== null && contains(gone, id);
-  let any = false;
-  for (const struct of Y.decodeUpdate(update).structs) {
-    if (!needs(struct).some(isGone)) continue;
-    any = true;
-    addIds(gone, struct);
-  }
-  return any;
 }
 
 export type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
@@ -228,17 +252,10 @@ export function contains(ranges: Ids[], { client, clock }: Y.ID): boolean {
   return ranges.some((range) => range.client === client && range.from <= clock && clock < range.to);
 }
 
-/** Adds the IDs of `struct` to the ranges. */
-export function addIds(ranges: Ids[], { id: { client, clock }, length }: Struct): void {
-  const last = ranges.at(-1);
-  if (last?.client === client && last.to === clock) last.to += length;
-  else ranges.push({ client, from: clock, to: clock + length });
-}
-
-/** Whether an update needs nothing but itself and what a document with these clocks has. */
-export function standsOn(update: Uint8Array, clocks: Map<number, number>): boolean {
+/** Whether an update needs nothing but itself and what a document, or one with these clocks, has. */
+export function standsOn(update: Uint8Array, clocks: Map<number, number> | Y.Doc): boolean {
   const { from, to } = Y.parseUpdateMeta(update);
-  const known = (client: number): number => clocks.get(client) ?? 0;
+  const known = (client: number): number => (clocks instanceof Map ? (clocks.get(client) ?? 0) : Y.getState(clocks.store, client));
   const isThere = (client: number, end: number): boolean => end <= Math.max(known(client), to.get(client) ?? 0);
   const { structs, ds } = Y.decodeUpdate(update);
   return (
@@ -249,7 +266,7 @@ export function standsOn(update: Uint8Array, clocks: Map<number, number>): boole
 }
 
 /** Leaves the first half of its content in a struct and returns the other; null where it has only one unit. */
-export function cutInHalf(struct: Struct): Struct | null {
+function cutInHalf(struct: Struct): Struct | null {
   if (!(struct instanceof Y.Item)) return null;
   const { id, content, length, rightOrigin, parent, parentSub } = struct;
   let at = length >> 1;
@@ -279,7 +296,7 @@ function add(runs: Map<number, Run>, struct: Struct): boolean {
 const RUN_BYTES = 24;
 
 /** What has to be there before the struct, besides what its client made earlier. */
-function needs(struct: Struct): (Y.ID | null)[] {
+export function needs(struct: Struct): (Y.ID | null)[] {
   if (!(struct instanceof Y.Item)) return [];
   const parent: unknown = struct.parent;
   return [struct.origin, struct.rightOrigin, parent instanceof Y.ID ? parent : null];

@@ -9,6 +9,8 @@ export interface Wire {
   readonly messageBytesMax: number;
   /** Whether the session's token may let it act as the owner, or override the rules. */
   readonly privileged: boolean;
+  /** Whether the hub accepts `tentative_update`. */
+  readonly tentative: boolean;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;

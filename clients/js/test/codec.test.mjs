@@ -6,7 +6,6 @@ import test from "node:test";
 import * as Y from "yjs";
 import { decode, encode, MalformedFrame } from "../dist/codec.js";
 import { lacking } from "../dist/queue.js";
-import { finerHalves, halves } from "../dist/halves.js";
 import { hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "../dist/incarnation.js";
 import { emptied, idsOf, pieces, without } from "../dist/updates.js";
 
@@ -159,67 +158,4 @@ test("that something was refused makes no document one of another incarnation", 
   assert.equal(from.size, 1);
   assert.equal(isOfAnother(from.keys(), url, "1234"), false);
   assert.equal(isOfAnother(doc.store.clients.keys(), url, "5678"), true);
-});
-
-test("a document's changes are cut into edits; a place has its old value until it has the new one", () => {
-  for (const gc of [true, false]) {
-    const room = new Y.Doc();
-    const before = { n: 1, twice: 1, gone: 1, map: new Y.Map([["in", new Y.Map([["x", 1]])]]), list: Y.Array.from(["a", "b"]) };
-    for (const [key, value] of Object.entries(before)) room.getMap("data").set(key, value);
-    const doc = new Y.Doc({ gc });
-    Y.applyUpdate(doc, Y.encodeStateAsUpdate(room));
-    const data = doc.getMap("data");
-    data.set("n", 2);
-    data.set("twice", 2);
-    data.set("twice", 3);
-    data.set("map", "none");
-    data.delete("gone");
-    data.get("list").delete(1);
-    data.get("list").insert(1, ["c"]);
-    data.set("new", new Y.Map([["list", Y.Array.from([1, 2])], ["y", 1]]));
-    data.set("long", Y.Array.from(["d", "e"]));
-
-    const cut = (update) => halves(update, doc)?.flatMap(cut) ?? [update];
-    const expected = room.getMap("data").toJSON();
-    const changes = [
-      { n: 2 }, { twice: 3 }, { map: "none" }, { list: ["a", "c"] }, { new: { list: [1, 2], y: 1 } }, { long: ["d", "e"] },
-      { gone: undefined },
-    ];
-    for (const edit of cut(Y.encodeStateAsUpdate(doc, Y.encodeStateVector(room)))) {
-      Y.applyUpdate(room, edit);
-      Object.assign(expected, changes.shift());
-      assert.deepEqual({ gone: undefined, ...room.getMap("data").toJSON() }, expected);
-    }
-    assert.deepEqual(changes, []);
-  }
-});
-
-test("an edit that took long is cut at last, so that what was written meanwhile need not go with it", () => {
-  const written = (...steps) => {
-    const doc = new Y.Doc();
-    doc.getArray().push(["old"]);
-    const before = Y.encodeStateVector(doc);
-    for (const step of steps) step(doc.getMap("data"), doc.getArray());
-    const update = Y.encodeStateAsUpdate(doc, before);
-    assert.equal(halves(update, doc), null);
-    const cut = (each) => finerHalves(each, doc)?.flatMap(cut) ?? [each];
-    return cut(update).map((each) => Y.decodeUpdate(each).structs.length);
-  };
-  const report = (data) => data.set("report", "long");
-  const set = (value) => (data) => data.set("n", value);
-  assert.deepEqual(written(set(1), report, set(2)), [1, 1, 1]);
-  const replace = (_, list) => (list.push(["new"]), list.delete(1)); // either neighbour may stand for the old one
-  assert.deepEqual(written((_, list) => list.insert(0, ["wrong"]), report, replace), [1, 1, 1]);
-  assert.deepEqual(written(set(1), set(2)), [2]); // nothing was written meanwhile
-});
-
-test("what was appended to a list is as many edits", () => {
-  const doc = new Y.Doc();
-  doc.getArray();
-  const nothing = Y.encodeStateVector(doc);
-  for (const each of [1, 2, 3]) doc.getArray().push([each]);
-  const cut = (update) => halves(update, doc)?.flatMap(cut) ?? [update];
-  const copy = new Y.Doc();
-  const lengths = cut(Y.encodeStateAsUpdate(doc, nothing)).map((edit) => (Y.applyUpdate(copy, edit), copy.getArray().length));
-  assert.deepEqual(lengths, [1, 2, 3]);
 });

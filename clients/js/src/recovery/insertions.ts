@@ -18,19 +18,23 @@ export interface Deletion extends Place {
   id: Y.ID;
 }
 
-/** The insertions of `update`, each after those that it depends on. `doc` has applied the update. */
+/** The insertions of `update`, each after those that it depends on. `doc` has what the update builds on. */
 export function insertionsOf(update: Uint8Array, doc: Y.Doc): Insertion[] {
   const insertions: Insertion[] = [];
+  const clients = new Map<number, { clock: number; len: number; at: number }[]>();
   // Yjs forgets the place of everything inside a deleted type, but the update still names a neighbour.
   const placeAt = (id: Y.ID): Place => {
     const item = itemAt(doc, id);
-    for (let at = insertions.length - 1; !item && at >= 0; --at) if (holds(insertions[at]!.struct, id)) return insertions[at]!;
-    return placeOf(item);
+    const ranges = item ? [] : (clients.get(id.client) ?? []);
+    const range = ranges[firstEndingAfter(ranges, id.clock)];
+    return range && range.clock <= id.clock ? insertions[range.at]! : placeOf(item);
   };
   for (const struct of inOrder(Y.decodeUpdate(update).structs)) {
     if (!(struct instanceof Y.Item)) continue;
     const neighbour = struct.origin ?? struct.rightOrigin;
     const { parent, key } = neighbour ? placeAt(neighbour) : { parent: struct.parent as Y.ID | string, key: struct.parentSub };
+    const { client, clock } = struct.id;
+    (clients.get(client) ?? clients.set(client, []).get(client)!).push({ clock, len: struct.length, at: insertions.length });
     insertions.push({ struct, parent, key });
   }
   return insertions;
@@ -81,12 +85,11 @@ export const hasContent = ({ struct }: Insertion): boolean => !(struct.content i
 
 export const isLive = (doc: Y.Doc, id: Y.ID): boolean => itemAt(doc, id)?.deleted === false;
 
-function holds({ id, length }: Y.Item, { client, clock }: Y.ID): boolean {
-  return id.client === client && id.clock <= clock && clock < id.clock + length;
+export function placeOf(item: Y.Item | null): Place {
+  if (!item) return { parent: null, key: null };
+  return placeIn(item.parent as Y.AbstractType<unknown>, item.parentSub);
 }
 
-function placeOf(item: Y.Item | null): Place {
-  if (!item) return { parent: null, key: null };
-  const type = item.parent as Y.AbstractType<unknown>;
-  return { parent: type._item?.id ?? Y.findRootTypeKey(type), key: item.parentSub };
+export function placeIn(type: Y.AbstractType<unknown>, key: string | null): Place {
+  return { parent: type._item?.id ?? Y.findRootTypeKey(type), key };
 }

@@ -1,201 +1,179 @@
-// What becomes of the queue when the hub rejects an update.
+// Rebuilds a document from the hub's state and the queued edits: after a rejection, a compaction, a
+// concurrent creation, or another tab's rebuild. docs/internals/decisions/0031-edits-after-a-rejection.md
+// has the reasons.
 //
-// Yjs cannot take an update back, so the document is rebuilt from the hub's state. The rebuild waits
-// until the hub has answered what was already sent; this class keeps those updates until then,
-// because some of them may have lost their content along with the rejected one.
+// Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
+// made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
 import * as Y from "yjs";
+import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
-import type { Refusal } from "../events.js";
 import type { Outbox } from "../outbox.js";
-import { replay, withoutContent } from "../queue.js";
-import type { Queued } from "../queue.js";
-import { addWhatBuildsOn, idsOf, itemAt } from "../updates.js";
-import type { Ids } from "../updates.js";
-import { isLive } from "./insertions.js";
-import { placeholderOf } from "./placeholder.js";
-import { Rebase } from "./rebase.js";
-import type { RejectedEdits } from "./rejected.js";
-import { writesOf } from "./writes.js";
+import type { Edit, Queued } from "../queue.js";
+import { mergeContent } from "../tentative/merge.js";
+import { idsOf } from "../updates.js";
+import type { IdMap } from "./id_map.js";
+import type { Notices } from "./notices.js";
+import { Reapplier } from "./reapply.js";
+import { Translation } from "./translation.js";
 import type { Write } from "./writes.js";
 
-/** A refusal that waits for the new document before it is reported. */
-export type Notice = Omit<Refusal, "doc">;
+/** The edits that an attempt sends before it waits for the answers. It doubles each time. */
+const BATCH_FIRST = 16;
+
+/** How the old document's IDs relate to the hub's. */
+export interface Origin {
+  /** The ID maps to the hub's incarnation, by old incarnation. "" is the document's own. */
+  maps: Map<string, IdMap>;
+  /** Content that the old document began with, and that the hub's object has under other IDs. */
+  initial?: Y.Doc;
+  /** Describes the writes that have no place in the hub's state. */
+  whyLost: SynclineError;
+}
+
+export interface Rebuilt {
+  doc: Y.Doc;
+  /** The hub's state, if it is to be stored. */
+  state: Uint8Array | null;
+  /** The ID in the new document of what had `id` in the old one. */
+  translate(id: Y.ID): Y.ID;
+}
+
+class Attempt {
+  readonly doc: Y.Doc;
+  /** The index of the first queued edit that has not been reapplied. */
+  next = 0;
+  batch: Queued[] = [];
+  batchMax = BATCH_FIRST;
+  readonly rejected: [Queued, Write[]][] = [];
+  private readonly reappliers = new Map<string, Reapplier>();
+
+  constructor(
+    private readonly before: Y.Doc,
+    base: Uint8Array[],
+    readonly origin: Origin,
+  ) {
+    const { gc, gcFilter, guid, meta } = before;
+    this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
+    this.doc.transact(() => base.forEach((update) => Y.applyUpdate(this.doc, update)));
+    if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
+  }
+
+  /** `incarnation`: that of the edit, if it is not the old document's. */
+  reapplier(incarnation = ""): Reapplier {
+    let reapplier = this.reappliers.get(incarnation);
+    if (!reapplier) {
+      const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids)));
+    }
+    reapplier.ids.refresh();
+    return reapplier;
+  }
+}
 
 export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
-  /** The queue number of the last edit that was reapplied. It stands for an edit with a lower number. */
-  lastReapplied = 0;
+  /** Where `base` ends in the hub's log, or null if there is none. */
+  position: Position | null = null;
 
-  /** The rebuild waits for the answers to the updates up to this number. */
-  private awaited = 0;
-  private notices: Notice[] = [];
-  private rejected: { update: Uint8Array; notice: Notice | null }[] = [];
-  /** The updates that the hub has acknowledged since the rejection. */
-  private answered: Queued[] = [];
-  /** The IDs that have no content at the hub. */
-  private gone: Ids[] = [];
-  /** The messages reported since the last sync. A hub that lost data rejects the same edit again. */
-  private readonly reported = new Set<string>();
+  /** The rebuild waits until the hub has answered the edits up to this number. */
+  private awaited = -1;
+  /** The hub's state. Later attempts fetch only what has been added. */
+  private base: Uint8Array[] = [];
+  private attempt: Attempt | null = null;
 
+  /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
-    private readonly url: string,
     private readonly outbox: Outbox,
-    private readonly kept: RejectedEdits,
+    private readonly notices: Notices,
+    private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
 
-  /** Whether the hub has answered everything that the rebuild waits for. */
-  get ready(): boolean {
-    const isOut = ({ number, sequence, refused }: Queued): boolean => sequence !== 0 && !refused && number <= this.awaited;
-    return this.active && !this.outbox.items.some(isOut);
-  }
-
-  /** Whether the rebuild is for another object at the same URL. */
-  get replacing(): boolean {
-    return this.notices.some(({ error }) => error.reason === "recreated" || error.reason === "exists");
-  }
-
-  /** Makes a rebuild due, once the updates up to `awaited` are answered. With -1 it waits for none. */
-  begin(awaited = this.outbox.last): void {
-    if (!this.active || awaited < 0) this.awaited = awaited;
-    this.active = true;
-  }
-
-  /** Makes the rebuild wait for everything that is queued now. */
-  resume(): void {
-    this.active = true;
-    this.awaited = this.outbox.last;
-  }
-
-  noteQueued(update: Uint8Array): void {
-    addWhatBuildsOn(this.gone, update);
-  }
-
-  noteAnswered(items: Queued[]): void {
-    if (this.active) this.answered = this.answered.concat(items);
-  }
-
-  noteSynced(): void {
-    this.reported.clear();
-  }
-
-  /** Keeps the writes of `updates` for the program, and queues a notice. */
-  report(error: SynclineError, paths: string[], updates: Uint8Array[], doc: Y.Doc): Notice {
-    const writes = updates.flatMap((update) => writesOf(update, doc));
-    const notice = { error, paths, edit: this.kept.add(this.url, error, writes) };
-    this.notices.push(notice);
-    return notice;
-  }
-
-  /** As `report`, for writes that are already described. Does nothing if there are none. */
-  reportWrites(error: SynclineError, writes: Write[]): void {
-    if (writes.length > 0) this.notices.push({ error, paths: [], edit: this.kept.add(this.url, error, writes) });
-  }
-
-  /** Ends the rebuild, because the document is being replaced. Returns the updates that were kept for it. */
-  cancel(): { answered: Queued[]; rejected: Uint8Array[] } {
-    const { answered, rejected } = this;
-    this.active = false;
-    this.answered = [];
-    this.rejected = [];
-    this.gone = [];
-    return { answered, rejected: rejected.map(({ update }) => update) };
-  }
-
-  /** Rejects everything that is not acknowledged, because its object is gone. */
-  rejectAll(error: SynclineError, doc: Y.Doc): void {
-    const items = this.outbox.take(() => true).filter(({ refused }) => !refused);
-    this.report(error, [], items.map(({ update }) => update), doc);
-    this.answered = [];
-    this.rejected = [];
-  }
-
-  /** Takes one update out of the queue. Returns what has to be sent now in its place. */
-  reject(item: Queued, error: SynclineError, paths: string[], doc: Y.Doc, mayWrite: boolean): Queued[] {
-    // After a conflict the hub or another client has the IDs. The hub may also reject a placeholder.
-    const rest = error.code !== 409 && !item.refused && mayWrite ? this.placeholder(item, error, doc) : [];
-    const later = this.outbox.replace(item, rest);
-    for (const { update } of later) this.noteQueued(update);
-    // Relayed content may continue other clients' IDs, which get no placeholder. The hub would wait for them.
-    this.begin(item.relayed ? -1 : this.outbox.last);
-
-    if (error.reason === "depends_on_refused" && !item.relayed) {
-      this.answered.push(item);
-    } else {
-      const repeated = item.relayed && this.reported.has(error.message);
-      this.rejected.push({ update: item.update, notice: repeated ? null : this.report(error, paths, [item.update], doc) });
-      this.reported.add(error.message);
-    }
-    return !item.relayed && later.some(({ refused }) => !refused) ? rest : [];
-  }
-
   /**
-   * Fills `doc` with the hub's state, `base`, and with every edit of `before` that is still valid.
-   * Returns the map from old IDs to new ones. `delivered` selects queued updates that the hub has.
+   * Makes a rebuild due, and ends the current attempt. With `wait`, the document is replaced only when
+   * the hub has answered what is queued now, so that several rejections cost the program one rebuild.
    */
-  rebuild(before: Y.Doc, doc: Y.Doc, base: Uint8Array[], delivered: (item: Queued) => boolean): (id: Y.ID) => Y.ID {
-    const answered = new Set([...this.answered, ...this.outbox.take(delivered)]);
-    const edits = [...answered, ...this.outbox.items].filter(({ refused }) => !refused).sort((a, b) => a.number - b.number);
-    this.outbox.items = replay(this.outbox.items, base, this.gone, before, doc);
-
-    const rebase = new Rebase(before, doc);
-    for (const { update, notice } of this.rejected) {
-      rebase.noteRejected(update);
-      if (notice) this.narrow(notice, update, before, doc);
-    }
-    for (const item of edits) {
-      if (item.relayed) rebase.abandon(item.update);
-      else this.requeue(item, rebase.reapply(item.update, { mayOverwrite: item.viaView, unsent: !answered.has(item) }));
-    }
-    return this.finish(rebase, "writes were undone because they depended on a rejected or lost edit");
+  begin({ wait }: { wait: boolean }): void {
+    if (wait && this.awaited < 0) this.awaited = this.outbox.last;
+    this.active = true;
+    this.attempt = null;
   }
 
-  /** As `rebuild`, for edits that were made on `initial` while the hub's object began differently. */
-  transplant(before: Y.Doc, doc: Y.Doc, base: Uint8Array[], initial: Uint8Array): (id: Y.ID) => Y.ID {
-    const original = new Y.Doc();
-    Y.applyUpdate(original, initial);
-    for (const update of base) Y.applyUpdate(doc, update);
-    const rebase = new Rebase(before, doc);
-    rebase.match(original.getMap("data"), doc.getMap("data"));
-    for (const item of this.outbox.take(() => true)) {
-      this.requeue(item, rebase.reapply(item.update, { mayOverwrite: true, unsent: true }));
+  /** Ends the current attempt, because its channel is gone. */
+  interrupt(): void {
+    this.attempt = null;
+  }
+
+  /** Starts an attempt. `missing` continues the earlier state if it is `complete`, and is the whole state otherwise. */
+  start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
+    this.base = complete && this.position ? [...this.base, ...missing] : missing;
+    this.position = position;
+    this.active = true;
+    const { doc } = (this.attempt = new Attempt(before, this.base, origin));
+    // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
+    if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
+    const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
+    for (const item of origin.maps.has("") ? [] : this.outbox.items.filter(({ incarnation }) => !incarnation)) {
+      // A hub that was restored from a backup may have lost what it accepted.
+      if (item.outcome?.kind === "accepted" && !hubHas(item.posted ?? item.update)) item.outcome = null;
+      if (item.outcome?.kind === "rejected" && item.outcome.partly && !hubHas(item.posted ?? item.update)) item.outcome = null;
     }
-    return this.finish(rebase, "offline writes were undone because the object on the hub lacks the place that they changed");
   }
 
-  /** Returns the notices that are due. */
-  takeNotices(): Notice[] {
-    return this.active ? [] : this.notices.splice(0);
+  /** Applies another client's update to the current attempt. */
+  received(update: Uint8Array): void {
+    if (this.attempt) Y.applyUpdate(this.attempt.doc, update);
   }
 
-  private placeholder(item: Queued, error: SynclineError, doc: Y.Doc): Queued[] {
-    // Where the rules forbid an update, the hub itself reports what builds on it.
-    if (error.code === 403) return withoutContent(item);
-    if (idsOf(item.update).every(({ client }) => item.own.has(client))) {
-      return withoutContent(item).map((rest) => ({ ...rest, update: placeholderOf(item.update, doc, this.gone) }));
+  /** Sends the next edits that the rebuild waits for. Returns true if there are none, so that `finish` is due. */
+  advance(): boolean {
+    const { attempt, outbox } = this;
+    if (!attempt || attempt.batch.some(({ outcome }) => !outcome)) return false;
+    if (attempt.batch.length > 0) attempt.batchMax *= 2;
+    attempt.batch = [];
+    while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
+      const item = outbox.items[attempt.next++]!;
+      const edit = this.reapply(attempt, item);
+      if (edit && !this.post(item, edit)) return false;
+      if (edit) attempt.batch.push(item);
     }
-    const rest = withoutContent(item);
-    this.gone.push(...rest.flatMap(({ update }) => idsOf(update)));
-    return rest;
+    return attempt.batch.length === 0;
   }
 
-  /** The hub accepts the part of an update that the rules allow. Leaves that out of the kept edit. */
-  private narrow(notice: Notice, update: Uint8Array, before: Y.Doc, doc: Y.Doc): void {
-    if (!notice.edit || notice.error.code !== 403) return;
-    const writes = writesOf(update, before, {
-      inserted: (id) => !isLive(doc, id) && (isLive(before, id) || !itemAt(doc, id)),
-      deleted: (id) => isLive(doc, id),
+  /** Puts the remaining edits into the new document and the queue, and reports what was undone. */
+  finish(stored: boolean): Rebuilt {
+    const { outbox, notices } = this;
+    const attempt = this.attempt!;
+    const { doc, origin } = attempt;
+    const state = stored ? Y.encodeStateAsUpdate(doc) : null;
+    const { items } = outbox;
+    outbox.items = items.slice(attempt.next).flatMap((item) => {
+      const edit = this.reapply(attempt, item);
+      return edit ? [{ ...outbox.queued(edit, item.number), setbacks: item.setbacks, fixed: item.fixed }] : [];
     });
-    if (writes.length > 0) notice.edit = this.kept.put({ ...notice.edit, writes });
+    for (const [{ outcome }, writes] of attempt.rejected) if (outcome?.kind === "rejected") notices.add(outcome.error, outcome.paths, writes);
+    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? item.lost : []));
+    notices.addLost(origin.whyLost, lost(false));
+    notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
+    this.active = false;
+    this.awaited = -1;
+    this.attempt = this.position = null;
+    this.base = [];
+    return { doc, state, translate: attempt.reapplier().shownAt };
   }
 
-  private requeue(item: Queued, update: Uint8Array | null): void {
-    if (update) this.lastReapplied = this.outbox.add({ ...item, update, relayed: false }).number;
-  }
-
-  private finish(rebase: Rebase, whyLost: string): (id: Y.ID) => Y.ID {
-    this.reportWrites(new SynclineError(409, "depends_on_refused", whyLost), rebase.lost);
-    this.cancel();
-    return rebase.translate;
+  private reapply(attempt: Attempt, item: Queued): Edit | null {
+    const reapplier = attempt.reapplier(item.incarnation);
+    if (item.outcome?.kind === "rejected") {
+      item.lost = [];
+      attempt.rejected.push([item, reapplier.undo(item)]);
+    } else if (item.outcome) {
+      reapplier.skip(item);
+    } else {
+      const { made, lost } = reapplier.reapply(item);
+      item.lost = lost;
+      return made && { viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed };
+    }
+    return null;
   }
 }

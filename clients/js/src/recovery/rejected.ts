@@ -24,6 +24,9 @@ export const REJECTED = "rejected/";
 
 export class RejectedEdits {
   private readonly edits = new Map<string, RejectedEdit>();
+  /** The IDs of the edits that other tabs have added while this one was open, until they are announced. */
+  private readonly news = new Set<string>();
+  private readonly loaded = new Set<string>();
 
   constructor(private readonly store: Store | null) {}
 
@@ -50,13 +53,24 @@ export class RejectedEdits {
     this.store?.put(url, REJECTED + id, null);
   }
 
-  /** Takes in the edits among an object's stored records. */
-  restore(url: string, records: Map<string, Uint8Array>): void {
+  /** Returns the edits of an object that other tabs have added since the last call. */
+  takeNews(url: string): RejectedEdit[] {
+    return this.list(url).filter(({ id }) => this.news.delete(id));
+  }
+
+  /** Reads all records of an object from the storage, and makes its rejected edits those that are stored. */
+  async read(url: string): Promise<Map<string, Uint8Array>> {
+    const known = new Set(this.list(url).map(({ id }) => id));
+    const records = await this.store!.read(url);
+    for (const id of known) if (!records.has(REJECTED + id)) this.edits.delete(id);
     for (const [key, bytes] of records) {
       const id = key.slice(REJECTED.length);
-      if (!key.startsWith(REJECTED) || this.edits.has(id)) continue;
+      if (!key.startsWith(REJECTED) || known.has(id) || this.edits.has(id)) continue;
       const { time, writes, code, reason, message, rule } = decodeRecord<Stored>(bytes);
       this.edits.set(id, { id, url, error: new SynclineError(code, reason, message, rule), time, writes });
+      if (this.loaded.has(url)) this.news.add(id);
     }
+    this.loaded.add(url);
+    return records;
   }
 }

@@ -4,6 +4,8 @@ import type { Path } from "../changes.js";
 import { contains, idsOf, itemAt } from "../updates.js";
 import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "./insertions.js";
 import type { Insertion, Place } from "./insertions.js";
+import { Paths } from "./paths.js";
+import type { Location } from "./paths.js";
 
 /**
  * One write of an edit. `root` is "data" unless the write went to another root type. `path` leads to
@@ -23,8 +25,11 @@ export interface WriteFilter {
 
 const ALL: WriteFilter = { inserted: () => true, deleted: () => true };
 
+/** Locates a struct whose place the document does not know. */
+export type Locator = (struct: Y.Item) => (Location & Pick<Place, "key">) | undefined;
+
 /** The writes of `update`, which `doc` has applied. */
-export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL): Write[] {
+export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere?: Locator): Write[] {
   const insertions = insertionsOf(update, doc).filter(hasContent);
   const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
   const children = new Map<string, Insertion[]>();
@@ -35,12 +40,15 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL): Write[] 
     else if (selected.has(idKey(insertion.struct.id)) && insertion.struct.countable) outermost.push(insertion);
   }
 
+  const paths = new Paths(doc);
   const writes = outermost.map((insertion): Write => {
     const values = valuesOf(insertion, children);
-    const { struct, key } = insertion;
-    if (key !== null) return { type: "set", ...locate(insertion, doc), value: values.at(-1) };
+    const { struct } = insertion;
+    const here = { ...paths.locate(insertion), key: insertion.key };
+    const { root, path, key } = (here.root === "" && elsewhere?.(struct)) || here;
+    if (key !== null) return { type: "set", root, path, value: values.at(-1) };
     const inserted = struct.content instanceof Y.ContentString ? struct.content.str : values;
-    return { type: "splice", ...locate(insertion, doc), index: indexOf(struct.id, doc), removed: 0, inserted };
+    return { type: "splice", root, path, index: paths.indexOf(struct.id), removed: 0, inserted };
   });
   const ids = idsOf(update);
   const overwritten = new Set(insertions.map(placeKey));
@@ -50,11 +58,11 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL): Write[] 
     const item = itemAt(doc, deletion.id);
     const last = writes.at(-1);
     if (deletion.key !== null) {
-      if (!overwritten.has(placeKey(deletion))) writes.push({ type: "delete", ...locate(deletion, doc) });
+      if (!overwritten.has(placeKey(deletion))) writes.push({ type: "delete", ...paths.locate(deletion) });
     } else if (item === previous && last?.type === "splice") {
       ++last.removed;
     } else {
-      writes.push({ type: "splice", ...locate(deletion, doc), index: indexOf(deletion.id, doc), removed: 1, inserted: [] });
+      writes.push({ type: "splice", ...paths.locate(deletion), index: paths.indexOf(deletion.id), removed: 1, inserted: [] });
     }
     previous = item;
   }
@@ -82,21 +90,4 @@ function valuesOf({ struct }: Insertion, children: Map<string, Insertion[]>): un
   const { type } = struct.content;
   if (type instanceof Y.Map) return [Object.fromEntries(members)];
   return [type instanceof Y.Text ? elements.join("") : elements];
-}
-
-function locate({ parent, key }: Place, doc: Y.Doc): { root: string; path: Path } {
-  const last = key === null ? [] : [key];
-  if (typeof parent === "string") return { root: parent, path: last };
-  const item = parent && itemAt(doc, parent);
-  if (!item) return { root: "", path: [] };
-  const holder = item.parent as Y.AbstractType<unknown>;
-  const above = locate({ parent: holder._item?.id ?? Y.findRootTypeKey(holder), key: item.parentSub }, doc);
-  return { root: above.root, path: [...above.path, ...(item.parentSub === null ? [indexOf(item.id, doc)] : []), ...last] };
-}
-
-function indexOf(id: Y.ID, doc: Y.Doc): number {
-  const item = itemAt(doc, id);
-  let index = item && !item.deleted ? id.clock - item.id.clock : 0;
-  for (let left = item?.left; left; left = left.left) if (!left.deleted && left.countable) index += left.length;
-  return index;
 }

@@ -23,6 +23,7 @@ class IndexedDbStorage implements Storage {
   private database: Promise<IDBDatabase> | null = null;
   /** For pages without the Web Locks API, which needs a secure context. */
   private readonly locks = new Locks();
+  private sender: BroadcastChannel | null = null;
 
   constructor(private readonly name: string) {}
 
@@ -49,6 +50,14 @@ class IndexedDbStorage implements Storage {
       transaction.oncomplete = resolve;
       transaction.onabort = () => reject(transaction.error ?? new Error("the transaction was aborted"));
     });
+    (this.sender ??= unref(this.channel()))?.postMessage(changes.map(({ url, key }) => ({ url, key })));
+  }
+
+  watch(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void {
+    const channel = this.channel();
+    if (channel) channel.onmessage = ({ data }) => listener(data);
+    unref(channel);
+    return () => channel?.close();
   }
 
   lock(url: string): Promise<() => void> {
@@ -62,8 +71,14 @@ class IndexedDbStorage implements Storage {
 
   async close(): Promise<void> {
     const { database } = this;
+    this.sender?.close();
+    this.sender = null;
     this.database = null;
     (await database?.catch(() => null))?.close();
+  }
+
+  private channel(): BroadcastChannel | null {
+    return globalThis.BroadcastChannel ? new BroadcastChannel(`syncline ${this.name}`) : null;
   }
 
   private async records(mode: IDBTransactionMode): Promise<IDBObjectStore> {
@@ -83,6 +98,12 @@ class IndexedDbStorage implements Storage {
       throw error;
     }
   }
+}
+
+/** In Node, an open channel would keep the process alive. */
+function unref(channel: BroadcastChannel | null): BroadcastChannel | null {
+  (channel as { unref?(): void } | null)?.unref?.();
+  return channel;
 }
 
 function result<T>(request: IDBRequest<T>): Promise<T> {

@@ -2,36 +2,38 @@
 //
 //   object                 the metadata and incarnation, once the hub has confirmed the object
 //   creation               the request that will create the object, until then
-//   base/INCARNATION/ID    an update that the hub has
-//   edit/ORDER-ID          a local update that the hub has not acknowledged
+//   rebuilt                an ID that changes whenever a tab rebuilds the copy
+//   base/INCARNATION/ID    an update that the hub has (base.ts)
+//   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
 //
-// Tabs may share the records. Each ID is unique to its writer, and a journal deletes only records
-// that it has read or written, so no tab can drop another tab's edit unseen.
-import * as Y from "yjs";
+// Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
+// read or written, so no tab can drop another tab's edit unseen.
+import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
-import { SynclineError } from "../error.js";
-import type { Edit } from "../outbox.js";
-import type { Queued } from "../queue.js";
+import type { Edit, Queued } from "../queue.js";
 import { randomId } from "../random.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
-import { writesOf } from "../recovery/writes.js";
 import type { Metadata } from "../rights.js";
-import { idsOf, standsOn } from "../updates.js";
+import { Base, BASE } from "./base.js";
+import { decodeEdit, encodeEdit } from "./edit_record.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { Store } from "./store.js";
 
 export const CREATION = "creation";
 export const EDIT = "edit/";
 const OBJECT = "object";
-const BASE = "base/";
+const REBUILT = "rebuilt";
 
-/** The base is compacted when it has this many records. */
-const BASE_RECORDS_MAX = 200;
-/** The same when the syncer closes. */
-const CLOSING_RECORDS_MAX = 8;
-/** The digits of an edit's order, padded so that keys sort by it. */
+/** The digits of a record's order, padded so that keys sort by it. */
 const ORDER_DIGITS = 12;
+
+export interface StoredEdit {
+  key: string;
+  edit: Edit;
+  /** That of the copy on which it was made. */
+  incarnation: string;
+}
 
 /** The stored records that a replica has not seen. */
 export interface StoredCopy {
@@ -40,53 +42,61 @@ export interface StoredCopy {
   incarnation: string;
   creation: Creation | null;
   base: Uint8Array[];
-  edits: { key: string; edit: Edit }[];
-  /** If another tab has moved the copy to another incarnation: the first queue number whose edit it did not take along. */
-  firstLeft?: number;
+  edits: StoredEdit[];
+  /** The keys of the known edits that another tab has deleted. */
+  gone: string[];
+  /** If another tab has rebuilt the copy since: the ID of its last rebuild. */
+  rebuilt: string | null;
 }
 
-type EditRecord = Edit & { incarnation: string };
-type Records = Map<string, Uint8Array>;
+export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") + 1);
 
 export class Journal {
   private incarnation = "";
-  /** The keys of the base records that this journal has read or written. */
-  private readonly base = new Set<string>();
-  /** The stored edits in the queue's order, by key. */
-  private edits = new Map<string, Pick<Queued, "number" | "update">>();
+  private rebuilt: string | null = null;
+  private readonly base: Base;
+  /** The stored edits that the replica has queued, by key. */
+  private readonly edits = new Map<string, Uint8Array>();
   private order = 0;
-  private compacting: Promise<void> | null = null;
   private readonly writer = randomId().slice(0, 12);
 
   constructor(
     private readonly store: Store,
     private readonly url: string,
     private readonly rejected: RejectedEdits,
-  ) {}
+  ) {
+    this.base = new Base(store, url, () => `${BASE}${this.incarnation}/`, () => this.nextId());
+  }
 
   /** Reads the stored copy, or returns null if there is none. */
   async load(): Promise<StoredCopy | null> {
-    const records = await this.store.read(this.url);
-    this.rejected.restore(this.url, records);
-    const object = decodeOptional<{ metadata: Metadata; incarnation: string }>(records.get(OBJECT));
-    const creation = object ? null : decodeOptional<Creation>(records.get(CREATION));
-    this.incarnation = object?.incarnation ?? "";
-    const base = this.readBase(records);
-    const edits = this.readEdits(records, clocksAfter(creation ? [creation.state] : base));
-    this.dropStrays(records, new Set([...this.base, ...this.edits.keys(), ...edits.map(({ key }) => key)]));
-    return object || creation ? { metadata: object?.metadata ?? null, incarnation: this.incarnation, creation, base, edits } : null;
+    const copy = await this.read((records, incarnation) => {
+      this.incarnation = incarnation;
+      // A tab has written these to a copy that was already replaced.
+      for (const key of records.keys()) if (key.startsWith(BASE) && !key.startsWith(`${BASE}${incarnation}/`)) this.delete(key);
+    });
+    return copy.metadata || copy.creation ? copy : null;
   }
 
-  /** Reads the edits that other tabs have stored since, or returns null if there is no news. */
-  async loadMore(clocks: () => Map<number, number>): Promise<StoredCopy | null> {
-    const known = new Set(this.edits.keys());
-    const records = await this.store.read(this.url);
-    const moved = (decodeOptional<{ incarnation: string }>(records.get(OBJECT))?.incarnation ?? this.incarnation) !== this.incarnation;
-    if (!moved && !keysWith(records, EDIT).some((key) => !this.edits.has(key))) return null;
-    const left = [...this.edits].find(([key]) => records.has(key) || !known.has(key));
-    const base = this.readBase(records);
-    const edits = this.readEdits(records, clocksAfter(base, clocks()));
-    return { metadata: null, incarnation: "", creation: null, base, edits, ...(moved && { firstLeft: left?.[1].number ?? Infinity }) };
+  /** Reads what other tabs have stored since. */
+  async loadMore(): Promise<StoredCopy> {
+    return { ...(await this.read()), metadata: null, creation: null };
+  }
+
+  /** Whether another tab has written or deleted the record `key`, so that `loadMore` may have news. */
+  concerns(key: string): boolean {
+    return key === REBUILT || ([EDIT, BASE].some((prefix) => key.startsWith(prefix)) && writerOf(key) !== this.writer);
+  }
+
+  /** Whether the storage still has one of these edits, and the replica has not queued it. */
+  async hasAny(keys: Set<string>): Promise<boolean> {
+    return (await this.store.keys()).some(([url, key]) => url === this.url && keys.has(key) && !this.edits.has(key));
+  }
+
+  /** Notes that the replica has dropped the edits that are gone from `copy`. */
+  caughtUp({ gone, rebuilt }: StoredCopy): void {
+    for (const key of gone) this.edits.delete(key);
+    this.rebuilt = rebuilt ?? this.rebuilt;
   }
 
   /** Keeps other tabs from sending the same edits at the same time. */
@@ -98,10 +108,8 @@ export class Journal {
     return this.store.save();
   }
 
-  /** Leaves a small copy behind. */
-  async close(): Promise<void> {
-    await this.compacting;
-    if (this.base.size >= CLOSING_RECORDS_MAX) await this.compact();
+  close(): Promise<void> {
+    return this.base.close();
   }
 
   proposed(creation: Creation): void {
@@ -116,118 +124,75 @@ export class Journal {
 
   /** Stores an update that the hub has. */
   received(update: Uint8Array): void {
-    const key = `${BASE}${this.incarnation}/${this.nextId()}`;
-    this.base.add(key);
-    this.put(key, update);
-    if (this.base.size >= BASE_RECORDS_MAX) this.compacting ??= this.compact();
+    this.base.add(update);
   }
 
-  queued(item: Queued, key = EDIT + this.nextId()): void {
-    const { update, relayed, viaView, refused } = item;
-    this.adopted(key, item);
-    this.put(key, { update, relayed, viaView, refused, incarnation: this.incarnation } satisfies EditRecord);
+  /** Stores an edit, which `doc` has applied. */
+  queued(item: Queued, doc: Y.Doc, key = EDIT + this.nextId()): void {
+    item.keys = [key];
+    this.edits.set(key, item.update);
+    this.store.put(this.url, key, encodeEdit(item, this.incarnation, doc));
   }
 
-  /** Replaces the records of `run` by one for `item`. Its key is new, since another tab may delete those that it has read. */
-  merged(run: Queued[], item: Queued): void {
-    const updates = new Set(run.map(({ update }) => update));
-    const keys = [...this.edits].filter(([, { update }]) => updates.has(update)).map(([key]) => key);
-    if (keys.length < run.length) return;
-    for (const key of keys) {
-      this.edits.delete(key);
-      this.delete(key);
-    }
-    this.queued(item, `${keys[0]!.slice(0, EDIT.length + ORDER_DIGITS)}-${this.nextId()}`);
-    this.edits = new Map([...this.edits].sort(([, a], [, b]) => a.number - b.number));
+  /** Replaces the records of an edit that was merged from several by one. Its key is new, since another tab may delete those that it has read. */
+  merged(item: Queued, doc: Y.Doc): void {
+    const { keys } = item;
+    this.forget(keys);
+    this.queued(item, doc, `${keys[0]!.slice(0, EDIT.length + ORDER_DIGITS)}-${this.nextId()}`);
   }
 
   /** Notes the queue item of an edit that is already stored. */
-  adopted(key: string, { number, update }: Queued): void {
-    this.edits.set(key, { number, update });
+  adopt(key: string, item: Queued): void {
+    Object.assign(item, { keys: [key], adopted: true });
+    this.edits.set(key, item.update);
   }
 
-  /** Moves the edits with numbers below `first` into the base. */
-  acknowledged(first: number): void {
-    for (const [key, { number, update }] of this.edits) {
-      if (number >= first) return;
-      this.edits.delete(key);
-      this.delete(key);
-      this.received(update);
-    }
+  /** Moves acknowledged edits into the base. */
+  acknowledged(keys: string[]): void {
+    for (const key of keys) if (this.edits.has(key)) this.received(this.edits.get(key)!);
+    this.forget(keys);
   }
 
-  /** Replaces the whole copy after a rebuild. */
-  replace(metadata: Metadata, incarnation: string, base: Uint8Array[], queue: Queued[]): void {
+  /** Deletes the records of edits. */
+  forget(keys: string[]): void {
+    for (const key of keys) if (this.edits.delete(key)) this.delete(key);
+  }
+
+  /** Replaces the whole copy after a rebuild. `doc` is the hub's `state` with the queue. */
+  replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: Queued[], doc: Y.Doc): void {
     this.clear();
     this.described(metadata, incarnation);
-    for (const update of base) this.received(update);
-    for (const item of queue) this.queued(item);
+    this.put(REBUILT, (this.rebuilt = randomId()));
+    this.received(state);
+    for (const item of queue) this.queued(item, doc);
   }
 
   /** Deletes the copy. Rejected edits stay. */
   clear(): void {
-    for (const key of [OBJECT, CREATION, ...this.base, ...this.edits.keys()]) this.delete(key);
+    for (const key of [OBJECT, CREATION, REBUILT]) this.delete(key);
+    this.forget([...this.edits.keys()]);
     this.base.clear();
-    this.edits.clear();
   }
 
-  private readBase(records: Records): Uint8Array[] {
-    const keys = keysWith(records, `${BASE}${this.incarnation}/`).filter((key) => !this.base.has(key));
-    for (const key of keys) this.base.add(key);
-    return keys.map((key) => decodeRecord(records.get(key)!));
-  }
-
-  /** The unknown edits that can be applied on `clocks`, each after those that it depends on. */
-  private readEdits(records: Records, clocks: Map<number, number>): StoredCopy["edits"] {
-    let waiting = keysWith(records, EDIT)
-      .filter((key) => !this.edits.has(key))
-      .map((key) => ({ key, edit: decodeRecord<EditRecord>(records.get(key)!) }))
-      .filter(({ edit }) => edit.incarnation === "" || edit.incarnation === this.incarnation);
-    const edits: StoredCopy["edits"] = [];
-    for (let count = -1; count < edits.length; ) {
-      count = edits.length;
-      waiting = waiting.filter((stored) => {
-        if (!standsOn(stored.edit.update, clocks)) return true;
-        edits.push(stored);
-        clocksAfter([stored.edit.update], clocks);
-        this.order = Math.max(this.order, Number.parseInt(stored.key.slice(EDIT.length)));
-        return false;
-      });
-    }
-    return edits;
-  }
-
-  /** Removes what a closed tab wrote to a copy that has been replaced since. Its edits are kept as rejected. */
-  private dropStrays(records: Records, used: Set<string>): void {
-    const strays = (prefix: string): string[] => keysWith(records, prefix).filter((key) => !used.has(key));
-    const updateOf = (key: string): Uint8Array => decodeRecord<EditRecord>(records.get(key)!).update;
-    if (strays(EDIT).length > 0) {
-      const doc = new Y.Doc();
-      for (const key of keysWith(records, BASE)) Y.applyUpdate(doc, decodeRecord(records.get(key)!));
-      for (const key of keysWith(records, EDIT)) Y.applyUpdate(doc, updateOf(key));
-      const error = new SynclineError(409, "depends_on_refused", `stored edits belong to a copy of ${this.url} that was replaced`);
-      this.rejected.add(this.url, error, strays(EDIT).flatMap((key) => writesOf(updateOf(key), doc)));
-    }
-    for (const key of [...strays(EDIT), ...strays(BASE)]) this.delete(key);
-  }
-
-  /** Replaces the base records by one. They are read again, because only the storage has them without the edits. */
-  private async compact(): Promise<void> {
-    const known = [...this.base];
-    const records = await this.store.read(this.url).catch(() => null);
-    if (records) {
-      const keys = keysWith(records, `${BASE}${this.incarnation}/`).filter((key) => this.base.has(key));
-      const doc = new Y.Doc();
-      doc.transact(() => keys.forEach((key) => Y.applyUpdate(doc, decodeRecord(records.get(key)!))));
-      // Another tab may have compacted some of them already.
-      for (const key of known) if (!records.has(key)) this.base.delete(key);
-      for (const key of keys) {
-        this.base.delete(key);
-        this.delete(key);
-      }
-      if (keys.length > 0) this.received(Y.encodeStateAsUpdate(doc));
-    }
-    this.compacting = null;
+  private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string) => void): Promise<StoredCopy> {
+    const known = new Set(this.edits.keys());
+    const records = await this.rejected.read(this.url);
+    const optional = <T>(key: string): T | null => (records.has(key) ? decodeRecord<T>(records.get(key)!) : null);
+    const { metadata = null, incarnation = "" } = optional<{ metadata: Metadata; incarnation: string }>(OBJECT) ?? {};
+    prepare?.(records, incarnation);
+    const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
+    const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
+    for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
+    const rebuilt = optional<string>(REBUILT);
+    return {
+      metadata,
+      incarnation,
+      creation: metadata ? null : optional<Creation>(CREATION),
+      base: this.base.read(records),
+      edits,
+      gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
+      rebuilt: rebuilt === this.rebuilt ? null : rebuilt,
+    };
   }
 
   private nextId(): string {
@@ -241,18 +206,4 @@ export class Journal {
   private delete(key: string): void {
     this.store.put(this.url, key, null);
   }
-}
-
-function keysWith(records: Records, prefix: string): string[] {
-  return [...records.keys()].filter((key) => key.startsWith(prefix)).sort();
-}
-
-function decodeOptional<T>(bytes: Uint8Array | undefined): T | null {
-  return bytes ? decodeRecord<T>(bytes) : null;
-}
-
-/** Raises `clocks` to the ends of `updates`. */
-function clocksAfter(updates: Uint8Array[], clocks = new Map<number, number>()): Map<number, number> {
-  for (const { client, to } of updates.flatMap(idsOf)) clocks.set(client, Math.max(to, clocks.get(client) ?? 0));
-  return clocks;
 }

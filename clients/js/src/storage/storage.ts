@@ -19,6 +19,11 @@ export interface Storage {
   write(changes: RecordChange[]): Promise<void>;
   /** Waits until no other user of the storage holds the lock for `url`. Resolves to its release. */
   lock(url: string): Promise<() => void>;
+  /**
+   * Optional. Calls `listener` after each write of any user of the storage, until the returned function
+   * is called. Without it, a tab sees the others' edits only when it connects.
+   */
+  watch?(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void;
   /** Releases the storage's resources. A later call opens it again. */
   close(): Promise<void>;
 }

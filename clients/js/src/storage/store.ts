@@ -12,6 +12,7 @@ export class Store {
   private next: Promise<void> | null = null;
   private last: Promise<void> = Promise.resolve();
   private retry: ReturnType<typeof setTimeout> | undefined;
+  private unwatch: (() => void) | undefined;
 
   /** `failed` receives the error of each write that fails. */
   constructor(
@@ -51,11 +52,16 @@ export class Store {
     return records;
   }
 
+  watch(listener: Parameters<NonNullable<Storage["watch"]>>[0]): void {
+    this.unwatch = this.storage.watch?.(listener);
+  }
+
   lock(url: string): Promise<() => void> {
     return this.storage.lock(url);
   }
 
   async close(): Promise<void> {
+    this.unwatch?.();
     await this.save().catch(() => {}); // `failed` has reported it
     clearTimeout(this.retry);
     await this.storage.close();

@@ -1,35 +1,114 @@
 // The tentative units of a document's local writes, until their update is queued.
 // docs/internals/decisions/0075-tentative-writes.md explains what they yield to.
-import type * as Y from "yjs";
+import * as Y from "yjs";
+import { idKey } from "../recovery/insertions.js";
+import { deletionsFrom, idsOf, itemAt, updateOf } from "../updates.js";
+import type { Units } from "../updates.js";
 
-/** Consecutive tentative units of one client. */
-export interface Mark {
-  kind: "replacement";
-  client: number;
-  clock: number;
-  len: number;
-}
+/** List elements that took the place of others. */
+export type Replacement = Units & { kind: "replacement" };
+
+/** A container that was set where its member had none, or a text that replaced an element. */
+export type Creation = Units & {
+  kind: "creation";
+  /** Its initial content. */
+  content: Units;
+  /** The string that the container, a text, was converted from. */
+  was?: string;
+};
+
+export type Mark = Replacement | Creation;
 
 const instances = new WeakMap<Y.Doc, Marks>();
 
 export class Marks {
   private marks: Mark[] = [];
+  /** The last replacement of each client. A hot element extends it. */
+  private readonly open = new Map<number, Mark>();
+
+  private constructor(private readonly doc: Y.Doc) {}
 
   static of(doc: Y.Doc): Marks {
     let marks = instances.get(doc);
-    if (!marks) instances.set(doc, (marks = new Marks()));
+    if (!marks) instances.set(doc, (marks = new Marks(doc)));
     return marks;
   }
 
   /** Marks the list element `id`, which the open transaction has inserted directly behind the element that it deletes. */
-  replaced({ client, clock }: Y.ID): void {
-    const last = this.marks.at(-1);
-    if (last?.client === client && last.clock + last.len === clock) ++last.len;
-    else this.marks.push({ kind: "replacement", client, clock, len: 1 });
+  replaced(id: Y.ID): void {
+    const { client, clock } = id;
+    const item = itemAt(this.doc, id);
+    if (item?.content instanceof Y.ContentType && item.content.type.constructor === Y.Text) return this.replacedByText(item);
+    const last = this.open.get(client);
+    if (last && last.clock + last.len === clock) return void ++last.len;
+    const mark: Mark = { kind: "replacement", client, clock, len: 1 };
+    this.marks.push(mark);
+    this.open.set(client, mark);
   }
 
-  /** Removes and returns the marks so far. */
-  take(): Mark[] {
-    return this.marks.splice(0);
+  /** Marks the container `id` and its initial `content`. */
+  created({ client, clock }: Y.ID, content: Units, was?: string): void {
+    this.marks.push({ kind: "creation", client, clock, len: 1, content, ...(was !== undefined && { was }) });
   }
+
+  /** Removes and returns the marks of `update`. */
+  take(update: Uint8Array): Mark[] {
+    if (this.marks.length === 0) return [];
+    const taken = marksIn(update, this.marks);
+    const ends = new Map(idsOf(update).map(({ client, to }) => [client, to]));
+    this.keep((client) => [ends.get(client) ?? 0, Infinity]);
+    return taken;
+  }
+
+  /** Drops the marks of a transaction that was rolled back, since its IDs are used again. */
+  rolledBack(): void {
+    this.keep((client) => [0, Y.getState(this.doc.store, client)]);
+  }
+
+  /** Two texts in the place of one element merge. */
+  private replacedByText({ id, left, content }: Y.Item): void {
+    const text = content.getContent()[0] as Y.Text;
+    const old: unknown = left?.content.getContent().at(-1);
+    const first = text._start?.id ?? id;
+    let len = 0;
+    for (let item = text._start; item; item = item.right) len += item.length;
+    this.created(id, { client: first.client, clock: first.clock, len }, old === text.toString() && len === text.length ? (old as string) : undefined);
+  }
+
+  private keep(range: (client: number) => [number, number]): void {
+    this.marks = clipped(this.marks, range);
+    this.open.clear();
+  }
+}
+
+/** The parts of `marks` whose units are in `update`. */
+export function marksIn(update: Uint8Array, marks: Mark[]): Mark[] {
+  if (marks.length === 0) return [];
+  const { from, to } = Y.parseUpdateMeta(update);
+  return clipped(marks, (client) => [from.get(client) ?? 0, to.get(client) ?? 0]);
+}
+
+/** The marks of `update`, which was merged from several. They do not grow with the number of overwrites. */
+export function mergeMarks(update: Uint8Array, marks: Mark[]): Mark[] {
+  if (marks.length === 0) return [];
+  const containers = new Set(Y.decodeUpdate(update).structs.flatMap((struct) => ((struct as Y.Item).content instanceof Y.ContentType ? idKey(struct.id) : [])));
+  const creations = marks.filter((mark) => mark.kind === "creation" && containers.has(idKey(mark)));
+  const { clients } = deletionsFrom(marks.filter(({ kind }) => kind === "replacement"));
+  const replacements = [...clients].flatMap(([client, ranges]) => ranges.map(({ clock, len }): Mark => ({ kind: "replacement", client, clock, len })));
+  return [...creations, ...replacements];
+}
+
+/** The field `delete set` of `tentative_update`. */
+export function encodeMarks(marks: Mark[]): Uint8Array {
+  const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
+  return updateOf([], deletionsFrom(units)).subarray(1);
+}
+
+function clipped(marks: Mark[], range: (client: number) => [number, number]): Mark[] {
+  return marks.flatMap((mark) => {
+    const [from, to] = range(mark.client);
+    const clock = Math.max(from, mark.clock);
+    const len = Math.min(to, mark.clock + mark.len) - clock;
+    return len > 0 ? [{ ...mark, clock, len }] : [];
+  });
 }

@@ -52,23 +52,21 @@ export class IdMap {
     return this.clients.get(client)?.end ?? 0;
   }
 
-  /** The new ID of a unit, or null if the hub's old document had it deleted. */
-  find({ client, clock }: Y.ID): Y.ID | null {
-    return this.runsIn(client, clock, clock + 1)[0]?.to ?? null;
+  /** The new client of those units of `client` that never reached the hub. Their clocks count from `end`. */
+  shifted(client: number): number {
+    // Adding a constant keeps the IDs of hot keys consecutive.
+    return (client + this.shift) % 2 ** 32;
   }
 
-  /** The parts of a range of old units that have new IDs, in order. */
+  /** The parts of a range of old units that the hub had and has kept, in order. */
   runsIn(client: number, from: number, to: number): Run[] {
-    const { end, runs } = this.clients.get(client) ?? { end: 0, runs: [] };
+    const runs = this.clients.get(client)?.runs ?? [];
     const parts: Run[] = [];
-    const add = (run: Run): void => {
+    for (let at = firstEndingAfter(runs, from); at < runs.length && runs[at]!.clock < to; ++at) {
+      const run = runs[at]!;
       const clock = Math.max(from, run.clock);
-      const len = Math.min(to, run.clock + run.len) - clock;
-      if (len > 0) parts.push({ clock, len, to: Y.createID(run.to.client, run.to.clock + clock - run.clock) });
-    };
-    for (let at = firstEndingAfter(runs, from); at < runs.length && runs[at]!.clock < to; ++at) add(runs[at]!);
-    // Adding a constant keeps the IDs of hot keys consecutive.
-    add({ clock: end, len: Infinity, to: Y.createID((client + this.shift) % 2 ** 32, 0) });
+      parts.push({ clock, len: Math.min(to, run.clock + run.len) - clock, to: Y.createID(run.to.client, run.to.clock + clock - run.clock) });
+    }
     return parts;
   }
 }

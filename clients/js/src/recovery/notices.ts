@@ -1,0 +1,60 @@
+// The `refused` events of an object that wait until its document no longer has their edits.
+import type * as Y from "yjs";
+import type { SynclineError } from "../error.js";
+import type { Refusal } from "../events.js";
+import type { Queued } from "../queue.js";
+import { idKey } from "./insertions.js";
+import type { RejectedEdit, RejectedEdits } from "./rejected.js";
+import { writesOf } from "./writes.js";
+import type { Write } from "./writes.js";
+
+export type Notice = Omit<Refusal, "doc">;
+
+export class Notices {
+  private waiting: Notice[] = [];
+
+  constructor(
+    private readonly url: string,
+    private readonly kept: RejectedEdits,
+  ) {}
+
+  /** Whether the document is being replaced by another object at the same URL. */
+  get replacing(): boolean {
+    return this.waiting.some(({ error }) => error.reason === "recreated" || error.reason === "exists");
+  }
+
+  /** Keeps `writes` for the program, and queues their event. */
+  add(error: SynclineError, paths: string[], writes: Write[]): void {
+    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes) });
+  }
+
+  /** As `add`, but does nothing if there are no writes. */
+  addLost(error: SynclineError, writes: Write[]): void {
+    if (writes.length > 0) this.add(error, [], writes);
+  }
+
+  /** As `add`, for an update that `doc` has applied. */
+  addUpdate(error: SynclineError, paths: string[], update: Uint8Array, doc: Y.Doc): void {
+    this.add(error, paths, writesOf(update, doc));
+  }
+
+  /** As `add`, for the queued edits of an object that is gone. */
+  addEdits(error: SynclineError, items: Queued[], doc: Y.Doc): void {
+    this.add(error, [], writesIn(items, doc));
+  }
+
+  /** Queues the event for an edit that is already kept. */
+  addKept(edit: RejectedEdit): void {
+    if (!this.waiting.some((notice) => notice.edit?.id === edit.id)) this.waiting.push({ error: edit.error, paths: [], edit });
+  }
+
+  take(): Notice[] {
+    return this.waiting.splice(0);
+  }
+}
+
+/** The writes of the queued edits that neither the hub nor another tab has taken. */
+export function writesIn(items: Queued[], doc: Y.Doc): Write[] {
+  const open = items.filter(({ outcome }) => !outcome || outcome.kind === "rejected");
+  return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
+}

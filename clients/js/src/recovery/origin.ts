@@ -1,0 +1,88 @@
+// Prepares a rebuild: how the old document's IDs relate to the hub's, and which edits cannot be placed at all.
+import * as Y from "yjs";
+import type { Cause } from "../changes.js";
+import type { MessageOf } from "../codec.js";
+import type { Creation } from "../creation.js";
+import { SynclineError } from "../error.js";
+import { stateOf } from "../incarnation.js";
+import type { Outbox } from "../outbox.js";
+import { beyond, hasMore } from "../queue.js";
+import type { Compaction, Compactions } from "./compaction.js";
+import type { IdMap } from "./id_map.js";
+import { writesIn } from "./notices.js";
+import type { Notices } from "./notices.js";
+import type { Origin } from "./recovery.js";
+
+/** The replica whose document is rebuilt. */
+export interface Copy {
+  url: string;
+  doc: Y.Doc;
+  outbox: Outbox;
+  notices: Notices;
+  compactions: Compactions;
+  mayWrite: boolean;
+  bytesMax: number;
+  /** The program persists the document itself, and this session has not subscribed before. */
+  isNew: boolean;
+}
+
+/** `creation`: the document began as an object that the hub's is not. `compaction` leads from the document to the hub's state. */
+export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation: Creation | null, compaction: Compaction | null): { origin: Origin; cause: Cause } {
+  const { url, doc, outbox, notices, bytesMax } = copy;
+  const lost = (reason: string, why: string): SynclineError => new SynclineError(409, reason, why);
+  const origin: Origin = {
+    maps: mapsOfStoredEdits(copy, message.position.incarnation),
+    whyLost: lost("depends_on_refused", "writes were undone because they depended on a rejected, lost or deleted value"),
+  };
+  if (creation?.orOpen) {
+    Y.applyUpdate((origin.initial = new Y.Doc()), creation.state);
+    origin.whyLost = lost("depends_on_refused", "offline writes were undone because the object on the hub lacks the place that they changed");
+    return { origin, cause: "recreated" };
+  }
+  if (creation && !notices.replacing) {
+    outbox.take(() => true);
+    notices.addUpdate(lost("exists", `${url} already exists; the object that was created offline was replaced by it`), [], stateOf(doc), doc);
+  }
+  if (notices.replacing) {
+    // Writes made since the object was found to be replaced belong to the old one.
+    notices.addLost(new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`), writesIn(outbox.take(() => true), doc));
+    return { origin, cause: "recreated" };
+  }
+  if (compaction && !compaction.ids) {
+    const writes = writesIn(outbox.take(({ incarnation }) => !incarnation), doc);
+    const replaced = lost("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`);
+    if (compaction.restored) notices.addUpdate(replaced, [], stateOf(doc), doc);
+    else notices.addLost(forgotten(url), writes);
+    // Views stay attached to equal content.
+    return { origin: { ...origin, initial: doc }, cause: "compacted" };
+  }
+  const hubState = compaction ? Y.encodeStateVector(compaction.ids!.clocks) : message.state_vector;
+  const edits = outbox.items.filter(({ incarnation }) => !incarnation);
+  if (compaction && copy.isNew && copy.mayWrite) {
+    // A document from elsewhere does not say which of its edits the hub has acknowledged.
+    outbox.addMissing(doc, hubState, { own: true, bytesMax });
+  } else if ((compaction || copy.mayWrite) && hasMore(doc, hubState, edits)) {
+    outbox.prepend(beyond(doc, hubState, edits), { own: false, bytesMax });
+  }
+  if (!compaction) return { origin, cause: "refused" };
+  origin.maps.set("", compaction.ids!);
+  return { origin: { ...origin, whyLost: lost("compacted", `writes were undone because their place was deleted before ${url} was compacted`) }, cause: "compacted" };
+}
+
+/** The maps for other tabs' edits of earlier incarnations. Rejects those for which there is none. */
+function mapsOfStoredEdits({ url, outbox, notices, compactions }: Copy, hubIncarnation: string): Map<string, IdMap> {
+  const maps = new Map<string, IdMap>();
+  const unmapped = outbox.take(({ incarnation }) => {
+    if (!incarnation || incarnation === hubIncarnation) return false;
+    const ids = compactions.get(incarnation, hubIncarnation)?.ids;
+    if (ids) maps.set(incarnation, ids);
+    return !ids;
+  });
+  const error = new SynclineError(409, "depends_on_refused", `stored edits belong to a copy of ${url} that was replaced`);
+  notices.addLost(error, writesIn(unmapped, new Y.Doc()));
+  return maps;
+}
+
+function forgotten(url: string): SynclineError {
+  return new SynclineError(409, "compacted", `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`);
+}

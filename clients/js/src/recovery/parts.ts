@@ -1,0 +1,129 @@
+// Divides an update into its single writes, which the hub can accept or reject one by one.
+import * as Y from "yjs";
+import { squash } from "../squash.js";
+import { inOrder, itemAt, structsIn } from "../updates.js";
+import type { Struct, Units } from "../updates.js";
+import { idKey, insertionsOf, placeKey, placeOf } from "./insertions.js";
+import type { Place } from "./insertions.js";
+
+/** One write: a value with its content and with the deletion of what it replaces, or only a deletion. */
+export interface Part {
+  /** The value, or null for a deletion. */
+  head: Y.Item | null;
+  /** Also the tombstones that precede the value, so that the parts leave no gap in the clocks. */
+  structs: Struct[];
+  deletes: Units[];
+  /** It has the tombstone of a member, which would delete that member's value if it were sent. */
+  hollow: boolean;
+}
+
+/**
+ * The writes of `update`, in order. `doc` has applied it. A view inserts behind the element that it
+ * replaces, so with `viaView` a deletion belongs to the first of several new elements, not the last.
+ */
+export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean): Part[] {
+  const squashed = squash([update]);
+  const { structs, ds } = Y.decodeUpdate(squashed);
+  const places = new Map(insertionsOf(squashed, doc).map((insertion) => [idKey(insertion.struct.id), insertion]));
+  const writes = valuesOf(structs, places);
+  const parts = writes.flat();
+  const owners = new Owners(parts);
+  const members = new Map<string, Part>();
+  const elements = new Map<Y.Item, Part>();
+  for (const run of writes) {
+    const place = run[0]!.head && places.get(idKey(run[0]!.head.id))!;
+    if (place && place.key !== null) members.set(placeKey(place), run[0]!);
+    const item = place?.key === null && itemAt(doc, run[0]!.head!.id);
+    if (item) elements.set(item, run.at(viaView ? 0 : -1)!);
+  }
+  claimNeighbours(elements);
+
+  const { from } = Y.parseUpdateMeta(squashed);
+  for (const [client, ranges] of ds.clients) {
+    for (const range of ranges) {
+      const end = range.clock + range.len;
+      const own = Math.max(range.clock, Math.min(end, from.get(client) ?? Infinity));
+      if (own < end) owners.of(client, end - 1).deletes.push({ client, clock: own, len: end - own });
+      for (const item of structsIn(doc, { client, clock: range.clock, len: own - range.clock })) {
+        // The content of a deleted container goes with the container.
+        if (!(item instanceof Y.Item) || (item.parent as Y.AbstractType<unknown>)._item?.deleted) continue;
+        const clock = Math.max(item.id.clock, range.clock);
+        const units = { client, clock, len: Math.min(own, item.id.clock + item.length) - clock };
+        const part = item.parentSub === null ? elements.get(item) : members.get(placeKey(placeOf(item)));
+        if (part) part.deletes.push(units);
+        else parts.push({ head: null, structs: [], deletes: [units], hollow: false });
+      }
+    }
+  }
+  return parts;
+}
+
+/** A part for each value. The elements of one struct are one run of parts. */
+function valuesOf(structs: Struct[], places: Map<string, Place>): Part[][] {
+  const runs: Part[][] = [];
+  let containers = new Set<string>();
+  let tombstones: Struct[] = [];
+  const begin = (head: Y.Item | null): Part => {
+    const hollow = tombstones.some(({ id }) => (places.get(idKey(id))?.key ?? null) !== null);
+    const part = { head, structs: head ? [...tombstones, head] : tombstones, deletes: [], hollow };
+    tombstones = [];
+    return part;
+  };
+  for (const struct of inOrder(structs)) {
+    if (!(struct instanceof Y.Item) || struct.content instanceof Y.ContentDeleted) {
+      tombstones.push(struct);
+      continue;
+    }
+    const { parent, key } = places.get(idKey(struct.id))!;
+    if (parent instanceof Y.ID && containers.has(idKey(parent))) {
+      const [last, inner] = [runs.at(-1)![0]!, begin(struct)];
+      for (const each of inner.structs) last.structs.push(each);
+      last.hollow ||= inner.hollow;
+    } else {
+      containers = new Set();
+      runs.push((key === null ? elementsOf(struct) : [struct]).map(begin));
+    }
+    if (struct.content instanceof Y.ContentType) containers.add(idKey(struct.id));
+  }
+  if (tombstones.length > 0) runs.push([begin(null)]);
+  return runs;
+}
+
+/** Yjs makes one struct of elements that were appended one by one. A string stays whole. */
+function elementsOf(struct: Y.Item): Y.Item[] {
+  const { id, origin, rightOrigin, parent, content } = struct;
+  if (!(content instanceof Y.ContentAny)) return [struct];
+  const idAt = (at: number): Y.ID => Y.createID(id.client, id.clock + at);
+  return content.arr.map((value, at) => new Y.Item(idAt(at), null, at > 0 ? idAt(at - 1) : origin, null, rightOrigin, parent, null, new Y.ContentAny([value])));
+}
+
+/** Adds the tombstones next to each new element, first those on the left, to the part of that element. */
+function claimNeighbours(elements: Map<Y.Item, Part>): void {
+  const inserted = [...elements];
+  for (const side of ["left", "right"] as const) {
+    for (const [item, part] of inserted) {
+      for (let near = item[side]; near?.deleted && !elements.has(near); near = near[side]) elements.set(near, part);
+    }
+  }
+}
+
+/** Finds the part that has a unit of the update. */
+class Owners {
+  private readonly clients = new Map<number, { structs: Struct[]; parts: Part[] }>();
+
+  constructor(parts: Part[]) {
+    for (const part of parts) {
+      for (const struct of part.structs) {
+        const own = this.clients.get(struct.id.client) ?? { structs: [], parts: [] };
+        this.clients.set(struct.id.client, own);
+        own.structs.push(struct);
+        own.parts.push(part);
+      }
+    }
+  }
+
+  of(client: number, clock: number): Part {
+    const { structs, parts } = this.clients.get(client)!;
+    return clock >= structs.at(-1)!.id.clock ? parts.at(-1)! : parts[Y.findIndexSS(structs as Y.Item[], clock)]!;
+  }
+}

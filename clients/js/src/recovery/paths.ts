@@ -1,0 +1,52 @@
+// The paths of places in a document that does not change meanwhile.
+import * as Y from "yjs";
+import type { Path } from "../changes.js";
+import { itemAt } from "../updates.js";
+import { placeOf } from "./insertions.js";
+import type { Place } from "./insertions.js";
+
+/** Both are empty if the place no longer exists. */
+export interface Location {
+  root: string;
+  path: Path;
+}
+
+/** A list is searched this many times. Then all of its indexes are computed at once. */
+const SEARCHES_MAX = 8;
+
+export class Paths {
+  private readonly searches = new Map<unknown, number>();
+  private readonly indexes = new Map<Y.Item, number>();
+
+  constructor(private readonly doc: Y.Doc) {}
+
+  /** The location of a member, or of a list or text. */
+  locate({ parent, key }: Place): Location {
+    const last = key === null ? [] : [key];
+    if (typeof parent === "string") return { root: parent, path: last };
+    const item = parent && itemAt(this.doc, parent);
+    if (!item) return { root: "", path: [] };
+    const { root, path } = this.locate(placeOf(item));
+    return { root, path: [...path, ...(item.parentSub === null ? [this.indexOf(item.id)] : []), ...last] };
+  }
+
+  /** The index of a unit in its list or text. */
+  indexOf(id: Y.ID): number {
+    const item = itemAt(this.doc, id);
+    if (!item) return 0;
+    return (this.indexes.get(item) ?? this.search(item)) + (item.deleted ? 0 : id.clock - item.id.clock);
+  }
+
+  private search(wanted: Y.Item): number {
+    const list = wanted.parent as Y.AbstractType<unknown>;
+    const searches = (this.searches.get(list) ?? 0) + 1;
+    this.searches.set(list, searches);
+    let index = 0;
+    for (let item = list._start; item; item = item.right) {
+      if (searches > SEARCHES_MAX) this.indexes.set(item, index);
+      else if (item === wanted) return index;
+      if (!item.deleted && item.countable) index += item.length;
+    }
+    return this.indexes.get(wanted) ?? 0;
+  }
+}

@@ -1,0 +1,273 @@
+// Repeats the edits of an old document on a rebuilt one, in their order.
+// docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
+import { equalityDeep } from "lib0/function";
+import * as Y from "yjs";
+import type { Edit } from "../queue.js";
+import type { Creation, Mark } from "../tentative/marks.js";
+import { mergeCreation } from "../tentative/merge.js";
+import { memberOf, replacedBy, sameKind } from "../tentative/rivals.js";
+import { deleteUnits, deletionsFrom, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import { idKey, isLive, placeIn } from "./insertions.js";
+import { partsOf } from "./parts.js";
+import { Paths } from "./paths.js";
+import { Targets } from "./targets.js";
+import type { Target, Type } from "./targets.js";
+import type { Translation } from "./translation.js";
+import { writesOf } from "./writes.js";
+import type { Write, WriteFilter } from "./writes.js";
+
+export interface Reapplied {
+  /** What the hub needs, or null if it has everything that could be made. */
+  made: Pick<Edit, "update" | "marks" | "relayed"> | null;
+  /** The writes that have no place in the new document. */
+  lost: Write[];
+}
+
+export class Reapplier {
+  private readonly targets: Targets;
+  /** The last IDs of the members that were rejected or lost. */
+  private readonly undone = new Set<string>();
+  /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
+  private readonly replaced = new Map<number, Map<number, Units[]>>();
+  /** The creations that were merged into a rival. */
+  private readonly merged: Creation[] = [];
+
+  /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
+  constructor(
+    private readonly before: Y.Doc,
+    private readonly doc: Y.Doc,
+    readonly ids: Translation,
+  ) {
+    this.targets = new Targets(before, doc, ids);
+  }
+
+  /** Makes the writes of `edit` that the new document lacks. */
+  reapply(edit: Edit): Reapplied {
+    const { structs, ds } = this.read(edit);
+    if (this.fits(edit, structs, ds)) {
+      const changes = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet.clients.size > 0));
+      return { made: changes || structs.length > 0 ? edit : null, lost: [] };
+    }
+    // Content that the hub has lost keeps its IDs, since other clients may restore it too.
+    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
+    const transaction = this.doc.transact((transaction) => {
+      const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
+      this.delete(complete ? unitsIn(ds) : this.noteAbsent(edit), transaction);
+      return transaction;
+    });
+    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
+    const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
+    return { made: update && { update, marks, relayed: false }, lost: this.lostOf(edit, structs) };
+  }
+
+  /** Passes over an edit that the hub or another tab has dealt with. */
+  skip(edit: Edit): void {
+    const { structs } = this.read(edit);
+    if (structs.some((struct) => this.isAbsent(struct))) this.noteAbsent(edit);
+  }
+
+  /** Passes over a rejected edit. Returns its writes, without those that the hub has accepted. */
+  undo(edit: Edit): Write[] {
+    const { structs } = this.read(edit);
+    for (const struct of structs) if (this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
+    this.noteAbsent(edit);
+    const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
+    const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: isThere });
+    return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
+  }
+
+  /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
+  readonly shownAt = (old: Y.ID): Y.ID => {
+    const id = this.ids.find(old);
+    if (!id || !this.ids.yields(old.client, old.clock)) return id ?? old;
+    const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
+    return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
+  };
+
+  /** Decodes an edit, and makes its tentative units yield to their rivals. */
+  private read(edit: Edit): { structs: Y.Item[]; ds: Deletions } {
+    const decoded = Y.decodeUpdate(edit.update);
+    const structs = [...inOrder(decoded.structs)].filter((struct) => struct instanceof Y.Item);
+    const creations = new Map(edit.marks.flatMap((mark) => (mark.kind === "creation" ? [[idKey(mark), mark] as const] : [])));
+    const replacements = deletionsFrom(edit.marks.filter(({ kind }) => kind === "replacement"));
+    for (const struct of structs) {
+      const { id, content } = struct;
+      // The target of a struct that the old document lacks leads to those of later ones.
+      if (!itemAt(this.before, id)) this.targetOf(struct, id, edit);
+      if (edit.marks.length === 0 || !this.isAbsent(struct)) continue;
+      const creation = creations.get(idKey(id));
+      const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
+      if (!target) continue;
+      const rival = target.key === null ? this.rivalOfElement(struct, target.parent) : this.hasSeen(id, target) ? undefined : memberOf(target.parent, target.key);
+      if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
+      else if (target.key === null && rival !== undefined) this.ids.give(id, null);
+    }
+    return { structs, ds: decoded.ds };
+  }
+
+  private merge(creation: Creation, edit: Edit, rival: Type): void {
+    this.merged.push(creation);
+    mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+      this.ids.give(ours, theirs);
+      const content = theirs && itemAt(this.doc, theirs)!.content;
+      if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
+    });
+  }
+
+  /** The value that another client has put in the place of the element that `struct` replaces, or undefined. */
+  private rivalOfElement(struct: Y.Item, list: Type): unknown {
+    const { ids, targets, before } = this;
+    const { id, origin } = struct;
+    // Without the old document, a deleted origin is the only sign.
+    if (!itemAt(before, id)) return origin && (targets.item(origin)?.deleted ?? ids.isDropped(origin)) ? null : undefined;
+    const old = replacedBy(before, origin, (each) => (ids.find(each) || each.clock < ids.end(each.client) ? null : ids.end(each.client)));
+    if (!old || targets.item(old)?.deleted === false) return undefined;
+    const [left, right] = [ids.find(old) ?? targets.nearest(old, "left", list), targets.nearest(id, "right", list)];
+    let unit = left ? targets.beside(left, "right") : (list._start?.id ?? null);
+    for (; unit && !Y.compareIDs(unit, right); unit = targets.beside(unit, "right")) {
+      if (isLive(this.doc, unit)) return valueAt(this.doc, unit) ?? null;
+    }
+    return undefined;
+  }
+
+  /** Whether the member's value at `target` is the one that the old unit `id` was written over. */
+  private hasSeen(id: Y.ID, { parent, left }: Target): boolean {
+    const old = itemAt(this.before, id);
+    const origin = old && (id.clock > old.id.clock ? Y.createID(id.client, id.clock - 1) : old.origin);
+    return origin !== null && Y.compareIDs(left, this.ids.find(origin) ?? this.targets.nearest(origin, "left", parent));
+  }
+
+  /** Whether the edit can be sent as it is. */
+  private fits(edit: Edit, structs: Y.Item[], ds: Deletions): boolean {
+    const { ids, doc } = this;
+    const units = structs.map(({ id, length }) => ({ ...id, len: length }));
+    if (edit.hollow || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
+    const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
+    if (edit.restores) return unitsIn(ds).every(isUnmoved);
+    // The hub has GC structs in the place of what it rejected in part.
+    const isIntact = (each: Units): boolean => structsIn(doc, each).every((struct) => struct instanceof Y.Item);
+    const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
+    const deleted = unitsIn(ds);
+    return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
+  }
+
+  /** Returns whether the new document has all of the content of `struct` now. */
+  private insert(struct: Y.Item, edit: Edit, transaction: Y.Transaction): boolean {
+    if (struct.content instanceof Y.ContentDeleted) return true;
+    const { ids, doc } = this;
+    let [rest, restClock, complete] = [struct.content, struct.id.clock, true];
+    for (const gap of ids.absent({ ...struct.id, len: struct.length })) {
+      const end = gap.clock + gap.len;
+      let { clock } = gap;
+      while (clock < end && ids.isDropped(Y.createID(gap.client, clock))) ++clock;
+      const old = Y.createID(gap.client, clock);
+      const target = clock < end ? this.targetOf(struct, old, edit) : null;
+      const made = target !== null && (target.key === null || this.maySet(struct, target, edit));
+      complete &&= made && clock === gap.clock;
+      if (!made) continue;
+
+      const content = clock > restClock ? rest.splice(clock - restClock) : rest;
+      if (end < struct.id.clock + struct.length) [rest, restClock] = [content.splice(end - clock), end];
+      const id = ids.allocate(old);
+      const state = Y.getState(doc.store, id.client);
+      if (id.clock > state) new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
+      const { parent, key, left } = target;
+      const right = key !== null ? null : left ? this.targets.beside(left, "right") : (parent._start?.id ?? null);
+      const item = new Y.Item(id, null, left, null, right, parent, key, content);
+      item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
+      item.integrate(transaction, 0);
+    }
+    return complete;
+  }
+
+  /** Whether a member is set again. That displaces its value at the hub. */
+  private maySet(struct: Y.Item, target: Target, { viaView }: Edit): boolean {
+    if (!viaView && struct.origin && this.undone.has(idKey(struct.origin))) {
+      this.undone.add(idKey(struct.lastId));
+      return false;
+    }
+    const old = itemAt(this.before, struct.id);
+    const holder = old?.parent as Y.AbstractType<unknown> | undefined;
+    if (!holder || holder._item?.deleted) return true;
+    const last = holder._map.get(target.key!)!;
+    if (this.ids.find(last.lastId) || this.ids.isDropped(last.lastId)) return false;
+    // A value that a later edit deletes must not take another client's value along.
+    return !last.deleted || memberOf(target.parent, target.key!) === undefined || this.hasSeen(struct.id, target);
+  }
+
+  /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
+  private noteAbsent(edit: Edit): Units[] {
+    return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
+      if (!head || !this.isAbsent(head)) return deletes;
+      const { client, clock } = head.lastId;
+      if (deletes.length === 0 || head.content instanceof Y.ContentString) return [];
+      if (!this.replaced.has(client)) this.replaced.set(client, new Map());
+      this.replaced.get(client)!.set(clock, deletes.flatMap((each) => [each, ...this.originalsOf(each)]));
+      return [];
+    });
+  }
+
+  private originalsOf({ client, clock, len }: Units): Units[] {
+    return [...(this.replaced.get(client) ?? [])].flatMap(([at, originals]) => (at >= clock && at < clock + len ? originals : []));
+  }
+
+  private delete(deletes: Units[], transaction: Y.Transaction): void {
+    const all = deletes.flatMap((each) => [each, ...this.originalsOf(each)]);
+    const deleted = deletionsFrom(all);
+    // Deleting a container deletes this client's content, but not the rival that it was merged into.
+    const spared = deletionsFrom(this.merged.filter((mark) => Y.isDeleted(deleted, mark)).flatMap((mark) => [mark, mark.content]));
+    const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock }) => !this.ids.yields(each.client, clock) || !Y.isDeleted(spared, Y.createID(each.client, clock))));
+    deleteUnits(transaction, runs.map(({ to, len }) => ({ ...to, len })));
+  }
+
+  /** The marks for those units of `mark` that were made after `clocks`. */
+  private translate(mark: Mark, clocks: Map<number, number>): Mark[] {
+    const made = (units: Units) => this.ids.runsIn(units).filter(({ to, len }) => to.clock + len > (clocks.get(to.client) ?? 0));
+    if (mark.kind === "replacement") return made(mark).map(({ to, len }) => ({ ...mark, ...to, len }));
+    const [[head], runs] = [made(mark), made(mark.content)];
+    if (!head) return runs.flatMap(({ to }) => this.innerCreation(to));
+    const [first] = runs;
+    const content = first ? { ...mark.content, client: first.to.client, clock: first.to.clock - first.clock + mark.content.clock } : { ...head.to, len: 0 };
+    return [first ? { ...mark, ...head.to, content } : { kind: "creation", ...head.to, len: 1, content }];
+  }
+
+  /** A container of the initial content that was added to a rival may meet a rival of its own. */
+  private innerCreation(id: Y.ID): Mark[] {
+    const { parent, parentSub, content } = itemAt(this.doc, id)!;
+    const isMember = parentSub !== null && content instanceof Y.ContentType && this.targets.rivals.has(parent as Y.AbstractType<unknown>);
+    return isMember ? [{ kind: "creation", ...id, len: 1, content: { ...id, len: 0 } }] : [];
+  }
+
+  private isAbsent({ id, length, content }: Y.Item): boolean {
+    return !(content instanceof Y.ContentDeleted) && this.ids.absent({ ...id, len: length }).length > 0;
+  }
+
+  private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
+    const { before } = this;
+    const isShown = (units: Units): boolean =>
+      units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted);
+    const isLost = (id: Y.ID, len: number): boolean => this.ids.absent({ ...id, len }).some(isShown);
+    // Describing writes is costly, and usually none is lost.
+    const any = structs.some(({ id, length, content }) => !(content instanceof Y.ContentDeleted) && isLost(id, length));
+    return any ? this.describe(edit, { inserted: isLost, deleted: () => false }) : [];
+  }
+
+  private describe(edit: Edit, filter: WriteFilter): Write[] {
+    const paths = new Paths(this.doc);
+    return writesOf(edit.update, this.before, filter, (struct) => {
+      const target = this.targetOf(struct, struct.id, edit);
+      const stored = edit.places?.get(idKey(struct.id));
+      return target ? { ...paths.locate(placeIn(target.parent, target.key)), key: target.key } : stored;
+    });
+  }
+
+  private targetOf(struct: Y.Item, id: Y.ID, { places }: Edit): Target | null {
+    return this.targets.of(struct, id, places?.get(idKey(struct.id)));
+  }
+}
+
+function valueAt(doc: Y.Doc, id: Y.ID): unknown {
+  const item = itemAt(doc, id);
+  return item?.content.getContent()[id.clock - item.id.clock];
+}

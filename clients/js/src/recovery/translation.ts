@@ -1,0 +1,145 @@
+// Where the units of an old document are in a rebuilt one.
+//
+// A reapplied unit keeps its clock, under the successor of its client ID. So every tab and session
+// derives the same new ID, and finds an edit that another one has already reapplied.
+import * as Y from "yjs";
+import { structsIn } from "../updates.js";
+import type { Units } from "../updates.js";
+import type { IdMap, Run } from "./id_map.js";
+
+/** How many successors in a row may be unused. One stays unused if the hub rejects all of its edits. */
+const UNUSED_MAX = 4;
+
+/** A client of the new document that holds an old client's units from the clock `from` on. */
+interface Lane {
+  client: number;
+  from: number;
+}
+
+const successorOf = (client: number): number => (Math.imul(client % 2 ** 32, 1664525) + 1013904223) >>> 0;
+
+/** The successors of `client` that are `used`, oldest first. */
+export function successorsOf(client: number, used: (client: number) => boolean): number[] {
+  const found = [];
+  for (let next = successorOf(client), unused = 0; unused < UNUSED_MAX; next = successorOf(next)) {
+    unused = used(next) ? 0 : unused + 1;
+    if (unused === 0) found.push(next);
+  }
+  return found;
+}
+
+export class Translation {
+  /** By old client and clock: the units that yield to a rival, and what stands for them. */
+  private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
+  private readonly lanes = new Map<number, Lane[]>();
+
+  /** `map` leads to the IDs of `doc` if the hub has compacted the object. */
+  constructor(
+    private readonly doc: Y.Doc,
+    private readonly map: IdMap | null,
+  ) {}
+
+  /** Makes `theirs` stand for the old unit `ours`, which is not to be reapplied. */
+  readonly give = (ours: Y.ID, theirs: Y.ID | null): void => {
+    if (!this.yielded.has(ours.client)) this.yielded.set(ours.client, new Map());
+    this.yielded.get(ours.client)!.set(ours.clock, theirs);
+  };
+
+  yields(client: number, clock: number): boolean {
+    return this.yielded.get(client)?.has(clock) ?? false;
+  }
+
+  /** The new ID of a unit, or null if the new document has no item for it. */
+  find(id: Y.ID): Y.ID | null {
+    return this.runsIn({ ...id, len: 1 })[0]?.to ?? null;
+  }
+
+  /** The parts of old units for which the new document has items, in order. */
+  runsIn(units: Units): Run[] {
+    const { client, clock, len } = units;
+    const candidates = this.map ? this.mapped(client).flatMap((each) => this.map!.runsIn(each, clock, clock + len)) : [];
+    for (const lane of this.lanesOf(client)) {
+      const first = Math.max(clock, lane.from);
+      if (first < clock + len) candidates.push({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) });
+    }
+    const runs = candidates.flatMap((run) => this.itemsOf(run));
+    for (const [at, to] of this.yieldedIn(units)) if (to) runs.push({ clock: at, len: 1, to });
+    return runs.sort((a, b) => a.clock - b.clock);
+  }
+
+  /** The parts of old units that the new document lacks, and that do not yield. */
+  absent(units: Units): Units[] {
+    const end = units.clock + units.len;
+    const settled = [...this.runsIn(units), ...this.yieldedIn(units).map(([clock]) => ({ clock, len: 1 }))].sort((a, b) => a.clock - b.clock);
+    const gaps = [];
+    let { clock } = units;
+    for (const run of [...settled, { clock: end, len: 0 }]) {
+      if (run.clock > clock) gaps.push({ client: units.client, clock, len: run.clock - clock });
+      clock = Math.max(clock, run.clock + run.len);
+    }
+    return gaps;
+  }
+
+  /** Whether these units may keep their IDs: none of them yields, and their client has no successor. */
+  keeps(units: Units): boolean {
+    return !this.map && this.lanesOf(units.client).length === 1 && this.yieldedIn(units).length === 0;
+  }
+
+  /** The first clock of `client` that never reached the hub under its old ID. */
+  end(client: number): number {
+    return this.map ? this.map.end(client) : Y.getState(this.doc.store, client);
+  }
+
+  /** Whether a compaction has dropped the unit, which the hub had. */
+  isDropped({ client, clock }: Y.ID): boolean {
+    return this.map !== null && this.mapped(client).some((each) => clock < this.map!.end(each));
+  }
+
+  /** The ID under which an absent unit is made again. Its client may lack the clocks before it. */
+  allocate({ client, clock }: Y.ID): Y.ID {
+    const lanes = this.lanesOf(client);
+    const { client: first, from } = lanes[0]!;
+    let target = successorsOf(first, this.isUsed).at(-1) ?? first;
+    if ((!this.map && target === client) || Y.getState(this.doc.store, target) > clock - from) target = successorOf(target);
+    if (!this.isUsed(target)) this.lanes.clear();
+    return Y.createID(target, clock - from);
+  }
+
+  /** Must be called when the document has gained clients in another way than by `allocate`. */
+  refresh(): void {
+    this.lanes.clear();
+  }
+
+  private readonly isUsed = (client: number): boolean => this.doc.store.clients.has(client);
+
+  private lanesOf(client: number): Lane[] {
+    let lanes = this.lanes.get(client);
+    if (lanes) return lanes;
+    const { map } = this;
+    const isKnown = (each: number): boolean => map!.end(each) > 0 || this.isUsed(map!.shifted(each));
+    const firsts = map ? [client, ...successorsOf(client, isKnown)].map((each) => ({ client: map.shifted(each), from: map.end(each) })) : [{ client, from: 0 }];
+    lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
+    this.lanes.set(client, lanes);
+    return lanes;
+  }
+
+  /** The old clients under which the hub may have had the units of `client`. */
+  private mapped(client: number): number[] {
+    return [client, ...successorsOf(client, (each) => this.map!.end(each) > 0)];
+  }
+
+  private itemsOf({ clock, len, to }: Run): Run[] {
+    return structsIn(this.doc, { ...to, len }).flatMap((struct) => {
+      const first = Math.max(struct.id.clock, to.clock);
+      const end = Math.min(struct.id.clock + struct.length, to.clock + len);
+      return struct instanceof Y.Item ? [{ clock: clock + first - to.clock, len: end - first, to: Y.createID(to.client, first) }] : [];
+    });
+  }
+
+  private yieldedIn({ client, clock, len }: Units): [number, Y.ID | null][] {
+    const all = this.yielded.get(client);
+    if (!all) return [];
+    const clocks = len < all.size ? Array.from({ length: len }, (_, at) => clock + at) : [...all.keys()];
+    return clocks.filter((at) => at >= clock && at < clock + len && all.has(at)).map((at) => [at, all.get(at)!]);
+  }
+}

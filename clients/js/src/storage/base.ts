@@ -1,0 +1,102 @@
+// The records that hold the hub's state of one object. Their number and size stay bounded.
+import * as Y from "yjs";
+import { decodeRecord, encodeRecord } from "./records.js";
+import type { Store } from "./store.js";
+
+export const BASE = "base/";
+
+/** Small records are merged when there are this many, which takes no longer than a frame. */
+const RECENT_MAX = 100;
+/** The same for their bytes. A record of more than half of this stays by itself. */
+const RECENT_BYTES_MAX = 32 * 1024;
+/** The whole base is rewritten at this many records, or when it has doubled. That costs as much as opening it. */
+const RECORDS_MAX = 1000;
+/** The growth that never causes a rewrite. */
+const SLACK_BYTES = 128 * 1024;
+/** When the syncer closes, the base is rewritten at this many records, or when it has grown by a quarter. */
+const CLOSING_RECORDS_MAX = 8;
+
+export class Base {
+  /** The sizes of the records that were read or written here, by key. */
+  private readonly sizes = new Map<string, number>();
+  /** The small records that were written since the last merge. */
+  private readonly recent = new Map<string, Uint8Array>();
+  private recentBytes = 0;
+  private compacting: Promise<void> | null = null;
+
+  /** `prefix` returns the beginning of the keys, and `nextId` their unique end. */
+  constructor(
+    private readonly store: Store,
+    private readonly url: string,
+    private readonly prefix: () => string,
+    private readonly nextId: () => string,
+  ) {}
+
+  /** The updates among `records` that were not read or written here before. */
+  read(records: Map<string, Uint8Array>): Uint8Array[] {
+    const keys = [...records.keys()].filter((key) => key.startsWith(this.prefix()) && !this.sizes.has(key)).sort();
+    for (const key of keys) this.sizes.set(key, records.get(key)!.length);
+    return keys.map((key) => decodeRecord(records.get(key)!));
+  }
+
+  add(update: Uint8Array): void {
+    const key = this.put(update);
+    if (update.length <= RECENT_BYTES_MAX / 2) {
+      this.recent.set(key, update);
+      this.recentBytes += update.length;
+      if (this.recent.size < RECENT_MAX && this.recentBytes < RECENT_BYTES_MAX) return;
+      const merged = Y.mergeUpdates([...this.recent.values()]);
+      this.delete([...this.recent.keys()]);
+      this.put(merged);
+    }
+    if (this.sizes.size >= RECORDS_MAX || this.hasGrown(2, SLACK_BYTES)) this.compacting ??= this.compact();
+  }
+
+  clear(): void {
+    this.delete([...this.sizes.keys()]);
+  }
+
+  /** Leaves a small base behind. */
+  async close(): Promise<void> {
+    await this.compacting;
+    if (this.sizes.size >= CLOSING_RECORDS_MAX || this.hasGrown(1.25, 1024)) await this.compact();
+  }
+
+  /** Compares all records with the largest, which is usually the result of the last rewrite. */
+  private hasGrown(factor: number, slack: number): boolean {
+    const sizes = [...this.sizes.values()];
+    return sizes.reduce((sum, size) => sum + size, 0) > factor * sizes.reduce((a, b) => Math.max(a, b), 0) + slack;
+  }
+
+  /** Replaces the records by one. They are read again, because only the storage has them without the edits. */
+  private async compact(): Promise<void> {
+    const known = [...this.sizes.keys()];
+    const records = await this.store.read(this.url).catch(() => null);
+    if (records) {
+      // Another tab may have compacted some of them already.
+      const keys = known.filter((key) => this.sizes.has(key));
+      const updates = keys.filter((key) => records.has(key) && key.startsWith(this.prefix())).map((key) => decodeRecord<Uint8Array>(records.get(key)!));
+      const doc = new Y.Doc();
+      doc.transact(() => updates.forEach((update) => Y.applyUpdate(doc, update)));
+      this.delete(keys);
+      if (updates.length > 0) this.put(Y.encodeStateAsUpdate(doc));
+    }
+    this.compacting = null;
+  }
+
+  private put(update: Uint8Array): string {
+    const key = this.prefix() + this.nextId();
+    this.sizes.set(key, update.length);
+    this.store.put(this.url, key, encodeRecord(update));
+    return key;
+  }
+
+  private delete(keys: string[]): void {
+    for (const key of keys) {
+      this.recentBytes -= this.recent.get(key)?.length ?? 0;
+      this.recent.delete(key);
+      this.sizes.delete(key);
+      this.store.put(this.url, key, null);
+    }
+  }
+}

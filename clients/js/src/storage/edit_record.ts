@@ -1,0 +1,40 @@
+// A local edit as it is stored. It names the place of each value, so that it can be reapplied and
+// described after another tab has replaced the copy that it was made on.
+import * as Y from "yjs";
+import type { Path } from "../changes.js";
+import type { Edit } from "../queue.js";
+import { hasContent, idKey, insertionsOf } from "../recovery/insertions.js";
+import { Paths } from "../recovery/paths.js";
+import type { Mark } from "../tentative/marks.js";
+import { decodeRecord, encodeRecord } from "./records.js";
+
+type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
+
+/** The optional members are missing from the records of version 0.2. */
+interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView"> {
+  incarnation: string;
+  restores?: boolean;
+  marks?: Mark[];
+  places?: StoredPlace[];
+}
+
+/** `doc` has applied the edit. */
+export function encodeEdit({ update, relayed, viaView, restores, marks }: Edit, incarnation: string, doc: Y.Doc): Uint8Array {
+  const paths = new Paths(doc);
+  const made = new Set<string>();
+  const places = insertionsOf(update, doc).flatMap((insertion): StoredPlace[] => {
+    const { struct, parent, key } = insertion;
+    if (!hasContent(insertion) || parent === null) return [];
+    if (struct.content instanceof Y.ContentType) made.add(idKey(struct.id));
+    if (parent instanceof Y.ID && made.has(idKey(parent))) return [];
+    const { root, path } = paths.locate(insertion);
+    return [[idKey(struct.id), parent instanceof Y.ID ? [parent.client, parent.clock] : parent, key, root, path]];
+  });
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, marks, places });
+}
+
+export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string } {
+  const { update, relayed, viaView, incarnation, restores = false, marks = [], places = [] } = decodeRecord<EditRecord>(bytes);
+  const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
+  return { edit: { update, relayed, viaView, restores, marks, places: new Map(entries) }, incarnation };
+}

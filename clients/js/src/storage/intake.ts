@@ -1,0 +1,79 @@
+// Brings stored records into a replica: at opening, and those that other tabs have written since.
+import type * as Y from "yjs";
+import type { Outbox } from "../outbox.js";
+import type { Queued } from "../queue.js";
+import { bringsRival, meetsRival } from "../tentative/rivals.js";
+import { standsOn } from "../updates.js";
+import { writerOf } from "./journal.js";
+import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
+
+/** What the intake needs from a replica. */
+export interface Recipient {
+  readonly outbox: Outbox;
+  readonly journal: Journal;
+  readonly doc: Y.Doc;
+  readonly incarnation: string;
+  /** Applies updates without sending them. `own`: they are this user's edits. */
+  apply(updates: Uint8Array[], own: boolean): void;
+}
+
+/**
+ * Applies the records that fit the document, and returns whether the rest needs a rebuild. Without
+ * `all`, the rest is left in the storage for a later call, and no rebuild is needed.
+ */
+export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): boolean {
+  const { outbox, journal, doc, incarnation } = recipient;
+  const gone = new Set(copy.gone);
+  const touched = outbox.items.filter(({ keys }) => keys.some((key) => gone.has(key)));
+  for (const item of touched) item.fixed = true;
+  const moved = incarnation !== "" && copy.incarnation !== "" && copy.incarnation !== incarnation;
+  const stale = moved || (copy.rebuilt && touched.length > 0);
+  const { marks } = outbox;
+  const diverges = stale || copy.base.some((update) => bringsRival(update, doc, marks));
+  if (!diverges) recipient.apply(copy.base, false);
+  const ended = touched.filter(({ keys }) => keys.every((key) => gone.has(key)));
+  const rest = diverges ? copy.edits : applyEdits(copy.edits, recipient, ended);
+  if (!all && (diverges || rest.length > 0)) return false;
+
+  if (stale) {
+    for (const item of ended) item.outcome = { kind: "taken" };
+  } else {
+    // The hub has acknowledged these to another tab, or their tab has merged them.
+    const settled = new Set(ended);
+    outbox.take((item) => settled.has(item));
+    journal.caughtUp(copy);
+  }
+  const leading: Queued[] = [];
+  for (const stored of rest) {
+    // What the other tab has reapplied precedes what this one has written since.
+    const leads = stale && stored.incarnation === copy.incarnation;
+    const item = leads ? outbox.queued(stored.edit, 0) : outbox.add(stored.edit);
+    if (leads) leading.push(item);
+    if (stored.incarnation && stored.incarnation !== incarnation) item.incarnation = stored.incarnation;
+    journal.adopt(stored.key, Object.assign(item, { unapplied: true, fixed: true, places: stored.edit.places }));
+  }
+  outbox.items = [...leading, ...outbox.items];
+  return diverges || rest.length > 0;
+}
+
+/** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
+function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
+  const { outbox, journal, doc, incarnation } = recipient;
+  const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
+    (its === "" || its === incarnation) && standsOn(edit.update, doc) && !meetsRival(edit.update, doc, edit.marks);
+  let waiting = edits;
+  for (let count = Infinity; waiting.length < count; ) {
+    count = waiting.length;
+    waiting = waiting.filter((stored) => {
+      if (!fits(stored)) return true;
+      // A merged edit takes the place of its first part, on which this tab's edits may depend.
+      const first = ended.find(({ keys: [key] }) => stored.key.startsWith(key!.slice(0, key!.indexOf("-"))) && writerOf(key!) === writerOf(stored.key));
+      const item = first ? outbox.queued(stored.edit, first.number) : outbox.add(stored.edit);
+      if (first) outbox.items.splice(outbox.items.indexOf(first), 0, item);
+      journal.adopt(stored.key, item);
+      recipient.apply([stored.edit.update], true);
+      return false;
+    });
+  }
+  return waiting;
+}

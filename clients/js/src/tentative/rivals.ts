@@ -1,0 +1,91 @@
+// Finds the rivals of tentative writes in other clients' updates.
+import * as Y from "yjs";
+import { idKey, insertionsOf, placeKey, placeOf } from "../recovery/insertions.js";
+import type { Place } from "../recovery/insertions.js";
+import { deletionsFrom, firstEndingAfter, itemAt, structsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import type { Mark } from "./marks.js";
+
+/** Whether two values are containers that can merge. */
+export function sameKind(ours: unknown, theirs: unknown): boolean {
+  return ours instanceof Y.AbstractType && theirs instanceof Y.AbstractType && ours.constructor === theirs.constructor;
+}
+
+/** The live value of a member, or undefined. */
+export function memberOf(parent: Y.AbstractType<unknown>, key: string): unknown {
+  const item = parent._map.get(key);
+  return item && !item.deleted ? item.content.getContent().at(-1) : undefined;
+}
+
+/** Whether `update`, which `doc` has not applied, brings a rival of a creation among `marks`. */
+export function bringsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
+  const created = new Map<string, unknown>();
+  const slot = (place: Place, { origin }: Y.Item): string => placeKey(place) + (place.key === null && origin ? idKey(origin) : "");
+  for (const mark of marks) {
+    const item = mark.kind === "creation" ? itemAt(doc, mark) : null;
+    if (item?.deleted === false) created.set(slot(placeOf(item), item), item.content.getContent()[0]);
+  }
+  return created.size > 0 && newContainers(update, doc).some(({ place, type }) => sameKind(type, created.get(slot(place, place.struct))));
+}
+
+/** Whether `doc` has a rival of a creation in `update`, which it has not applied. */
+export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
+  const created = new Set(marks.filter(({ kind }) => kind === "creation").map(idKey));
+  if (created.size === 0) return false;
+  return newContainers(update, doc).some(({ id, place: { parent, key }, type }) => {
+    const holder: unknown = typeof parent === "string" ? doc.get(parent) : parent && itemAt(doc, parent)?.content.getContent()[0];
+    return created.has(idKey(id)) && key !== null && holder instanceof Y.AbstractType && sameKind(type, memberOf(holder, key));
+  });
+}
+
+/** The replacements among `marks` that lose to a rival in `update`, which `doc` has just applied. */
+export function losingReplacements(update: Uint8Array, doc: Y.Doc, marks: Mark[], isOurs: (client: number) => boolean): Units[] {
+  const { clients } = deletionsFrom(marks);
+  const markedFrom = ({ client, clock }: Y.ID): number | null => {
+    const ranges = clients.get(client) ?? [];
+    const first = ranges[firstEndingAfter(ranges, clock)]?.clock ?? Infinity;
+    return first <= clock ? first : null;
+  };
+  let theirs: Deletions | undefined;
+  const losers: Units[] = [];
+  for (const mark of marks) {
+    for (const item of structsIn(doc, mark)) {
+      // A live item has no deleted unit, so only its first one can be a replacement.
+      if (!(item instanceof Y.Item) || item.deleted || item.parentSub !== null || item.id.clock < mark.clock) continue;
+      const old = replacedBy(doc, item.origin, markedFrom);
+      const hasRival = old && liveBetween(itemAt(doc, old)!, item.rightOrigin).some(({ id: { client } }) => !clients.has(client) && !isOurs(client));
+      if (hasRival && Y.isDeleted((theirs ??= Y.decodeUpdate(update).ds), old)) losers.push({ ...item.id, len: 1 });
+    }
+  }
+  return losers;
+}
+
+/**
+ * The element that a chain of local replacements began with. `origin` is that of the last one.
+ * `localFrom` returns null for a unit that the hub has, or else the first clock of its client that the hub lacks.
+ */
+export function replacedBy(doc: Y.Doc, origin: Y.ID | null, localFrom: (id: Y.ID) => number | null): Y.ID | null {
+  for (let id = origin; id; ) {
+    const [item, first] = [itemAt(doc, id), localFrom(id)];
+    if (!item?.deleted) return null;
+    if (first === null) return id;
+    id = item.id.clock < first ? Y.createID(id.client, first - 1) : item.origin;
+  }
+  return null;
+}
+
+function liveBetween(left: Y.Item, right: Y.ID | null): Y.Item[] {
+  const live = [];
+  for (let item = left.right; item && !Y.compareIDs(item.id, right); item = item.right) if (!item.deleted) live.push(item);
+  return live;
+}
+
+/** The live containers that `update` adds to `doc`. */
+function newContainers(update: Uint8Array, doc: Y.Doc) {
+  const { ds } = Y.decodeUpdate(update);
+  return insertionsOf(update, doc).flatMap((place) => {
+    const { id, content } = place.struct;
+    const isNew = id.clock >= Y.getState(doc.store, id.client) && !Y.isDeleted(ds, id);
+    return isNew && content instanceof Y.ContentType ? [{ id, place, type: content.type }] : [];
+  });
+}

@@ -1,0 +1,153 @@
+// Two JavaScript clients create or replace the same value at once, against a real hub.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import test from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { toShared } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
+import * as Y from "yjs";
+import { offlineSyncer } from "./js_support.mjs";
+import { holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
+
+const hub = await startHub();
+const owner = syncer(hub, "owner");
+const sessions = [owner];
+test.after(async () => {
+  await Promise.all(sessions.map((each) => each.close()));
+  await hub.stop();
+});
+
+function session(file) {
+  sessions.push(offlineSyncer(hub, "alice", file && fileStorage(file)));
+  return sessions.at(-1);
+}
+
+/** Replaces `from` by `to` in a member, after converting its string to a text. */
+function edit({ data }, key, from, to) {
+  data.doc.transact(() => {
+    const text = data.set(key, new Y.Text(data.get(key)));
+    const at = text.toString().indexOf(from);
+    text.delete(at, from.length);
+    text.insert(at, to);
+  });
+}
+
+/** Each has the initial content, the write that reaches the hub first, the second write, and the result. */
+const RACES = {
+  "a missing list": [{}, ({ value }) => (value.tags = ["a"]), ({ value }) => ((value.tags = []), value.tags.push("b")), { tags: ["a", "b"] }],
+  "a null list, through Yjs": [{ tags: null }, ({ data }) => data.set("tags", Y.Array.from(["a"])), ({ data }) => data.set("tags", new Y.Array()).push(["b"]), { tags: ["a", "b"] }],
+  "nested defaults": [
+    {},
+    ({ value }) => (value.meta = { theme: "dark", tags: ["x", "a"], pos: [1, 2], kind: 1 }),
+    ({ value }) => ((value.meta = { theme: "light", size: 2, tags: ["x"], pos: [3, 4], kind: { of: [1] } }), value.meta.tags.push("b")),
+    { meta: { theme: "dark", size: 2, tags: ["x", "a", "b"], pos: [1, 2], kind: 1 } },
+  ],
+  "records with one key": [
+    {},
+    ({ value }) => (value.cards = [{ id: 1, a: 1 }]),
+    ({ value }) => ((value.cards = [{ id: 1, a: 0 }, { id: 2 }]), (value.cards[0].b = 2)),
+    { cards: [{ id: 1, a: 1, b: 2 }, { id: 2 }] },
+  ],
+  "a member of a map of the same transaction": [
+    {},
+    ({ data }) => data.set("map", toShared({ list: ["a"] })),
+    (object) => object.transact((data) => data.set("map", new Y.Map()).set("list", new Y.Array()).push(["b"])),
+    { map: { list: ["a", "b"] } },
+  ],
+  "a converted string": [{ note: "one 😀 two three" }, (object) => edit(object, "note", "one", "first"), (object) => edit(object, "note", "two", "2"), { note: "first 😀 2 three" }],
+  "an initial text": [{}, ({ data }) => data.set("note", new Y.Text("Title: a")), ({ data }) => data.set("note", new Y.Text("Title:")).insert(6, " b"), { note: "Title: a b" }],
+  "a list that the second writer deletes again": [{}, ({ value }) => (value.tags = ["a"]), ({ data }) => (data.set("tags", Y.Array.from(["a"])), data.delete("tags")), { tags: ["a"] }],
+  "one cell": [{ cells: ["-", "-", "x"] }, ({ value }) => (value.cells[0] = "a"), ({ value }) => (value.cells[0] = "b"), { cells: ["a", "-", "x"] }],
+  "one cell many times, and its neighbour": [
+    { cells: ["-", "-", "x"] },
+    ({ value }) => (value.cells[1] = "a"),
+    ({ value }) => Array.from({ length: 9 }, (_, n) => (value.cells[0] = value.cells[1] = `b${n}`)),
+    { cells: ["b8", "a", "x"] },
+  ],
+};
+
+/** Each makes both writes, and returns the second writer's object. */
+const ORDERS = {
+  "at the same time": async ({ theirs, mine, alice, first, second }) => {
+    alice.socket.pause();
+    first(theirs);
+    await theirs.flush();
+    second(mine);
+    alice.socket.resume();
+    return mine;
+  },
+  "with the hub's answer first": async ({ theirs, mine, alice, first, second }) => {
+    const [deliver] = alice.socket.listeners("message");
+    // Losing the other's update leaves the decision to the hub.
+    alice.socket.removeAllListeners("message").on("message", (data, ...rest) => new Uint8Array(data)[0] === UPDATED && !mine.pending || deliver.call(alice.socket, data, ...rest));
+    first(theirs);
+    await theirs.flush();
+    await alice.ping();
+    second(mine);
+    return mine;
+  },
+  offline: async ({ theirs, mine, alice, first, second }) => {
+    await alice.goOffline();
+    second(mine);
+    first(theirs);
+    await theirs.flush();
+    await alice.goOnline();
+    return mine;
+  },
+  "across a reload": (race) => afterReload(race, false),
+  "across a reload and a compaction": (race) => afterReload(race, true),
+};
+const UPDATED = 40;
+
+async function afterReload({ theirs, mine, alice, first, second, file }, compacts) {
+  await alice.goOffline();
+  second(mine);
+  await alice.close();
+  first(theirs);
+  await theirs.flush();
+  if (compacts) await Promise.all([theirs.once("rebuilt"), owner.compact(theirs.url)]);
+  const next = session(file);
+  const object = await next.subscribe(theirs.url);
+  await next.goOnline();
+  return object;
+}
+
+async function shared(initial) {
+  const file = join(temporaryDirectory(), "client.db");
+  const theirs = await owner.create(unique(), initial, { access: "open" });
+  const alice = session(file);
+  await alice.goOnline();
+  return { theirs, alice, file, mine: await alice.subscribe(theirs.url) };
+}
+
+for (const [name, [initial, first, second, expected]] of Object.entries(RACES)) {
+  for (const [order, play] of Object.entries(ORDERS)) {
+    test(`${name}, ${order}`, async () => {
+      const race = await shared(initial);
+      const object = await play({ ...race, first, second });
+      await within(object.flush(), "the acknowledgement");
+      assert.deepEqual(await owner.read(object.url), expected);
+      for (const each of [object, race.theirs]) await holds(each, (content) => isDeepStrictEqual(content, expected), "the merged content");
+      assert.deepEqual([object.value, object.rejected], [expected, []]);
+    });
+  }
+}
+
+test("a view stays valid and writable during a merge, and never loses its own content", async () => {
+  const { theirs, mine } = await shared({});
+  const refusals = [];
+  mine.on("refused", (refusal) => refusals.push(refusal));
+  theirs.value.log = ["theirs"];
+  mine.value.log = [];
+  const { log } = mine.value;
+  for (let n = 0; n < 50; ++n) {
+    log.push(n);
+    await setTimeout(1);
+    assert.deepEqual(mine.value.log.filter((each) => each !== "theirs"), [...Array(n + 1).keys()]);
+  }
+  await Promise.all([mine.flush(), theirs.flush()]);
+  const stored = await owner.read(mine.url, "/log");
+  assert.deepEqual([stored.filter((each) => each !== "theirs"), stored.length, refusals], [[...Array(50).keys()], 51, []]);
+  assert.equal(mine.value.log, log);
+});
