@@ -49,10 +49,11 @@ export class Ledger {
    * Adds an edit with the `effects` of effects.mjs. Events may later set two flags on it:
    * `mayBeLost` if the promise does not cover it, and `mayBeRejected` if a report excuses it.
    */
-  record(writer, effects, { basis = this.basisOf(writer), replaces } = {}) {
+  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent } = {}) {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
-    const mayBeRejected = invalid || touched.some(({ guarded }) => guarded);
+    const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
+    const mayBeRejected = invalid || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
     for (const { token, place, register, count, copy } of effects.puts) {
       if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
@@ -142,10 +143,16 @@ export class Ledger {
     return entry.puts.some(({ edit }) => !edit.mayBeLost && !this.edits.some((other) => this.#mayRemove(other, edit, entry)));
   }
 
+  /** The elements in whose place `token` stands. It yields to a rival write of any of them (decision 0075). */
+  #replacedBy(token) {
+    const { replaces } = this.#entries.get(token).puts[0].edit;
+    return replaces?.by === token ? [replaces.token, ...this.#replacedBy(replaces.token)] : [];
+  }
+
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
   #mayRemove(other, edit, { token, place, register }) {
     if (other === edit || other.invalid || precedes(other, edit)) return false;
-    if (edit.replaces?.by === token && has(other.takes, edit.replaces.token)) return true;
+    if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
     if (has(other.puts, token)) return false;
     return (
       has(other.takes, token) ||

@@ -14,6 +14,9 @@ export const fromCopy = (idiom) => Object.assign(idiom, { fromCopy: true });
 /** Marks an idiom that keeps the promise only if it reaches the hub first, so its writer syncs around it. */
 export const atOnce = (idiom) => Object.assign(idiom, { atOnce: true });
 
+/** Marks an idiom whose write is rejected, and reported, if it overwrites a rejected value. */
+export const dependent = (idiom) => Object.assign(idiom, { dependent: true });
+
 /** The idioms of `table` for a change, by name. */
 export function idiomsFor(table, change) {
   const { like = change, special } = CHANGES[change];

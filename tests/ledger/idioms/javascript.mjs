@@ -3,7 +3,7 @@ import * as client from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { only, valueAfter } from "./idiom.mjs";
+import { dependent, only, valueAfter } from "./idiom.mjs";
 
 const { OrderedList } = client;
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
@@ -37,7 +37,7 @@ export const IDIOMS = {
   set: {
     "_.set": ({ board, path, next }) => _.set(board, path, next),
     "_.merge": ({ parent, key, next }) => _.merge(parent, { [key]: next }),
-    transact: ({ object, parent, key, next }) => object.transact(() => (parent[key] = next)),
+    transact: dependent(({ object, parent, key, next }) => object.transact(() => (parent[key] = next))),
     // After three overwrites, the key gets a client ID of its own.
     "hot key": only(({ next, guarded }) => !next.startsWith("!") && !guarded, ({ parent, key, next }) => {
       for (const value of ["hot1", "hot2", "hot3", "hot4", next]) parent[key] = value;
