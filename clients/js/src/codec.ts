@@ -16,6 +16,8 @@ const LIST_MAX = 100_000;
 
 /** A JSON value, as lib0's `any` carries it. */
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json };
+/** JSON that a program passes. A value whose type is an interface is no `Json`, so objects are checked only at run time. */
+export type JsonInput = Json | object;
 
 /** Where a replica stands in an object's sequence of changes. */
 export interface Position {
@@ -31,7 +33,8 @@ export interface Part {
 export interface EditOp {
   op: "set" | "delete" | "text" | "replace";
   pointer: string;
-  value: Json;
+  /** Not needed for "delete". */
+  value?: JsonInput;
 }
 export interface Entry {
   url: string;

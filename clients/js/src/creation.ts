@@ -1,12 +1,12 @@
 // An object that this client is creating, or will create when it reaches the hub.
 import * as Y from "yjs";
-import type { Json } from "./codec.js";
+import type { Json, JsonInput } from "./codec.js";
 import { refuseUnknown, SynclineError } from "./error.js";
 import { hash } from "./incarnation.js";
 import { fill } from "./json.js";
 import { randomId } from "./random.js";
 
-type WithTexts<T> = T extends string ? T | Y.Text : T extends Uint8Array ? T : { [K in keyof T]: WithTexts<T[K]> };
+type WithTexts<T> = T extends string ? T | Y.Text : T extends Uint8Array | Y.AbstractType<never> | Y.Text ? T : { [K in keyof T]: WithTexts<T[K]> };
 
 /** The initial content for type `T`: any string may be a Y.Text. `T` is not inferred from it, since `[]` says too little. */
 export type Initial<T> = [T] extends [infer Given] ? (string extends keyof Given ? Given : WithTexts<Given>) : never;
@@ -14,9 +14,9 @@ export type Initial<T> = [T] extends [infer Given] ? (string extends keyof Given
 /** The settings of a new object. */
 export interface CreateOptions {
   /** "owner" (the default), "open", "private", or a rule set. */
-  access?: Json;
+  access?: JsonInput;
   /** A JSON Schema that the object must always satisfy. The hub rejects other writes with 422. */
-  schema?: Json;
+  schema?: JsonInput;
   /** The identities that may read a private object. Each receives an invitation. */
   invite?: string[];
   /** If false, the hub keeps the object in memory only. */
@@ -24,6 +24,8 @@ export interface CreateOptions {
 }
 
 export interface Creation extends Required<CreateOptions> {
+  access: Json;
+  schema: Json;
   /** Makes the request repeatable: the hub recognises its own object by it. */
   nonce: string;
   /** The initial content, as an update. */
@@ -37,7 +39,7 @@ export function creationOf(state: Uint8Array, options: CreateOptions, orOpen: bo
   const { access = "owner", schema = null, invite = [], durable = true, ...rest } = options;
   refuseUnknown(rest);
   if (!Array.isArray(invite)) throw new SynclineError(400, "malformed", 'invalid option "invite": expected an array of identities');
-  return { access, schema, invite, durable, nonce: randomId(), state, orOpen };
+  return { access: access as Json, schema: schema as Json, invite, durable, nonce: randomId(), state, orOpen };
 }
 
 /**

@@ -1,6 +1,7 @@
 // @syncline/client: live data objects in browsers and Node.
 export { Syncer } from "./syncer.js";
 export type { Asked, CompactResult, OpenOptions, ReadOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { Description } from "./description.js";
 export type { CreateOptions, Initial } from "./creation.js";
 export type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "./versions.js";
 export { DataObject } from "./data_object.js";
@@ -16,11 +17,11 @@ export type { Answerer, Question } from "./questions.js";
 export type { Cause, Change, Path } from "./changes.js";
 export { rewrite } from "./difference.js";
 export type { ConnectionState, WebSocketConstructor } from "./connection.js";
-export type { EditOp, Entry, Json } from "./codec.js";
+export type { EditOp, Entry, Json, JsonInput } from "./codec.js";
 export { SynclineError } from "./error.js";
 export { OrderedList } from "./ordered_list.js";
 export type { OrderedEntries } from "./ordered_list.js";
 export { replace } from "./view/node.js";
-export { toShared } from "./json.js";
+export { liveText, toShared } from "./json.js";
 export type { Shareable } from "./json.js";
 export type { Participant, Trace } from "./trace.js";

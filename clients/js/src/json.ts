@@ -1,16 +1,11 @@
 // JSON to shared types and back: objects are Y.Map, arrays Y.Array, everything else stays a plain value.
 import * as Y from "yjs";
 import { fromTyped, isTyped } from "./assign/typed.js";
-import type { Json } from "./codec.js";
+import type { JsonInput } from "./codec.js";
 import { SynclineError } from "./error.js";
 
 /** JSON, with bytes and shared types wherever they are wanted: `{notes: new Y.Text("hello")}`. */
-export type Shareable =
-  | Json
-  | Uint8Array
-  | Y.AbstractType<any>
-  | readonly Shareable[]
-  | { readonly [key: string]: Shareable };
+export type Shareable = JsonInput | bigint;
 
 /** @internal Lets views and stored kinds take part in a conversion. */
 export interface Conversion {
@@ -29,6 +24,11 @@ export const createdEmpty = new WeakSet<object>();
  */
 export function toShared(value: Shareable): unknown {
   return convertTyped(value, "", plainConversion());
+}
+
+/** Returns a new Y.Text, typed as the string that a view shows for it: `board.notes = liveText("Our plan")`. */
+export function liveText(content = ""): string {
+  return new Y.Text(content) as unknown as string;
 }
 
 /** Sets each member of `initial` in `map`. Throws 400 as toShared() does. */

@@ -1,5 +1,5 @@
 // Questions that a copy answers in its object's name, while its identity owns it.
-import type { Json, Message, MessageOf } from "./codec.js";
+import type { Json, JsonInput, Message, MessageOf } from "./codec.js";
 import { SynclineError } from "./error.js";
 
 /** What somebody asks: to subscribe (`value` is null), or to execute a method with parameters. */
@@ -8,7 +8,7 @@ export interface Question {
   value: Json;
 }
 /** The answer, now or within 30 s; what it throws is the asker's error. */
-export type Answerer = (question: Question) => Json | void | Promise<Json | void>;
+export type Answerer = (question: Question) => JsonInput | void | Promise<JsonInput | void>;
 
 export class Questions {
   private readonly answerers = new Map<string, Answerer>();
@@ -41,7 +41,7 @@ export class Questions {
       const answerer = this.answerers.get(action);
       if (!answerer) throw new SynclineError(503, "no_handler", `no handler is registered for "${action}"`);
       const result = (await answerer({ by, value })) ?? null;
-      this.reply({ ...answer, ...nothing, ok: true, value: result });
+      this.reply({ ...answer, ...nothing, ok: true, value: result as Json });
     } catch (error) {
       const { code, reason } = error instanceof SynclineError ? error : { code: 403, reason: "refused" };
       const message = error instanceof Error ? error.message : String(error);

@@ -2,12 +2,13 @@
 import * as Y from "yjs";
 import { identityUrl, objectUrl } from "./address.js";
 import { COMPACT } from "./codec.js";
-import type { EditOp, Entry, Json, Message, MessageName, MessageOf, UnknownMessage } from "./codec.js";
+import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "./codec.js";
 import { Connection } from "./connection.js";
 import type { ConnectionState, WebSocketConstructor } from "./connection.js";
 import { creationOf, initialState } from "./creation.js";
 import type { CreateOptions, Initial } from "./creation.js";
 import type { Content, DataObject } from "./data_object.js";
+import type { Description } from "./description.js";
 import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
 import { stateOf } from "./incarnation.js";
@@ -232,9 +233,9 @@ export class Syncer extends Emitter<SyncerEvents> {
    * Gives the object other access rules: "owner", "open", "private", or a rule set. `ifEpoch`: only
    * while the object has that epoch; 0: whatever it has. Errors: 403, 400, 409 (`epoch`).
    */
-  async setAccess(url: string, access: Json, { ifEpoch = 0, ...rest } = {}): Promise<void> {
+  async setAccess(url: string, access: JsonInput, { ifEpoch = 0, ...rest } = {}): Promise<void> {
     refuseUnknown(rest);
-    await this.changeRights({ type: "set_access", url, access, if_epoch: ifEpoch });
+    await this.changeRights({ type: "set_access", url, access: access as Json, if_epoch: ifEpoch });
   }
 
   /** Lets an identity read a private object, and tells it. */
@@ -272,18 +273,18 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** Calls a method of the object's owner. Errors: 403, 503 (no handler), 408, and the method's own. */
-  async execute(url: string, method: string, parameters: Json = null): Promise<Json> {
-    return expect(await this.requests.send({ type: "execute", url, method, parameters }), "value").value;
+  async execute(url: string, method: string, parameters: JsonInput = null): Promise<Json> {
+    return expect(await this.requests.send({ type: "execute", url, method, parameters: parameters as Json }), "value").value;
   }
 
   /** Sends an event to the other subscribers of an object that is open here. It is not stored. */
-  async sendEvent(url: string, name: string, value: Json = null): Promise<void> {
+  async sendEvent(url: string, name: string, value: JsonInput = null): Promise<void> {
     url = objectUrl(url);
     const object = this.subscriptions.get(url)?.object;
     if (object?.replica.compacted) await atMost(this.requests.timeout, this.offline(object.once("rebuilt")));
     const channel = object?.channel ?? 0;
     if (channel === 0) throw new SynclineError(503, "unsubscribed", `cannot send an event: ${url} is not subscribed or the hub is not connected`);
-    await this.requests.send({ type: "event", channel, name, value, by: "" });
+    await this.requests.send({ type: "event", channel, name, value: value as Json, by: "" });
   }
 
   /** The JSON value at a pointer ("" is the whole tree), without subscribing. */
@@ -332,8 +333,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** Facts about an object: owner, access, sequence, subscribers, sizes, roots. */
-  async describe(url: string): Promise<Json> {
-    return expect(await this.requests.send({ type: "describe", url }, REPEATABLE), "value").value;
+  async describe(url: string): Promise<Description> {
+    return expect(await this.requests.send({ type: "describe", url }, REPEATABLE), "value").value as Description;
   }
 
   /** The objects this identity may read, in order of URL: all after `after`, or the first `limit` of them. */

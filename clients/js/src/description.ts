@@ -1,0 +1,35 @@
+// The result of Syncer.describe(), as the hub sends it.
+import type { Json } from "./codec.js";
+
+/** An object's metadata and sizes. */
+export type Description = {
+  url: string;
+  owner: string;
+  /** The name of a preset, or a rule set. */
+  access: Json;
+  /** The object that holds this subdocument, or null. */
+  parent: string | null;
+  /** Counts the changes of owner and access rules. */
+  epoch: number;
+  incarnation: string;
+  /** The position of the latest change. */
+  seq: number;
+  durable: boolean;
+  /** A JSON Schema, or null. */
+  schema: Json;
+  created_ms: number;
+  invited: string[];
+  offered_to: string | null;
+  declined: { by: string; what: string; reason: string }[];
+  subscribers: number;
+  /** The stored size, and the size that a compaction would leave. */
+  bytes: number;
+  content_bytes: number;
+  auto_compact: boolean;
+  history: boolean;
+  /** The clock of each Yjs client ID. */
+  state_vector: Record<string, number>;
+  /** The kind of each root type, by name. */
+  roots: Record<string, string>;
+  warnings?: string[];
+};
