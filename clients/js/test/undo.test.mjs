@@ -1,6 +1,6 @@
 // The undo history behind useUndo, with a second user.
 import assert from "node:assert/strict";
-import { History } from "../dist/react/history.js";
+import { History } from "../dist/bindings/history.js";
 import { pair } from "./pair.mjs";
 
 function historyOf(object) {

@@ -113,9 +113,9 @@ export class Plan {
    */
   value(stored: unknown, shown: unknown, given: unknown, at: string, base?: unknown): unknown {
     if (Object.is(given, stored)) return stored;
-    if (isScalar(stored) || this.kinds.ancestors.has(given as object)) return this.kinds.convert(given, at);
+    if (isScalar(stored) || this.kinds.ancestors.has(nodeOf(given)?.object ?? (given as object))) return this.kinds.convert(given, at);
     const node = nodeOf(shown);
-    if (given === shown) {
+    if (given === shown || (node && nodeOf(given) === node)) {
       if (node?.type) node.keptBy = this.token;
       return stored;
     }

@@ -47,6 +47,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   keptBy: symbol | null = null;
   /** Called after each change at or below this node. */
   watchers: Set<() => void> | null = null;
+  /** Called after each change of this node's own members or elements. */
+  listeners: Set<() => void> | null = null;
 
   readonly traps: ProxyHandler<T>;
   private frozen: object | undefined;
@@ -174,10 +176,15 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     child.detach();
   }
 
-  /** Drops the snapshots that contain this node, and calls their watchers. */
   protected changed(): void {
+    this.changedWithin();
+    this.listeners?.forEach((listener) => listener());
+  }
+
+  /** Drops the snapshots that contain this node, and calls their watchers. */
+  private changedWithin(): void {
     this.frozen = undefined;
-    if (this.parent) this.parent.changed();
+    if (this.parent) this.parent.changedWithin();
     else if (displaced.size > 0) for (const watcher of [...displaced]) if (displaced.delete(watcher)) watcher();
     this.watchers?.forEach((watcher) => watcher());
   }

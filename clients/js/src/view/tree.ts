@@ -253,7 +253,7 @@ export class ViewTree {
     const original = nodeOf(given);
     if (live && original?.type === shared) {
       original.parent = parent;
-      return given;
+      return original.object;
     }
     const list = shared instanceof Y.Array || Array.isArray(shared);
     // A Yjs type or a typed form is no guide to the content.

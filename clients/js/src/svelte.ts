@@ -1,0 +1,116 @@
+// @syncline/client/svelte: reactive state for Svelte 5. Call the `use` functions while a component
+// initialises, and pass an argument that can change as a getter.
+import { onMount } from "svelte";
+import { createSubscriber } from "svelte/reactivity";
+import { toStore } from "svelte/store";
+import type { UndoState } from "./bindings/history.js";
+import type { ObjectState } from "./bindings/leases.js";
+import { OwnPresence } from "./bindings/own_presence.js";
+import { wrapperFor } from "./bindings/reactive.js";
+import { connectionSource, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
+import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
+import type { Json } from "./codec.js";
+import type { ConnectionState } from "./connection.js";
+import type { Content } from "./data_object.js";
+import type { OpenOptions, Syncer } from "./syncer.js";
+
+export type { Peer, Snapshot, UndoState };
+
+export type MaybeGetter<T> = T | (() => T);
+
+/** Reading `current` in an effect or in markup subscribes to it. */
+export interface Current<T> {
+  readonly current: T;
+}
+
+/** The result of `useObject`. Its fields are reactive, so do not destructure it. */
+export interface ReactiveObject<T extends object> extends Readonly<ObjectState<T>> {
+  /** The content, as a reactive view. Null while the object is opening. */
+  readonly value: T | null;
+}
+
+// `$state` copies the writes to a plain object or array, and leaves values with other prototypes alone.
+const LIST_PROTOTYPE = Object.create(Array.prototype);
+const MAP_PROTOTYPE = Object.create(null, Object.getOwnPropertyDescriptors(Object.prototype));
+
+/** Returns a view that Svelte tracks at any depth, for local and remote changes. Writes to it are shared. */
+export const reactiveView: <T>(view: T) => T = wrapperFor({
+  signal: (listeners) =>
+    createSubscriber((update) => {
+      listeners.add(update);
+      return () => listeners.delete(update);
+    }),
+  traps: { getPrototypeOf: (target) => (Array.isArray(target) ? LIST_PROTOTYPE : MAP_PROTOTYPE) },
+});
+
+/** Opens an object while the component is mounted: with `options` as `syncer.open` does, without as `syncer.subscribe`. */
+export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: OpenOptions<T>): ReactiveObject<T> {
+  const state = useSource(url, (current) => objectSource(syncer, current, options));
+  return {
+    get object() {
+      return state.current.object;
+    },
+    get value() {
+      return reactiveView(state.current.object?.value ?? null);
+    },
+    get error() {
+      return state.current.error;
+    },
+  };
+}
+
+/** An immutable snapshot of a view. Use it in place of `$state.snapshot`. */
+export function useValue<T extends object | null | undefined>(view: MaybeGetter<T>): Current<Snapshot<T>> {
+  return useSource(view, (current) => viewSource(current, "useValue") as Source<Snapshot<T>>);
+}
+
+/** The other clients that are present. The members of `own` are this client's presence while the component is mounted. */
+export function usePresence<P extends object = Record<string, Json>>(object: MaybeGetter<MaybeObject>, own?: MaybeGetter<P>): Current<Peer<P>[]> {
+  const presence = new OwnPresence();
+  watch(() => [valueOf(object), JSON.stringify(valueOf(own) ?? {})] as const, (state) => presence.set(...state));
+  onMount(() => () => presence.set(null));
+  return useSource(object, peersSource<P>);
+}
+
+export function useConnectionState(syncer: Syncer): Current<ConnectionState> {
+  return useSource(syncer, connectionSource);
+}
+
+/** The number of local updates that the hub has not acknowledged. */
+export function usePending(object: MaybeGetter<MaybeObject>): Current<number> {
+  return useSource(object, pendingSource);
+}
+
+/** Undo and redo of this client's edits, from the first use. A rebuild clears the history. */
+export function useUndo(object: MaybeGetter<MaybeObject>): Current<UndoState> {
+  return useSource(object, undoSource);
+}
+
+function useSource<A, T>(argument: MaybeGetter<A>, sourceOf: (argument: A) => Source<T>): Current<T> {
+  let last: { argument: A; source: Source<T>; track: () => void } | undefined;
+  const tracked = (): Source<T> => {
+    const current = valueOf(argument);
+    if (!last || last.argument !== current) {
+      const source = sourceOf(current);
+      last = { argument: current, source, track: createSubscriber(source.subscribe) };
+    }
+    last.track();
+    return last.source;
+  };
+  // The subscription lasts while the component is mounted, also if no markup reads the value.
+  watch(tracked, () => {});
+  return {
+    get current() {
+      return tracked().read();
+    },
+  };
+}
+
+/** As `$effect`, which only compiled files can use. */
+function watch<T>(read: () => T, changed: (value: T) => void): void {
+  onMount(() => toStore(read).subscribe(changed));
+}
+
+function valueOf<T>(argument: MaybeGetter<T>): T {
+  return typeof argument === "function" ? (argument as () => T)() : argument;
+}

@@ -1,0 +1,30 @@
+<!-- Uses every function of @syncline/client/svelte. Steps.vue is the same page. -->
+<script>
+  import { useConnectionState, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
+  import { syncer } from "./syncer.js";
+
+  let url = $state(null);
+  let name = $state("Ann");
+  let selected = $state(null);
+  const opened = useObject(syncer, () => url);
+  const board = $derived(opened.value);
+  const peers = usePresence(() => opened.object, () => ({ name }));
+  const snapshot = useValue(() => board);
+  const history = useUndo(() => opened.object);
+  const pending = usePending(() => opened.object);
+  const connection = useConnectionState(syncer);
+</script>
+
+<input aria-label="URL" onchange={(event) => (url = event.target.value || null)} />
+<input aria-label="Name" bind:value={name} />
+<p>{connection.current}, {pending.current} pending, with {peers.current.map((peer) => peer.state.name).join()}, {snapshot.current?.steps.length} steps</p>
+{#if board}
+  {#each board.steps as step (step.id)}
+    <li onclick={() => (selected = step)}>{step.what}{step.done ? "!" : ""}</li>
+  {/each}
+  <output>{board.steps.filter((step) => step.done).length} done</output>
+  <button onclick={() => (selected.done = true)}>Finish</button>
+  <button onclick={() => (board.steps = board.steps.filter((step) => !step.done))}>Clear</button>
+  <button onclick={() => board.steps.splice(board.steps.indexOf(selected), 1)}>Remove</button>
+  <button disabled={!history.current.canUndo} onclick={() => history.current.undo()}>Undo</button>
+{/if}

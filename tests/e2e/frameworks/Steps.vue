@@ -1,0 +1,30 @@
+<!-- Uses every composable of @syncline/client/vue. Steps.svelte is the same page. -->
+<script setup>
+import { useConnectionState, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
+import { ref } from "vue";
+import { syncer } from "./syncer.js";
+
+const url = ref(null);
+const name = ref("Ann");
+const selected = ref(null);
+const { object, value: board } = useObject(syncer, url);
+const peers = usePresence(object, () => ({ name: name.value }));
+const snapshot = useValue(board);
+const history = useUndo(object);
+const pending = usePending(object);
+const state = useConnectionState(syncer);
+</script>
+
+<template>
+  <input aria-label="URL" @change="url = $event.target.value || null" />
+  <input aria-label="Name" v-model="name" />
+  <p>{{ state }}, {{ pending }} pending, with {{ peers.map((peer) => peer.state.name).join() }}, {{ snapshot?.steps.length }} steps</p>
+  <template v-if="board">
+    <li v-for="step in board.steps" :key="step.id" @click="selected = step">{{ step.what }}{{ step.done ? "!" : "" }}</li>
+    <output>{{ board.steps.filter((step) => step.done).length }} done</output>
+    <button @click="selected.done = true">Finish</button>
+    <button @click="board.steps = board.steps.filter((step) => !step.done)">Clear</button>
+    <button @click="board.steps.splice(board.steps.indexOf(selected), 1)">Remove</button>
+    <button :disabled="!history.canUndo" @click="history.undo()">Undo</button>
+  </template>
+</template>

@@ -1,0 +1,112 @@
+// @syncline/client/vue and /svelte in Chromium, as development builds: the guide's components, and those in frameworks/.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { extname, join } from "node:path";
+import process from "node:process";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+import { compile } from "svelte/compiler";
+import { build, preview } from "vite";
+import { compileScript, parse } from "vue/compiler-sfc";
+import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
+
+const root = fileURLToPath(new URL("frameworks", import.meta.url));
+const guide = readFileSync(new URL("../../docs/guides/javascript.md", import.meta.url), "utf8");
+const COMPILERS = {
+  ".vue": (source, id) => compileScript(parse(source).descriptor, { id, inlineTemplate: true }).content,
+  ".svelte": (source, filename) => compile(source, { filename, dev: true }).js.code,
+};
+const components = {
+  name: "components",
+  resolveId: (name) => (name.startsWith("./Guide.") ? join(root, name) : null),
+  load: (id) => (id.startsWith(join(root, "Guide.")) ? guide.split(`\`\`\`${extname(id).slice(1)}\n`)[1].split("```")[0] : null),
+  transform: (source, id) => COMPILERS[extname(id)]?.(source, id),
+};
+
+process.env.NODE_ENV = "development";
+const config = {
+  root,
+  logLevel: "error",
+  plugins: [components],
+  define: { __VUE_OPTIONS_API__: false, __VUE_PROD_DEVTOOLS__: false, __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: false },
+  build: { outDir: temporaryDirectory(), emptyOutDir: true, minify: false },
+  preview: { host: "127.0.0.1", port: 0 },
+};
+await build(config);
+const server = await preview(config);
+const hub = await startHub();
+const bob = syncer(hub, "bob");
+const board = await bob.create("board", { title: "Plan" }, { access: "open" });
+const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", chromiumSandbox: false, args: ["--disable-background-networking", "--disable-gpu"] });
+test.after(async () => {
+  await Promise.all([browser.close(), server.close(), bob.close()]);
+  await hub.stop();
+});
+
+/** Runs `body` with a page that shows the component, and fails if the page logs an error or a warning. */
+async function withPage(framework, component, body) {
+  const page = await browser.newPage();
+  const complaints = [];
+  page.setDefaultTimeout(DEADLINE);
+  page.on("pageerror", (error) => complaints.push(error.stack));
+  page.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
+  try {
+    await page.goto(`${server.resolvedUrls.local[0]}?${new URLSearchParams({ hub: hub.url, framework, component })}`);
+    await body(page);
+  } finally {
+    await page.close();
+    assert.deepEqual(complaints, []);
+  }
+}
+
+async function eventually(condition, what) {
+  let waiting = true;
+  const poll = async () => {
+    while (waiting && !(await condition())) await sleep(20);
+  };
+  await within(poll(), what).finally(() => (waiting = false));
+}
+
+for (const framework of ["vue", "svelte"]) {
+  test(`${framework}: the guide's input shares its writes and shows those of others`, () =>
+    withPage(framework, "Guide", async (page) => {
+      await page.locator("input").fill(framework);
+      await holds(board, ({ title }) => title === framework, "the page's title");
+      board.value.title = "Plan B";
+      await eventually(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
+    }));
+
+  test(`${framework}: lists, component state, presence and undo follow a shared object`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));
+      const theirs = await bob.create(unique(), { steps }, { access: "open" });
+      const lists = (text) => eventually(async () => (await page.locator("li, output").allTextContents()).join() === text, text);
+      const names = () => [...theirs.awareness.getStates().values()].map(({ name }) => name).sort().join();
+      const click = async (...texts) => {
+        for (const text of texts) await page.getByText(text, { exact: true }).click();
+      };
+      theirs.awareness.setLocalState({ name: "Bob" });
+      await page.getByLabel("URL").fill(theirs.url);
+      await page.getByLabel("Name").fill("Anna");
+      await page.getByText("connected, 0 pending, with Bob, 3 steps").waitFor();
+      await eventually(() => names() === "Anna,Bob", "the page's presence");
+
+      const [, paint] = theirs.value.steps;
+      await click("plan", "Finish");
+      await lists("plan!,paint,sand,1 done");
+      await click("Clear");
+      await holds(theirs, (content) => content.steps.length === 2, "the removal");
+      Object.assign(paint, { what: "varnish", done: true }); // still the same record
+      await lists("varnish!,sand,1 done");
+      await sleep(500); // a later edit is an undo step of its own
+      await click("sand", "Remove");
+      await page.getByText("connected, 0 pending, with Bob, 1 steps").waitFor();
+      await click("Undo");
+      await lists("varnish!,sand,1 done");
+
+      await page.evaluate(() => window.unmount());
+      await eventually(async () => (await bob.describe(theirs.url)).subscribers === 1 && names() === "Bob", "the page's leaving");
+    }));
+}
