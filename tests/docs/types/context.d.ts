@@ -1,0 +1,25 @@
+// The variables that the blocks of the JavaScript guide use without declaring them.
+import type { DataObject, OrderedEntries, Syncer } from "@syncline/client";
+
+declare global {
+  interface Step {
+    what: string;
+    done?: boolean;
+  }
+
+  interface Board {
+    title: string;
+    notes: string;
+    steps: Step[];
+    done: (Step | undefined)[];
+    tags?: string[];
+    cards: OrderedEntries<{ title: string }>;
+    ships: Record<string, { x: number; speed: number }>;
+  }
+
+  const syncer: Syncer;
+  const object: DataObject<Board>;
+  const board: Board;
+  const url: string;
+  const identity: string;
+}

@@ -1,0 +1,49 @@
+// Typed uses of @syncline/client that the guide mentions without a code block. This file is only compiled.
+import { liveText, replace, toShared } from "@syncline/client";
+import type { Json } from "@syncline/client";
+import * as react from "@syncline/client/react";
+import * as svelte from "@syncline/client/svelte";
+import * as vue from "@syncline/client/vue";
+import * as Y from "yjs";
+
+interface Note {
+  body: string;
+  steps: Step[];
+}
+
+interface Draft {
+  get body(): string;
+  set body(value: string | Y.Text);
+  summary: string | Y.Text;
+}
+
+const step: Step = { what: "paint" };
+const initial: Note = { body: "", steps: [step] };
+
+// Interfaces are valid content.
+const note = (await syncer.open<Note>(url, { initial })).value;
+await syncer.create(url, initial, { schema: step });
+await syncer.edit(url, [{ op: "set", pointer: "/step", value: step }, { op: "delete", pointer: "/body" }]);
+await syncer.sendEvent(url, "added", step);
+await syncer.execute(url, "add", step);
+object.handle("execute:first", () => step);
+object.data.set("step", toShared(step));
+
+// A string member takes a text.
+await syncer.create<Note>(url, { body: new Y.Text(), steps: [{ what: new Y.Text() }] });
+replace(note, "body", new Y.Text());
+note.steps.push({ what: liveText() });
+const draft = (await syncer.open<Draft>(url, { initial: { body: new Y.Text(), summary: new Y.Text() } })).value;
+draft.body = draft.summary = new Y.Text();
+(await syncer.subscribe(url)).value.body = new Y.Text();
+// @ts-expect-error The content keeps its type.
+note.body = 1;
+
+const description = await syncer.describe(url);
+export const described: [number, string, Json] = [description.content_bytes, description.owner, description];
+
+export const bodies: (string | undefined)[] = [
+  react.useValue(react.useObject<Note>(syncer, null).object?.value)?.body,
+  vue.useObject<Note>(syncer, () => null, { initial }).value.value?.body,
+  svelte.useObject<Note>(syncer, () => null, { initial }).value?.body,
+];
