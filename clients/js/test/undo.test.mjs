@@ -1,6 +1,7 @@
 // The undo history behind useUndo, with a second user.
 import assert from "node:assert/strict";
 import { History } from "../dist/bindings/history.js";
+import { liveText } from "../dist/index.js";
 import { pair } from "./pair.mjs";
 
 function historyOf(object) {
@@ -30,6 +31,27 @@ pair("an undo leaves another user's later write", { title: "Plan", cells: ["-", 
   await shared();
   undo();
   assert.deepEqual(mine, { title: "His", cells: ["His", "-"] });
+});
+
+pair("undoing and redoing a replaced element leaves one element", { cells: ["-", { n: [1] }, "-"] }, async ({ alice, mine, theirs, shared }) => {
+  const { undo, redo } = historyOf(alice);
+  for (let n = 0; n < 9; ++n) mine.cells[0] = mine.cells[1] = n;
+  for (const [step, expected] of [[undo, ["-", { n: [1] }, "-"]], [redo, [8, 8, "-"]], [undo, ["-", { n: [1] }, "-"]]]) {
+    step();
+    await shared();
+    assert.deepEqual(theirs.cells, expected);
+  }
+});
+
+pair("undoing the first edit of a string as a text leaves another user's typing", { note: "one two" }, async ({ alice, mine, theirs, shared }) => {
+  const { undo } = historyOf(alice);
+  mine.note = liveText(mine.note);
+  mine.note = "one 2";
+  await shared();
+  theirs.note = "zero one 2";
+  await shared();
+  undo();
+  assert.equal(mine.note, "zero one two");
 });
 
 pair("undoing a removal restores a member that another user set meanwhile", { rows: [{ label: "a" }] }, async ({ alice, mine, theirs, shared }) => {

@@ -65,6 +65,12 @@ function visit(list: List, { client, clock }: Y.ID, len: number, each: (item: Y.
   Y.iterateDeletedStructs(list.doc!._transaction!, { clients: new Map([[client, [{ clock, len }]]]) }, (struct) => struct instanceof Y.Item && each(struct));
 }
 
+/** Returns the item of the element `id`, split off from its neighbours. */
+export function isolate(list: List, id: Y.ID): Y.Item | null {
+  visit(list, id, 1, () => {});
+  return itemAt(list.doc!, id);
+}
+
 function endingAt(list: List, id: Y.ID): Y.Item {
   const item = itemAt(list.doc!, id)!;
   if (item.lastId.clock > id.clock) visit(list, item.id, id.clock - item.id.clock + 1, () => {});

@@ -1,14 +1,18 @@
 // Yjs's undo manager, changed where an undo would lose a value that the user did not write.
 //
 // Yjs restores no item that a step lists among its insertions, and ignores such an item when it checks
-// for later writes. Before a step is undone, this class therefore adds items to that list.
+// for later writes. Just before a step is undone, this class therefore adds items to that list.
 import * as Y from "yjs";
+import { isolate, replaceElement } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
 import { createdEmpty } from "../json.js";
-import { itemAt, tailsSince } from "../updates.js";
-import type { Deletions } from "../updates.js";
+import { deletionsFrom, itemAt, structsIn, tailsSince, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
 
 type Step = Y.UndoManager["undoStack"][number];
+
+/** The initial characters of each text that took the place of an equal string. */
+const conversions = new WeakMap<object, Units>();
 
 export class SharedUndoManager extends Y.UndoManager {
   constructor(data: Y.Map<unknown>) {
@@ -16,83 +20,136 @@ export class SharedUndoManager extends Y.UndoManager {
   }
 
   override undo(): Step | null {
-    this.undoStack.forEach((step) => this.amend(step));
-    return super.undo();
+    return this.amending(this.undoStack, () => super.undo());
   }
 
   override redo(): Step | null {
-    this.redoStack.forEach((step) => this.amend(step));
-    return super.redo();
+    return this.amending(this.redoStack, () => super.redo());
+  }
+
+  /** Yjs pops steps, inside its transaction, until one changes something. */
+  private amending(stack: Step[], body: () => Step | null): Step | null {
+    stack.pop = () => {
+      this.amend(stack.at(-1)!);
+      return Array.prototype.pop.call(stack);
+    };
+    try {
+      return body();
+    } finally {
+      Reflect.deleteProperty(stack, "pop");
+    }
   }
 
   private amend(step: Step): void {
-    const { doc } = this;
-    const skipped: Deletions[] = [];
-    const skip = ({ client, clock }: Y.ID, len: number): unknown => skipped.push({ clients: new Map([[client, [{ clock, len }]]]) });
-    for (const item of itemsOf(doc, step.deletions)) {
+    const skipped: Units[] = [];
+    const spared: Units[] = [];
+    for (const item of itemsOf(this.doc, step.deletions)) {
       // A concurrent write into a removed map was deleted on arrival. It must not keep the member from being restored.
       const holder = (item.parent as Y.Map<unknown>)._item;
       if (item.parentSub === null || !holder || !Y.isDeleted(step.deletions, holder.id)) continue;
-      for (let next = item.right; next && !Y.isDeleted(step.deletions, next.id); next = next.right) skip(next.id, next.length);
+      for (let next = item.right; next && !Y.isDeleted(step.deletions, next.id); next = next.right) skipped.push(unitsOf(next));
     }
-    for (const item of itemsOf(doc, step.insertions)) {
+    for (const item of itemsOf(this.doc, step.insertions)) {
       if (isForeign(item)) continue;
-      if (item.parentSub === null) {
-        // Restoring an element whose replacement was replaced in turn would make the list longer.
-        for (const id of replacedBy(item, step)) if (this.wasDeletedByOthers(item)) skip(id, 1);
-        continue;
-      }
-      // The concurrent writes that lost to this one stand between it and the value that it overwrote.
-      const losers = [];
-      let previous = item.left;
-      for (; previous && isForeign(previous) && !Y.isDeleted(step.deletions, previous.lastId); previous = previous.left) losers.push(previous);
-      if (!previous || !Y.isDeleted(step.deletions, previous.lastId)) continue;
-      for (const { id, length } of losers) skip(id, length);
-      if (isInUse(item) && previous.content.getContent().at(-1) === null) skip(previous.lastId, 1);
+      const initial = conversionInUse(item, step);
+      if (initial) {
+        spared.push(unitsOf(item), initial);
+        skipped.push({ ...item.origin!, len: 1 });
+      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step));
+      else if (item.parent instanceof Y.Array) skipped.push(...this.restoreElement(item, step));
     }
-    if (skipped.length > 0) step.insertions = Y.mergeDeleteSets([step.insertions, ...skipped]);
+    const insertions = deletionsFrom([...spared.reduce(without, unitsIn(step.insertions)), ...skipped]);
+    step.insertions = Y.mergeDeleteSets([insertions]);
   }
 
-  /** This manager keeps what its own steps delete, so other deletions have left no content or no such step. */
-  private wasDeletedByOthers(inserted: Y.Item): boolean {
-    let item = inserted;
-    while (item.redone) item = itemAt(this.doc, item.redone)!;
-    return item.deleted && ![...this.undoStack, ...this.redoStack].some(({ deletions }) => Y.isDeleted(deletions, item.lastId));
+  /**
+   * Restores the element that `inserted` replaced, as a replacement in turn, so that it yields to a
+   * concurrent one. Returns that element instead if another user's has taken the place.
+   */
+  private restoreElement(inserted: Y.Item, step: Step): Units[] {
+    const old = Y.isDeleted(step.deletions, inserted.lastId) ? null : replacedBy(inserted, step, this.doc);
+    if (!old) return [];
+    let current = inserted;
+    while (current.redone) current = itemAt(this.doc, current.redone)!;
+    if (current.deleted) {
+      const byThisUser = [...this.undoStack, ...this.redoStack].some(({ deletions }) => Y.isDeleted(deletions, current.lastId));
+      return byThisUser ? [] : [{ ...old, len: 1 }];
+    }
+    const list = current.parent as Y.Array<unknown>;
+    const item = isolate(list, old);
+    if (!item || item.redone || current.length > 1 || item.content instanceof Y.ContentDeleted || item.content instanceof Y.ContentDoc) return [];
+    // Yjs fills a restored container with its old content.
+    item.redone = replaceElement(list, current.id, item.content.copy().getContent()[0], true);
+    itemAt(this.doc, item.redone)!.keep = true;
+    return [];
   }
+}
+
+/** The items that keep Yjs from undoing the write of the member `item` as it should. */
+function obstaclesOf(item: Y.Item, step: Step): Units[] {
+  // The concurrent writes that lost to this one stand between it and the value that it overwrote.
+  const losers = [];
+  let previous = item.left;
+  for (; previous && isForeign(previous) && !Y.isDeleted(step.deletions, previous.lastId); previous = previous.left) losers.push(unitsOf(previous));
+  if (!previous || !Y.isDeleted(step.deletions, previous.lastId)) return [];
+  const wasNull = previous.content.getContent().at(-1) === null;
+  return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;
+}
+
+/** The initial characters of `item`, if it is a converted string that another user has typed in since. */
+function conversionInUse({ content, origin, deleted }: Y.Item, step: Step): Units | undefined {
+  if (deleted || !(content instanceof Y.ContentType) || !origin || Y.isDeleted(step.insertions, origin)) return undefined;
+  return conversions.has(content.type) && holdsForeign(content.type) ? conversions.get(content.type) : undefined;
 }
 
 /** The element that `item` took the place of in `step`, through any number of replacements. */
-function replacedBy(item: Y.Item, step: Step): Y.ID[] {
-  const doc = (item.parent as Y.Array<unknown>).doc!;
-  if (!(item.parent instanceof Y.Array)) return [];
-  for (let { origin } = item; origin && Y.isDeleted(step.deletions, origin); origin = itemAt(doc, origin)?.origin ?? null) {
-    if (!Y.isDeleted(step.insertions, origin)) return [origin];
+function replacedBy(item: Y.Item, step: Step, doc: Y.Doc): Y.ID | null {
+  for (let { origin } = item; origin && Y.isDeleted(step.deletions, origin); ) {
+    if (!Y.isDeleted(step.insertions, origin)) return origin;
+    const holder = itemAt(doc, origin);
+    origin = holder && (origin.clock > holder.id.clock ? Y.createID(origin.client, origin.clock - 1) : holder.origin);
   }
-  return [];
+  return null;
 }
 
-function* itemsOf(doc: Y.Doc, { clients }: Deletions): Iterable<Y.Item> {
-  for (const [client, ranges] of clients) {
-    const structs = doc.store.clients.get(client)!;
-    for (const { clock, len } of ranges) {
-      for (let at = Y.findIndexSS(structs, clock); at < structs.length && structs[at]!.id.clock < clock + len; ++at) {
-        const struct = structs[at];
-        if (struct instanceof Y.Item) yield struct;
-      }
-    }
-  }
+function unitsOf({ id, length }: Y.Item): Units {
+  return { ...id, len: length };
 }
 
-/** Notes the types that a local transaction created empty. Returns whether the transaction changed anything. */
+function without(all: Units[], { client, clock, len }: Units): Units[] {
+  return all.flatMap((units) => {
+    if (units.client !== client) return [units];
+    const [end, next] = [units.clock + units.len, Math.max(units.clock, clock + len)];
+    return [{ ...units, len: Math.min(end, clock) - units.clock }, { client, clock: next, len: end - next }].filter((part) => part.len > 0);
+  });
+}
+
+function itemsOf(doc: Y.Doc, set: Deletions): Y.Item[] {
+  return unitsIn(set).flatMap((units) => structsIn(doc, units).filter((struct) => struct instanceof Y.Item));
+}
+
+/** Notes the types that a local transaction created empty, or from a string. Returns whether the transaction changed anything. */
 function noteCreations({ doc, local, beforeState, afterState, deleteSet }: Y.Transaction): boolean {
   const tails = local ? tailsSince(doc, beforeState, afterState.keys()) : [];
   for (const { structs } of tails) {
     for (const item of structs) {
       const type = item instanceof Y.Item && item.content instanceof Y.ContentType && item.content.type;
       if (type && !type._start && type._map.size === 0) createdEmpty.add(type);
+      if (type instanceof Y.Text) noteConversion(type);
     }
   }
   return tails.length > 0 || deleteSet.clients.size > 0;
+}
+
+function noteConversion(text: Y.Text): void {
+  const { left, parentSub } = text._item!;
+  const old: unknown = left?.content.getContent().at(-1);
+  if (parentSub === null || typeof old !== "string") return;
+  const items = [];
+  for (let item = text._start; item; item = item.right) items.push(item);
+  items.sort((a, b) => a.id.clock - b.id.clock);
+  const written = items.map(({ content }) => (content instanceof Y.ContentString ? content.str : "\ufffc")).join("");
+  if (written.startsWith(old)) conversions.set(text, { ...(items[0] ?? text._item!).id, len: old.length });
 }
 
 function isForeign(item: Y.Item): boolean {
