@@ -4,6 +4,8 @@ import process from "node:process";
 import test from "node:test";
 import "@syncline/client/object-observe";
 import * as Y from "yjs";
+import { History } from "../../clients/js/dist/bindings/history.js";
+import { offlineSyncer } from "./js_support.mjs";
 import { asking, holds, Running, startHub, syncer, unique, within } from "./support.mjs";
 
 const hub = await startHub();
@@ -250,6 +252,38 @@ test("a view's write over a rejected value is reapplied", async () => {
   await rejecting([({ words }) => (words[1] = "too long"), ({ words }) => words.push("z"), ({ words }) => (words[1] = "ok")], { words: ["x", "ok", "z"] });
   await rejecting([({ words }) => (words[0] = "too long"), ({ words }) => words.shift()], { words: ["y"] });
   await rejecting([({ words }) => (words[1] = "too long"), ({ todos, words }) => (words.push("z"), todos.push({}))], { words: ["x", "y", "z"], todos: [{}] });
+});
+
+test("an assignment is rejected whole, and the other writes of its turn stay", async () => {
+  const write = (value) => {
+    value.name = "first";
+    value.todos = [{ title: "b" }, { title: "too long" }, { title: "c" }, { title: "a" }];
+    value.words.push("z");
+  };
+  const titled = [{ title: "a" }, { title: "b" }];
+  await rejecting([({ todos }) => todos.push(...titled), write], { name: "first", todos: titled, words: ["x", "y", "z"] });
+  const add = ({ todos }) => todos.push({ id: 1, title: "a", n: 0 });
+  const change = (title, n) => ({ todos }) => (todos[0] = { id: 1, title, n });
+  await rejecting([add, change("too long", 1)], { todos: [{ id: 1, title: "a", n: 0 }] });
+  await rejecting([add, change("too long", 1), change("b", 2)], { todos: [{ id: 1, title: "b", n: 2 }] });
+});
+
+test("an undo of a replacement yields to another client's concurrent replacement", async () => {
+  const url = unique();
+  const theirs = await alice.create(url, { cells: ["-", "-"] }, { access: "open" });
+  const offline = offlineSyncer(hub, "carol");
+  await offline.goOnline();
+  const mine = await offline.subscribe(url);
+  History.watch(mine, () => {});
+  await offline.goOffline();
+  theirs.value.cells[0] = "a";
+  await theirs.flush();
+  mine.value.cells[0] = "c";
+  History.find(mine).state.undo();
+  await offline.goOnline();
+  await within(mine.flush(), "the acknowledgement");
+  assert.deepEqual([mine.value.cells, await alice.read(url, "/cells")], [["a", "-"], ["a", "-"]]);
+  await offline.close();
 });
 
 test("a value stays if every write over it is rejected", async () => {

@@ -20,7 +20,6 @@ import { Replica } from "./replica.js";
 import type { MayWrite } from "./rights.js";
 import type { Journal } from "./storage/journal.js";
 import { ViewTree } from "./view/tree.js";
-import type { WriteOptions } from "./view/tree.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
@@ -87,7 +86,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
       mayDivide: () => this.schema !== null,
-      write: (change, commit, options) => this.write(change, commit, options),
+      write: (change, commit, checked) => this.write(change, commit, checked),
       writeQuietly: (type, change) => {
         this.requireWriter();
         return !this.replica.rights.foresight.judges && this.updates.writeQuietly(type, change);
@@ -238,18 +237,15 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.replica.rights.requireWriter();
   }
 
-  private write(change: () => void, commit: (transaction: Y.Transaction) => void, { checked, indivisible }: WriteOptions): void {
+  private write(change: () => void, commit: (transaction: Y.Transaction) => void, checked: boolean): void {
     this.requireWriter();
     const separate = this.document._transaction === null;
-    const body = (transaction: Y.Transaction): void => {
+    this.updates.write((transaction) => {
       change();
       if (separate && checked) this.check(transaction);
       this.viewed = transaction;
       commit(transaction);
-    };
-    if (!indivisible || !separate) return this.updates.write(body);
-    this.updates.seal();
-    this.document.transact(body);
+    });
   }
 
   /** Takes the open transaction back and throws, if the rules forbid part of it. */

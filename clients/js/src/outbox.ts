@@ -3,6 +3,7 @@ import * as Y from "yjs";
 import { lacking, merged, runsOf } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { partsOf } from "./recovery/parts.js";
+import { joinWholes } from "./recovery/wholes.js";
 import { squash } from "./squash.js";
 import { marksIn } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
@@ -67,7 +68,7 @@ export class Outbox {
 
   /** Replaces `item`, which `doc` has applied, by its single writes. Returns those, or null if it is one write. */
   split(item: Queued, doc: Y.Doc): Queued[] | null {
-    const parts = (item.viaView || item.relayed) && !item.single ? partsOf(item.update, doc, item.viaView) : [];
+    const parts = (item.viaView || item.relayed) && !item.single ? joinWholes(partsOf(item.update, doc, item.viaView), item.wholes ?? [], doc) : [];
     if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
     const items = parts.map(({ structs, deletes, hollow }) => {
       const update = updateOf(structs, deletionsFrom(deletes));
@@ -129,7 +130,7 @@ export class Outbox {
   }
 
   /** An item for `edit`, which is not in the queue yet. */
-  queued({ update, marks, relayed, viaView, restores, hollow = false }: Edit, number: number): Queued {
-    return { update, marks, relayed, viaView, restores, hollow, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
+  queued({ update, marks, relayed, viaView, restores, hollow = false, wholes = [] }: Edit, number: number): Queued {
+    return { update, marks, relayed, viaView, restores, hollow, wholes, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
   }
 }

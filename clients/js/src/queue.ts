@@ -4,6 +4,7 @@ import type { SynclineError } from "./error.js";
 import { clocksOf, stateOf } from "./incarnation.js";
 import type { Place } from "./recovery/insertions.js";
 import type { Location } from "./recovery/paths.js";
+import { mergeWholes } from "./recovery/wholes.js";
 import type { Write } from "./recovery/writes.js";
 import { mergeMarks } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
@@ -17,6 +18,8 @@ export interface Edit {
   relayed: boolean;
   /** It holds the writes that views made in one turn. The hub may accept some of them and reject others. */
   viaView: boolean;
+  /** The containers that its views assigned. The writes inside one of them are accepted or rejected together. */
+  wholes?: Y.ID[];
   /** It holds content that the hub has lost. */
   restores: boolean;
   /** It cannot be sent as it is; see `Part`. */
@@ -82,7 +85,7 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   if (run.length === 1) return run[0]!;
   const update = merge(run.map(({ update }) => update));
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
-  return { ...run[0]!, update, marks, viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
+  return { ...run[0]!, update, marks, wholes: mergeWholes(run.map(({ wholes }) => wholes)), viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

@@ -21,6 +21,7 @@ import type { Notice } from "./recovery/notices.js";
 import { originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
 import { successorsOf } from "./recovery/translation.js";
+import { takeWholes } from "./recovery/wholes.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
 import { takeIn } from "./storage/intake.js";
@@ -275,7 +276,7 @@ export class Replica {
     const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
-    this.enqueue({ update: viaView ? update : unmarked(update), marks, relayed, viaView, restores: false });
+    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes: takeWholes(this.doc), relayed, viaView, restores: false });
   }
 
   private enqueue(edit: Edit): void {

@@ -53,11 +53,11 @@ export function editText(text: Y.Text, value: string): number {
 export class Plan {
   /** The lists that were assigned whole, with their elements afterwards. */
   readonly lists = new Map<object, ListPlan>();
-  /** The number of separate edits. */
-  edits = 0;
 
   private readonly token = Symbol("plan");
   private readonly steps: Step[] = [];
+  /** The number of edits to the list that the program has spliced. */
+  private listEdits = 0;
   private readonly orders: [Y.Map<unknown>, string[]][] = [];
 
   /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones. */
@@ -87,7 +87,6 @@ export class Plan {
       node.foreign?.delete(key);
       node.tree.hot.set(type, key, shared);
     };
-    ++this.edits;
     this.steps.push({ type, key, actions: [had ? "change" : "add"], overwrites: true, run });
     return shared;
   }
@@ -101,8 +100,7 @@ export class Plan {
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
     const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
-    // The elements that a program pushes or removes are separate writes.
-    this.edits += splice.all ? edits.reduce((sum, { values, removed }) => sum + Math.max(values.length, removed.length), 0) : edits.length;
+    if (!splice.all) this.listEdits += edits.length;
     this.steps.push({ type: node.type!, key: null, actions, overwrites, run: () => editList(node.type!, edits) });
     return list;
   }
@@ -144,6 +142,13 @@ export class Plan {
     return this.steps.length > 0 && this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type));
   }
 
+  /** The types whose edits belong together: the values that were changed in `top`, or `top` itself if it was reordered. */
+  wholes(top: Container): Step["type"][] {
+    if (this.listEdits > 1) return [top];
+    const valueInTop = (type: Step["type"]): Step["type"] => (type.parent === top ? type : valueInTop(type.parent as Container));
+    return this.steps.flatMap(({ type }) => (type === top ? [] : [valueInTop(type)]));
+  }
+
   /** Makes the edits, inside a write. */
   run(): void {
     for (const step of this.steps) step.run();
@@ -183,7 +188,6 @@ export class Plan {
         node.foreign?.delete(key);
         type.delete(key);
       };
-      ++this.edits;
       this.steps.push({ type, key, actions: ["remove"], overwrites: false, run });
     }
   }
@@ -198,7 +202,6 @@ export class Plan {
   }
 
   private text(text: Y.Text, value: string, then = (): void => {}): void {
-    ++this.edits;
     this.steps.push({ type: text, key: null, actions: ["change"], overwrites: false, run: () => (editText(text, value), then()) });
   }
 

@@ -172,7 +172,8 @@ export class Recovery {
     } else {
       const { made, lost } = reapplier.reapply(item);
       item.lost = lost;
-      return made && { viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed };
+      const wholes = (item.wholes ?? []).flatMap((id) => reapplier.ids.find(id) ?? []);
+      return made && { wholes, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed };
     }
     return null;
   }

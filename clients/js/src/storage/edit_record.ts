@@ -15,11 +15,12 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView"> {
   incarnation: string;
   restores?: boolean;
   marks?: Mark[];
+  wholes?: Y.ID[];
   places?: StoredPlace[];
 }
 
 /** `doc` has applied the edit. */
-export function encodeEdit({ update, relayed, viaView, restores, marks }: Edit, incarnation: string, doc: Y.Doc): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, marks, wholes = [] }: Edit, incarnation: string, doc: Y.Doc): Uint8Array {
   const paths = new Paths(doc);
   const made = new Set<string>();
   const places = insertionsOf(update, doc).flatMap((insertion): StoredPlace[] => {
@@ -30,11 +31,11 @@ export function encodeEdit({ update, relayed, viaView, restores, marks }: Edit, 
     const { root, path } = paths.locate(insertion);
     return [[idKey(struct.id), parent instanceof Y.ID ? [parent.client, parent.clock] : parent, key, root, path]];
   });
-  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, marks, places });
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, marks, wholes, places });
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string } {
-  const { update, relayed, viaView, incarnation, restores = false, marks = [], places = [] } = decodeRecord<EditRecord>(bytes);
+  const { update, relayed, viaView, incarnation, restores = false, marks = [], wholes = [], places = [] } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  return { edit: { update, relayed, viaView, restores, marks, places: new Map(entries) }, incarnation };
+  return { edit: { update, relayed, viaView, restores, marks, wholes, places: new Map(entries) }, incarnation };
 }

@@ -4,13 +4,12 @@ import { isScalar } from "../assign/content.js";
 import { textOf } from "../assign/kinds.js";
 import { replaceElement, storedAt } from "../assign/list_edits.js";
 import type { ListSplice } from "../assign/list_plan.js";
-import { editText } from "../assign/plan.js";
 import type { ChangeSplice } from "../changes.js";
 import { isText } from "../difference.js";
 import { spliceSilently } from "../observe/recorder.js";
 import { arrayIndex } from "../observe/records.js";
 import type { Splice } from "../observe/splices.js";
-import { Assigned, slotOf } from "./assigned.js";
+import { slotOf } from "./assigned.js";
 import { elementIds, listChanges } from "./list_changes.js";
 import { LIST_TRAPS } from "./list_traps.js";
 import { nodeOf, unsupported, ViewNode } from "./node.js";
@@ -214,7 +213,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     const old = this.stored(index);
     const commit = (): void => this.update(index, [value]);
     if (isText(old) && typeof value === "string") {
-      tree.write(() => editText(old, value) > 1 && tree.writer.reporting() && Assigned.of(type.doc!._transaction!).add(old, []), commit);
+      tree.writeText(old, value, commit);
     } else {
       let id: Y.ID;
       tree.replace(type, () => (id = replaceElement(type, this.ids[index]!, value, true)), () => ((this.ids[index] = id), commit()));

@@ -2,9 +2,7 @@
 import * as Y from "yjs";
 import type { Members } from "../assign/content.js";
 import { textOf } from "../assign/kinds.js";
-import { editText } from "../assign/plan.js";
 import { isText } from "../difference.js";
-import { Assigned } from "./assigned.js";
 import { nodeOf, TRAPS, ViewNode } from "./node.js";
 import type { ViewTree } from "./tree.js";
 
@@ -34,10 +32,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     if (!type) return this.assignPlain(key, value);
     this.foreign?.delete(key);
     const old = type.get(key);
-    if (isText(old) && typeof value === "string" && !whole) {
-      const change = (): unknown => editText(old, value) > 1 && tree.writer.reporting() && Assigned.of(old.doc!._transaction!).add(old, []);
-      return tree.write(change, () => this.store(key, value));
-    }
+    if (isText(old) && typeof value === "string" && !whole) return tree.writeText(old, value, () => this.store(key, value));
     if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null)) return this.overwrite(key, value, whole);
     const change = (): void => tree.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);

@@ -3,13 +3,14 @@
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import { Kinds } from "../assign/kinds.js";
-import { Plan } from "../assign/plan.js";
+import { editText, Plan } from "../assign/plan.js";
 import { isTyped } from "../assign/typed.js";
 import { isText, units } from "../difference.js";
 import { logError, SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
 import { isContainer } from "../json.js";
+import { noteWhole } from "../recovery/wholes.js";
 import { itemAt } from "../updates.js";
 import { Remote } from "../wire.js";
 import { Assigned } from "./assigned.js";
@@ -20,13 +21,6 @@ import { nodeOf } from "./node.js";
 import type { Container, ViewNode } from "./node.js";
 import type { Reordering } from "./reordering.js";
 
-export interface WriteOptions {
-  /** Whether a write that the rules forbid throws. Otherwise the hub rejects it. */
-  checked: boolean;
-  /** Whether the hub must accept or reject its edits together. */
-  indivisible: boolean;
-}
-
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
   readonly foresight: Foresight;
@@ -35,8 +29,8 @@ export interface Writer {
   requireWriter(): void;
   /** Whether the writes of a turn may be divided after a rejection, to find the invalid one. */
   mayDivide(): boolean;
-  /** Runs `change` in a transaction and then `commit` in the same one, unless the rules forbid it. */
-  write(change: () => void, commit: (transaction: Y.Transaction) => void, options: WriteOptions): void;
+  /** Runs `change` in a transaction and then `commit` in the same one, unless it is `checked` and the rules forbid it. */
+  write(change: () => void, commit: (transaction: Y.Transaction) => void, checked: boolean): void;
   /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
   writeQuietly(type: Container, change: () => void): boolean;
 }
@@ -102,20 +96,33 @@ export class ViewTree {
   }
 
   /** Makes a write: `change` in the document, then `commit` in the view. */
-  write(change: () => void, commit: () => void, indivisible = false): void {
+  write(change: () => void, commit: () => void): void {
     const alone = this.doc._transaction === null;
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
       this.finish(commit);
       if (!alone) this.caughtUp = progressOf(transaction);
     };
-    this.writer.write(change, finish, { checked: !this.late, indivisible });
+    this.writer.write(change, finish, !this.late);
   }
 
   /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
   replace(type: Container, change: () => void, commit: () => void): void {
     if (this.writer.writeQuietly(type, change)) this.finish(commit);
     else this.write(change, commit);
+  }
+
+  /** Makes a live text read `value`. */
+  writeText(text: Y.Text, value: string, commit: () => void): void {
+    let edits = 0;
+    this.write(
+      () => (edits = editText(text, value)),
+      () => {
+        if (edits > 1 && this.writer.reporting()) Assigned.of(this.doc._transaction!).add(text, []);
+        if (edits > 1 && this.writer.mayDivide()) noteWhole(text);
+        commit();
+      },
+    );
   }
 
   /** Plans and makes an assignment in `node`, which mirrors a shared type. */
@@ -136,12 +143,12 @@ export class ViewTree {
     const commit = (): void =>
       this.following(plan, () => {
         if (this.writer.reporting()) assignment.report(Assigned.of(this.doc._transaction!), planned);
+        if (this.writer.mayDivide()) plan.wholes(node.type!).forEach(noteWhole);
         plan.orderKeys();
         assignment.commit(planned);
       });
-    const indivisible = plan.edits > 1 && this.writer.mayDivide();
-    if (!indivisible && plan.isQuiet(node.type!)) this.replace(node.type!, change, commit);
-    else this.write(change, commit, indivisible);
+    if (plan.isQuiet(node.type!)) this.replace(node.type!, change, commit);
+    else this.write(change, commit);
   }
 
   /** Makes a write in `node`, which mirrors plain JSON, by storing the whole plain value again with `json` in it. */
