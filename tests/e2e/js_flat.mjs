@@ -106,6 +106,21 @@ test("an interruption by another writer costs no new ID, and the IDs of deleted 
   await downloadSize(object);
 });
 
+test("page loads that each drag a few values add about as many client IDs as with plain Yjs", async () => {
+  const [{ url }, loads] = [await bob.create(unique(), world(), { access: "open" }), 60];
+  for (let load = 0; load < loads; ++load) {
+    await play(await alice.subscribe(url), 20, each((entity, n) => (entity.x = entity.y = load + n)));
+    await alice.unsubscribe(url);
+  }
+  const object = await alice.subscribe(url);
+  assert.ok(clientsOf(object) <= loads + 30, `${clientsOf(object)} client IDs after ${loads} loads`);
+  // A session that goes on still becomes flat.
+  await play(object, 300);
+  const early = await downloadSize(object);
+  await play(object, 300);
+  assert.ok((await downloadSize(object)) < early + 1000);
+});
+
 test("the outbox stays flat offline", async () => {
   const peaks = [];
   for (const frames of [20, 200]) {

@@ -9,6 +9,13 @@ import type { Tail } from "./updates.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
 const OVERWRITES = 3;
+/**
+ * Every Yjs client pays for each client ID at each transaction, and the IDs of a closed page stay. So
+ * beyond this many IDs of other sessions, each of them makes a key wait for one more overwrite.
+ */
+const OTHER_IDS_FREE = 8;
+/** The longest wait. The tombstones of that many overwrites take a few kilobytes. */
+const OVERWRITES_MAX = 256;
 /** How many of a key's last items are searched for its client ID. */
 const SEARCH_ITEMS = 8;
 /** The most hot-key IDs of one document. Further keys are written under the main ID. */
@@ -121,7 +128,8 @@ export class HotKeys {
     // Consecutive writes of one key merge by themselves.
     if (this.lastStruct(this.doc.clientID) === last) return null;
     item = last;
-    for (let count = 0; count < OVERWRITES; ++count) {
+    const others = this.doc.store.clients.size - this.ids.size;
+    for (let left = Math.min(OVERWRITES + Math.max(0, others - OTHER_IDS_FREE), OVERWRITES_MAX); left > 0; --left) {
       if (item.id.client !== this.doc.clientID) return null;
       item = overwrittenBy(item);
       if (!item) return null;
