@@ -26,7 +26,7 @@ export type ConnectionState =
   /** An attempt is under way. */
   | "connecting"
   | "connected"
-  /** The hub does not want this client; no further attempts. */
+  /** The hub does not want this client. Further attempts are made only after a 401, with a token function. */
   | "refused"
   /** Ended by close(). */
   | "closed";
@@ -55,6 +55,9 @@ const PING_BEHIND = 16 * 1024;
 const TOKEN_AHEAD = 30_000;
 /** A token that lasts longer is renewed after a day: timers hold no more than 24 days. */
 const TOKEN_MAX = 24 * 60 * 60 * 1000;
+
+/** Requests wait while a token function is asked this many times. Then they fail with the hub's 401. */
+const TOKEN_TRIES = 3;
 
 /** The id of every connection's first request, and of its repetitions. */
 const HELLO = 1;
@@ -95,6 +98,8 @@ export class Connection {
 
   private socket: WebSocketLike | null = null;
   private attempts = 0;
+  /** The tokens that the hub has rejected since its last welcome. */
+  private badTokens = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
   private tokenTimer: ReturnType<typeof setTimeout> | undefined;
   private heardAt = 0;
@@ -303,6 +308,8 @@ export class Connection {
       this.watchToken(message);
       this.current = "connected";
       this.handlers.welcome(message);
+      if (this.current !== "connected") return; // the handler has refused it
+      this.badTokens = 0;
       this.handlers.state("connected", null);
     } else if (message.type === "refused") {
       const { code, reason, message: words, rule } = message;
@@ -331,7 +338,7 @@ export class Connection {
     });
   }
 
-  private lost(why: string): void {
+  private lost(why: string, error = new SynclineError(503, "unavailable", why), state: ConnectionState = "disconnected"): void {
     this.drop(1000, "");
     // A welcome alone says little: what ended the last connection may end this one.
     if (this.current === "connected" && Date.now() - this.connectedAt >= HEALTHY) this.attempts = 0;
@@ -339,11 +346,16 @@ export class Connection {
     const wait = pause * (0.5 + Math.random() / 2);
     this.plan(wait, () => this.connect());
     this.planned = Date.now() + wait;
-    this.enter("disconnected", new SynclineError(503, "unavailable", why));
+    this.enter(state, error);
   }
 
-  private refuse(error: SynclineError): void {
+  /** Ends the connection because of `error`. A token function may have a better token later. */
+  refuse(error: SynclineError): void {
+    if (error.code === 401 && typeof this.options.token === "function") {
+      return this.lost(error.message, error, ++this.badTokens < TOKEN_TRIES ? "disconnected" : "refused");
+    }
     this.drop(1000, "");
+    this.planned = 0;
     this.enter("refused", error);
   }
 
@@ -370,7 +382,7 @@ export class Connection {
 
   private enter(state: ConnectionState, error: SynclineError | null): void {
     if (this.current === "closed") return;
-    if (state === "closed" || state === "refused") this.planned = 0;
+    if (state === "closed") this.planned = 0;
     this.current = state;
     this.handlers.state(state, error);
   }

@@ -1,8 +1,8 @@
 // An object that this client is creating, or will create when it reaches the hub.
 import * as Y from "yjs";
-import type { Json, JsonInput } from "./codec.js";
+import type { Json, JsonInput, MessageOf } from "./codec.js";
 import { refuseUnknown, SynclineError } from "./error.js";
-import { hash } from "./incarnation.js";
+import { baseOf, hash } from "./incarnation.js";
 import { fill } from "./json.js";
 import { randomId } from "./random.js";
 
@@ -54,4 +54,10 @@ export function initialState(url: string, initial: object): Uint8Array {
   doc.clientID = hash(`${url} ${Y.encodeStateAsUpdate(draft).join()}`);
   doc.transact(() => draft.getMap("data").forEach((value, key) => doc.getMap("data").set(key, value instanceof Y.AbstractType ? value.clone() : value)));
   return Y.encodeStateAsUpdate(doc);
+}
+
+/** Whether the hub made the object for a Yjs client, no client has written to it, and this one may. */
+export function isUnusedRoom({ state_vector, position, owner, may_write }: MessageOf<"subscribed">): boolean {
+  const isEmpty = Y.decodeStateVector(state_vector).size === 0 && baseOf(position.incarnation) === position.incarnation;
+  return isEmpty && may_write !== "none" && owner === "";
 }

@@ -7,6 +7,7 @@ import * as Y from "yjs";
 import type { Cause } from "./changes.js";
 import { CORRECTION } from "./codec.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
+import { isUnusedRoom } from "./creation.js";
 import type { Creation } from "./creation.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
@@ -26,7 +27,7 @@ import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
-import { encodeMarks, Marks } from "./tentative/marks.js";
+import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { bringsRival, losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
@@ -171,8 +172,10 @@ export class Replica {
     this.openChannel(channel);
   }
 
-  subscribed(message: MessageOf<"subscribed">): void {
+  /** `wanted`: what `open` would have created. */
+  subscribed(message: MessageOf<"subscribed">, wanted: Creation | null): void {
     this.host.seal();
+    if (isUnusedRoom(message)) this.fill(wanted);
     const { channel, epoch, owner, access, position, durable, schema } = message;
     const { whole, creation, doc } = this;
     this.closeChannel();
@@ -225,6 +228,18 @@ export class Replica {
     this.journal?.clear();
   }
 
+  /** Makes the initial content of `open` the first edit of an object that exists. */
+  private fill(wanted: Creation | null): void {
+    const creation = this.creation ?? (clocksOf(this.doc).size === 0 ? wanted : null);
+    if (!creation?.orOpen) return;
+    this.creation = null;
+    this.applyQuietly([creation.state]);
+    // It is relayed, since other clients derive the same client ID from the same content.
+    const item = this.outbox.queued({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, 0);
+    this.outbox.items.unshift(item);
+    this.journal?.queued(item, this.doc);
+  }
+
   /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
   private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
     const { doc, outbox, mayWrite } = this;
@@ -240,7 +255,7 @@ export class Replica {
       this.position = message.position;
       this.catchUp(message);
     }
-    if (deletions) outbox.take(({ relayed, keys }) => relayed && keys.length === 0);
+    if (deletions) outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
     const more = hasMore(doc, message.state_vector, outbox.items);
     if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.bytesMax });
     if (diverges) {

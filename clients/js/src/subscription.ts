@@ -166,7 +166,7 @@ export class Subscription {
       this.attaching = false;
       if (object.ended) session.requests.closeChannelOf(answer);
       else if (answer.type === "created") object.replica.created(answer, repeated || createSent);
-      else if (answer.type === "subscribed") object.replica.subscribed(answer);
+      else if (answer.type === "subscribed") object.replica.subscribed(answer, this.fallback);
       this.attached();
     };
     await session.requests.send(request, { ...options, answered });

@@ -98,6 +98,16 @@ export function mergeMarks(update: Uint8Array, marks: Mark[]): Mark[] {
   return [...creations, ...replacements];
 }
 
+/** Marks the containers in `state`, which one client has written to an empty root map. */
+export function creationsIn(state: Uint8Array): Mark[] {
+  const structs = Y.decodeUpdate(state).structs as Y.Item[];
+  const members = structs.filter(({ parent }) => typeof parent === "string");
+  const end = (at: number): number => members[at + 1]?.id.clock ?? structs.at(-1)!.lastId.clock + 1;
+  return members.flatMap(({ id: { client, clock }, content }, at): Mark[] =>
+    content instanceof Y.ContentType ? [{ kind: "creation", client, clock, len: 1, content: { client, clock: clock + 1, len: end(at) - clock - 1 } }] : [],
+  );
+}
+
 /** The field `delete set` of `tentative_update`. */
 export function encodeMarks(marks: Mark[]): Uint8Array {
   const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
