@@ -11,8 +11,8 @@ import type { RecordChange, Storage } from "./storage/storage.js";
 const storages = new Map<string, Storage>();
 
 /**
- * Returns a storage in the file at `path`, which is created if necessary. Use one file per identity
- * and hub. Only one process can use it at a time; in a second one, opening an object fails with 409.
+ * Returns a storage in the file at `path`, which is created if necessary. Each identity and hub has
+ * its own part of it. Only one process can use it at a time; in a second one, opening an object fails with 409.
  */
 export function fileStorage(path: string): Storage {
   if (typeof path !== "string" || path === "") {

@@ -19,6 +19,7 @@ import { after, atMost, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
 import type { Storage } from "./storage/storage.js";
 import { Store } from "./storage/store.js";
+import { UserStorage } from "./storage/users.js";
 import { Subscriptions } from "./subscriptions.js";
 import type { Trace } from "./trace.js";
 import { versionArgument, versionFrom, versionListFrom } from "./versions.js";
@@ -92,6 +93,7 @@ const CONNECT_WAIT = 3000;
 export class Syncer extends Emitter<SyncerEvents> {
   private readonly link: Connection;
   private readonly requests: Requests;
+  private readonly userStorage: UserStorage | null;
   private readonly store: Store | null;
   private readonly wire: Wire;
   private readonly subscriptions: Subscriptions;
@@ -120,7 +122,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     );
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout);
-    this.store = storage === undefined ? null : new Store(storage, storageFailed);
+    this.userStorage = storage === undefined ? null : this.partOf(storage, hub, token);
+    this.store = this.userStorage && new Store(this.userStorage, storageFailed);
     this.wire = this.makeWire(trace);
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
@@ -386,6 +389,23 @@ export class Syncer extends Emitter<SyncerEvents> {
     return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
   }
 
+  /** The part of `storage` that belongs to this syncer's identity and hub. */
+  private partOf(storage: Storage, hub: string, token: NonNullable<SyncerOptions["token"]>): UserStorage {
+    if (typeof storage?.write !== "function") {
+      throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
+    }
+    return new UserStorage(storage, {
+      hub,
+      identity: () => this.identityNow,
+      token: async () => {
+        let fetched: string | null = null;
+        await atMost(CONNECT_WAIT, (async () => (fetched = typeof token === "function" ? await token() : token || (new URL(hub).searchParams.get("token") ?? "")))());
+        return fetched;
+      },
+      answered: () => this.offline(this.once("state")),
+    });
+  }
+
   private makeWire(trace: SyncerOptions["trace"]): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
@@ -447,7 +467,10 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   private welcomed(welcome: MessageOf<"welcome">): void {
-    this.identityNow = welcome.identity || this.identityNow;
+    const identity = welcome.identity || this.identityNow;
+    const user = this.userStorage?.confirm(identity);
+    if (user) return this.link.refuse(new SynclineError(401, "other_identity", `the stored objects of ${user} are open, but the hub names ${identity}: use a new Syncer`));
+    this.identityNow = identity;
     this.requests.connected();
     this.subscriptions.connected();
   }

@@ -1,6 +1,7 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
 import { SynclineError } from "../error.js";
 import { Locks } from "./locks.js";
+import { Rescued } from "./rescue.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 const RECORDS = "records";
@@ -9,7 +10,7 @@ const RECORDS = "records";
 const LOCK_WAIT_MAX = 15_000;
 
 /**
- * Returns a storage in the IndexedDB database `name`. Use one name per identity and hub.
+ * Returns a storage in the IndexedDB database `name`. Each identity and hub has its own part of it.
  * Throws 400 where there is no IndexedDB.
  */
 export function indexedDbStorage(name = "syncline"): Storage {
@@ -24,14 +25,20 @@ class IndexedDbStorage implements Storage {
   /** For pages without the Web Locks API, which needs a secure context. */
   private readonly locks = new Locks();
   private sender: BroadcastChannel | null = null;
+  private readonly rescued: Rescued;
+  private recovering: Promise<void> | null = null;
 
-  constructor(private readonly name: string) {}
+  constructor(private readonly name: string) {
+    this.rescued = new Rescued(name);
+  }
 
   async keys(): Promise<[string, string][]> {
+    await this.writeRescued();
     return (await result((await this.records("readonly")).getAllKeys())) as [string, string][];
   }
 
   async read(url: string): Promise<Map<string, Uint8Array>> {
+    await this.writeRescued();
     const records = await this.records("readonly");
     const range = IDBKeyRange.bound([url], [url, []]); // arrays sort after all strings
     const [keys, values] = await Promise.all([result(records.getAllKeys(range)), result(records.getAll(range))]);
@@ -60,6 +67,10 @@ class IndexedDbStorage implements Storage {
     return () => channel?.close();
   }
 
+  rescue(changes: RecordChange[]): void {
+    this.rescued.put(changes);
+  }
+
   lock(url: string): Promise<() => void> {
     const locks = globalThis.navigator?.locks;
     if (!locks) return this.locks.acquire(url);
@@ -75,6 +86,12 @@ class IndexedDbStorage implements Storage {
     this.sender = null;
     this.database = null;
     (await database?.catch(() => null))?.close();
+  }
+
+  private writeRescued(): Promise<void> | null {
+    const left = this.recovering ? null : this.rescued.find();
+    if (left) this.recovering = this.write(left.changes).then(left.remove).finally(() => (this.recovering = null));
+    return this.recovering;
   }
 
   private channel(): BroadcastChannel | null {

@@ -24,6 +24,11 @@ export interface Storage {
    * is called. Without it, a tab sees the others' edits only when it connects.
    */
   watch?(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void;
+  /**
+   * Optional. Keeps, synchronously, the changes that a closing page has not finished writing, in place
+   * of those of an earlier call. The storage must make them before it next answers any user's read.
+   */
+  rescue?(changes: RecordChange[]): void;
   /** Releases the storage's resources. A later call opens it again. */
   close(): Promise<void>;
 }

@@ -4,14 +4,19 @@ import type { RecordChange, Storage } from "./storage.js";
 
 /** Milliseconds until a failed write is tried again. */
 const RETRY_PAUSE = 5000;
+const PAGE_EVENTS = ["pagehide", "pageshow"];
 
 export class Store {
   /** The changes that are not being written yet, by URL and key. */
   private waiting = new Map<string, RecordChange>();
+  private writing = new Map<string, RecordChange>();
+  /** Whether the page is closing, or in the back/forward cache. A write may never finish then. */
+  private hidden = false;
   /** The write that will take the waiting changes. */
   private next: Promise<void> | null = null;
   private last: Promise<void> = Promise.resolve();
   private retry: ReturnType<typeof setTimeout> | undefined;
+  private rescuing = false;
   private unwatch: (() => void) | undefined;
 
   /** `failed` receives the error of each write that fails. */
@@ -19,15 +24,14 @@ export class Store {
     private readonly storage: Storage,
     private readonly failed: (error: SynclineError) => void,
   ) {
-    if (typeof storage?.write !== "function") {
-      throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
-    }
+    for (const name of PAGE_EVENTS) globalThis.addEventListener?.(name, this.pageChanged);
   }
 
   /** Sets a record, or deletes it if `value` is null. */
   put(url: string, key: string, value: Uint8Array | null): void {
     this.waiting.set(`${url} ${key}`, { url, key, value });
     if (!this.next) this.schedule();
+    if (this.hidden) this.rescueSoon();
   }
 
   /** Resolves when every change so far is durable. */
@@ -64,7 +68,23 @@ export class Store {
     this.unwatch?.();
     await this.save().catch(() => {}); // `failed` has reported it
     clearTimeout(this.retry);
+    for (const name of PAGE_EVENTS) globalThis.removeEventListener?.(name, this.pageChanged);
     await this.storage.close();
+  }
+
+  private readonly pageChanged = ({ type }: Event): void => {
+    this.hidden = type === "pagehide";
+    this.rescueSoon();
+  };
+
+  /** Waits for the end of the turn, whose changes are atomic. */
+  private rescueSoon(): void {
+    if (this.rescuing) return;
+    this.rescuing = true;
+    queueMicrotask(() => {
+      this.rescuing = false;
+      this.storage.rescue?.(this.hidden ? [...new Map([...this.writing, ...this.waiting]).values()] : []);
+    });
   }
 
   private schedule(): void {
@@ -74,7 +94,7 @@ export class Store {
   }
 
   private async write(): Promise<void> {
-    const changes = this.waiting;
+    const changes = (this.writing = this.waiting);
     this.waiting = new Map();
     this.next = null;
     clearTimeout(this.retry);
@@ -84,6 +104,9 @@ export class Store {
       this.waiting = new Map([...changes, ...this.waiting]);
       this.retry = setTimeout(() => void this.save(), RETRY_PAUSE);
       throwStorageError(error);
+    } finally {
+      this.writing = new Map();
+      if (this.hidden) this.rescueSoon();
     }
   }
 }

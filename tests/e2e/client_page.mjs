@@ -1,0 +1,38 @@
+// Chromium with an empty page that has the globals `syncline` (@syncline/client) and `Y`.
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { fileURLToPath } from "node:url";
+import { chromium } from "playwright-core";
+import { build } from "vite";
+
+const ENTRY = 'import * as syncline from "@syncline/client"; import * as Y from "yjs"; Object.assign(globalThis, { syncline, Y });';
+
+/** Resolves to `{ tab, stop }`. The pages that `tab()` opens share their IndexedDB. */
+export async function startBrowser() {
+  const input = fileURLToPath(new URL("entry.js", import.meta.url));
+  const plugins = [{ name: "entry", resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? ENTRY : null) }];
+  const { output } = await build({ configFile: false, logLevel: "error", plugins, build: { write: false, minify: false, rollupOptions: { input } } });
+  const server = createServer(({ url }, response) => {
+    const isScript = url === "/client.js";
+    response.setHeader("content-type", isScript ? "text/javascript" : "text/html");
+    response.end(isScript ? output[0].code : '<!doctype html><script type="module" src="/client.js"></script>');
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const browser = await chromium.launch({
+    executablePath: "/usr/bin/chromium",
+    chromiumSandbox: false,
+    args: ["--disable-background-networking", "--disable-gpu"],
+  });
+  const context = await browser.newContext();
+  return {
+    async tab() {
+      const page = await context.newPage();
+      await page.goto(`http://127.0.0.1:${server.address().port}/`);
+      return page;
+    },
+    async stop() {
+      await browser.close();
+      server.close();
+    },
+  };
+}
