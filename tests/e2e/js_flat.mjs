@@ -115,7 +115,7 @@ test("page loads that each drag a few values add about as many client IDs as wit
   const object = await alice.subscribe(url);
   assert.ok(clientsOf(object) <= loads + 30, `${clientsOf(object)} client IDs after ${loads} loads`);
   // A session that goes on still becomes flat.
-  await play(object, 300);
+  await play(object, 200);
   const early = await downloadSize(object);
   await play(object, 300);
   assert.ok((await downloadSize(object)) < early + 1000);

@@ -2,6 +2,7 @@
 // docs/internals/decisions/0040-javascript-hot-keys-and-compaction.md has the reasons.
 import { uint32 } from "lib0/random";
 import * as Y from "yjs";
+import { isMark } from "./incarnation.js";
 import { SingleWrites } from "./single_writes.js";
 import { Marks } from "./tentative/marks.js";
 import { itemAt, tailsSince } from "./updates.js";
@@ -9,13 +10,10 @@ import type { Tail } from "./updates.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
 const OVERWRITES = 3;
-/**
- * Every Yjs client pays for each client ID at each transaction, and the IDs of a closed page stay. So
- * beyond this many IDs of other sessions, each of them makes a key wait for one more overwrite.
- */
-const OTHER_IDS_FREE = 8;
-/** The longest wait. The tombstones of that many overwrites take a few kilobytes. */
-const OVERWRITES_MAX = 256;
+/** Every Yjs client pays for each client ID at each transaction. With more IDs of other sessions than this, an object is crowded. */
+const OTHER_IDS_MAX = 16;
+/** In a crowded object, a session takes further IDs only once its main ID has this many structs. */
+const CROWDED_STRUCTS = 4096;
 /** How many of a key's last items are searched for its client ID. */
 const SEARCH_ITEMS = 8;
 /** The most hot-key IDs of one document. Further keys are written under the main ID. */
@@ -35,6 +33,7 @@ export class HotKeys {
   private next = uint32();
   private unused: number[] = [];
   private requestsSinceSweep = 0;
+  private census = { others: 0, crowded: false };
 
   private constructor(private readonly doc: Y.Doc) {
     overrideSet(doc.getMap("data"));
@@ -128,8 +127,7 @@ export class HotKeys {
     // Consecutive writes of one key merge by themselves.
     if (this.lastStruct(this.doc.clientID) === last) return null;
     item = last;
-    const others = this.doc.store.clients.size - this.ids.size;
-    for (let left = Math.min(OVERWRITES + Math.max(0, others - OTHER_IDS_FREE), OVERWRITES_MAX); left > 0; --left) {
+    for (let count = 0; count < OVERWRITES; ++count) {
       if (item.id.client !== this.doc.clientID) return null;
       item = overwrittenBy(item);
       if (!item) return null;
@@ -147,12 +145,21 @@ export class HotKeys {
       this.unused = [...ids.keys()].filter((id) => !(this.lastStruct(id) instanceof Y.Item));
     }
     if (this.unused.length > 0) return this.unused.pop()!;
-    if (ids.size >= IDS_MAX) return null;
+    if (ids.size >= IDS_MAX || this.mustWait()) return null;
     // Two runs of consecutive IDs are far less likely to overlap than as many random IDs.
     while (doc.store.clients.has(this.next) || this.owns(this.next)) this.next = uint32();
     const id = this.next;
     this.next = (id + 1) >>> 0;
     return id;
+  }
+
+  /** Whether the object is crowded, and this session's tombstones still cost less than further IDs. */
+  private mustWait(): boolean {
+    const { clients } = this.doc.store;
+    if ((clients.get(this.doc.clientID)?.length ?? 0) >= CROWDED_STRUCTS) return false;
+    const others = clients.size - this.ids.size;
+    if (others !== this.census.others) this.census = { others, crowded: [...clients.keys()].filter((id) => !this.owns(id) && !isMark(id)).length > OTHER_IDS_MAX };
+    return this.census.crowded;
   }
 
   private lastStruct(client: number): Y.Item | Y.GC | undefined {

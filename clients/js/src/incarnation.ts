@@ -10,7 +10,7 @@ const MARKS = 2 ** 52;
 /** Below this unit of an id is the incarnation, above it the URL. */
 const URLS = 2 ** 32;
 
-const isMark = (client: number): boolean => client >= MARKS;
+export const isMark = (client: number): boolean => client >= MARKS;
 
 function markOf(url: string, incarnation: string): number {
   return MARKS + (hash(url) % 2 ** 20) * URLS + hash(incarnation);
