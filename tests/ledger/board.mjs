@@ -14,6 +14,10 @@ const tag = { type: "tag", kind: "plain" };
 const text = { type: "text", kind: "text" };
 /** Each member has its token as name and value. */
 const dictionary = { type: "dictionary", kind: "map" };
+/** A Counter. Each bit of its sum is a token. */
+const counter = { type: "counter", kind: "map" };
+/** A Set of tokens. */
+const set = { type: "set", kind: "map" };
 const list = (of) => ({ type: "list", kind: "list", of });
 const map = (members) => ({ type: "map", kind: "map", members });
 /** A map whose member `name` has the token of the whole record. */
@@ -42,8 +46,10 @@ export const LAYOUT = map({
   memo: optional(text),
   summary: { type: "string" }, // a plain string until its first edit as a text
   queue: { type: "ordered", kind: "map", of: record("id", { title: field }) },
-  votes: { type: "counter", kind: "map" }, // each bit of the sum is a token
-  members: { type: "set", kind: "map" },
+  votes: counter,
+  likes: optional(counter),
+  members: set,
+  guests: optional(set),
   seats: guarded(list(tag)),
   budget: guarded(field),
 });

@@ -164,11 +164,15 @@ export const CHANGES = {
     },
   },
   vote: {
-    on: is("counter"),
+    on: ({ layout }) => layout.type === "counter",
     special: true,
     plan: ({ value }, { number }) => ({ amount: 2 ** number, next: { ...value, added: 2 ** number } }),
   },
-  join: { on: is("set"), special: true, plan: ({ value }, { token }) => ({ name: token, next: { ...value, [`"${token}"`]: token } }) },
+  join: {
+    on: ({ layout }) => layout.type === "set",
+    special: true,
+    plan: ({ value }, { token }) => ({ name: token, next: { ...value, [`"${token}"`]: token } }),
+  },
   leave: {
     on: is("set"),
     special: true,

@@ -51,8 +51,9 @@ async function revert({ hub, ledger }, _writer, fraction) {
   const moved = movedBetween(old, now);
   // A plain string is one value, and so is each writer's part of a counter.
   if (kindOf(after.get("summary")) === "plain" && after.get("summary") !== before.get("summary")) moved.push("summary");
+  const destroyed = ["votes", "likes"].filter((counter) => old[counter] && !isDeepStrictEqual(old[counter], now[counter]));
   ledger.synced("reverter");
-  ledger.record("reverter", effectsOf(old, now, { moved, destroyed: isDeepStrictEqual(old.votes, now.votes) ? [] : ["votes"] })).onlyOnHub = true;
+  ledger.record("reverter", effectsOf(old, now, { moved, destroyed })).onlyOnHub = true;
   ledger.synced("reverter");
 }
 
