@@ -127,7 +127,7 @@ export const CHANGES = {
     on: ({ layout, value }) => layout.optional && value !== undefined,
     special: true,
     weight: 0.3,
-    plan: () => ({ next: undefined }),
+    plan: () => ({ destroys: true, next: undefined }),
   },
   overwrite: {
     on: (node) => freeList(node) && !node.layout.of.name,

@@ -37,7 +37,7 @@ async function undo(run, writer, direction) {
     if (!isOwn(token) && !isContained && !isKept) throw new Fault("undid another's edit", `${writer.name} removed ${token} at ${place}`);
   }
   run.copies.delete(writer);
-  run.ledger.record(writer.name, effects);
+  run.ledger.record(writer.name, effects, { isUndo: true });
 }
 
 async function revert({ hub, ledger }, _writer, fraction) {
@@ -150,6 +150,7 @@ export const EVENTS = {
         edit.mayBeRejected = true;
         edit.mayBeLost ||= edit.onlyOnHub || edit.writer === "rest";
       }
+      run.ledger.restoredAt = ++run.ledger.time;
       run.backupTime = 0;
     },
   },

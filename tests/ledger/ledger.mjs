@@ -39,27 +39,29 @@ function cppProcess(name) {
 let uncaught = null;
 for (const name of ["uncaughtException", "unhandledRejection"]) process.on(name, (error) => (uncaught ??= error));
 
-/** Returns `{ fault, script }` from the first of `attempts` runs that fails, or null. */
+/** Returns `{ setup, script, fault }` from the first of `attempts` runs that fails, or null. */
 async function findFault(setup, attempts, script) {
   for (let attempt = 0; attempt < attempts; attempt++) {
     const run = new Run(setup, hub, cppProcess);
     uncaught = null;
     const thrown = await run.play(script).then(() => null, (error) => error);
     const error = uncaught ?? thrown;
-    if (error) return { fault: error instanceof Fault ? error : new Fault("exception", error.stack), script: run.script };
+    if (error) return { setup, script: run.script, fault: error instanceof Fault ? error : new Fault("exception", error.stack) };
   }
   return null;
 }
 
-async function report(setup, { fault, script }) {
-  const fails = async (shorter) => {
-    const found = await findFault(setup, ATTEMPTS, shorter);
-    if (found?.fault.kind !== fault.kind) return false;
-    fault = found.fault;
-    return true;
-  };
-  const shortest = await shrink(script, fails, performance.now() + SYNCLINE_SHRINK_SECONDS * 1000);
-  console.log(`seed ${setup.seed}: ${fault.message}\n${describe(setup, shortest)}`);
+async function report(found) {
+  const deadline = performance.now() + SYNCLINE_SHRINK_SECONDS * 1000;
+  const { kind } = found.fault;
+  for (const attempts of [1, ATTEMPTS]) {
+    found = await shrink(found, async (setup, script) => {
+      const again = performance.now() < deadline ? await findFault(setup, attempts, script) : null;
+      return again?.fault.kind === kind ? again : null;
+    });
+  }
+  const { setup, script, fault } = found;
+  console.log(`seed ${setup.seed}: ${fault.message}\n${describe(setup, script)}`);
   console.log(`  repeat: SYNCLINE_SEED=${setup.seed} node ${process.argv.slice(1).join(" ")}\n`);
 }
 
@@ -69,7 +71,7 @@ for (let seed = first; seed < first + count; seed++) {
   const found = await findFault(setup, SYNCLINE_SEED ? ATTEMPTS * 3 : 1);
   if (!found) continue;
   failed.push(seed);
-  await report(setup, found);
+  await report(found);
 }
 console.log(`${profileName}: ${count - failed.length} of ${count} seeds passed, from ${first}${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
 for (const each of processes.values()) each.stop();

@@ -19,6 +19,8 @@ const has = (list, token) => list.some((found) => found.token === token);
 export class Ledger {
   time = 0;
   edits = [];
+  /** When the hub was last restored. A copy from before may hold content that the hub has lost. */
+  restoredAt = 0;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -49,12 +51,13 @@ export class Ledger {
    * Adds an edit with the `effects` of effects.mjs. Events may later set two flags on it:
    * `mayBeLost` if the promise does not cover it, and `mayBeRejected` if a report excuses it.
    */
-  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent } = {}) {
+  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent, isUndo } = {}) {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
-    const mayBeRejected = invalid || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
-    const edit = { ...effects, writer, basis, replaces, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+    const mayBeRejected =
+      invalid || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
+    const edit = { ...effects, writer, basis, replaces, isUndo, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
     for (const { token, place, register, count, copy } of effects.puts) {
       if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
       const { puts } = this.#entries.get(token);
@@ -62,6 +65,11 @@ export class Ledger {
       puts.push({ edit, count, copy: puts.length > 0 && (copy || puts.some((put) => put.copy)) });
     }
     for (const { token, all } of effects.takes) this.#entries.get(token).takes.push({ edit, all });
+    // Creations merge, but an undo that restores a container is an ordinary write of its member.
+    for (const other of this.edits.filter((earlier) => (isUndo || earlier.isUndo) && !precedes(earlier, edit))) {
+      const contested = other.created.filter((place) => edit.created.includes(place));
+      for (const each of [edit, other]) each.destroyed.push(...contested);
+    }
     this.edits.push(edit);
     return edit;
   }

@@ -1,16 +1,35 @@
 // Shrinks and prints the script of a failed run.
 
-/** Removes steps for as long as `fails(script)` holds, or until `deadline` on the scale of performance.now(). */
-export async function shrink(script, fails, deadline) {
-  for (let size = Math.ceil(script.length / 2), isLastPass = false; ; size = Math.ceil(size / 2)) {
-    const length = script.length;
-    for (let end = script.length; end > 0 && performance.now() < deadline; end -= size) {
-      const shorter = [...script.slice(0, Math.max(0, end - size)), ...script.slice(end)];
-      if (await fails(shorter)) script = shorter;
+/** Removes ever shorter runs of steps for as long as `fails` holds. */
+async function withFewerSteps(found, fails) {
+  for (let size = Math.ceil(found.script.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let end = found.script.length; end > 0; end -= size) {
+      const { setup, script } = found;
+      found = (await fails(setup, [...script.slice(0, Math.max(0, end - size)), ...script.slice(end)])) ?? found;
     }
-    isLastPass = size === 1 && script.length === length;
-    if (isLastPass || performance.now() >= deadline) return script;
   }
+  return found;
+}
+
+async function withFewerWriters(found, fails) {
+  for (const name of Object.keys(found.setup.writers).reverse()) {
+    const { [name]: _, ...writers } = found.setup.writers;
+    if (`${name}2` in writers) continue; // its second tab needs it
+    found = (await fails({ ...found.setup, writers }, found.script.filter(({ by }) => by !== name))) ?? found;
+  }
+  return found;
+}
+
+/**
+ * Shrinks `found`, a `{ setup, script, fault }`, until nothing more can go. `fails(setup, script)`
+ * resolves to the same for a run that still fails, or to null.
+ */
+export async function shrink(found, fails) {
+  for (let previous; found !== previous; ) {
+    previous = found;
+    found = await withFewerSteps(await withFewerWriters(found, fails), fails);
+  }
+  return found;
 }
 
 export function describeStep({ by = "", event, argument, change, place, target, index, number, idiom }) {

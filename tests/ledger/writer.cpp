@@ -67,6 +67,14 @@ struct Write {
   T as() const {
     return DataObject::local(Value::object({{"value", value}}))["value"].as<T>();
   }
+
+  template <typename T>
+  void copy_and_assign() const {
+    const auto view = syncline::view<T>(node);
+    T copy = view;
+    copy = as<T>();
+    view = copy;
+  }
 };
 
 const std::map<std::string, void (*)(Write&)> kWrites{
@@ -74,9 +82,10 @@ const std::map<std::string, void (*)(Write&)> kWrites{
     {"assign json", [](Write& w) { w.node = nlohmann::json::parse(w.value.to_json()); }},
     {"assign vector", [](Write& w) { w.node = w.as<Strings>(); }},
     {"assign map", [](Write& w) { w.node = w.as<Dictionary>(); }},
-    {"assign Card", [](Write& w) { syncline::view<Card>(w.node) = w.as<Card>(); }},
+    {"assign Card", [](Write& w) { w.copy_and_assign<Card>(); }},
     {"assign cards", [](Write& w) { w.node = w.as<std::vector<Card>>(); }},
-    {"assign Board", [](Write& w) { syncline::view<Board>(w.node) = w.as<Board>(); }},
+    {"assign Board", [](Write& w) { w.copy_and_assign<Board>(); }},
+    {"replace", [](Write& w) { w.node.replace(w.value); }},
     {"push_back", [](Write& w) { w.node.push_back(w.value); }},
     {"insert", [](Write& w) { w.node.insert(w.index, w.value); }},
     {"erase", [](Write& w) { w.node.erase(w.index); }},

@@ -4,13 +4,14 @@ import { FOOTER, someWords } from "./words.mjs";
 
 const shape = (id, text) => ({ id, typeName: "shape", x: 0, y: 0, props: { text, points: [{ x: 0, y: 0 }] } });
 
+/** No edit brings a shape back to an earlier value, so the unchanged records keep their order. */
 const EDITS = {
   draw: (store, _, chance) => {
-    const id = `shape:${chance.below(1000)}`;
+    const id = `shape:${chance.bits()}`;
     store.set(id, shape(id, ""));
   },
-  drag: (store, old, chance) => store.set(old.id, { ...old, x: chance.below(3), y: chance.below(3) }),
-  label: (store, old, chance) => store.set(old.id, { ...old, props: { ...old.props, text: someWords(chance) } }),
+  drag: (store, old, chance) => store.set(old.id, { ...old, x: old.x + chance.from(1, 3), y: chance.below(3) }),
+  label: (store, old, chance) => store.set(old.id, { ...old, props: { ...old.props, text: old.props.text + someWords(chance) } }),
   extend: (store, old) => store.set(old.id, { ...old, props: { ...old.props, points: [...old.props.points, { x: 1, y: 1 }] } }),
   erase: (store, old) => store.delete(old.id),
 };

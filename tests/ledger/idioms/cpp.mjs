@@ -48,6 +48,7 @@ export const IDIOMS = {
   "create list": { push_back: pushBack },
   "create text": { "LiveText::insert": insertText },
   drop: { remove: ({ path }) => ["remove", { path }] },
+  overwrite: { replace: assign("replace") },
   enqueue: { OrderedList: ({ path, element }) => ["ordered push_back", { path, value: element }] },
   dequeue: { OrderedList: ({ path, id }) => ["ordered erase", { path, value: id }] },
   "move to front": { OrderedList: ({ path, id }) => ["ordered move", { path, value: id, index: 0 }] },

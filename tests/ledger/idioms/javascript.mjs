@@ -1,11 +1,10 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
-import * as client from "@syncline/client";
+import { OrderedList, replace } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
 import { dependent, only, valueAfter } from "./idiom.mjs";
 
-const { OrderedList } = client;
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
 const isInList = ({ path, place }) => typeof path[1] === "number" && path.length === 3 && !place.startsWith("cells");
@@ -105,7 +104,7 @@ export const IDIOMS = {
   },
   "create text": { "new Y.Text": assigning(({ next }) => new Y.Text(next)) },
   drop: { delete: ({ parent, key }) => delete parent[key] },
-  overwrite: { replace: only(() => "replace" in client, ({ parent, key, next }) => client.replace(parent, key, next)) },
+  overwrite: { replace: ({ parent, key, next }) => replace(parent, key, next) },
   enqueue: { OrderedList: ({ view, element }) => new OrderedList(view).push(element) },
   dequeue: { OrderedList: ({ view, id }) => new OrderedList(view).delete(id) },
   "move to front": { OrderedList: ({ view, id }) => new OrderedList(view).move(id, 0) },

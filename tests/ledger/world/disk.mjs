@@ -33,15 +33,17 @@ export class Disk {
         this.#watchers.add(watcher);
         return () => this.#watchers.delete(watcher);
       },
+      rescue: (changes) => tab.isAlive && (tab.rescued = structuredClone(changes)),
       close: async () => {},
     };
     return tab;
   }
 
-  /** Ends a tab: it gets no more answers, and loses its locks. After a crash, its unfinished writes are lost. */
-  end(tab, { crash }) {
+  /** Ends a tab. It gets no more answers and loses its locks. Of its unfinished writes, only the rescued ones happen. */
+  end(tab) {
+    this.#queue = this.#queue.filter((request) => request.tab !== tab);
+    if (tab.rescued) tab.write(tab.rescued);
     tab.isAlive = false;
-    if (crash) this.#queue = this.#queue.filter((request) => request.tab !== tab);
     for (const url of this.#locks.keys()) this.#release(url, (request) => request.tab === tab);
   }
 

@@ -16,6 +16,7 @@ export class JavaScriptWriter {
   idioms = IDIOMS;
   #syncer;
   #storage;
+  #window;
   #page;
   #flush = null;
   #reports = [];
@@ -29,6 +30,8 @@ export class JavaScriptWriter {
     const storage = (this.#storage = this.disk.open());
     const identity = `hyperty://example.org/${this.name.replace(/\d$/, "")}`;
     const WebSocket = socketClass(this.link, () => storage.isAlive);
+    this.#window = new EventTarget();
+    globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
     this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity });
     this.#flush = null;
     this.object = await this.#syncer.subscribe(this.hub.room);
@@ -41,9 +44,11 @@ export class JavaScriptWriter {
     act(() => void (this.#page = create(createElement(Page))));
   }
 
-  /** Ends the page without giving it time to finish anything. */
+  /** Ends the page without giving it time to finish anything. After a `crash` it does not even get "pagehide". */
   async close({ crash = true } = {}) {
-    this.disk.end(this.#storage, { crash });
+    if (!crash) this.#window.dispatchEvent(new Event("pagehide"));
+    await turn();
+    this.disk.end(this.#storage);
     act(() => this.#page?.unmount());
     this.#syncer.close().catch(() => {});
     await this.link.cut();
