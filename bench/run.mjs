@@ -16,7 +16,7 @@ const out = 'build/bench'
 const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
 // Each is measured by the script of its name, which prints a table of its own.
-const clientJobs = ['js_client', 'assign']
+const clientJobs = ['js_client', 'js_storage', 'assign']
 // Measured by hub/run.sh, likewise.
 const hubJob = 'hub'
 // Measured by hub/cluster.sh.

@@ -24,7 +24,7 @@ case "${1:-}" in
   package) packages=("${build_packages[@]}" "${package_packages[@]}") ;;
   docs) packages=("${build_packages[@]}" "${docs_packages[@]}") ;;
   test) packages=("${build_packages[@]}" "${package_packages[@]}" "${docs_packages[@]}" "${test_packages[@]}") ;;
-  bench) packages=("${build_packages[@]}" python3 redis-server) ;;
+  bench) packages=("${build_packages[@]}" chromium python3 redis-server) ;;
   *) printf 'usage: %s build|package|docs|test|bench\n' "$0" >&2; exit 2 ;;
 esac
 # Node may come from elsewhere, and Debian's npm cannot be installed beside it: ask the path, not dpkg.

@@ -18,7 +18,11 @@ export class Paths {
   private readonly searches = new Map<unknown, number>();
   private readonly indexes = new Map<Y.Item, number>();
 
-  constructor(private readonly doc: Y.Doc) {}
+  /** Lists that are longer than `lengthMax` are not searched. Their elements get the index -1. */
+  constructor(
+    private readonly doc: Y.Doc,
+    private readonly lengthMax = Infinity,
+  ) {}
 
   /** The location of a member, or of a list or text. */
   locate({ parent, key }: Place): Location {
@@ -34,6 +38,7 @@ export class Paths {
   indexOf(id: Y.ID): number {
     const item = itemAt(this.doc, id);
     if (!item) return 0;
+    if ((item.parent as Y.AbstractType<unknown>)._length > this.lengthMax) return -1;
     return (this.indexes.get(item) ?? this.search(item)) + (item.deleted ? 0 : id.clock - item.id.clock);
   }
 

@@ -8,6 +8,9 @@ import { Paths } from "../recovery/paths.js";
 import type { Mark } from "../tentative/marks.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 
+/** Finding an index in a longer list would take most of the time of an edit. The stored path is only a last resort. */
+const SEARCHED_LENGTH_MAX = 2000;
+
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
 
 /** The optional members are missing from the records of version 0.2. */
@@ -21,7 +24,7 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView"> {
 
 /** `doc` has applied the edit. */
 export function encodeEdit({ update, relayed, viaView, restores, marks, wholes = [] }: Edit, incarnation: string, doc: Y.Doc): Uint8Array {
-  const paths = new Paths(doc);
+  const paths = new Paths(doc, SEARCHED_LENGTH_MAX);
   const made = new Set<string>();
   const places = insertionsOf(update, doc).flatMap((insertion): StoredPlace[] => {
     const { struct, parent, key } = insertion;

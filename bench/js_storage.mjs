@@ -1,0 +1,97 @@
+// node bench/js_storage.mjs PATH-OF-SYNCLINE [ROUNDS]: @syncline/client with IndexedDB in Chromium, on an object of
+// 50,000 records. Prints, as Markdown, how long edits block the page and how long opening takes beside Y.applyUpdate.
+import process from 'node:process'
+import { startBrowser } from '../tests/e2e/client_page.mjs'
+import { withHub } from './local_hub.mjs'
+
+const [command, rounds = 5] = process.argv.slice(2)
+const RECORDS = 50_000
+const EDITS = 2000
+const FRAME_MS = 1000 / 60
+
+/** Runs in the page. Creates the object and leaves it in the storage. */
+async function create ({ url, records }) {
+  const { Syncer, indexedDbStorage } = globalThis.syncline
+  const syncer = new Syncer({ url, identity: 'hyperty://bench/a', storage: indexedDbStorage(), timeout: Infinity })
+  const object = await syncer.create('records', { records: Array.from({ length: records }, (_, id) => ({ id, title: `Record ${id}`, done: false })) })
+  await object.flush()
+  await syncer.close()
+}
+
+/** Runs in the page. The time from each edit until the page has been free again, and its longest pause before the next. */
+async function edit ({ url, edits }) {
+  const { Syncer, indexedDbStorage } = globalThis.syncline
+  const syncer = new Syncer({ url, identity: 'hyperty://bench/a', storage: indexedDbStorage() })
+  const object = await syncer.subscribe('records')
+  const { records } = object.value
+  await object.flush()
+  await new Promise(resolve => setTimeout(resolve, 1000))
+  const channel = new MessageChannel()
+  const nextTask = () => new Promise(resolve => { channel.port1.onmessage = resolve; channel.port2.postMessage(0) })
+  const blocks = []
+  for (let count = 0; count < edits; ++count) {
+    let [last, longest, settled] = [performance.now(), 0, false]
+    records[count * 7919 % records.length].title = `Edit ${count}`
+    object.flush().then(() => syncer.save()).then(() => { settled = true })
+    while (!settled) {
+      await nextTask()
+      longest = Math.max(longest, -last + (last = performance.now()))
+    }
+    blocks.push(longest)
+  }
+  return blocks
+}
+
+/** Runs in the page. Opens the stored object without a hub, and keeps its state for `apply`. */
+async function open ({ url }) {
+  const { syncline: { Syncer, indexedDbStorage }, Y } = globalThis
+  const start = performance.now()
+  const syncer = new Syncer({ url, identity: 'hyperty://bench/a', storage: indexedDbStorage(), WebSocket: class { close () {} } })
+  const object = await syncer.subscribe('records')
+  const opened = performance.now()
+  const { length } = object.value.records
+  const viewed = performance.now()
+  await (await caches.open('bench')).put('/state', new Response(Y.encodeStateAsUpdate(object.doc)))
+  return { open: opened - start, view: viewed - opened, length }
+}
+
+/** Runs in the page. */
+async function apply () {
+  const { Y } = globalThis
+  const state = new Uint8Array(await (await caches.match('/state')).arrayBuffer())
+  const start = performance.now()
+  Y.applyUpdate(new Y.Doc(), state)
+  return performance.now() - start
+}
+
+const median = all => all.toSorted((a, b) => a - b)[all.length >> 1]
+const ms = time => `${time.toFixed(1)} ms`
+
+await withHub(command, async address => {
+  const browser = await startBrowser()
+  const given = { url: `ws://${address}`, records: RECORDS, edits: EDITS }
+  // Each job has a page of its own, as after a load.
+  const run = async job => {
+    const page = await browser.tab()
+    return page.evaluate(job, given).finally(() => page.close())
+  }
+  try {
+    await run(create)
+    const blocks = await run(edit)
+    const [opens, applies] = [[], []]
+    for (let round = 0; round < rounds; ++round) {
+      opens.push(await run(open))
+      applies.push(await run(apply))
+    }
+    if (opens.some(({ length }) => length !== RECORDS)) throw new Error('records are missing')
+    const [opening, limit] = [median(opens.map(({ open }) => open)), 3 * median(blocks) + FRAME_MS]
+    console.log(`| ${RECORDS} records in IndexedDB | Time | Limit |\n|---|--:|--:|`)
+    console.log(`| median of ${EDITS} edits | ${ms(median(blocks))} | |`)
+    console.log(`| slowest edit; ${blocks.filter(time => time > limit).length} above the limit | ${ms(Math.max(...blocks))} | ${ms(limit)} |`)
+    console.log(`| Y.applyUpdate | ${ms(median(applies))} | |`)
+    console.log(`| opening, ${(opening / median(applies)).toFixed(2)} times that | ${ms(opening)} | ${ms(1.5 * median(applies))} |`)
+    console.log(`| first read of \`value\` | ${ms(median(opens.map(({ view }) => view)))} | |`)
+  } finally {
+    await browser.stop()
+  }
+})
