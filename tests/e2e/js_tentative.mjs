@@ -65,6 +65,12 @@ const RACES = {
     ({ value }) => Array.from({ length: 9 }, (_, n) => (value.cells[0] = value.cells[1] = `b${n}`)),
     { cells: ["b8", "a", "x"] },
   ],
+  "a converted element": [
+    { lines: ["one two"] },
+    ({ value, data }) => ((value.lines[0] = new Y.Text("one two")), data.get("lines").get(0).insert(0, "0 ")),
+    ({ value, data }) => ((value.lines[0] = new Y.Text("one two")), data.get("lines").get(0).delete(3, 4)),
+    { lines: ["0 one"] },
+  ],
 };
 
 /** Each makes both writes, and returns the second writer's object. */
