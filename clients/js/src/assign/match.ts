@@ -104,6 +104,7 @@ class Matcher {
     let [start, fromEnd, toEnd] = [0, before.length, after.length];
     for (; start < fromEnd && start < toEnd && same(start, start); ++start) this.pair(start, start);
     while (start < fromEnd && start < toEnd && same(fromEnd - 1, toEnd - 1)) this.pair(--fromEnd, --toEnd);
+    if (Math.min(fromEnd, toEnd) === start || Math.max(fromEnd, toEnd) === start + 1) return;
 
     // Earlier pairs take part under their old index, so that equal elements pair on the same side of them.
     const a = before.slice(start, fromEnd).map((value, at) => (targets[start + at]! < 0 ? fingerprint(value, open) : start + at));
@@ -122,7 +123,8 @@ class Matcher {
       return maps;
     };
     const [old, given] = [unpairedMaps(before, targets), unpairedMaps(after, sources)];
-    if (old.size === 0 || given.size === 0) return;
+    const oldFeatures = new Set([...old.values()].flatMap((features) => [...features]));
+    if (![...given.values()].some((features) => [...features].some((feature) => oldFeatures.has(feature)))) return;
     const count = (list: unknown[], maps: Map<number, Set<Feature>>, side: "before" | "after"): void =>
       list.forEach((value, at) => {
         if (isPlain(value)) for (const feature of maps.get(at) ?? all.collect(value, open, false, new Set())) feature[side].push(at);
