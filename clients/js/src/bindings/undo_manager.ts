@@ -6,7 +6,7 @@ import * as Y from "yjs";
 import { isolate, replaceElement } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
 import { createdEmpty } from "../json.js";
-import { deletionsFrom, itemAt, structsIn, tailsSince, unitsIn } from "../updates.js";
+import { deletionsFrom, itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
 type Step = Y.UndoManager["undoStack"][number];
@@ -124,8 +124,11 @@ function without(all: Units[], { client, clock, len }: Units): Units[] {
   });
 }
 
+/** The items of `set`, split off from their neighbours. */
 function itemsOf(doc: Y.Doc, set: Deletions): Y.Item[] {
-  return unitsIn(set).flatMap((units) => structsIn(doc, units).filter((struct) => struct instanceof Y.Item));
+  const items: Y.Item[] = [];
+  Y.iterateDeletedStructs(doc._transaction!, set, (struct) => struct instanceof Y.Item && items.push(struct));
+  return items;
 }
 
 /** Notes the types that a local transaction created empty, or from a string. Returns whether the transaction changed anything. */
