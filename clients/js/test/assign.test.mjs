@@ -182,6 +182,14 @@ pair("values keep their kinds", { shapes: { a: plain({ at: { x: 1 } }) }, rows: 
   assert.ok(data.get("shapes").get("a") instanceof Y.Map);
 });
 
+const CELLS = [{ outputs: [], meta: { n: 1 } }, { outputs: [plain({ text: "a" })], meta: { tags: plain(["x"]) } }];
+pair("a first element and a new member take their kinds from neighbouring records", { cells: CELLS }, ({ alice, mine }) => {
+  mine.cells[0] = { ...mine.cells[0], outputs: [{ text: "b" }] };
+  mine.cells[0].meta.tags = ["y"];
+  const cell = alice.data.get("cells").get(0);
+  assert.deepEqual([cell.get("outputs").get(0), cell.get("meta").get("tags")], [{ text: "b" }, ["y"]]);
+});
+
 const XML = { $type: "xml-element", name: "p", attributes: { id: "1" }, children: [{ $type: "xml-text", delta: [{ insert: "hi" }] }] };
 const TYPED = { xml: XML, note: { $type: "text", delta: [{ insert: "a", attributes: { bold: true } }] }, map: { $type: "map", entries: { raw: [1] } }, other: { $type: "text", lang: "en" } };
 pair("writing back what was read changes nothing, and a value that does not fit throws", { page: TYPED }, ({ alice, mine }) => {

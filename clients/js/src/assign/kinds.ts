@@ -12,6 +12,47 @@ import type { TypedForm } from "./typed.js";
 /** How many siblings show the kinds of a new value. */
 export const SIBLINGS_MAX = 8;
 
+/** How many members of a map have to be plain containers for a new one to be plain too. */
+const PLAIN_MEMBERS_MAX = 4;
+
+type Shared = Pick<Y.AbstractType<unknown>, "_item">;
+
+/** The values in the place of `type` in neighbouring records, nearest first. */
+function cousinsOf({ _item: item }: Shared): unknown[] {
+  if (!item) return [];
+  if (item.parentSub !== null) return membersOf(cousinsOf(item.parent as Shared), item.parentSub);
+  const found = [];
+  for (let step = 0, { left, right } = item; step < SIBLINGS_MAX; ++step, left = left?.left ?? null, right = right?.right ?? null) {
+    for (const near of [left, right]) if (near && !near.deleted) found.push(near.content.getContent()[0]);
+  }
+  return found.length > 0 ? found : modelsForElement(item.parent as Shared);
+}
+
+function membersOf(maps: readonly unknown[], key: string): unknown[] {
+  return maps.flatMap((map) => (map instanceof Y.Map && map.has(key) ? [map.get(key)] : []));
+}
+
+function elementsOf(lists: readonly unknown[]): unknown[] {
+  return lists.flatMap((list) => (list instanceof Y.Array ? list.slice(0, Math.min(list.length, SIBLINGS_MAX)) : [])).slice(0, 2 * SIBLINGS_MAX);
+}
+
+/** The values that show the kinds of the first element of `list`. */
+export function modelsForElement(list: Shared): unknown[] {
+  return elementsOf(cousinsOf(list));
+}
+
+/** The values that show the kinds of the container `given`, as the new member `key` of `map`. */
+export function modelsForMember(map: Y.Map<unknown>, key: string, given: object): unknown[] {
+  const cousins = membersOf(cousinsOf(map), key);
+  if (cousins.length > 0 || !map._item) return cousins;
+  let count = 0;
+  for (const value of map.values()) {
+    if (!isContainer(value)) return [];
+    if (++count === PLAIN_MEMBERS_MAX) break;
+  }
+  return count > 0 ? [Array.isArray(given) ? [] : {}] : [];
+}
+
 /** Returns the JSON content of a view, a typed form or XML. Its parts may need opening again. */
 export function open(value: unknown): unknown {
   if (isScalar(value)) return value;
@@ -65,11 +106,10 @@ export class Kinds {
     const alike = siblings.filter((each) => (isContainer(each) ? Array.isArray(each) === isList : each instanceof (isList ? Y.Array : Y.Map)));
     if (isContainer(alike[0]) && !hasSharedType(given, new Set())) return this.plain(given, at);
     if (isList) {
-      const elements = alike.flatMap((each) => (each instanceof Y.Array ? each.slice(0, Math.min(each.length, SIBLINGS_MAX)) : []));
+      const elements = elementsOf(alike);
       return this.parts(given, at, (value, _, path) => this.convert(value, path, elements));
     }
-    const members = (key: string): unknown[] => alike.flatMap((each) => (each instanceof Y.Map && each.has(key) ? [each.get(key)] : []));
-    return this.parts(given, at, (value, key, path) => this.convert(value, path, isScalar(value) && typeof value !== "string" ? [] : members(key as string)));
+    return this.parts(given, at, (value, key, path) => this.convert(value, path, isScalar(value) && typeof value !== "string" ? [] : membersOf(alike, key as string)));
   }
 
   /** Converts a value that takes over from `stored`, as the same record. */

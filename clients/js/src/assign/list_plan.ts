@@ -7,7 +7,7 @@ import type { ListNode } from "../view/list_node.js";
 import { nodeOf } from "../view/node.js";
 import { pairByIdentity } from "./base.js";
 import { isScalar } from "./content.js";
-import { isXml, open, SIBLINGS_MAX } from "./kinds.js";
+import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
 import type { ListEdit } from "./list_edits.js";
 import { matchLists } from "./match.js";
 import type { Plan } from "./plan.js";
@@ -16,6 +16,9 @@ import type { Pairing } from "./sequence.js";
 
 /** How many elements on each side of a range count when keys and distinctive values are determined. */
 const NEIGHBOURS_MAX = 8;
+
+/** A longer run of new numbers is written as one item. An item for each would make Yjs's merging quadratic. */
+const EXCHANGED_MAX = 1000;
 
 export interface ListSplice extends Splice {
   /** The pairs that are known beforehand, relative to `index`. */
@@ -51,7 +54,7 @@ export class ListPlan {
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
       const source = chain[end] ?? count;
       if (source < 0) continue;
-      if (source - from === end - to) while (to < end) this.exchange(from++, to++);
+      if (source - from === end - to && (from === source || this.isExchanged(to, end))) while (to < end) this.exchange(from++, to++);
       else this.fillGap(from, source, to, end);
       if (end < items.length) this.change(source, end);
       [from, to] = [source + 1, end + 1];
@@ -83,6 +86,12 @@ export class ListPlan {
   private isSibling(item: unknown): boolean {
     const view = nodeOf(item);
     return view !== undefined && (view.parent ?? view.former?.parent)?.lastType === this.node.type;
+  }
+
+  /** Whether the items of a gap that keeps its length replace the old elements one by one. */
+  private isExchanged(to: number, end: number): boolean {
+    const { moves, items } = this.splice;
+    return !moves && (end - to <= EXCHANGED_MAX || items.slice(to, end).some((item) => typeof item !== "number"));
   }
 
   /** Changes an element that stays. */
@@ -143,7 +152,7 @@ export class ListPlan {
       const at = index + (step % 2 === 0 ? -step / 2 : (step + 1) / 2);
       if (at >= 0 && at < this.node.ids.length) found.push(this.node.stored(at));
     }
-    return found;
+    return found.length > 0 ? found : modelsForElement(this.node.type!);
   }
 
   private item(to: number): unknown {

@@ -14,7 +14,7 @@ import { readings } from "../view/readings.js";
 import { rebased } from "./base.js";
 import { equal, isScalar, sameKey } from "./content.js";
 import type { Members } from "./content.js";
-import { isTypedOver, isXml, open, SIBLINGS_MAX } from "./kinds.js";
+import { isTypedOver, isXml, modelsForMember, open } from "./kinds.js";
 import type { Kinds } from "./kinds.js";
 import { editList } from "./list_edits.js";
 import { ListPlan } from "./list_plan.js";
@@ -78,7 +78,7 @@ export class Plan {
     const [had, stored, shown] = [type.has(key), type.get(key), node.target[key]];
     let shared;
     if (this.explicit) shared = this.kinds.convert(given, at);
-    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? plainSiblings(type, given) : []);
+    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(type, key, given) : []);
     else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
     else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(open(shown), open(given)))) shared = this.kinds.convertOver(given, at, stored);
     else shared = this.value(stored, shown, given, at, base);
@@ -232,14 +232,4 @@ function isOtherTuple(old: unknown, given: unknown): boolean {
   const isTuple = (list: unknown): list is unknown[] =>
     Array.isArray(list) && list.length <= TUPLE_MAX && Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean");
   return isTuple(old) && isTuple(given) && old.length === given.length && !equal(old, given, open);
-}
-
-/** Returns a sibling that makes a new member plain, if the first members of a map below the root are all plain. */
-function plainSiblings(map: Y.Map<unknown>, given: object): unknown[] {
-  let count = 0;
-  for (const value of map._item ? map.values() : []) {
-    if (!isContainer(value)) return [];
-    if (++count === 4 * SIBLINGS_MAX) break;
-  }
-  return count > 0 ? [Array.isArray(given) ? [] : {}] : [];
 }

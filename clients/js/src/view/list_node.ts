@@ -280,7 +280,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       plan: (plan, at) => splices.map((splice) => plan.splice(this, splice, at)),
       report: (assigned, planned) => {
         assigned.script = script;
-        if (script || (old.length > 0 && given.length > 0)) assigned.add(this.type!, planned.flatMap(({ ids }) => ids.map(slotOf)));
+        if (script || splices.some(({ count, items }) => count > 0 && items.length > 0)) assigned.add(this.type!, planned.flatMap(({ ids }) => ids.map(slotOf)));
       },
       commit: (planned) => {
         splices.forEach(({ index, count }, n) => spliceSilently(this.ids, index, count, planned[n]!.ids));
