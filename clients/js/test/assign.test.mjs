@@ -96,6 +96,7 @@ pair("native methods and swaps write only the elements that they add or move", {
       [(list) => splice.call(list, 1, 0, { x: 1 }, "y"), [0, null, null, 1, 2, 3, 4]],
       [(list) => shift.call(new Proxy(list, {})), [1, 2, 3, 4]],
       [(list) => unshift.call(list, "x"), [null, 0, 1, 2, 3, 4]],
+      [(list) => (list[5] = list[1]), [0, 1, 2, 3, 4, null]],
       [(list) => _.pull(list, list[1], list[3]), [0, 2, 4]],
       [(list) => reverse.call(list), [null, null, 2, null, null]],
       [(list) => sort.call(list, (a, b) => last(a) - last(b)), [1, 2, 3, 4, null]],

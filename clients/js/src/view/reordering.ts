@@ -173,8 +173,8 @@ export class Reordering {
     const splice = (index: number, oldEnd: number, end: number): ListSplice => {
       const known = unpaired(end - index);
       const taken = new Set<number>();
-      // Of two places with the same element, the written one is where it has moved to.
-      for (const isWritten of [true, false]) {
+      // Of two places with the same element, the written one is where it has moved to. A lone write makes a copy.
+      for (const isWritten of this.native || written.length > 1 ? [true, false] : [false, true]) {
         for (let at = index; at < end; ++at) {
           const origin = this.originAt(at);
           if (this.origins.has(at) === isWritten && origin >= index && origin < oldEnd && taken.size < taken.add(origin).size) known[at - index] = origin - index;
