@@ -162,10 +162,12 @@ export class Ledger {
     if (other === edit || other.invalid || precedes(other, edit)) return false;
     if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
     if (has(other.puts, token)) return false;
+    // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
+    const wasSeen = (rival) => has(edit.takes, rival.token) && this.#entries.get(rival.token).puts[0].edit === other;
     return (
       has(other.takes, token) ||
       other.destroyed.some((container) => isWithin(place, container)) ||
-      (register && other.puts.some((rival) => rival.place === place && !has(edit.takes, rival.token)))
+      (register && other.puts.some((rival) => rival.place === place && !wasSeen(rival)))
     );
   }
 }
