@@ -1,5 +1,6 @@
 // The undo history behind useUndo, with a second user.
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { History } from "../dist/bindings/history.js";
 import { liveText } from "../dist/index.js";
 import { pair } from "./pair.mjs";
@@ -52,6 +53,28 @@ pair("undoing the first edit of a string as a text leaves another user's typing"
   await shared();
   undo();
   assert.equal(mine.note, "zero one two");
+});
+
+pair("an undo keeps a converted string live, until the string itself is undone", { note: "old" }, async ({ alice, mine }) => {
+  const { undo } = historyOf(alice);
+  mine.note = "one";
+  await sleep(600); // begins another step
+  mine.note = liveText(mine.note);
+  mine.note = "one two";
+  undo();
+  assert.deepEqual(alice.data.get("note").toDelta(), [{ insert: "one" }]);
+  undo();
+  assert.equal(mine.note, "old");
+});
+
+pair("undoing a move restores an element whose place another user has emptied", { tags: ["a", "b", "c"] }, async ({ alice, mine, theirs, shared }) => {
+  const { undo } = historyOf(alice);
+  mine.tags.reverse();
+  await shared();
+  theirs.tags.pop();
+  await shared();
+  undo();
+  assert.equal(mine.tags.at(-1), "c");
 });
 
 pair("undoing a removal restores a member that another user set meanwhile", { rows: [{ label: "a" }] }, async ({ alice, mine, theirs, shared }) => {

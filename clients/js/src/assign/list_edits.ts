@@ -2,6 +2,7 @@
 // the origin of a new element. The functions that write need an open transaction.
 import * as Y from "yjs";
 import { HotKeys } from "../hot_keys.js";
+import { idKey } from "../recovery/insertions.js";
 import { Marks } from "../tentative/marks.js";
 import { itemAt } from "../updates.js";
 
@@ -19,6 +20,9 @@ export interface ListEdit {
   replaces: boolean;
 }
 
+/** The IDs of the elements that replaced others, as opposed to moved ones. Only a document with an undo history has them. */
+export const replacements = new WeakMap<Y.Doc, Set<string>>();
+
 export function storedAt(list: List, id: Y.ID): unknown {
   const item = itemAt(list.doc!, id);
   return item?.content.getContent()[id.clock - item.id.clock];
@@ -32,7 +36,9 @@ export function replaceElement(list: List, old: Y.ID, value: unknown, tentative:
     id = insert(list, old, [value])[0]!;
     remove(list, [old]);
   }
-  if (tentative) Marks.of(doc).replaced(id);
+  if (!tentative) return id;
+  Marks.of(doc).replaced(id);
+  replacements.get(doc)?.add(idKey(id));
   return id;
 }
 

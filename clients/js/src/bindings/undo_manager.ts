@@ -3,9 +3,10 @@
 // Yjs restores no item that a step lists among its insertions, and ignores such an item when it checks
 // for later writes. Just before a step is undone, this class therefore adds items to that list.
 import * as Y from "yjs";
-import { isolate, replaceElement } from "../assign/list_edits.js";
+import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
 import { createdEmpty } from "../json.js";
+import { idKey } from "../recovery/insertions.js";
 import { deletionsFrom, itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
@@ -17,6 +18,7 @@ const conversions = new WeakMap<object, Units>();
 export class SharedUndoManager extends Y.UndoManager {
   constructor(data: Y.Map<unknown>) {
     super(data, { captureTransaction: noteCreations, deleteFilter: (item) => !isInUse(item) });
+    replacements.set(this.doc, new Set());
   }
 
   override undo(): Step | null {
@@ -51,11 +53,11 @@ export class SharedUndoManager extends Y.UndoManager {
     }
     for (const item of itemsOf(this.doc, step.insertions)) {
       if (isForeign(item)) continue;
-      const initial = conversionInUse(item, step);
+      const initial = initialCharacters(item, step);
       if (initial) {
         spared.push(unitsOf(item), initial);
         skipped.push({ ...item.origin!, len: 1 });
-      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step));
+      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step), ...conversionOf(item));
       else if (item.parent instanceof Y.Array) skipped.push(...this.restoreElement(item, step));
     }
     const insertions = deletionsFrom([...spared.reduce(without, unitsIn(step.insertions)), ...skipped]);
@@ -96,18 +98,25 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;
 }
 
-/** The initial characters of `item`, if it is a converted string that another user has typed in since. */
-function conversionInUse({ content, origin, deleted }: Y.Item, step: Step): Units | undefined {
-  if (deleted || !(content instanceof Y.ContentType) || !origin || Y.isDeleted(step.insertions, origin)) return undefined;
-  return conversions.has(content.type) && holdsForeign(content.type) ? conversions.get(content.type) : undefined;
+/** The initial characters of `item`, if it is a converted string. That changed no value, and other users may be editing it. */
+function initialCharacters({ content, origin }: Y.Item, step: Step): Units | undefined {
+  return content instanceof Y.ContentType && origin && !Y.isDeleted(step.insertions, origin) ? conversions.get(content.type) : undefined;
+}
+
+/** The text that the string `item` was later converted to, if it still reads the same. It is undone with the string. */
+function conversionOf({ content, right }: Y.Item): Units[] {
+  const text = right?.content instanceof Y.ContentType && !right.deleted ? right.content.type : undefined;
+  return text && conversions.has(text) && text.toString() === content.getContent().at(-1) ? [unitsOf(right!)] : [];
 }
 
 /** The element that `item` took the place of in `step`, through any number of replacements. */
 function replacedBy(item: Y.Item, step: Step, doc: Y.Doc): Y.ID | null {
-  for (let { origin } = item; origin && Y.isDeleted(step.deletions, origin); ) {
+  for (let id = item.id; replacements.get(doc)!.has(idKey(id)); ) {
+    const holder = itemAt(doc, id);
+    const origin = holder && (id.clock > holder.id.clock ? Y.createID(id.client, id.clock - 1) : holder.origin);
+    if (!origin || !Y.isDeleted(step.deletions, origin)) break;
     if (!Y.isDeleted(step.insertions, origin)) return origin;
-    const holder = itemAt(doc, origin);
-    origin = holder && (origin.clock > holder.id.clock ? Y.createID(origin.client, origin.clock - 1) : holder.origin);
+    id = origin;
   }
   return null;
 }
