@@ -74,7 +74,7 @@ export async function performEdit(run, writer, step) {
   }
   const moved = edit.moves?.map((name) => `${edit.place}/#${name}`);
   const effects = effectsOf(before, after, { moved, destroyed: edit.destroys ? [edit.place] : [] });
-  const replaces = edit.replaces && { token: edit.replaces, by: `t${step.number}` };
+  const replaces = edit.replaces && { token: edit.replaces, by: `t${step.number}`, inPlace: idiom.byIndex || !edit.layout.of.name };
   Object.assign(run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent }), { moved, overwrote: edit.destroys && edit.place });
 
   await writer.settle?.();

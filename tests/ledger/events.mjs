@@ -37,7 +37,7 @@ async function undo(run, writer, direction) {
     if (!isOwn(token) && !isContained && !isKept) throw new Fault("undid another's edit", `${writer.name} removed ${token} at ${place}`);
   }
   run.copies.delete(writer);
-  run.ledger.record(writer.name, effects, { isUndo: true });
+  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true });
 }
 
 async function revert({ hub, ledger }, _writer, fraction) {

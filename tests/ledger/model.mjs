@@ -127,7 +127,7 @@ export class Ledger {
   /** Of concurrent replacements of one element, only one may stay. */
   #auditReplacements(present) {
     const isOriginal = (token) => this.#entries.get(token).puts.length === 1;
-    const stayed = this.edits.filter(({ replaces }) => replaces && present.has(replaces.by) && isOriginal(replaces.by) && isOriginal(replaces.token));
+    const stayed = this.edits.filter(({ replaces }) => replaces?.inPlace && present.has(replaces.by) && isOriginal(replaces.by) && isOriginal(replaces.token));
     for (const { replaces } of stayed) {
       const rivals = stayed.filter((other) => other.replaces.token === replaces.token).map((other) => other.replaces.by);
       if (rivals.length > 1) throw new Fault("replaced twice", `${rivals.join(" and ")} both stand for ${replaces.token}`);
@@ -159,7 +159,9 @@ export class Ledger {
 
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
   #mayRemove(other, edit, { token, place, register }) {
-    if (other === edit || other.invalid || precedes(other, edit)) return false;
+    if (other === edit || precedes(other, edit)) return false;
+    // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
+    if (other.invalid) return edit.mayBeRejected && has(other.takes, token);
     if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
     if (has(other.puts, token)) return false;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.

@@ -1,5 +1,5 @@
 // The ways to write in C++. Each idiom returns an operation of writer.cpp and its parameters.
-import { fromCopy, only, valueAfter } from "./idiom.mjs";
+import { byIndex, fromCopy, only, valueAfter } from "./idiom.mjs";
 
 /** The members of the struct Board in writer.cpp. */
 const IN_STRUCT = ["title", "point", "position", "tags", "cells", "labels", "notes", "cards", "rows", "shapes", "extras", "index"];
@@ -25,7 +25,7 @@ export const IDIOMS = {
     // A move copies the element as it is now, which the ledger cannot tell from the older copy.
     "assign the copy back": fromCopy(only((edit) => isInStruct(edit) && !edit.moves, assign("assign copy", 0))),
   },
-  "set cell": { "index assignment": ({ path, index, element }) => ["assign", { path: [...path, index], value: element }] },
+  "set cell": { "index assignment": byIndex(({ path, index, element }) => ["assign", { path: [...path, index], value: element }]) },
   append: { push_back: pushBack },
   insert: { insert: ({ path, index, element }) => ["insert", { path, index, value: element }] },
   remove: {

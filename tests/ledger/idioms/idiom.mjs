@@ -17,6 +17,9 @@ export const atOnce = (idiom) => Object.assign(idiom, { atOnce: true });
 /** Marks an idiom whose write is rejected, and reported, if it overwrites a rejected value. */
 export const dependent = (idiom) => Object.assign(idiom, { dependent: true });
 
+/** Marks an idiom that replaces a record by its index. Assigning a list removes and inserts it instead (decision 0074). */
+export const byIndex = (idiom) => Object.assign(idiom, { byIndex: true });
+
 /** The idioms of `table` for a change, by name. */
 export function idiomsFor(table, change) {
   const { like = change, special } = CHANGES[change];

@@ -3,7 +3,7 @@ import { OrderedList, replace } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { dependent, only, valueAfter } from "./idiom.mjs";
+import { byIndex, dependent, only, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
@@ -43,7 +43,7 @@ export const IDIOMS = {
     }),
   },
   "set cell": {
-    "index assignment": ({ view, index, element }) => (view[index] = element),
+    "index assignment": byIndex(({ view, index, element }) => (view[index] = element)),
     splice: ({ view, index, element }) => view.splice(index, 1, element),
     map: assigning(({ view, index, element }) => view.map((old, i) => (i === index ? element : old))),
     with: only(hasCopyingMethods, assigning(({ view, index, element }) => view.with(index, element))),

@@ -1,5 +1,5 @@
 // The ways to write through REST.
-import { fromCopy, valueAfter } from "./idiom.mjs";
+import { byIndex, fromCopy, valueAfter } from "./idiom.mjs";
 
 export const IDIOMS = {
   any: {
@@ -8,7 +8,7 @@ export const IDIOMS = {
     "PUT the board": ({ put, after }) => put([], after),
     "PUT with If-Match": fromCopy(({ put, after, etag }) => put([], after, { headers: { "If-Match": etag } })),
   },
-  "set cell": { "PUT the element": ({ put, path, index, element }) => put([...path, index], element) },
+  "set cell": { "PUT the element": byIndex(({ put, path, index, element }) => put([...path, index], element)) },
   append: { "PUT at -": ({ put, path, element }) => put([...path, "-"], element) },
   remove: { DELETE: ({ remove, path, index }) => remove([...path, index]) },
   put: { "PUT the member": ({ put, path, name }) => put([...path, name], name) },
