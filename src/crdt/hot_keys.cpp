@@ -61,6 +61,11 @@ ClientIndex HotKeys::allocate(StructStore& store, ClientId main) {
     return client;
   }
   if (clients_.size() >= tuning::kHotKeysMax) return kNone;
+  // An ID outlives its writer and slows every Yjs client down, so short runs must not add any.
+  const StructList& written = store.client(store.index_of(main)).structs;
+  if (store.clients().size() > clients_.size() + 1 + tuning::kHotOtherIdsMax &&
+      written.count_from(written.first()) < tuning::kHotStructsMin)
+    return kNone;
   // Two runs of consecutive IDs are far less likely to overlap than as many random IDs.
   while (next_ == main || store.index_of(next_) != kNone) next_ = scatter(next_) + 1;
   const ClientIndex client = store.intern(next_++);

@@ -63,6 +63,10 @@ inline constexpr std::size_t kHotOverwrites = 3;
 inline constexpr std::size_t kHotSearchItems = 8;
 /// Client IDs for hot keys in one document. Past it: further keys are written under the main ID.
 inline constexpr std::size_t kHotKeysMax = 16'384;
+/// With more client IDs of other writers than this, a writer takes no ID for a hot key until it has
+/// kHotStructsMin structs under its main ID.
+inline constexpr std::size_t kHotOtherIdsMax = 16;
+inline constexpr std::size_t kHotStructsMin = 4096;
 /// The fewest requests for such an ID between two searches for unused ones.
 inline constexpr std::size_t kHotSweepPauseMin = 16;
 

@@ -67,6 +67,28 @@ TEST_F(HotKeysTest, OverwritesOfKeysElementsAndNestedValuesAddNoStructs) {
   }
 }
 
+TEST_F(HotKeysTest, ShortRunsAddOneClientIdAndALongRunBecomesFlat) {
+  /// Returns how many structs the last of the run's `frames` added.
+  const auto run = [&](ClientId client, int frames) {
+    Doc next({.client = client});
+    next.use_hot_keys();
+    next.apply_update_v1(observer_.encode_state_as_update_v1()).value();
+    Map data(open(next, "data", TypeKind::kMap));
+    std::size_t structs = 0;
+    for (int frame = 0; frame < frames; ++frame) {
+      structs = items_in(next);
+      for (const char* key : {"p", "q", "r", "s"}) data.set(key, Value(frame));
+    }
+    observer_.apply_update_v1(next.encode_state_as_update_v1()).value();
+    return items_in(next) - structs;
+  };
+  for (ClientId client = 100; client < 110; ++client) run(client, 10);
+  const std::size_t before = observer_.state_vector().size();
+  for (ClientId client = 200; client < 220; ++client) run(client, 10);
+  EXPECT_EQ(observer_.state_vector().size(), before + 20);
+  EXPECT_EQ(run(300, 1100), 0U);
+}
+
 TEST_F(HotKeysTest, KeysThatAreNotHotGetNoClientId) {
   play(3);
   for (int n = 0; n < 50; ++n) tree_.set({"only"}, n).or_throw();
