@@ -1,5 +1,6 @@
 #include "crdt/rewrite.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -89,13 +90,18 @@ Usage usage_of(const Doc& doc) {
     usage.content_bytes +=
         client.text.size() - client.text_wasted + client.values.bytes() - client.values_wasted;
   }
+  std::vector<bool> has_content;
   engine.store.items().each([&](const Item& item) {
     if (item.deleted) {
       usage.tombstone_bytes += sizeof(Item);
     } else if (!item.is_gc()) {  // A free slot reads as a live GC.
       usage.content_bytes += encoded_overhead(engine, item);
+      if (item.client() >= has_content.size()) has_content.resize(item.client() + std::size_t{1});
+      has_content[item.client()] = true;
     }
   });
+  usage.dead_clients = engine.store.clients().size() -
+                       static_cast<std::size_t>(std::ranges::count(has_content, true));
   return usage;
 }
 

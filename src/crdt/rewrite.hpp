@@ -18,6 +18,8 @@ struct Usage {
   std::size_t content_bytes = 0;
   /// The memory that deleted structs take.
   std::size_t tombstone_bytes = 0;
+  /// The client IDs whose structs are all deleted.
+  std::size_t dead_clients = 0;
 };
 /// Visits every struct of `doc`.
 Usage usage_of(const Doc& doc);

@@ -87,7 +87,8 @@ bool Capacity::compaction_pays(const crdt::Doc& doc) {
   const std::size_t structs = crdt::items_in(doc);
   if (structs < recount_at_structs_) return false;
   recount_at_structs_ = structs + structs / 16 + 1;
-  const std::size_t tombstones = crdt::usage_of(doc).tombstone_bytes;
+  const crdt::Usage usage = crdt::usage_of(doc);
+  const std::size_t tombstones = usage.tombstone_bytes + usage.dead_clients * kDeadClientBytes;
   return tombstones >= std::min(kAutoCompactBytes, limit_ / 8) &&
          (tombstones >= doc.bytes() / 2 || is_nearly_full(doc));
 }

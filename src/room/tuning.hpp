@@ -146,6 +146,9 @@ inline constexpr std::size_t kNearlyFullPercent = 80;
 /// Automatic compaction waits for tombstones that take this much memory, or an eighth of the size
 /// limit. The most hot keys of one writer stay below it, so they never cause a compaction.
 inline constexpr std::size_t kAutoCompactBytes = std::size_t{4} << 20;
+/// A client ID without content counts as so many bytes of tombstones, because Yjs clients pay for
+/// each ID at every keystroke.
+inline constexpr std::size_t kDeadClientBytes = 4096;
 /// The ID maps that an object keeps, and their bytes; the newest is always kept. Past either: the
 /// offline edits of clients that old become rejected edits.
 inline constexpr std::size_t kIdMaps = 256;

@@ -253,6 +253,19 @@ TEST_F(CompactionTest, AnObjectThatOptedInIsCompactedOnlyForItsTombstones) {
   EXPECT_EQ(read(admin_, "/k199"), Value(199));
 }
 
+TEST_F(CompactionTest, TheClientIdsOfPastWritersCauseACompaction) {
+  limit_objects_to(400'000);
+  create();
+  request_compaction(bus::Compact::kAutoOn);
+  for (int load = 0; load < 20; ++load) {
+    restart();
+    admin_.send(kBoard, bus::Edit{.request = 9, .url = kBoard, .ops = {{"set", "/x", load}}});
+    run();
+  }
+  EXPECT_EQ(counters_.compactions, 1U);
+  EXPECT_EQ(read(admin_, "/x"), Value(19));
+}
+
 TEST_F(CompactionTest, EditsWithoutAReplicaStayFlatAndKeepTheirAuthor) {
   create("open");
   subscribe(bob_);
