@@ -31,12 +31,15 @@ Ref Redo::copy(Ref ref) {
     parent = static_cast<TypeIndex>(store_[holder].content());
   }
   const std::optional<Engine::Spot> spot = spot_of(ref, parent);
-  if (!spot) return kNone;
-  const Ref made = engine_.new_item(*spot);
-  copy_content(engine_, store_[ref], engine_, store_[made]);
-  engine_.note_redone(ref, store_[made].first());
-  engine_.keep(made, true);
-  engine_.integrate(transaction_, made);
+  return spot ? copy_item(engine_, transaction_, ref, *spot) : kNone;
+}
+
+Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const Engine::Spot& spot) {
+  const Ref made = engine.new_item(spot);
+  copy_content(engine, engine.store[item], engine, engine.store[made]);
+  engine.note_redone(item, engine.store[made].first());
+  engine.keep(made, true);
+  engine.integrate(transaction, made);
   return made;
 }
 
@@ -53,8 +56,11 @@ std::optional<Engine::Spot> Redo::spot_of(Ref ref, TypeIndex parent) {
     }
     return spot;
   }
-  if (store_[ref].right == kNone || rules_.ignore_remote_map_changes) {
-    spot.left = engine_.type(parent).map.get(key);
+  const Ref last = engine_.type(parent).map.get(key);
+  // Without a last value, the map is a new copy, in which nothing of others stands.
+  if (store_[ref].right == kNone || rules_.ignore_remote_map_changes ||
+      (rules_.undone != nullptr && (last == kNone || rules_.undone->contains(last)))) {
+    spot.left = last;
     return spot;
   }
   // After later values only if those go, or came from steps of the same stacks.

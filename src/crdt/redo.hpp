@@ -21,6 +21,9 @@ namespace syncline::crdt {
 /// Both engines may be the same.
 void copy_content(const Engine& source, const Item& from, Engine& target, Item& to);
 
+/// Puts a copy of the deleted `item` at `spot`, and notes it as that item's copy.
+Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const Engine::Spot& spot);
+
 /// What one step of an undo manager brings back. Valid during its transaction.
 class Redo {
  public:
@@ -32,6 +35,9 @@ class Redo {
     /// that it does not stand in the way of an older one.
     std::function<bool(ID)> gives_way;
     bool ignore_remote_map_changes = false;
+    /// If not null: the items that the step deletes. A value comes back over one of these, although
+    /// concurrent values that lost stand between the two.
+    const std::unordered_set<Ref>* undone = nullptr;
   };
 
   Redo(Engine& engine, RunningTransaction& transaction, Rules rules)

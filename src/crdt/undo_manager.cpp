@@ -59,6 +59,23 @@ SharedType* holder_of(Engine& engine, const SharedType& type) {
   return state.parent_type == kNone ? nullptr : &engine.type(state.parent_type);
 }
 
+/// Returns the list element whose place the item `ref` took in `step`, if any.
+std::optional<ID> replaced_by(const Engine& engine, Ref ref, const StackItem& step) {
+  const StructStore& store = engine.store;
+  const Item* item = &store[ref];
+  if (item->is_gc() || item->key() != kNone ||
+      engine.type(item->parent).kind() != TypeKind::kArray ||
+      step.deletions.ids().contains(store.id_of(item->last())))
+    return std::nullopt;
+  // Back over the step's earlier replacements, to the element that it found there.
+  while (item->origin() != kNowhere && step.deletions.ids().contains(store.id_of(item->origin()))) {
+    const ID replaced = store.id_of(item->origin());
+    if (!step.insertions.ids().contains(replaced)) return replaced;
+    item = &store[store.find(item->origin())];
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 void UnitSet::add(ClientId client, Clock clock, std::uint64_t length) {
@@ -71,6 +88,11 @@ void UnitSet::add(const UnitSet& other) {
     if (!ids_.ranges().contains(client)) clients_.push_back(client);
   }
   ids_.add(other.ids_);
+}
+
+void UnitSet::remove(ClientId client, Clock clock, std::uint64_t length) {
+  ids_.remove(client, clock, length);
+  if (!ids_.ranges().contains(client)) std::erase(clients_, client);
 }
 
 UndoManager::UndoManager(Engine& engine, UndoOptions options)
@@ -268,6 +290,8 @@ bool UndoManager::take_back(RunningTransaction& transaction, const StackItem& st
     return !item.is_gc() && in_scope(&engine_.type(item.parent));
   };
 
+  const UnitSet restored =
+      options_.keeps_one_value ? restore_replaced(transaction, step) : UnitSet();
   std::vector<Ref> inserted;
   each_struct(engine_, transaction, step.insertions, [&](Ref ref) {
     if (store[ref].redone) {
@@ -282,19 +306,22 @@ bool UndoManager::take_back(RunningTransaction& transaction, const StackItem& st
     if (!store[ref].deleted && within(ref)) inserted.push_back(ref);
   });
   std::vector<Ref> deleted;
-  each_struct(engine_, transaction, step.deletions, [&](Ref ref) {
-    // What came and went in the same step stays away.
-    if (within(ref) && !step.insertions.ids().contains(store.id_of(store[ref]))) {
-      deleted.push_back(ref);
-    }
-  });
+  each_struct(engine_, transaction, options_.keeps_one_value ? restored : step.deletions,
+              [&](Ref ref) {
+                // What came and went in the same step stays away.
+                if (within(ref) && !step.insertions.ids().contains(store.id_of(store[ref]))) {
+                  deleted.push_back(ref);
+                }
+              });
 
   bool changed = false;
   const std::unordered_set<Ref> wanted(deleted.begin(), deleted.end());
+  const std::unordered_set<Ref> undone(
+      inserted.begin(), options_.keeps_one_value ? inserted.end() : inserted.begin());
   Redo redo(
       engine_, transaction,
       {wanted, [&](ID id) { return step.insertions.ids().contains(id) || deleted_by_a_step(id); },
-       options_.ignore_remote_map_changes});
+       options_.ignore_remote_map_changes, options_.keeps_one_value ? &undone : nullptr});
   for (const Ref ref : deleted) {
     if (redo.bring_back(ref)) changed = true;
   }
@@ -305,6 +332,35 @@ bool UndoManager::take_back(RunningTransaction& transaction, const StackItem& st
     changed = true;
   }
   return changed;
+}
+
+UnitSet UndoManager::restore_replaced(RunningTransaction& transaction, const StackItem& step) {
+  const StructStore& store = engine_.store;
+  std::vector<std::pair<ID, Unit>> successors;
+  each_struct(engine_, transaction, step.insertions, [&](Ref ref) {
+    const std::optional<ID> replaced = replaced_by(engine_, ref, step);
+    if (replaced && in_scope(&engine_.type(store[ref].parent)))
+      successors.emplace_back(*replaced, store[ref].last());
+  });
+  const auto isolate = [&](ClientIndex client, Clock clock) {
+    if (clock + 1 < store.client(client).end) engine_.clean_start(transaction, client, clock + 1);
+    return engine_.clean_start(transaction, client, clock);
+  };
+  UnitSet units = step.deletions;
+  for (const auto& [replaced, successor] : successors) {
+    const auto [ref, offset] = engine_.follow_redone(successor);
+    if (store[ref].deleted || store[ref].is_gc()) {
+      units.remove(replaced.client, replaced.clock, 1);
+      continue;
+    }
+    const Ref current = isolate(store[ref].client(), store[ref].clock() + offset);
+    const Ref old = isolate(store.index_of(replaced.client), replaced.clock);
+    if (store[old].redone || store[old].is_gc()) continue;
+    const Ref made = copy_item(engine_, transaction, old,
+                               {store[current].parent, kNone, current, store[current].right});
+    if (options_.on_replacement) options_.on_replacement(store.id_of(store[made]));
+  }
+  return units;
 }
 
 bool UndoManager::deletion_allowed(Ref ref) const {

@@ -30,6 +30,7 @@ class UnitSet {
   const std::vector<ClientId>& clients() const { return clients_; }
   void add(ClientId client, Clock clock, std::uint64_t length);
   void add(const UnitSet& other);
+  void remove(ClientId client, Clock clock, std::uint64_t length);
 
  private:
   IdSet ids_;
@@ -69,6 +70,12 @@ struct UndoOptions {
   std::function<bool(const UndoneRun&)> delete_filter = nullptr;
   /// An older value of a map key comes back even where somebody else has set a newer one.
   bool ignore_remote_map_changes = false;
+  /// Unlike Yjs, leaves one value in each place that a step overwrote. A map's value comes back
+  /// also if the overwrite won a race, and a list's does not if another client has replaced its
+  /// successor.
+  bool keeps_one_value = false;
+  /// With `keeps_one_value`: called for each list element that comes back in place of another.
+  std::function<void(ID)> on_replacement = nullptr;
 };
 
 enum class UndoStack { kUndo, kRedo };
@@ -134,6 +141,9 @@ class UndoManager {
   std::optional<StackItem> pop(UndoStack from);
   /// Takes one step back. False: nothing changed.
   bool take_back(RunningTransaction& transaction, const StackItem& item);
+  /// Brings back the list elements that `step` replaced, each right behind its successor. Returns
+  /// the deletions of `step` without the elements whose successors other clients deleted.
+  UnitSet restore_replaced(RunningTransaction& transaction, const StackItem& step);
   void capture(RunningTransaction& transaction);
   void keep(RunningTransaction& transaction, const UnitSet& deletions, bool kept);
   bool wants(RunningTransaction& transaction) const;
