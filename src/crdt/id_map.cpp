@@ -41,6 +41,13 @@ IdMap::IdMap(StateVector clocks, Runs runs) : clocks_(std::move(clocks)), runs_(
   for (auto& [client, of_client] : runs_) join_runs(of_client);
 }
 
+IdMap IdMap::identity(const StateVector& clocks) {
+  Runs runs;
+  for (const auto& [client, clock] : clocks.clocks())
+    if (clock > 0) runs[client] = {{0, clock, {client, 0}}};
+  return {clocks, std::move(runs)};
+}
+
 std::vector<IdMap::Run> IdMap::runs_in(const IdRange& range) const {
   std::vector<Run> parts;
   const auto found = runs_.find(range.client);

@@ -34,6 +34,9 @@ class IdMap {
   /// `clocks`: the old document's state vector. `runs`: by old client, disjoint, in any order.
   IdMap(StateVector clocks, Runs runs);
 
+  /// The map under which all units up to `clocks` keep their IDs.
+  static IdMap identity(const StateVector& clocks);
+
   const StateVector& clocks() const { return clocks_; }
   /// Returns the parts of `range` that have new IDs, in order.
   std::vector<Run> runs_in(const IdRange& range) const;

@@ -82,6 +82,14 @@ std::optional<UnitView> unit_at(const Doc& doc, ID id) {
   return describe(engine, engine.store.find(owner, id.clock));
 }
 
+SharedType* live_type_at(const Doc& doc, ID id) {
+  Engine& engine = inside(doc);
+  if (id.clock >= engine.store.state(id.client)) return nullptr;
+  const Item& item = engine.store[engine.store.find(engine.store.index_of(id.client), id.clock)];
+  if (item.deleted || item.kind != StructKind::kType) return nullptr;
+  return &engine.type(static_cast<TypeIndex>(item.content()));
+}
+
 bool all_parts(const Doc& doc, const IdRange& range,
                FunctionRef<bool(const UnitView* unit, const IdRange& part)> holds) {
   const Clock end = range.clock + range.length;

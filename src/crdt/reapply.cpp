@@ -7,6 +7,7 @@
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
+#include "crdt/tuning.hpp"
 
 namespace syncline::crdt {
 namespace {
@@ -80,8 +81,14 @@ struct Reapplier::Target {
   }
 };
 
-Reapplier::Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift)
-    : before_(before), doc_(doc), ids_(ids), shift_(shift) {}
+Reapplier::Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift,
+                     const IdSet& tentative, Yield yield)
+    : before_(before),
+      doc_(doc),
+      ids_(ids),
+      shift_(shift),
+      tentative_(tentative),
+      yield_(std::move(yield)) {}
 
 ClientId Reapplier::derived_client(ClientId old) const {
   // Adding a constant keeps the IDs of hot keys consecutive.
@@ -91,9 +98,21 @@ ClientId Reapplier::derived_client(ClientId old) const {
 std::vector<IdMap::Run> Reapplier::runs_in(const IdRange& range) const {
   std::vector<IdMap::Run> runs = ids_.runs_in(range);
   const Clock hub_end = ids_.clocks().get(range.client);
-  const Clock from = std::max(range.clock, hub_end);
-  if (const Clock end = range.clock + range.length; from < end)
-    runs.push_back({from, end - from, {derived_client(range.client), from - hub_end}});
+  const Clock end = range.clock + range.length;
+  for (Clock at = std::max(range.clock, hub_end), until = 0; at < end; at = until) {
+    const auto next = aliases_.upper_bound({range.client, at});
+    if (!yielded_.contains({range.client, at})) {
+      until = next != aliases_.end() && next->first.client == range.client
+                  ? std::min(end, next->first.clock)
+                  : end;
+      runs.push_back({at, until - at, {derived_client(range.client), at - hub_end}});
+      continue;
+    }
+    const Alias& alias = std::prev(next)->second;
+    until = std::min(end, alias.from.clock + alias.length);
+    if (alias.to)
+      runs.push_back({at, until - at, {alias.to->client, alias.to->clock + at - alias.from.clock}});
+  }
   return runs;
 }
 
@@ -107,10 +126,90 @@ Bytes Reapplier::reapply(Update update) {
   const Handle listening =
       doc_.on_update([&made](const Bytes& bytes, Transaction&) { made = bytes; });
   doc_.transact([&](Transaction&) {
-    for (Struct& item : in_causal_order(update)) insert(std::move(item));
-    remove(update.deletes);
+    const DeleteSet deleted = tentative_.empty() ? DeleteSet() : translate(update.deletes);
+    for (Struct& item : in_causal_order(update)) insert_unless_yielding(std::move(item), deleted);
+    doc_.apply({.structs = {}, .deletes = translate(std::move(update.deletes))});
   });
   return made;
+}
+
+void Reapplier::insert_unless_yielding(Struct item, const DeleteSet& deleted) {
+  const bool is_unsent = item.id.clock >= ids_.clocks().get(item.id.client);
+  if (is_unsent && tentative_.contains(item.id) && !yielded_.contains(item.id) &&
+      find_item(doc_, new_id(item.id)) == nullptr)
+    look_for_rival(item, deleted);
+  for (const IdSet::Range& skipped :
+       yielded_.intersection({item.id.client, item.id.clock, item.length})) {
+    if (const std::uint64_t front = skipped.clock - item.id.clock; front > 0) {
+      Struct piece = item;
+      wire::drop_back(piece, item.length - front);
+      insert(std::move(piece));
+    }
+    if (skipped.end() == item.id.clock + item.length) return;
+    wire::drop_front(item, skipped.end() - item.id.clock);
+  }
+  insert(std::move(item));
+}
+
+void Reapplier::look_for_rival(const Struct& item, const DeleteSet& deleted) {
+  const Item* const old = find_item(before_, item.id);
+  const std::optional<Target> place =
+      old != nullptr ? parent_of(*old) : target_in_deleted_type(item);
+  if (!place) return;
+  SharedType* rival = nullptr;
+  if (place->key) {
+    const std::optional<ID> value = Map(*place->parent).entry_id(*place->key);
+    if (value && !deleted.contains(*value)) rival = live_type_at(doc_, *value);
+  } else if (const Item* const element =
+                 old != nullptr ? rival_element(item, *place->parent) : nullptr) {
+    rival = live_type_at(doc_, engine_of(doc_).store.id_of(*element));
+    if (item.type != TypeKind::kText || rival == nullptr || rival->kind() != TypeKind::kText)
+      return add({.from = item.id,
+                  .length = item.kind == StructKind::kDeleted ? item.length : 1,
+                  .to = std::nullopt});
+  }
+  if (item.kind != StructKind::kType || rival == nullptr || rival->kind() != item.type) return;
+  for (const Alias& alias : yield_(item.id, *rival)) add(alias);
+}
+
+const Item* Reapplier::rival_element(const Struct& item, const SharedType& list) const {
+  const Item* const replaced = find_item(before_, item.origin);
+  if (replaced == nullptr || !replaced->deleted) return nullptr;
+  // Another client has deleted the old element, or it was a replacement that lost.
+  const bool is_known = item.origin->clock < ids_.clocks().get(item.origin->client);
+  const Item* const copy = find_item(doc_, new_id(*item.origin));
+  if ((copy != nullptr && !copy->deleted) || (!is_known && !yielded_.contains(*item.origin)))
+    return nullptr;
+
+  const StructStore& store = engine_of(doc_).store;
+  const std::optional<ID> left = nearest_left(item.id, list);
+  const Item* next = find_item(doc_, left);
+  const bool is_inside = next != nullptr && next->visible() && left->clock + 1 < next->end();
+  if (!is_inside) {
+    Ref ref = next != nullptr ? next->right : as_it_is(list).first;
+    while (ref != kNone && !store[ref].visible()) ref = store[ref].right;
+    if (ref == kNone) return nullptr;
+    next = &store[ref];
+  }
+  // It is a rival unless the writer knew it as a later element.
+  const ID first = is_inside ? ID{left->client, left->clock + 1} : store.id_of(*next);
+  const StructStore& old_store = engine_of(before_).store;
+  std::size_t steps = 0;
+  for (Ref ref = find_item(before_, item.id)->right;
+       ref != kNone && ++steps < tuning::kRivalSearchItems; ref = old_store[ref].right) {
+    if (old_store[ref].deleted) continue;
+    for (const IdMap::Run& run : runs_in(old_store.range_of(old_store[ref])))
+      if (run.to.client == first.client && run.to.clock <= first.clock &&
+          first.clock < run.to.clock + run.length)
+        return nullptr;
+  }
+  return next;
+}
+
+void Reapplier::add(const Alias& alias) {
+  if (yielded_.intersects({alias.from.client, alias.from.clock, alias.length})) return;
+  aliases_.emplace(alias.from, alias);
+  yielded_.add(alias.from.client, alias.from.clock, alias.length);
 }
 
 void Reapplier::insert(Struct item) {
@@ -136,7 +235,9 @@ void Reapplier::insert(Struct item) {
   doc_.apply(std::move(update));
 }
 
-void Reapplier::remove(const DeleteSet& deletes) {
+DeleteSet Reapplier::translate(DeleteSet deletes) const {
+  for (const auto& [from, alias] : aliases_)
+    if (alias.is_container) deletes.remove(from.client, from.clock, 1);
   DeleteSet::ByClient ranges;
   for (const auto& [client, old_ranges] : deletes.ranges())
     for (const IdSet::Range& range : old_ranges)
@@ -144,18 +245,43 @@ void Reapplier::remove(const DeleteSet& deletes) {
         if (const Clock known = clock_of(doc_, run.to.client); run.to.clock < known)
           ranges[run.to.client].push_back(
               {run.to.clock, std::min(run.length, known - run.to.clock)});
-  doc_.apply({.structs = {}, .deletes = DeleteSet::of(std::move(ranges))});
+  return DeleteSet::of(std::move(ranges));
+}
+
+Tentative Reapplier::translate(const Tentative& marks) const {
+  Tentative made;
+  for (const auto& [client, ranges] : marks.units.ranges())
+    for (const IdSet::Range& range : ranges)
+      for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
+        if (run.clock >= ids_.clocks().get(client) && !yielded_.contains({client, run.clock}))
+          made.units.add(run.to.client, run.to.clock, run.length);
+  for (const Tentative::Conversion& conversion : marks.conversions) {
+    const std::optional<ID> text = new_id(conversion.text);
+    const std::optional<ID> first = new_id(conversion.first);
+    if (text && first && made.units.contains(*text))
+      made.conversions.push_back({*text, *first, conversion.string});
+  }
+  return made;
+}
+
+std::optional<Reapplier::Target> Reapplier::parent_of(const Item& old) {
+  const Engine& engine = engine_of(before_);
+  const TypeState& old_parent = engine.type(old.parent);
+  SharedType* const parent =
+      old_parent.is_root() ? &engine_of(doc_).root(old_parent.name) : type_of(old_parent.holder_id);
+  if (parent == nullptr) return std::nullopt;
+  if (old.key() == kNone) return Target{parent, std::nullopt, std::nullopt};
+  return Target{parent, std::string(engine.key_text(old.key())), std::nullopt};
 }
 
 std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id) {
   const Item* const old = find_item(before_, id);
   if (old == nullptr) return target_in_deleted_type(item);
+  std::optional<Target> target = parent_of(*old);
+  if (target && !target->key) target->left = nearest_left(id, *target->parent);
+  if (!target || !target->key) return target;
   const Engine& engine = engine_of(before_);
   const TypeState& old_parent = engine.type(old->parent);
-  SharedType* const parent =
-      old_parent.is_root() ? &engine_of(doc_).root(old_parent.name) : type_of(old_parent.holder_id);
-  if (parent == nullptr) return std::nullopt;
-  if (old->key() == kNone) return Target{parent, std::nullopt, nearest_left(id, *parent)};
   // Setting a key displaces the hub's value, so the key's final value must be one still to come.
   const Ref last = old_parent.map.get(old->key());
   const ID final_id = last_id(engine.store, last);
@@ -163,8 +289,7 @@ std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id)
                          ? engine.is_deleted(old_parent)
                          : final_id.clock >= ids_.clocks().get(final_id.client) &&
                                find_item(doc_, new_id(final_id)) == nullptr;
-  if (!comes) return std::nullopt;
-  return Target{parent, std::string(engine.key_text(old->key())), std::nullopt};
+  return comes ? target : std::nullopt;
 }
 
 std::optional<Reapplier::Target> Reapplier::target_in_deleted_type(const Struct& item) {
@@ -209,9 +334,8 @@ std::optional<ID> Reapplier::nearest_left(ID id, const SharedType& list) const {
 }
 
 SharedType* Reapplier::type_of(ID old_holder) {
-  const Item* const holder = find_item(doc_, new_id(old_holder));
-  if (holder == nullptr || holder->deleted || holder->kind != StructKind::kType) return nullptr;
-  return &engine_of(doc_).type(static_cast<TypeIndex>(holder->content()));
+  const std::optional<ID> holder = new_id(old_holder);
+  return holder ? live_type_at(doc_, *holder) : nullptr;
 }
 
 IdSet Reapplier::lost(const IdSet& units) const {
@@ -219,6 +343,10 @@ IdSet Reapplier::lost(const IdSet& units) const {
   all_parts(before_, units, [&](const UnitView* old, const IdRange& part) {
     if (old == nullptr || old->deleted) return true;
     absent.add(part.client, part.clock, part.length);
+    // A record that lost its place is reported with its content.
+    if (old->kind != StructKind::kType)
+      for (const IdSet::Range& range : yielded_.intersection(part))
+        absent.remove(part.client, range.clock, range.length);
     for (const IdMap::Run& run : runs_in(part))
       all_parts(doc_, IdRange{run.to.client, run.to.clock, run.length},
                 [&](const UnitView* unit, const IdRange& copy) {

@@ -1,4 +1,5 @@
-// Reapplier: repeats a client's unacknowledged updates on a compacted document, unit by unit.
+// Reapplier: repeats a client's unacknowledged updates, unit by unit, on a document that has
+// other IDs or a rival of one of its creations (tentative.hpp).
 //
 // A unit that never reached the hub gets an ID that follows from its old ID and the two
 // incarnations. So a data file that is restored from a backup does not repeat an edit. The
@@ -6,24 +7,46 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "crdt/doc.hpp"
 #include "crdt/id_map.hpp"
+#include "crdt/tentative.hpp"
 
 namespace syncline::crdt {
+
+class Item;
+
+/// Tentative units that are not made again, because the new document has them or a rival.
+struct Alias {
+  ID from;
+  std::uint64_t length = 1;
+  /// The consecutive units that stand for them, if any.
+  std::optional<ID> to;
+  /// Deleting such a unit leaves the rival, whose content its writer has not seen.
+  bool is_container = false;
+};
 
 /// Identity. Thread: the documents'.
 class Reapplier {
  public:
-  /// `before` has applied all updates. `doc` has the hub's state, and `ids` leads from one to the
-  /// other. All three must outlive this. `shift`: see client_shift().
-  Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift);
+  /// Returns what yields, if the container with the old ID `ours` does so to `rival`.
+  using Yield = std::function<std::vector<Alias>(ID ours, SharedType& rival)>;
+
+  /// `before` has applied all updates, and `tentative` are their marks. `doc` has the hub's state,
+  /// and `ids` leads from one to the other. All four must outlive this. `shift`: see
+  /// client_shift().
+  Reapplier(Doc& before, Doc& doc, const IdMap& ids, std::uint32_t shift, const IdSet& tentative,
+            Yield yield);
 
   /// Makes the parts of `update` that `doc` lacks, in one transaction. Returns the update of that
   /// transaction, which is empty if nothing was left to do. A map entry replaces the hub's value.
   Bytes reapply(Update update);
+  /// Returns the marks of an update that was reapplied, under their new IDs.
+  Tentative translate(const Tentative& marks) const;
   /// Returns those of the old `units` that are live in `before` and absent from `doc`.
   IdSet lost(const IdSet& units) const;
 
@@ -35,8 +58,16 @@ class Reapplier {
   std::optional<ID> new_id(ID old) const;
   ClientId derived_client(ClientId old) const;
 
+  void insert_unless_yielding(Struct item, const DeleteSet& deleted);
+  /// Adds the aliases for a tentative item that has a rival. `deleted`: by its update, in new IDs.
+  void look_for_rival(const Struct& item, const DeleteSet& deleted);
+  /// Returns the element that has taken the place which the replacement `item` wants in `list`.
+  const Item* rival_element(const Struct& item, const SharedType& list) const;
+  void add(const Alias& alias);
   void insert(Struct item);
-  void remove(const DeleteSet& deletes);
+  DeleteSet translate(DeleteSet deletes) const;
+  /// Returns the type and key, but no neighbour, for an item that `before` still has.
+  std::optional<Target> parent_of(const Item& old);
   /// Returns the place for the units of `item` from `id` on; nullopt if they are not to be made.
   std::optional<Target> target_of(const Struct& item, ID id);
   /// The same where a later edit has deleted the type around `item`. Until that edit, a schema may
@@ -51,6 +82,12 @@ class Reapplier {
   Doc& doc_;
   const IdMap& ids_;
   const std::uint32_t shift_;
+  const IdSet& tentative_;
+  const Yield yield_;
+  /// By their first old unit.
+  std::map<ID, Alias> aliases_;
+  /// The units of all aliases.
+  IdSet yielded_;
 };
 
 }  // namespace syncline::crdt

@@ -59,29 +59,40 @@ std::optional<UnitView> last_value(const Doc& doc, const Struct& first) {
   return value_at(doc, {.root = first.root().value_or(""), .holder = first.holder}, *key);
 }
 
-/// Whether an element that `counts` stands in the place of the deleted element `replaced`.
-/// `right_origin` is that of the element that wants this place.
-bool is_place_taken(const StructStore& store, Ref replaced, const std::optional<ID>& right_origin,
-                    FunctionRef<bool(const Item&)> counts) {
+/// Returns the live item that `counts` and stands in the place of the deleted element `replaced`,
+/// or nullptr. `right_origin` is that of the element that wants this place.
+const Item* rival_element(const StructStore& store, Ref replaced,
+                          const std::optional<ID>& right_origin,
+                          FunctionRef<bool(const Item&)> counts) {
   const Unit end =
       right_origin ? Unit{store.index_of(right_origin->client), right_origin->clock} : kNowhere;
   const auto holds_end = [&](const Item& item) {
     return item.client() == end.client && item.clock() <= end.clock && end.clock < item.end();
   };
   std::size_t steps = 0;
+  bool is_past_end = false;
+  Unit place = store[replaced].last();
   for (Ref ref = replaced; ref != kNone && ++steps < tuning::kRivalSearchItems;
        ref = store[ref].right) {
-    if (holds_end(store[ref])) break;
-    if (store[ref].visible() && counts(store[ref])) return true;
+    const Item& item = store[ref];
+    if (holds_end(item)) {
+      is_past_end = true;
+      continue;
+    }
+    // Yjs may order a rival behind an element that its writer had not seen.
+    const bool follows = item.origin() == place;
+    if (follows && item.deleted) place = item.last();
+    if (item.visible() && (follows || !is_past_end) && counts(item)) return &item;
   }
   // If `replaced` was a replacement that lost, the winner may stand on its left.
   for (Ref ref = replaced; ref != kNone && ++steps < 2 * tuning::kRivalSearchItems;
        ref = store[ref].left) {
     const Item& item = store[ref];
-    if (item.right_origin() != end || item.origin() == kNowhere) return false;
-    if (item.visible()) return counts(item) && store[store.find(item.origin())].deleted;
+    if (item.right_origin() != end || item.origin() == kNowhere) return nullptr;
+    if (item.visible())
+      return counts(item) && store[store.find(item.origin())].deleted ? &item : nullptr;
   }
-  return false;
+  return nullptr;
 }
 
 /// Returns the item of a deleted list element, or kNone.
@@ -90,6 +101,50 @@ Ref deleted_element(const StructStore& store, ID id) {
   const Ref ref = store.find(store.index_of(id.client), id.clock);
   const Item& item = store[ref];
   return item.deleted && !item.is_gc() && item.key() == kNone ? ref : kNone;
+}
+
+bool holds_text(const Engine& engine, const Item& item) {
+  return item.kind == StructKind::kType &&
+         engine.type(static_cast<TypeIndex>(item.content())).is_text();
+}
+
+/// Calls `visit` with each tentative element of `update` that has a rival in `doc`, and with
+/// whether both are texts. Those merge, as two conversions of one string do.
+void each_rival_replacement(const Doc& doc, const Update& update, const IdSet& tentative,
+                            FunctionRef<void(ID, bool)> visit) {
+  const Engine& engine = engine_of(const_cast<Doc&>(doc));
+  const auto is_replaced_again = [&](ID id) {
+    return tentative.contains(id) && update.deletes.contains(id);
+  };
+  Ancestry ancestry(doc, update);
+  for (const auto& [client, structs] : update.structs) {
+    const Clock known = clock_of(doc, client);
+    for (const Struct& made : structs) {
+      if (!made.is_item() || made.id.clock < known || !tentative.contains(made.id) ||
+          update.deletes.contains(made.id))
+        continue;
+      const Struct& first = ancestry.first_of(made, is_replaced_again);
+      if (!first.origin || !update.deletes.contains(*first.origin)) continue;
+      const Ref replaced = deleted_element(engine.store, *first.origin);
+      if (replaced == kNone) continue;
+      if (const Item* const rival = rival_element(engine.store, replaced, first.right_origin,
+                                                  [](const Item&) { return true; }))
+        visit(made.id, made.type == TypeKind::kText && holds_text(engine, *rival));
+    }
+  }
+}
+
+/// Whether `made` is a text in place of an element that a tentative text of `doc` replaces too.
+bool meets_tentative_text(const Doc& doc, const Update& update, const Struct& made,
+                          const IdSet& tentative) {
+  if (made.type != TypeKind::kText || !made.origin || !update.deletes.contains(*made.origin))
+    return false;
+  const Engine& engine = engine_of(const_cast<Doc&>(doc));
+  const Ref replaced = deleted_element(engine.store, *made.origin);
+  return replaced != kNone &&
+         rival_element(engine.store, replaced, made.right_origin, [&](const Item& item) {
+           return tentative.contains(engine.store.id_of(item)) && holds_text(engine, item);
+         }) != nullptr;
 }
 
 void write_id(encoding::Writer& writer, ID id) {
@@ -136,6 +191,7 @@ bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tenta
     const Clock known = clock_of(doc, client);
     for (const Struct& made : structs) {
       if (made.kind != StructKind::kType || made.id.clock < known) continue;
+      if (meets_tentative_text(doc, update, made, tentative)) return true;
       const Struct& first = ancestry.first_of(made, [](ID) { return true; });
       const std::optional<UnitView> rival = last_value(doc, first);
       if (!rival || rival->deleted || rival->type != made.type || first.origin == rival->id)
@@ -144,29 +200,16 @@ bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tenta
       if (tentative.contains(rival->id) && !update.deletes.contains(made.id)) return true;
     }
   }
-  return false;
+  bool merges = false;
+  each_rival_replacement(doc, update, tentative,
+                         [&](ID, bool are_texts) { merges = merges || are_texts; });
+  return merges;
 }
 
 IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tentative) {
-  const StructStore& store = engine_of(const_cast<Doc&>(doc)).store;
-  const auto is_replaced_again = [&](ID id) {
-    return tentative.contains(id) && update.deletes.contains(id);
-  };
-  Ancestry ancestry(doc, update);
   IdSet lost;
-  for (const auto& [client, structs] : update.structs) {
-    const Clock known = clock_of(doc, client);
-    for (const Struct& made : structs) {
-      if (!made.is_item() || made.id.clock < known || !tentative.contains(made.id) ||
-          update.deletes.contains(made.id))
-        continue;
-      const Struct& first = ancestry.first_of(made, is_replaced_again);
-      const Ref replaced = first.origin ? deleted_element(store, *first.origin) : kNone;
-      if (replaced != kNone &&
-          is_place_taken(store, replaced, first.right_origin, [](const Item&) { return true; }))
-        lost.add(client, made.id.clock, 1);
-    }
-  }
+  each_rival_replacement(doc, update, tentative,
+                         [&](ID made, bool) { lost.add(made.client, made.clock, 1); });
   return lost;
 }
 
@@ -190,7 +233,9 @@ IdSet outrun_replacements(const Doc& doc, const IdSet& tentative, const DeleteSe
     }
     if (!first.origin || !deleted.contains(*first.origin)) return true;
     const Ref replaced = deleted_element(store, *first.origin);
-    if (replaced != kNone && is_place_taken(store, replaced, first.right_origin, is_new))
+    const Item* const rival =
+        replaced != kNone ? rival_element(store, replaced, first.right_origin, is_new) : nullptr;
+    if (rival != nullptr && !(unit->type == TypeKind::kText && holds_text(engine, *rival)))
       lost.add(part.client, part.clock, 1);
     return true;
   });

@@ -34,7 +34,7 @@ struct Tentative {
   friend bool operator==(const Tentative&, const Tentative&) = default;
 };
 
-/// Whether `update` creates a container under a key where `doc` has one of that kind, which its
+/// Whether `update` creates a container in a place where `doc` has one of that kind, which its
 /// writer had not seen, and one of the two is `tentative`.
 bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tentative);
 
