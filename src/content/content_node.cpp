@@ -1,5 +1,7 @@
 #include "content/content_node.hpp"
 
+#include <algorithm>
+
 #include "content/tuning.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/format_cursor.hpp"
@@ -74,7 +76,16 @@ Result<void> copy_type(SharedType& type, ContentNode& node, std::size_t depth) {
   return copy_sequence(state_of(type), node, depth);
 }
 
+bool is_json_type(TypeKind kind) {
+  return kind == TypeKind::kMap || kind == TypeKind::kArray || kind == TypeKind::kText;
+}
+
 }  // namespace
+
+const Value* ContentNode::plain_entry(std::string_view name) const {
+  const auto found = std::ranges::find(entries, name, &ContentNode::key);
+  return found != entries.end() && found->kind == Kind::kValue ? &found->value : nullptr;
+}
 
 void ContentNode::append(ContentNode child) {
   if (child.kind == Kind::kCharacters) {
@@ -98,6 +109,63 @@ Result<ContentNode> read_content(const Element& element) {
   ContentNode node;
   SYNCLINE_TRY(copy_element(element, node, 0));
   return node;
+}
+
+Value json_of(const ContentNode& node) {
+  if (node.kind == ContentNode::Kind::kSubdoc) return Value::object();
+  if (node.kind != ContentNode::Kind::kType) return node.value;
+  if (!node.sources.empty()) return node.sources.front()->to_json();
+  if (node.is(TypeKind::kArray)) {
+    Value::Array items;
+    for (const ContentNode& child : node.children) items.push_back(json_of(child));
+    return items;
+  }
+  if (node.is(TypeKind::kMap)) {
+    Value::Object members;
+    for (const ContentNode& entry : node.entries) members.emplace_back(entry.key, json_of(entry));
+    return members;
+  }
+  std::string characters;
+  for (const ContentNode& child : node.children)
+    if (child.kind == ContentNode::Kind::kCharacters) characters += child.text;
+  return characters;
+}
+
+bool is_plain_list(const SharedType& type) {
+  const TypeState& state = state_of(type);
+  if (state.has_formats ||
+      (state.type_kind != TypeKind::kArray && state.type_kind != TypeKind::kUntyped))
+    return false;
+  const StructStore& store = state.engine.store;
+  for (Ref ref = state.first; ref != kNone; ref = store[ref].right) {
+    const Item& item = store[ref];
+    if (item.deleted) continue;
+    if (item.kind == StructKind::kString || item.kind == StructKind::kEmbed) return false;
+    if (item.kind == StructKind::kType &&
+        !is_json_type(state.engine.type(static_cast<crdt::TypeIndex>(item.content())).type_kind))
+      return false;
+  }
+  return true;
+}
+
+bool is_plain_list(const ContentNode& node) {
+  return std::ranges::all_of(node.children, [](const ContentNode& child) {
+    if (!child.formats.is_null()) return false;
+    if (child.kind == ContentNode::Kind::kValue)
+      return !child.value.is_undefined() && child.value.kind() != Value::Kind::kBigInt;
+    return child.kind == ContentNode::Kind::kType && is_json_type(child.type);
+  });
+}
+
+std::vector<Element> first_members(const Map& map, std::size_t count) {
+  const TypeState& state = state_of(map.type());
+  std::vector<Element> members;
+  for (const crdt::KeyMap::Entry& entry : state.map.entries()) {
+    if (members.size() == count) break;
+    const Item& item = state.engine.store[entry.item];
+    if (!item.deleted) members.push_back(state.engine.element(item, item.length() - 1));
+  }
+  return members;
 }
 
 Error nested_too_deep(const std::string& where) {

@@ -36,15 +36,18 @@ struct ContentNode {
   std::vector<ContentNode> entries = {};
   std::vector<ContentNode> children = {};
 
-  /// The type that read_content() copied. assign() joins adjacent texts, which then have several.
+  /// The type that read_content() copied. prepare_comparison() joins adjacent texts, which then
+  /// have several.
   std::vector<SharedType*> sources = {};
   /// Set by assign_roots() for a type in a sequence, if the assigned document has or had it. Such a
   /// type takes the place only of itself, or of a type with the same content.
   std::optional<ID> id = {};
-  /// Set by assign(). It covers neither `key` nor `formats`.
+  /// Set by prepare_comparison(). It covers neither `key` nor `formats`.
   std::uint64_t hash = 0;
 
   bool is(TypeKind wanted) const { return kind == Kind::kType && type == wanted; }
+  /// Returns nullptr unless the entry exists and is a plain value.
+  const Value* plain_entry(std::string_view name) const;
   /// Adds a child. Drops empty characters, and joins equally formatted ones.
   void append(ContentNode child);
 };
@@ -53,6 +56,15 @@ struct ContentNode {
 /// nest deeper than tuning::kNodeDepthMax.
 Result<ContentNode> read_content(SharedType& type);
 Result<ContentNode> read_content(const Element& element);
+
+/// The JSON form of `node`.
+Value json_of(const ContentNode& node);
+
+/// Whether the children are elements that a Yjs 13 list takes, without XML, text or formats.
+bool is_plain_list(const SharedType& type);
+bool is_plain_list(const ContentNode& node);
+/// Returns the first `count` members of a map.
+std::vector<Element> first_members(const Map& map, std::size_t count);
 
 /// The error for nodes that nest deeper than tuning::kNodeDepthMax. `where` is cut short.
 Error nested_too_deep(const std::string& where);

@@ -7,27 +7,6 @@
 namespace syncline::content {
 namespace {
 
-std::uint64_t hash_value(const Value& value) {
-  auto hash = static_cast<std::uint64_t>(value.kind());
-  if (value.is_string()) return combine_hashes(hash, hash_text(value.string()));
-  if (value.is_bool()) return combine_hashes(hash, value.boolean() ? 1 : 0);
-  // Adding zero turns -0 into 0.
-  if (value.is_number())
-    return combine_hashes(hash, std::bit_cast<std::uint64_t>(value.number() + 0.0));
-  if (value.kind() == Value::Kind::kBinary) return hash_text(text_of(value.binary()));
-  if (value.kind() == Value::Kind::kBigInt) return static_cast<std::uint64_t>(value.bigint().value);
-  if (value.is_array())
-    for (const Value& item : value.items()) hash = combine_hashes(hash, hash_value(item));
-  if (value.is_object())
-    for (const auto& [name, member] : value.members())
-      if (!member.is_undefined()) hash += combine_hashes(hash_text(name), hash_value(member));
-  return hash;
-}
-
-bool values_alike(const Value& a, const Value& b, Likeness likeness) {
-  return a == b || (likeness != Likeness::kExact && a.to_json() == b.to_json());
-}
-
 /// A format as it is compared.
 struct ShownFormat {
   ShownFormat(const Value::Member& format, Likeness likeness)
@@ -120,13 +99,35 @@ std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second) {
   return hash ^ (hash >> 31);
 }
 
+std::uint64_t hash_value(const Value& value) {
+  auto hash = static_cast<std::uint64_t>(value.kind());
+  if (value.is_string()) return combine_hashes(hash, hash_text(value.string()));
+  if (value.is_bool()) return combine_hashes(hash, value.boolean() ? 1 : 0);
+  // Adding zero turns -0 into 0.
+  if (value.is_number())
+    return combine_hashes(hash, std::bit_cast<std::uint64_t>(value.number() + 0.0));
+  if (value.kind() == Value::Kind::kBinary) return hash_text(text_of(value.binary()));
+  if (value.kind() == Value::Kind::kBigInt) return static_cast<std::uint64_t>(value.bigint().value);
+  if (value.is_array())
+    for (const Value& item : value.items()) hash = combine_hashes(hash, hash_value(item));
+  if (value.is_object())
+    for (const auto& [name, member] : value.members())
+      if (!member.is_undefined()) hash += combine_hashes(hash_text(name), hash_value(member));
+  return hash;
+}
+
+bool values_alike(const Value& a, const Value& b, Likeness likeness) {
+  return a == b || (likeness != Likeness::kExact && a.to_json() == b.to_json());
+}
+
 void prepare_comparison(ContentNode& node, Likeness likeness) {
   if (likeness == Likeness::kEditorTree) join_adjacent_texts(node.children);
   std::uint64_t hash = combine_hashes(hash_text(node.text), static_cast<std::uint64_t>(node.type));
   if (node.kind != ContentNode::Kind::kSubdoc) hash = combine_hashes(hash, hash_value(node.value));
   for (ContentNode& entry : node.entries) {
     prepare_comparison(entry, likeness);
-    if (!is_blank_entry(entry, likeness)) hash += combine_hashes(hash_text(entry.key), entry.hash);
+    if (entry.kind != ContentNode::Kind::kValue || !is_blank(entry.value, likeness))
+      hash += combine_hashes(hash_text(entry.key), entry.hash);
   }
   // Runs whose formats are alike, but not equal, must hash as one run.
   for (ContentNode& child : node.children) {
@@ -144,12 +145,17 @@ void prepare_comparison(ContentNode& node, Likeness likeness) {
 
 bool can_become(const ContentNode& from, const ContentNode& to, Likeness likeness) {
   if (from.kind != to.kind || from.type != to.type || from.text != to.text) return false;
+  for (const std::string_view member : kKindMembers) {
+    const Value* const before = from.plain_entry(member);
+    const Value* const after = to.plain_entry(member);
+    if (before != nullptr && after != nullptr && *before != *after) return false;
+  }
   return from.kind == ContentNode::Kind::kSubdoc || values_alike(from.value, to.value, likeness);
 }
 
-bool is_blank_entry(const ContentNode& entry, Likeness likeness) {
-  if (entry.kind != ContentNode::Kind::kValue || likeness == Likeness::kExact) return false;
-  return entry.value.is_undefined() || (entry.value.is_null() && likeness == Likeness::kEditorTree);
+bool is_blank(const Value& member, Likeness likeness) {
+  if (likeness == Likeness::kExact) return false;
+  return member.is_undefined() || (member.is_null() && likeness == Likeness::kEditorTree);
 }
 
 bool is_blank_child(const ContentNode& child, Likeness likeness) {

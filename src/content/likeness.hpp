@@ -1,6 +1,7 @@
 // When two pieces of content count as the same, and hashes that agree with that.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string_view>
 
@@ -19,6 +20,10 @@ enum class Likeness {
   kEditorTree,
 };
 
+/// Lexical and Jupyter choose a node's class by these members, once. So a node in which one of them
+/// changes is replaced.
+inline constexpr std::array<std::string_view, 3> kKindMembers{"__type", "cell_type", "output_type"};
+
 /// The name of a format without the suffix "--HASH", which y-prosemirror adds to marks that may
 /// overlap others of their type.
 std::string_view mark_type(std::string_view format_name);
@@ -27,12 +32,14 @@ std::string_view mark_type(std::string_view format_name);
 void prepare_comparison(ContentNode& node, Likeness likeness);
 
 std::uint64_t hash_text(std::string_view text);
+std::uint64_t hash_value(const Value& value);
 std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second);
 
+bool values_alike(const Value& a, const Value& b, Likeness likeness);
 /// Whether `from` can stay in the place of `to`: equal values, or types of one kind and name.
 bool can_become(const ContentNode& from, const ContentNode& to, Likeness likeness);
-/// Whether an entry counts as absent.
-bool is_blank_entry(const ContentNode& entry, Likeness likeness);
+/// Whether a member with this value counts as absent.
+bool is_blank(const Value& member, Likeness likeness);
 /// Whether a child counts as absent.
 bool is_blank_child(const ContentNode& child, Likeness likeness);
 /// The formats to apply so that `from` becomes `to`; null if they are alike. A null member removes.

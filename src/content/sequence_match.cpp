@@ -109,26 +109,11 @@ std::vector<Match> unique_anchors(Hashes from, Hashes to) {
     ++found->second.in_to;
     found->second.index_in_to = j;
   }
-  struct Link {
-    Match match;
-    std::size_t previous;
-  };
-  std::vector<Link> links;
-  std::vector<std::size_t> tails;  // tails[n] ends the best chain of n + 1 links.
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    const Occurrences& found = seen[from[i]];
-    if (found.in_from != 1 || found.in_to != 1) continue;
-    auto tail = std::ranges::partition_point(
-        tails, [&](std::size_t link) { return links[link].match.to < found.index_in_to; });
-    links.push_back({{i, found.index_in_to}, tail == tails.begin() ? 0 : tail[-1]});
-    if (tail == tails.end()) tail = tails.emplace(tail);
-    *tail = links.size() - 1;
-  }
-  std::vector<Match> chain(tails.size());
-  std::size_t link = tails.empty() ? 0 : tails.back();
-  for (std::size_t n = chain.size(); n-- > 0; link = links[link].previous)
-    chain[n] = links[link].match;
-  return chain;
+  std::vector<Match> unique;
+  for (std::size_t i = 0; i < from.size(); ++i)
+    if (const Occurrences& found = seen[from[i]]; found.in_from == 1 && found.in_to == 1)
+      unique.push_back({i, found.index_in_to});
+  return longest_chain(unique);
 }
 
 std::vector<Match> matches_in_place(Hashes from, Hashes to) {
@@ -198,6 +183,22 @@ class SequenceMatcher {
 };
 
 }  // namespace
+
+std::vector<Match> longest_chain(std::span<const Match> matches) {
+  std::vector<std::size_t> previous(matches.size());
+  std::vector<std::size_t> tails;  // tails[n] ends the best chain of n + 1 matches.
+  for (std::size_t i = 0; i < matches.size(); ++i) {
+    auto tail = std::ranges::partition_point(
+        tails, [&](std::size_t end) { return matches[end].to < matches[i].to; });
+    previous[i] = tail == tails.begin() ? 0 : tail[-1];
+    if (tail == tails.end()) tail = tails.emplace(tail);
+    *tail = i;
+  }
+  std::vector<Match> chain(tails.size());
+  std::size_t link = tails.empty() ? 0 : tails.back();
+  for (std::size_t n = chain.size(); n-- > 0; link = previous[link]) chain[n] = matches[link];
+  return chain;
+}
 
 std::vector<Match> match_sequences(std::span<const std::uint64_t> from,
                                    std::span<const std::uint64_t> to) {

@@ -19,7 +19,9 @@ inline constexpr std::ptrdiff_t kMatchEditsMax = 256;
 /// is compared element by element.
 inline constexpr std::size_t kTupleSizeMax = 16;
 /// Siblings that are searched for the stored kinds of a new value. Past it: the default kinds.
-inline constexpr std::size_t kModelsMax = 4;
+inline constexpr std::size_t kModelsMax = 16;
+/// Members of a map that have to be plain containers for a new one to be plain too.
+inline constexpr std::size_t kPlainSiblings = 4;
 /// Elements on each side that help to recognise a record that is assigned to an index.
 inline constexpr std::size_t kNeighboursMax = 8;
 
