@@ -1,0 +1,65 @@
+// Writer: the basic edits of maps and lists. It notes which units are tentative, and which it
+// removed.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "content/engine_names.hpp"
+#include "crdt/tentative.hpp"
+
+namespace syncline::content {
+
+/// An edit of a tree that is about to be made, and changes something.
+struct TreeTouch {
+  enum class Kind { kAdd, kChange, kRemove };
+
+  Kind kind = Kind::kChange;
+  /// The map or list that has the member or elements, or the text that changes.
+  SharedType* type = nullptr;
+  std::optional<std::string> key = {};  ///< of a map's member
+  // Of a list's elements that are removed.
+  std::size_t index = 0;
+  std::size_t count = 0;
+};
+
+struct WriteLog {
+  crdt::Tentative tentative;
+  /// The members and elements that were removed. Nothing is noted while this is nullopt.
+  std::optional<crdt::IdSet> removed;
+};
+
+/// Cheap to copy. Each call is one transaction, or joins the open one.
+class Writer {
+ public:
+  /// `log` may be null.
+  explicit Writer(WriteLog* log = nullptr) : log_(log) {}
+
+  /// Returns the type that `value` made, if any.
+  SharedType* set(Map map, std::string_view key, Input value) const;
+  void remove(Map map, std::string_view key) const;
+  /// REQUIRES: the element exists, and Array::insert accepts `value`.
+  void replace(Array list, std::size_t index, Input value) const;
+  /// REQUIRES: the range is in the list, and Array::insert accepts `values`.
+  void splice(Array list, std::size_t index, std::size_t count, std::vector<Input> values) const;
+
+  /// Makes the content of a list that was just created an ordinary write, and no longer tentative.
+  void keep_content_of(SharedType& list) const;
+
+  bool has_removed(const std::optional<ID>& unit) const {
+    return unit && log_ != nullptr && log_->removed && log_->removed->contains(*unit);
+  }
+
+ private:
+  void note_creation(SharedType& made, crdt::Clock since, const Value* old) const;
+
+  WriteLog* log_;
+};
+
+/// REQUIRES: the element exists.
+ID element_id(SharedType& list, std::size_t index);
+std::vector<ID> element_ids(SharedType& list);
+
+}  // namespace syncline::content
