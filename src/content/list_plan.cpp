@@ -1,0 +1,202 @@
+#include "content/list_plan.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "content/record_match.hpp"
+#include "content/tuning.hpp"
+#include "crdt/inspect.hpp"
+
+namespace syncline::content {
+namespace {
+
+bool is_one_value(const Value& value) {
+  return !value.is_object() && (!value.is_array() || is_tuple(value));
+}
+
+class ListPlanner {
+ public:
+  ListPlanner(const ListAssignment& assignment, const Writer& writer)
+      : given_(assignment), writer_(writer), wanted_(assignment.wanted) {
+    if (given_.seen.json != nullptr && given_.seen.json->is_array())
+      read_ = given_.seen.json->items();
+  }
+
+  ListPlan run() && {
+    trim();
+    plan_.removed.assign(plan_.stored.size(), !given_.seen.has_baseline);
+    plan_.steps.resize(wanted_.size());
+    if (given_.grain == Grain::kIndexes) {
+      for (std::size_t i = 0; i < std::min(wanted_.size(), plan_.stored.size()); ++i)
+        take(i, {StepKind::kRevise, i});
+      return std::move(plan_);
+    }
+    if (given_.grain != Grain::kFine) return std::move(plan_);
+    for (const Element& element : plan_.stored)
+      values_.push_back(project(to_json(element), given_.shape));
+    stored_ = listed(values_);
+    for (std::size_t i = 0; i < stored_.size(); ++i)
+      stored_[i].is_plain = std::holds_alternative<Value>(plan_.stored[i]);
+    if (given_.seen.has_baseline || !given_.ids.empty()) {
+      const std::vector<ID> ids = element_ids(given_.list);
+      for (std::size_t i = 0; i < stored_.size() && plan_.first + i < ids.size(); ++i)
+        stored_[i].id = ids[plan_.first + i];
+    }
+    given_.seen.has_baseline ? match_through_baseline() : match_directly();
+    return std::move(plan_);
+  }
+
+ private:
+  /// Leaves out the start and end that are equal everywhere. Most assignments change little.
+  void trim() {
+    std::vector<Element> all = Array(given_.list).elements();
+    const bool has_read = given_.seen.has_baseline;
+    const bool may_trim = given_.ids.empty() && given_.grain != Grain::kReplace;
+    const std::size_t most =
+        may_trim ? std::min({all.size(), wanted_.size(), has_read ? read_.size() : all.size()}) : 0;
+    const auto is_equal = [&](std::size_t stored, std::size_t wanted, std::size_t read) {
+      return shows(all[stored], wanted_[wanted], given_.likeness) &&
+             (!has_read || read_[read] == wanted_[wanted]);
+    };
+    std::size_t first = 0;
+    std::size_t last = 0;
+    while (first < most && is_equal(first, first, first)) ++first;
+    while (first + last < most &&
+           is_equal(all.size() - 1 - last, wanted_.size() - 1 - last, read_.size() - 1 - last))
+      ++last;
+    if (given_.grain == Grain::kWhole && first + last < std::max(all.size(), wanted_.size()))
+      first = last = 0;
+    others_.reserve(first + last);
+    for (const Value& other : wanted_.first(first)) others_.push_back(&other);
+    for (const Value& other : wanted_.last(last)) others_.push_back(&other);
+    const auto middle = [&](auto whole) {
+      return whole.subspan(first, whole.size() - first - last);
+    };
+    std::ranges::move(middle(std::span(all)), std::back_inserter(plan_.stored));
+    plan_.first = first;
+    wanted_ = middle(wanted_);
+    if (has_read) read_ = middle(read_);
+  }
+
+  void take(std::size_t index, ListPlan::Step step) {
+    plan_.steps[index] = step;
+    if (step.kind != StepKind::kInsert) plan_.removed[step.from] = step.kind == StepKind::kMove;
+  }
+
+  /// `old` is the value that `pairing` refers to.
+  StepKind step_for(Pairing pairing, const Value& old, const Value& wanted) const {
+    if (pairing.kind == Pairing::Kind::kStays) return StepKind::kRevise;
+    if (pairing.kind == Pairing::Kind::kMoved) return StepKind::kMove;
+    if (is_one_value(old) && is_one_value(wanted)) return StepKind::kReplace;
+    // A copy gets the members that the struct does not have, but no concurrent edits.
+    const bool carries_members = given_.shape.kind == Shape::Kind::kStruct && old.is_object() &&
+                                 wanted.is_object() && !has_other_key(old, wanted);
+    return carries_members ? StepKind::kMove : StepKind::kInsert;
+  }
+
+  void match_directly() {
+    std::vector<Listed> wanted = listed(wanted_);
+    for (std::size_t j = 0; j < given_.ids.size(); ++j) wanted[j].id = given_.ids[j];
+    const std::vector<Pairing> pairings = match_records(stored_, wanted, others_);
+    for (std::size_t j = 0; j < pairings.size(); ++j)
+      if (const Pairing pairing = pairings[j]; pairing.kind != Pairing::Kind::kNew)
+        take(j, {step_for(pairing, values_[pairing.from], wanted_[j]), pairing.from});
+  }
+
+  Seen seen_at(std::size_t index) const {
+    return given_.seen.at(plan_.first + index, read_[index]);
+  }
+
+  /// Finds the writer's changes by comparing with what it read, and makes them on what is stored.
+  void match_through_baseline() {
+    std::vector<Value> projected;
+    for (const Value& item : read_) projected.push_back(project(item, given_.shape));
+    std::vector<Listed> read = listed(projected);
+    const std::vector<Pairing> changes = match_records(read, listed(wanted_), others_);
+    for (std::size_t i = 0; i < read.size(); ++i)
+      if (const std::optional<ID> id = seen_at(i).id(); id && crdt::unit_at(given_.list.doc(), *id))
+        read[i].id = id;
+    const std::vector<Pairing> now = match_records(stored_, read, others_);
+    std::vector<bool> unread(stored_.size(), true);
+    for (const Pairing pairing : now) {
+      if (!pairing.is_same()) continue;
+      unread[pairing.from] = false;
+      plan_.removed[pairing.from] = true;
+    }
+    for (std::size_t j = 0; j < changes.size(); ++j) {
+      if (changes[j].kind == Pairing::Kind::kNew) continue;
+      const std::size_t i = changes[j].from;
+      const StepKind kind = step_for(changes[j], projected[i], wanted_[j]);
+      const bool both_replace =
+          kind == StepKind::kReplace && now[i].kind == Pairing::Kind::kReplaces;
+      if (now[i].is_same() || both_replace) {
+        const bool is_other_record = kind == StepKind::kMove && !changes[j].is_same();
+        take(j, {kind, now[i].from, is_other_record ? Seen() : seen_at(i)});
+        unread[now[i].from] = false;
+      } else if (changes[j].is_same() && !writer_.has_removed(seen_at(i).id())) {
+        plan_.steps[j].kind = StepKind::kSkip;
+      }
+    }
+    match_unread(unread);
+  }
+
+  /// The writer may know the elements that came after the baseline from an observer.
+  void match_unread(const std::vector<bool>& unread) {
+    std::vector<std::size_t> added;
+    std::vector<std::size_t> inserted;
+    std::vector<Listed> from;
+    std::vector<Listed> to;
+    for (std::size_t i = 0; i < unread.size(); ++i) {
+      if (!unread[i]) continue;
+      plan_.removed[i] = given_.seen.is_own_write(given_.list.doc(), stored_[i].id);
+      added.push_back(i);
+      from.push_back(stored_[i]);
+    }
+    for (std::size_t j = 0; j < wanted_.size(); ++j) {
+      if (plan_.steps[j].kind != StepKind::kInsert) continue;
+      inserted.push_back(j);
+      to.push_back({&wanted_[j]});
+    }
+    const std::vector<Pairing> pairings = match_records(from, to);
+    for (std::size_t n = 0; n < to.size(); ++n) {
+      if (!pairings[n].is_same()) continue;
+      // Two new records may well be similar.
+      const Value& stored = *from[pairings[n].from].value;
+      if (stored == *to[n].value || has_same_key(stored, *to[n].value))
+        take(inserted[n], {StepKind::kRevise, added[pairings[n].from], Seen::nothing()});
+    }
+  }
+
+  const ListAssignment& given_;
+  const Writer& writer_;
+  ListPlan plan_;
+  std::span<const Value> wanted_;
+  std::span<const Value> read_;
+  std::vector<const Value*> others_;
+  /// The JSON of the stored elements, which `stored_` lists.
+  std::vector<Value> values_;
+  std::vector<Listed> stored_;
+};
+
+}  // namespace
+
+ListPlan plan_list(const ListAssignment& assignment, const Writer& writer) {
+  return ListPlanner(assignment, writer).run();
+}
+
+bool continues_element(const Array& list, std::size_t index, const Value& json,
+                       const Shape& shape) {
+  const Value stored = project(to_json(list.get(index)), shape);
+  if (stored == json) return true;
+  const std::size_t end = std::min(list.size(), index + 1 + tuning::kNeighboursMax);
+  std::vector<Value> neighbours;
+  for (std::size_t i = index - std::min(index, tuning::kNeighboursMax); i < end; ++i)
+    if (i != index) neighbours.push_back(to_json(list.get(i)));
+  std::vector<const Value*> others;
+  for (const Value& neighbour : neighbours) others.push_back(&neighbour);
+  const Listed from{&stored};
+  const Listed to{&json};
+  return match_records({&from, 1}, {&to, 1}, others).front().is_same();
+}
+
+}  // namespace syncline::content
