@@ -1,6 +1,7 @@
 // Five stages each refine the gaps that the stage before left: equal lines, equal words and
 // children, types with the same ID, similar types, and the common start and end of what remains.
-// Hashes only propose matches; a collision cannot change the resulting content.
+// Lexical's text nodes are paired as wholes first. Hashes only propose matches; a collision cannot
+// change the resulting content.
 #include "content/alignment.hpp"
 
 #include <algorithm>
@@ -58,14 +59,21 @@ Tokens tokenize(const FlatSequence& flat, std::size_t begin, std::size_t end, To
   return tokens;
 }
 
-/// The nested types in a range. Their hashes cover only kind and name.
+/// A hash that is equal for types that can become each other.
+std::uint64_t hash_kind(const ContentNode& type) {
+  std::uint64_t hash = combine_hashes(hash_text(type.text), static_cast<std::uint64_t>(type.type));
+  for (const std::string_view member : kKindMembers)
+    if (const Value* const kind = type.plain_entry(member))
+      hash = combine_hashes(hash, hash_value(*kind));
+  return hash;
+}
+
+/// The nested types in a range. Their hashes cover only their kinds.
 Tokens types_in(const FlatSequence& flat, std::size_t begin, std::size_t end) {
   Tokens types;
   for (; begin < end; begin = flat.end_of_child_at(begin)) {
     const ContentNode& child = flat.child_at(begin);
-    if (child.kind == ContentNode::Kind::kType)
-      types.add(begin, 1,
-                combine_hashes(hash_text(child.text), static_cast<std::uint64_t>(child.type)));
+    if (child.kind == ContentNode::Kind::kType) types.add(begin, 1, hash_kind(child));
   }
   return types;
 }
@@ -105,6 +113,20 @@ Tokens features_of(const FlatSequence& flat, const Tokens& types) {
   return features;
 }
 
+/// Whether a sequence has Lexical's text nodes: a map with a "__type", and the characters behind
+/// it.
+bool has_text_nodes(const FlatSequence& flat) {
+  for (std::size_t at = 0; at < flat.bytes().size(); at = flat.end_of_child_at(at))
+    if (flat.child_at(at).is(TypeKind::kMap) && flat.child_at(at).plain_entry("__type") != nullptr)
+      return true;
+  return false;
+}
+
+/// The bytes of the child that starts `text`, and of the characters behind it.
+std::size_t node_bytes(std::string_view text) {
+  return std::min(text.find(FlatSequence::kChild, 1), text.size());
+}
+
 /// Two types that have `weight` features in common.
 struct SimilarPair {
   Match offsets;
@@ -142,7 +164,9 @@ class Aligner {
   std::vector<CommonSpan> run() && {
     const Match end{from_.bytes().size(), to_.bytes().size()};
     const bool has_lines = from_.bytes().find('\n') != std::string_view::npos;
-    refine({0, 0}, end, has_lines ? &Aligner::by_lines : &Aligner::by_words);
+    const Stage by_text = has_lines ? &Aligner::by_lines : &Aligner::by_words;
+    refine({0, 0}, end,
+           has_text_nodes(from_) || has_text_nodes(to_) ? &Aligner::by_node_id : by_text);
     return std::move(found_);
   }
 
@@ -200,6 +224,41 @@ class Aligner {
     const std::vector<CommonSpan> equal = equal_tokens(tokenize(from_, begin.from, end.from, token),
                                                        tokenize(to_, begin.to, end.to, token));
     accept(begin, end, equal, next);
+  }
+
+  /// Lexical deletes characters that lose their map, and misplaces a map that comes between the
+  /// two. So characters stay only inside a node that stays. `proposed` pairs the starts of nodes.
+  void accept_nodes(Match begin, Match end, const std::vector<CommonSpan>& proposed, Stage next) {
+    for (const CommonSpan span : proposed) {
+      const std::size_t head = from_.bytes()[span.from] == FlatSequence::kChild ? 1 : 0;
+      if (!holds({span.from, span.to, 1})) continue;
+      if (next != nullptr) refine(begin, {span.from, span.to}, next);
+      keep({span.from, span.to, head});
+      begin = {span.from + node_bytes(from_.bytes().substr(span.from)),
+               span.to + node_bytes(to_.bytes().substr(span.to))};
+      refine({span.from + head, span.to + head}, begin, &Aligner::by_words);
+    }
+    if (next != nullptr) refine(begin, end, next);
+  }
+
+  void by_node_id(Match begin, Match end) {
+    accept_nodes(begin, end,
+                 equal_tokens(ids_in(from_, begin.from, end.from), ids_in(to_, begin.to, end.to)),
+                 &Aligner::by_node_content);
+  }
+
+  void by_node_content(Match begin, Match end) {
+    accept_nodes(begin, end,
+                 equal_tokens(tokenize(from_, begin.from, end.from, node_bytes),
+                              tokenize(to_, begin.to, end.to, node_bytes)),
+                 &Aligner::by_node_kind);
+  }
+
+  void by_node_kind(Match begin, Match end) {
+    accept_nodes(
+        begin, end,
+        equal_tokens(types_in(from_, begin.from, end.from), types_in(to_, begin.to, end.to)),
+        nullptr);
   }
 
   void by_lines(Match begin, Match end) { by_tokens(begin, end, line_bytes, &Aligner::by_words); }
