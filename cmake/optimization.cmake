@@ -80,8 +80,9 @@ set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 # Sources that differ from their target.
 syncline_optimize_sources(hot syncline_crdt "obfuscate|redo|relative_position|snapshot|undo_manager|xml")
 syncline_optimize_sources(warm syncline_crdt "awareness|id_map|reapply|rewrite|squash|tentative")
-syncline_optimize_sources(hot syncline_content "alignment|assign|content_node|json_fidelity|likeness|sequence_match")
-syncline_optimize_sources(warm syncline_content "cursor|rich_values|tree_xml|typed_form")
+syncline_optimize_sources(hot syncline_content
+                          "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
+syncline_optimize_sources(warm syncline_content "assign|assignment_records|baseline|cursor|rich_values|rival|tree_xml|typed_form")
 syncline_optimize_sources(warm syncline_room
                           "compaction_.*|creation|edits|history(_archive|_check|_index|_query|_settings)?|invitations|room_(history|people|questions|rights)|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync

@@ -1,14 +1,23 @@
 syncline_layer(content SOURCES
   alignment.cpp
   assign.cpp
+  assignment_records.cpp
+  baseline.cpp
   content_node.cpp
   cursor.cpp
+  diff.cpp
   json_fidelity.cpp
   likeness.cpp
+  list_plan.cpp
+  record_match.cpp
   rich_values.cpp
+  rival.cpp
+  sequence_edit.cpp
   sequence_match.cpp
+  stored_kind.cpp
   text_difference.cpp
   tree.cpp
   tree_texts.cpp
   tree_xml.cpp
-  typed_form.cpp)
+  typed_form.cpp
+  writer.cpp)

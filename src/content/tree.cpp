@@ -5,6 +5,8 @@
 #include <charconv>
 #include <utility>
 
+#include "content/assignment_records.hpp"
+#include "content/errors.hpp"
 #include "content/rich_values.hpp"
 #include "encoding/members.hpp"
 #include "encoding/tuning.hpp"
@@ -32,9 +34,9 @@ const char* describe(const Value& value) {
     case Value::Kind::kBinary:
       return "bytes";
     case Value::Kind::kArray:
-      return "a plain array, stored as one value: assign it as a whole";
+      return "a plain array";
     case Value::Kind::kObject:
-      return "a plain object, stored as one value: assign it as a whole";
+      return "a plain object";
   }
   return "a value";
 }
@@ -96,25 +98,6 @@ std::optional<std::size_t> index_of(const Step& step, std::size_t size) {
 
 // ---- values ------------------------------------------------------------------------------------
 
-/// Whether the JSON form of `element` is `value`, without making it.
-bool same(const Element& element, const Value& value) {
-  if (const auto* plain = std::get_if<Value>(&element)) return *plain == value;
-  if (is_type(element, TypeKind::kMap)) {
-    const Map map(*type_in(element));
-    if (!value.is_object() || map.size() != value.members().size()) return false;
-    return std::ranges::all_of(value.members(), [&](const Value::Member& member) {
-      const std::optional<Element> mine = map.get(member.first);
-      return mine && same(*mine, member.second);
-    });
-  }
-  if (is_type(element, TypeKind::kArray)) {
-    if (!value.is_array()) return false;
-    const std::vector<Element> mine = Array(*type_in(element)).elements();
-    return std::ranges::equal(mine, value.items(), same);
-  }
-  return to_json(element) == value;
-}
-
 /// Whether `value`, put at `path`, keeps to the limits and to what Yjs stores there.
 Result<void> check(const Value& value, Path& path, bool in_list) {
   if (path.size() > encoding::kMaxDepth)
@@ -174,6 +157,34 @@ Error past_the_end(const Path& list, std::size_t size, const std::string& asked)
                                     (size == 1 ? " element" : " elements") + ": " + asked);
 }
 
+/// Returns the size of a shared or plain list.
+std::optional<std::size_t> size_of_list(const Element& element) {
+  if (is_type(element, TypeKind::kArray)) return Array(*type_in(element)).size();
+  const auto* plain = std::get_if<Value>(&element);
+  return plain != nullptr && plain->is_array() ? std::optional(plain->items().size())
+                                               : std::nullopt;
+}
+
+/// Makes `change` in `plain`, which is the value at the first `depth` steps of its path.
+void apply_to_plain(const Change& change, std::size_t depth, Value& plain) {
+  const bool splices = change.type == Change::Type::kSplice;
+  Value* at = &plain;
+  for (; depth + (splices ? 0 : 1) < change.path.size(); ++depth)
+    at = std::visit([&](const auto& step) { return &(*at)[step]; }, change.path[depth]);
+  if (splices) {
+    const auto first = at->items().begin() + static_cast<std::ptrdiff_t>(change.index);
+    const Value::Array& inserted = change.inserted.items();
+    at->items().insert(at->items().erase(first, first + std::ssize(change.removed.items())),
+                       inserted.begin(), inserted.end());
+  } else if (const auto* index = std::get_if<std::size_t>(&change.path.back())) {
+    (*at)[*index] = *change.new_value;
+  } else if (const std::string& key = std::get<std::string>(change.path.back()); change.new_value) {
+    at->set(key, *change.new_value);
+  } else {
+    std::erase_if(at->members(), [&](const Value::Member& member) { return member.first == key; });
+  }
+}
+
 NewType new_text(std::string text) {
   NewType type;
   type.kind = TypeKind::kText;
@@ -197,15 +208,21 @@ SharedType* Found::type(TypeKind kind) const {
 
 SharedType* Found::type() const { return type_in(element); }
 
+const std::string* Found::string() const {
+  const auto* const plain = std::get_if<Value>(&element);
+  return found() && plain != nullptr && plain->is_string() ? &plain->string() : nullptr;
+}
+
 /// A place that a value can be put into: a member of a map or an element of a list.
 struct Tree::Slot {
   Path above;  ///< the holder's
+  /// Null inside a plain value.
   SharedType* holder = nullptr;
   Step step;  ///< what the holder calls the place
   std::optional<Element> old;
   bool append = false;  ///< the place after the last of a list, asked for as such
 
-  bool in_list() const { return holder->kind() == TypeKind::kArray; }
+  bool in_list() const { return std::holds_alternative<std::size_t>(step); }
   const std::string& key() const { return std::get<std::string>(step); }
   std::size_t index() const { return std::get<std::size_t>(step); }
   Path path() const {
@@ -215,8 +232,8 @@ struct Tree::Slot {
   }
 };
 
-Tree::Tree(SharedType& root, Changes* records, Gate gate)
-    : root_(&root), records_(records), gate_(std::move(gate)) {}
+Tree::Tree(SharedType& root, Changes* records, Gate gate, Writer writer)
+    : root_(&root), records_(records), gate_(std::move(gate)), writer_(writer) {}
 
 // ---- reading -----------------------------------------------------------------------------------
 
@@ -287,16 +304,23 @@ Result<void> Tree::reach(const Path& path, Slot& slot) const {
   if (!parent.found()) return nowhere(parent, path);
   const Step& step = path.back();
   slot.holder = type_in(parent.element);
-  if (parent.type(TypeKind::kMap) != nullptr && std::holds_alternative<std::string>(step)) {
+  const auto* const plain = std::get_if<Value>(&parent.element);
+  const bool is_map =
+      parent.type(TypeKind::kMap) != nullptr || (plain != nullptr && plain->is_object());
+  if (is_map && std::holds_alternative<std::string>(step)) {
     slot.above = std::move(parent.path);
     slot.step = encoding::to_wire_utf8(std::get<std::string>(step));
-    slot.old = Map(*slot.holder).get(slot.key());
+    if (plain == nullptr) {
+      slot.old = Map(*slot.holder).get(slot.key());
+    } else if (const Value* member = plain->find(slot.key())) {
+      slot.old = *member;
+    }
     return {};
   }
-  if (parent.type(TypeKind::kArray) != nullptr) {
-    const std::size_t size = Array(*slot.holder).size();
-    if (const auto index = index_of(step, size)) {
-      if (*index < size) slot.old = Array(*slot.holder).get(*index);
+  if (const std::optional<std::size_t> size = size_of_list(parent.element)) {
+    if (const auto index = index_of(step, *size)) {
+      if (*index < *size)
+        slot.old = plain != nullptr ? plain->items()[*index] : Array(*slot.holder).get(*index);
       slot.append = step == Step(kEnd);
       slot.above = std::move(parent.path);
       slot.step = *index;
@@ -337,15 +361,37 @@ Result<Found> Tree::require_text(const Path& path) const {
 // ---- members and elements ----------------------------------------------------------------------
 
 Result<void> Tree::set(const Path& path, const Value& value) {
-  if (path.empty()) return set_root(value);
-  if (overwrite(path, value)) return {};
-  Slot place;
-  SYNCLINE_TRY(reach(path, place));
-  if (fits_anywhere(value) && path.size() <= encoding::kMaxDepth)
-    return replace(std::move(place), Value(value));
-  Path at = place.path();
-  SYNCLINE_TRY_ASSIGN(stored, checked(value, at, place.in_list()));
-  return replace(std::move(place), std::move(stored));
+  if (!path.empty() && overwrite(path, value)) return {};
+  return set(path, value, {});
+}
+
+Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions& options) {
+  Slot slot;
+  if (!path.empty()) SYNCLINE_TRY(reach(path, slot));
+  Path at = path.empty() ? path : slot.path();
+  SYNCLINE_TRY_ASSIGN(stored, checked(value, at, !path.empty() && slot.in_list()));
+  if (path.empty()) return assign(nullptr, stored, options);
+  if (slot.in_list() && !slot.old) {
+    const Found list = find(slot.above);
+    if (slot.append) return splice(list, slot.index(), 0, {std::move(stored)});
+    return past_the_end(slot.above, *size_of_list(list.element),
+                        "nothing at index " + std::to_string(slot.index()) +
+                            " to replace; push_back (\"-\" in a pointer) appends");
+  }
+  if (slot.holder == nullptr) {
+    Change change{.type = slot.old ? Change::Type::kUpdate : Change::Type::kAdd,
+                  .path = std::move(at)};
+    if (slot.old) change.old_value = std::get<Value>(*std::move(slot.old));
+    const bool keeps_unseen = slot.old && options.grain != Grain::kReplace;
+    change.new_value = keeps_unseen
+                           ? overlay(*change.old_value, stored, *options.shape, options.likeness)
+                           : stored;
+    return change.old_value == change.new_value ? Result<void>() : edit_plain(std::move(change));
+  }
+  const bool is_scalar = !stored.is_object() && !stored.is_array() &&
+                         (!slot.old || std::holds_alternative<Value>(*slot.old));
+  return is_scalar ? set_scalar(std::move(slot), std::move(stored))
+                   : assign(&slot, stored, options);
 }
 
 /// A number, or the like, in the place of another, where only maps lead there, as most changes are:
@@ -374,35 +420,14 @@ bool Tree::overwrite(const Path& path, const Value& value) const {
   return true;
 }
 
-Result<void> Tree::replace(Slot&& slot, Value&& value) {
-  if (slot.in_list() && !slot.old) {
-    Array list(*slot.holder);
-    if (!slot.append)
-      return past_the_end(slot.above, list.size(),
-                          "nothing at index " + std::to_string(slot.index()) +
-                              " to replace; push_back (\"-\" in a pointer) appends");
-    return splice(slot.above, list, slot.index(), 0, {value});
-  }
-  if (slot.old) {
-    if (is_type(*slot.old, TypeKind::kText) && value.is_string())
-      return assign(slot.path(), Text(*type_in(*slot.old)), value.string());
-    if (same(*slot.old, value)) {
-      // A plain object from another client becomes a live one; to observers it is the same value.
-      const bool goes_live =
-          type_in(*slot.old) == nullptr && (value.is_object() || value.is_array());
-      return goes_live ? put(slot, shared(value)) : Result<void>();
-    }
-  }
-  std::optional<Value> old;
-  if (records_ != nullptr && slot.old) {
-    auto* plain = std::get_if<Value>(&*slot.old);
-    old = plain != nullptr ? std::move(*plain) : to_json(*slot.old);
-  }
-  SYNCLINE_TRY(put(slot, shared(value)));
+/// A scalar where nothing or a plain value is needs no diff.
+Result<void> Tree::set_scalar(Slot&& slot, Value&& value) {
+  if (slot.old && std::get<Value>(*slot.old) == value) return {};
+  SYNCLINE_TRY(put(slot, value));
   if (Change* const made = record(slot.old ? Change::Type::kUpdate : Change::Type::kAdd)) {
     made->path = std::move(slot.above);
     made->path.push_back(std::move(slot.step));
-    made->old_value = std::move(old);
+    if (slot.old) made->old_value = std::get<Value>(*std::move(slot.old));
     made->new_value = std::move(value);
   }
   return {};
@@ -411,42 +436,73 @@ Result<void> Tree::replace(Slot&& slot, Value&& value) {
 /// Stores, over what is there.
 Result<void> Tree::put(const Slot& slot, Input&& input) {
   if (gate_) SYNCLINE_TRY(ask(slot));
-  if (!slot.in_list()) {
-    Map(*slot.holder).set(slot.key(), std::move(input));
-    return {};
+  if (slot.in_list()) {
+    writer_.replace(Array(*slot.holder), slot.index(), std::move(input));
+  } else {
+    writer_.set(Map(*slot.holder), slot.key(), std::move(input));
   }
-  Array(*slot.holder).replace(slot.index(), std::move(input));
   return {};
 }
 
-Result<void> Tree::set_root(const Value& value) {
+/// `slot` is null for the root. REQUIRES: `value` is checked.
+Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOptions& options) {
   const TypeKind kind = root_->kind();
-  if (kind == TypeKind::kText) {
-    if (!value.is_string()) return wrong_kind({}, root_, describe_new(value));
-    return assign_text({}, value.string());
+  const bool fits_root = (kind == TypeKind::kMap && value.is_object()) ||
+                         (kind == TypeKind::kArray && value.is_array()) ||
+                         (kind == TypeKind::kText && value.is_string());
+  if (slot == nullptr && !fits_root) return wrong_kind({}, root_, describe_new(value));
+  Diff diff(writer_, options.grain, options.likeness);
+  const Wanted wanted(value, *options.shape);
+  const Seen seen = Seen::of(options.grain == Grain::kFine ? options.baseline : nullptr);
+  SYNCLINE_TRY(slot == nullptr   ? diff.plan_content(*root_, wanted, seen)
+               : slot->in_list() ? diff.plan_element(Array(*slot->holder), slot->index(), wanted,
+                                                     seen, options.is_same_record)
+                                 : diff.plan_member(Map(*slot->holder), slot->key(), wanted, seen));
+  for (const TreeTouch& touch : diff.touches()) {
+    const Result<void> allowed = ask(touch);
+    if (allowed.ok()) continue;
+    AssignOptions coarser = options;
+    coarser.grain = options.coarse();
+    return options.grain == Grain::kFine && assign(slot, value, coarser).ok() ? Result<void>()
+                                                                              : allowed;
   }
-  if (kind == TypeKind::kArray) {
-    if (!value.is_array()) return wrong_kind({}, root_, describe_new(value));
-    Path top;
-    SYNCLINE_TRY_ASSIGN(stored, checked(value, top, false));
-    if (same(root_, stored)) return {};
-    return splice({}, Array(*root_), 0, Array(*root_).size(), stored.items());
+  if (records_ == nullptr || diff.touches().empty()) {
+    diff.apply(root_->doc());
+    return {};
   }
-  if (kind != TypeKind::kMap || !value.is_object())
-    return wrong_kind({}, root_, describe_new(value));
-  Path top;
-  SYNCLINE_TRY_ASSIGN(stored, checked(value, top, false));
-  if (gate_) SYNCLINE_TRY(ask_to_replace(stored));
-  Result<void> done;
+  const Path path = slot != nullptr ? slot->path() : Path();
+  const auto read = [&] {
+    const Found found = find(path);
+    return found.found() ? std::optional(to_json(found.element)) : std::nullopt;
+  };
+  const std::optional<Value> before = read();
+  RecordsByText texts;
+  std::optional<Value> after;
   root_->doc().transact([&](Transaction&) {
-    std::vector<std::string> keys = Map(*root_).keys();
-    std::ranges::sort(keys);
-    for (std::string& key : keys)
-      if (done.ok() && stored.find(key) == nullptr) done = remove({std::move(key)});
-    for (const auto& [key, member] : stored.members())
-      if (done.ok()) done = replace({{}, root_, key, Map(*root_).get(key)}, Value(member));
+    diff.apply(root_->doc(), &texts);
+    after = read();
   });
-  return done;
+  record_assignment(path,
+                    {before ? &*before : nullptr, after ? &*after : nullptr, &value, options.shape},
+                    std::move(texts), *records_);
+  return {};
+}
+
+/// Makes a change inside a plain value, which Yjs can only store again as a whole.
+Result<void> Tree::edit_plain(Change change) {
+  Path outermost = change.path;
+  Slot slot;
+  for (;; outermost.pop_back()) {
+    slot = {};
+    SYNCLINE_TRY(reach(outermost, slot));
+    if (slot.holder != nullptr) break;
+  }
+  Value plain = std::get<Value>(*slot.old);
+  apply_to_plain(change, outermost.size(), plain);
+  SYNCLINE_TRY_ASSIGN(input, stored_like(plain, {&*slot.old, 1}, outermost));
+  SYNCLINE_TRY(put(slot, std::move(input)));
+  if (records_ != nullptr) records_->push_back(std::move(change));
+  return {};
 }
 
 Result<void> Tree::remove(const Path& path) {
@@ -454,21 +510,15 @@ Result<void> Tree::remove(const Path& path) {
     return Error(Code::kSchema, "the top of the object cannot be removed; delete the object");
   const Found found = find(path);
   if (!found.found()) return {};
-  const Path above(found.path.begin(), found.path.end() - 1);
-  if (found.holder == nullptr) return wrong_kind(above, find(above).element, "live");
-  if (found.holder->kind() == TypeKind::kArray) {
-    return splice(above, Array(*found.holder), std::get<std::size_t>(found.path.back()), 1, {});
-  }
-  SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kRemove,
-                    .type = found.holder,
-                    .key = std::get<std::string>(found.path.back())}));
-  std::optional<Value> old;
-  if (records_ != nullptr) old = to_json(found.element);
-  Map(*found.holder).remove(std::get<std::string>(found.path.back()));
-  if (Change* const made = record(Change::Type::kDelete)) {
-    made->path = found.path;
-    made->old_value = std::move(old);
-  }
+  if (const auto* index = std::get_if<std::size_t>(&found.path.back()))
+    return splice(follow(std::span(found.path).first(found.path.size() - 1)), *index, 1, {});
+  Change change{.type = Change::Type::kDelete, .path = found.path};
+  if (records_ != nullptr) change.old_value = to_json(found.element);
+  if (found.holder == nullptr) return edit_plain(std::move(change));
+  const std::string& key = std::get<std::string>(found.path.back());
+  SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kRemove, .type = found.holder, .key = key}));
+  writer_.remove(Map(*found.holder), key);
+  if (records_ != nullptr) records_->push_back(std::move(change));
   return {};
 }
 
@@ -479,68 +529,71 @@ Result<void> Tree::insert(const Path& path, std::size_t index, const Value& valu
   if (found.outcome == Found::Outcome::kMissing && found.path.size() + 1 == path.size()) {
     if (index > 0)
       return past_the_end(path, 0, "nothing to insert before at " + std::to_string(index));
-    return set(path, Value::array({value}));
+    SYNCLINE_TRY(set(path, Value::array({value})));
+    // The element is not initial content, which would yield to an equal one of a rival list.
+    if (SharedType* const list = find(path).type(TypeKind::kArray)) writer_.keep_content_of(*list);
+    return {};
   }
   if (!found.found()) return nowhere(found, path);
-  SharedType* list = found.type(TypeKind::kArray);
-  if (list == nullptr) return wrong_kind(found.path, found.element, "a list");
-  const std::size_t size = Array(*list).size();
-  if (index > size)
-    return past_the_end(found.path, size, "nothing to insert before at " + std::to_string(index));
+  const std::optional<std::size_t> size = size_of_list(found.element);
+  if (!size) return wrong_kind(found.path, found.element, "a list");
+  if (index > *size)
+    return past_the_end(found.path, *size, "nothing to insert before at " + std::to_string(index));
   Path place = found.path;
   place.emplace_back(index);
   SYNCLINE_TRY_ASSIGN(stored, checked(value, place, true));
-  return splice(found.path, Array(*list), index, 0, {std::move(stored)});
+  return splice(found, index, 0, {std::move(stored)});
 }
 
 Result<void> Tree::push_back(const Path& path, const Value& value) {
   const Found found = find(path);
-  const SharedType* list = found.found() ? found.type(TypeKind::kArray) : nullptr;
-  return insert(path, list != nullptr ? Array(*found.type(TypeKind::kArray)).size() : 0, value);
+  return insert(path, found.found() ? size_of_list(found.element).value_or(0) : 0, value);
 }
 
 Result<void> Tree::erase(const Path& path, std::size_t index, std::size_t count) {
   const Found found = find(path);
   if (!found.found()) return nowhere(found, path);
-  SharedType* list = found.type(TypeKind::kArray);
-  if (list == nullptr) return wrong_kind(found.path, found.element, "a list");
-  const std::size_t size = Array(*list).size();
-  if (index > size || count > size - index)
+  const std::optional<std::size_t> size = size_of_list(found.element);
+  if (!size) return wrong_kind(found.path, found.element, "a list");
+  if (index > *size || count > *size - index)
     return past_the_end(
-        found.path, size,
+        found.path, *size,
         "cannot erase " + std::to_string(count) + " from index " + std::to_string(index));
-  return splice(found.path, Array(*list), index, count, {});
+  return splice(found, index, count, {});
 }
 
 /// REQUIRES: the range is in the list, the values are checked.
-Result<void> Tree::splice(const Path& path, Array list, std::size_t index, std::size_t count,
+Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t count,
                           Value::Array values) {
   if (count == 0 && values.empty()) return {};
+  Change change{.type = Change::Type::kSplice, .path = found.path, .index = index};
+  if (const auto* plain = std::get_if<Value>(&found.element)) {
+    const auto removed = std::span(plain->items()).subspan(index, count);
+    change.removed = Value::Array(removed.begin(), removed.end());
+    change.inserted = std::move(values);
+    return edit_plain(std::move(change));
+  }
+  const Array list(*found.type());
+  std::vector<Input> inputs;
+  for (const Value& value : values) {
+    const PathScope scope(change.path, {index + inputs.size()});
+    SYNCLINE_TRY_ASSIGN(input, stored_like(value, models_in(list, index, value), change.path));
+    inputs.push_back(std::move(input));
+  }
   if (count > 0)
     SYNCLINE_TRY(ask(
         {.kind = TreeTouch::Kind::kRemove, .type = &list.type(), .index = index, .count = count}));
   if (!values.empty()) SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kAdd, .type = &list.type()}));
-  Value::Array removed;
-  if (records_ != nullptr)
-    for (std::size_t i = 0; i < count; ++i) removed.push_back(to_json(list.get(index + i)));
-  std::vector<Input> inputs;
-  inputs.reserve(values.size());
-  for (const Value& value : values) inputs.push_back(shared(value));
-  const bool at_end = index + count == list.size();
-  root_->doc().transact([&](Transaction&) {
-    if (count > 0) SYNCLINE_CHECK(list.remove(index, count).ok(), "the range was checked");
-    if (inputs.empty()) return;
-    // At the end as push does: behind what was deleted there, so that pushes merge in their order.
-    const Result<void> inserted =
-        at_end ? list.push(std::move(inputs)) : list.insert(index, std::move(inputs));
-    SYNCLINE_CHECK(inserted.ok(), "the values were checked");
-  });
-  if (Change* const made = record(Change::Type::kSplice)) {
-    made->path = path;
-    made->index = index;
-    made->removed = std::move(removed);
-    made->inserted = std::move(values);
-  }
+  const auto json_at = [&](std::size_t length) {
+    Value::Array items;
+    for (std::size_t i = 0; i < length && records_ != nullptr; ++i)
+      items.push_back(to_json(list.get(index + i)));
+    return items;
+  };
+  change.removed = json_at(count);
+  writer_.splice(list, index, count, std::move(inputs));
+  change.inserted = json_at(values.size());
+  if (records_ != nullptr) records_->push_back(std::move(change));
   return {};
 }
 
@@ -553,6 +606,8 @@ Result<void> Tree::make_text(const Path& path) {
   }
   Slot place;
   SYNCLINE_TRY(reach(path, place));
+  if (place.holder == nullptr)
+    return wrong_kind(place.above, find(place.above).element, "a shared map or list");
   if (!place.old) {
     if (place.in_list())
       return Error(Code::kNotFound, "nothing is at " + to_pointer(place.path()) +
@@ -577,6 +632,8 @@ Result<void> Tree::convert(const Path& path, Input type) {
   if (path.empty()) return Error(Code::kSchema, "a root cannot change its type");
   Slot place;
   SYNCLINE_TRY(reach(path, place));
+  if (place.holder == nullptr)
+    return wrong_kind(place.above, find(place.above).element, "a shared map or list");
   return put(place, std::move(type));
 }
 
@@ -594,26 +651,6 @@ Result<void> Tree::ask(const Slot& slot) const {
   SYNCLINE_TRY(ask(
       {.kind = TreeTouch::Kind::kRemove, .type = slot.holder, .index = slot.index(), .count = 1}));
   return ask({.kind = TreeTouch::Kind::kAdd, .type = slot.holder});
-}
-
-/// Everything that replacing the root's members takes, so that all of it is made or nothing.
-Result<void> Tree::ask_to_replace(const Value& root) const {
-  for (std::string& key : Map(*root_).keys())
-    if (root.find(key) == nullptr)
-      SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kRemove, .type = root_, .key = std::move(key)}));
-  for (const auto& [key, member] : root.members()) {
-    const std::optional<Element> old = Map(*root_).get(key);
-    if (old && same(*old, member)) continue;
-    SharedType* const text = old && is_type(*old, TypeKind::kText) ? type_in(*old) : nullptr;
-    if (text != nullptr && member.is_string()) {
-      SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = text}));
-    } else {
-      SYNCLINE_TRY(ask({.kind = old ? TreeTouch::Kind::kChange : TreeTouch::Kind::kAdd,
-                        .type = root_,
-                        .key = key}));
-    }
-  }
-  return {};
 }
 
 /// A record to be filled in; nullptr: nobody wants one.

@@ -12,27 +12,18 @@
 #include <string_view>
 #include <vector>
 
+#include "content/baseline.hpp"
 #include "content/engine_names.hpp"
+#include "content/grain.hpp"
+#include "content/stored_kind.hpp"
 #include "content/text_difference.hpp"
+#include "content/writer.hpp"
 #include "crdt/doc.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/path.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::content {
-
-/// An edit of a tree that is about to be made, and changes something.
-struct TreeTouch {
-  enum class Kind { kAdd, kChange, kRemove };
-
-  Kind kind = Kind::kChange;
-  /// The map or list that has the member or elements, or the text that changes.
-  SharedType* type = nullptr;
-  std::optional<std::string> key = {};  ///< of a map's member
-  // Of a list's elements that are removed.
-  std::size_t index = 0;
-  std::size_t count = 0;
-};
 
 /// Where a path led.
 struct Found {
@@ -55,6 +46,8 @@ struct Found {
   SharedType* type(TypeKind kind) const;
   /// The same for any kind.
   SharedType* type() const;
+  /// The plain string that was found, or nullptr.
+  const std::string* string() const;
 };
 
 /// Returns kSchema with the path and both types: "/a is a number, not WANTED".
@@ -63,6 +56,22 @@ Error wrong_kind(const Path& path, const Element& element, const std::string& wa
 /// A path whose steps are all keys. Steps of text find list elements too: "3" the fourth, "-" the
 /// place after the last.
 Path to_path(std::vector<std::string> tokens);
+
+struct AssignOptions {
+  const Shape* shape = &Shape::value();
+  /// What the writer read at this path; null if it saw what is stored now.
+  const Baseline* baseline = nullptr;
+  /// The value is an edited copy of the list element at this path.
+  bool is_same_record = false;
+  /// Grain::kFine falls back to `coarse()` if the gate denies an edit.
+  Grain grain = Grain::kFine;
+  /// kJson for a value that came as JSON text, which cannot say all that is stored.
+  Likeness likeness = Likeness::kExact;
+
+  Grain coarse() const {
+    return shape->kind == Shape::Kind::kValue ? Grain::kWhole : Grain::kIndexes;
+  }
+};
 
 /// A view; cheap to make, passed by reference. Edits outside a transaction open their own.
 ///
@@ -78,7 +87,8 @@ class Tree {
   /// `records`, if any, gets one of each edit that was made, in order, as a program that keeps a
   /// plain copy would repeat it; who made it is for others to say. `gate`, if any, is asked before:
   /// its error becomes the edit's, and nothing of that is made.
-  explicit Tree(SharedType& root, Changes* records = nullptr, Gate gate = {});
+  explicit Tree(SharedType& root, Changes* records = nullptr, Gate gate = {},
+                Writer writer = Writer());
 
   SharedType& root() const { return *root_; }
 
@@ -94,9 +104,9 @@ class Tree {
   /// What is there, in JSON form.
   Result<Value> get(const Path& path) const;
 
-  /// Puts a value there: adds or replaces a map's member, replaces a list's element ("-" appends),
-  /// becomes the whole tree for the empty path. A string onto a live text edits the text, keeping
-  /// the common prefix and suffix.
+  /// Gives a member, an element ("-" appends) or, for the empty path, the whole tree a value. It
+  /// writes only what differs, and keeps the stored kinds (diff.hpp).
+  Result<void> set(const Path& path, const Value& value, const AssignOptions& options);
   Result<void> set(const Path& path, const Value& value);
   /// Removes a member or element; nothing happens where nothing is.
   Result<void> remove(const Path& path);
@@ -109,8 +119,9 @@ class Tree {
   /// Makes the place a live text: an empty one where nothing is, of the same content for a plain
   /// string.
   Result<void> make_text(const Path& path);
-  // Of a live text. Positions count UTF-16 code units; past the end they clip. One inside a
-  // surrogate pair means the pair's start, and a pair that is erased in part goes as a whole.
+  // Of a live text, or of a string, which they make one. Positions count UTF-16 code units; past
+  // the end they clip. One inside a surrogate pair means the pair's start, and a pair that is
+  // erased in part goes as a whole.
   Result<void> insert_text(const Path& text, std::size_t index, std::string_view inserted);
   Result<void> erase_text(const Path& text, std::size_t index, std::size_t length);
   Result<void> assign_text(const Path& text, std::string_view to);
@@ -132,16 +143,16 @@ class Tree {
 
   Found follow(std::span<const Step> path) const;
   Result<void> reach(const Path& path, Slot& slot) const;
-  Result<void> set_root(const Value& value);
   bool overwrite(const Path& path, const Value& value) const;
-  Result<void> replace(Slot&& slot, Value&& value);
+  Result<void> set_scalar(Slot&& slot, Value&& value);
+  Result<void> assign(const Slot* slot, const Value& value, const AssignOptions& options);
+  Result<void> edit_plain(Change change);
+  Result<void> edit_text(const Path& path, FunctionRef<Result<void>(const Path&, Text)> edit);
   Result<void> put(const Slot& slot, Input&& input);
-  Result<void> splice(const Path& path, Array list, std::size_t index, std::size_t count,
-                      Value::Array values);
+  Result<void> splice(const Found& list, std::size_t index, std::size_t count, Value::Array values);
   Result<void> splice(const Path& path, Text text, std::size_t index, std::size_t length,
                       std::string inserted);
   Result<void> assign(const Path& path, Text text, std::string_view to);
-  Result<void> ask_to_replace(const Value& root) const;
   Result<void> ask(const TreeTouch& touch) const;
   Result<void> ask(const Slot& slot) const;
   Change* record(Change::Type type) const;
@@ -149,6 +160,7 @@ class Tree {
   SharedType* root_;
   Changes* records_;
   Gate gate_;
+  Writer writer_;
 };
 
 }  // namespace syncline::content

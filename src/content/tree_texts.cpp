@@ -93,55 +93,80 @@ Changes records_of(const TextDelta& delta, const Text& text, const Path& path) {
 
 }  // namespace
 
+/// Runs `edit` on the text at `path`. A string there becomes one first, in the same transaction.
+Result<void> Tree::edit_text(const Path& path, FunctionRef<Result<void>(const Path&, Text)> edit) {
+  Result<Found> found = require_node(path);
+  if (!found.ok()) return found.error();
+  if (found->type() != nullptr && is_text(found->type()->kind()))
+    return edit(found->path, Text(*found->type()));
+  if (found->string() == nullptr) return wrong_kind(found->path, found->element, "a live text");
+  Result<void> done;
+  root_->doc().transact([&](Transaction&) {
+    done = make_text(path);
+    if (done.ok()) done = edit_text(path, edit);
+  });
+  return done;
+}
+
 Result<void> Tree::insert_text(const Path& path, std::size_t index, std::string_view inserted) {
-  SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  const Text text(*found.type());
-  index = std::min(index, text.size());
-  if (cuts_pair(text, index)) --index;
-  return splice(found.path, text, index, 0, encoding::to_wire_utf8(inserted));
+  return edit_text(path, [&](const Path& at, Text text) {
+    index = std::min(index, text.size());
+    if (cuts_pair(text, index)) --index;
+    return splice(at, text, index, 0, encoding::to_wire_utf8(inserted));
+  });
 }
 
 Result<void> Tree::erase_text(const Path& path, std::size_t index, std::size_t length) {
-  SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  const Text text(*found.type());
-  index = std::min(index, text.size());
-  length = std::min(length, text.size() - index);
-  if (length == 0) return {};
-  std::size_t end = index + length;
-  if (cuts_pair(text, index)) --index;
-  if (cuts_pair(text, end)) ++end;
-  return splice(found.path, text, index, end - index, {});
+  return edit_text(path, [&](const Path& at, Text text) -> Result<void> {
+    index = std::min(index, text.size());
+    length = std::min(length, text.size() - index);
+    if (length == 0) return {};
+    std::size_t end = index + length;
+    if (cuts_pair(text, index)) --index;
+    if (cuts_pair(text, end)) ++end;
+    return splice(at, text, index, end - index, {});
+  });
 }
 
 Result<void> Tree::assign_text(const Path& path, std::string_view to) {
-  SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  return assign(found.path, Text(*found.type()), encoding::to_wire_utf8(to));
+  return edit_text(path, [&](const Path& at, Text text) {
+    return assign(at, text, encoding::to_wire_utf8(to));
+  });
 }
 
 Result<void> Tree::apply_delta(const Path& path, const TextDelta& delta) {
-  SYNCLINE_TRY_ASSIGN(found, require_text(path));
-  Text text(*found.type());
   SYNCLINE_TRY_ASSIGN(checked, checked_delta(delta));
-  fit(checked, text);
-  while (!checked.empty() && checked.back().retain > 0 && checked.back().attributes.is_null())
-    checked.pop_back();
-  if (checked.empty()) return {};
-  SYNCLINE_TRY_ASSIGN(operations, to_engine_delta(checked));
-  SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = &text.type()}));
-  if (records_ != nullptr)
-    std::ranges::move(records_of(checked, text, found.path), std::back_inserter(*records_));
-  return text.apply_delta(std::move(operations));
+  return edit_text(path, [&](const Path& at, Text text) -> Result<void> {
+    fit(checked, text);
+    while (!checked.empty() && checked.back().retain > 0 && checked.back().attributes.is_null())
+      checked.pop_back();
+    if (checked.empty()) return {};
+    SYNCLINE_TRY_ASSIGN(operations, to_engine_delta(checked));
+    SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = &text.type()}));
+    if (records_ != nullptr)
+      std::ranges::move(records_of(checked, text, at), std::back_inserter(*records_));
+    return text.apply_delta(std::move(operations));
+  });
 }
 
-/// A rich text is compared word by word, so that the formats between two changes stay. Its embeds
-/// stay too, unless `to` shows them as kEmbedCharacter: then it says which ones remain.
+/// Texts are compared word by word, so that the formats and concurrent edits between two changes
+/// stay. Embeds stay too, unless `to` shows them as kEmbedCharacter: then it says which ones
+/// remain.
 Result<void> Tree::assign(const Path& path, Text text, std::string_view to) {
   const std::string from = text.string();
   const bool has_embeds = text.size() != encoding::utf16_length(from);
-  if (!has_embeds && !has_formats(text.type())) {
-    TextDifference change = difference(from, to);
-    return splice(path, text, change.index, encoding::utf16_length(change.removed),
-                  std::move(change.inserted));
+  if (records_ != nullptr && !has_embeds && !has_formats(text.type())) {
+    // Observers of a plain text receive one splice.
+    SYNCLINE_TRY(Tree(*root_, nullptr, gate_).assign(path, text, to));
+    TextDifference whole = difference(from, to);
+    if (whole.empty()) return {};
+    records_->push_back({.type = Change::Type::kSplice,
+                         .path = path,
+                         .index = whole.index,
+                         .removed = std::move(whole.removed),
+                         .inserted = std::move(whole.inserted),
+                         .rich = text.type().kind() == TypeKind::kXmlText});
+    return {};
   }
   const bool hides_embeds = has_embeds && to.find(kEmbedCharacter) == std::string_view::npos;
   std::vector<TextDifference> changes =

@@ -130,12 +130,14 @@ Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Va
                                  "invalid " + std::string(name_of(place.format)) + " document"));
   if (found.type == nullptr && place.path.empty() && wanted.children.empty()) return {};
   const bool delta = place.format == Format::kDelta;
+  Result<void> done;
   doc.transact([&](crdt::Transaction&) {
     if (found.type == nullptr) current.sources = {create_document(doc, found, place)};
-    content::assign(std::move(current), std::move(wanted),
-                    delta ? content::Likeness::kJson : content::Likeness::kEditorTree);
+    done =
+        content::assign_children(std::move(current), std::move(wanted),
+                                 delta ? content::Likeness::kJson : content::Likeness::kEditorTree);
   });
-  return {};
+  return done;
 }
 
 }  // namespace syncline::editors

@@ -1,4 +1,4 @@
-# Unit tests of editors, and of content::assign, which it is built on.
+# Unit tests of editors, and of content::assign_children, which it is built on.
 syncline_test(unit_editors LABEL unit SOURCES assign_test.cpp document_test.cpp xml_test.cpp LINK syncline::editors)
 
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)

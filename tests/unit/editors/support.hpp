@@ -45,9 +45,9 @@ struct Replica {
   /// Stores a delta exactly, as no binding would normalize it.
   void store(const std::string& root, std::string_view delta) {
     crdt::SharedType& type = *doc.root(root, crdt::TypeKind::kUntyped).value();
-    content::assign(content::read_content(type).value(),
-                    content::from_delta(Value::parse(delta)).take_or_throw(),
-                    content::Likeness::kExact);
+    content::assign_children(content::read_content(type).value(),
+                             content::from_delta(Value::parse(delta)).take_or_throw(),
+                             content::Likeness::kExact);
   }
   /// The type at these child indexes.
   crdt::SharedType& at(std::initializer_list<std::size_t> indexes) const {

@@ -1,0 +1,402 @@
+#include "content/diff.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/check.hpp"
+#include "content/errors.hpp"
+#include "content/record_match.hpp"
+#include "content/rich_values.hpp"
+#include "content/sequence_edit.hpp"
+#include "content/tree.hpp"
+#include "content/typed_form.hpp"
+
+namespace syncline::content {
+namespace {
+
+using Touch = TreeTouch::Kind;
+
+const Value* plain_member(Wanted wanted, std::string_view name) {
+  return wanted.node != nullptr ? wanted.node->plain_entry(name) : wanted.json->find(name);
+}
+
+/// Compares the first of `names` that both have as a string or number. False if there is none.
+bool differs_in(std::span<const std::string_view> names, SharedType& stored, Wanted wanted) {
+  for (const std::string_view name : names) {
+    const Value* const theirs = plain_member(wanted, name);
+    if (theirs == nullptr || (!theirs->is_string() && !theirs->is_number())) continue;
+    if (const std::optional<Element> ours = Map(stored).get(name))
+      return !shows(*ours, *theirs, Likeness::kExact);
+  }
+  return false;
+}
+
+/// Whether a member that holds `stored` gets `wanted` as one value.
+bool is_replaced_whole(const Element& stored, Wanted wanted, Likeness likeness) {
+  if (is_type(stored, TypeKind::kMap)) return differs_in(kKeyMembers, *type_in(stored), wanted);
+  if (!is_type(stored, TypeKind::kArray) || wanted.json == nullptr) return false;
+  return is_tuple(*wanted.json, *wanted.shape) &&
+         Array(*type_in(stored)).size() == wanted.json->items().size() &&
+         !shows(stored, *wanted.json, likeness);
+}
+
+/// Whether the writer left a value as it read it.
+bool is_unchanged(Wanted wanted, Seen seen) {
+  return wanted.json != nullptr && seen.json != nullptr &&
+         project(*seen.json, *wanted.shape) == *wanted.json;
+}
+
+/// Whether the writer edited a container that it had read, as opposed to writing another value.
+bool is_edited_container(Wanted wanted, Seen seen) {
+  if (wanted.json == nullptr || seen.json == nullptr || wanted.json->kind() != seen.json->kind())
+    return false;
+  return wanted.json->is_object()
+             ? !has_other_key(*seen.json, *wanted.json)
+             : wanted.json->is_array() && !is_tuple(*wanted.json, *wanted.shape);
+}
+
+}  // namespace
+
+Path Diff::Place::path() const {
+  Path whole = holder.path();
+  whole.push_back(step);
+  return whole;
+}
+
+// ---- values ------------------------------------------------------------------------------------
+
+Result<bool> Diff::revise(const Element& stored, Wanted wanted, Seen seen, const Place& place) {
+  if (wanted.node != nullptr) return revise_as_node(stored, *wanted.node);
+  const Value& json = *wanted.json;
+  SharedType* const type = type_in(stored);
+  if (grain_ == Grain::kReplace && (type != nullptr || json.is_object() || json.is_array()))
+    return false;
+  if (is_typed_form(json) && !has_type_member(stored)) {
+    SYNCLINE_TRY_ASSIGN(node, read_typed(json, {.path = place.path()}));
+    prepare_comparison(nodes_.emplace_back(std::move(node)), likeness_);
+    return revise_as_node(stored, nodes_.back());
+  }
+  if (const auto* plain = std::get_if<Value>(&stored))
+    return *plain == json || *plain == overlay(*plain, json, *wanted.shape, likeness_);
+  const TypeKind kind = type != nullptr ? type->kind() : TypeKind::kUntyped;
+  const bool is_map = kind == TypeKind::kMap || kind == TypeKind::kXmlHook;
+  const bool is_container =
+      (is_map && json.is_object()) || (kind == TypeKind::kArray && json.is_array());
+  if (is_container && grain_ == Grain::kWhole) return shows(stored, json, likeness_);
+  if (is_container && is_map && differs_in(kKindMembers, *type, wanted)) return false;
+  if (is_container || (kind == TypeKind::kText && json.is_string())) {
+    SYNCLINE_TRY(plan_content(*type, wanted, seen));
+    return true;
+  }
+  const bool is_xml = has_xml_children(kind) || kind == TypeKind::kXmlText;
+  if (!(type == nullptr ? json.is_object() : is_xml && json.is_string())) return false;
+  if (to_json(stored) == json || is_unchanged(wanted, seen)) return true;
+  return invalid_at(
+      place.path(),
+      std::string(is_xml ? "XML" : "a subdocument") +
+          " is stored here, and JSON cannot edit it: use the typed form, or replace it");
+}
+
+Result<bool> Diff::revise_as_node(const Element& stored, const ContentNode& wanted) {
+  SharedType* const type = type_in(stored);
+  if (type == nullptr) return can_become(read_content(stored).value(), wanted, likeness_);
+  if (!wanted.is(type->kind()) || wanted.text != type->node_name() ||
+      differs_in(kKindMembers, *type, Wanted(wanted)))
+    return false;
+  SYNCLINE_TRY(plan_content(*type, Wanted(wanted), {}));
+  return true;
+}
+
+Result<void> Diff::plan_content(SharedType& type, Wanted wanted, Seen seen) {
+  if (wanted.node == nullptr) {
+    if (wanted.json->is_object()) return plan_members(type, wanted, seen);
+    if (wanted.json->is_array()) return plan_elements(type, wanted, seen);
+    plan_text(type, wanted.json->string(), seen);
+    return {};
+  }
+  if (is_plain_list(type) && is_plain_list(*wanted.node)) {
+    SYNCLINE_TRY(plan_elements(type, wanted, {}));
+  } else if (Array(type).size() > 0 || !wanted.node->children.empty()) {
+    SYNCLINE_TRY_ASSIGN(stored, read_content(type));
+    prepare_comparison(nodes_.emplace_back(std::move(stored)), likeness_);
+    SYNCLINE_TRY(plan_children(nodes_.back(), *wanted.node));
+  }
+  return plan_members(type, wanted, {});
+}
+
+Result<Diff::Insertion> Diff::insertion(Wanted wanted, std::span<const Element> models,
+                                        const Place& place) const {
+  if (wanted.node != nullptr) return Insertion{input_of(*wanted.node), wanted.node};
+  if (grain_ == Grain::kReplace) models = {};
+  Path step{place.step};
+  Result<Input> input = stored_like(*wanted.json, models, step);
+  if (input.ok()) return Insertion{*std::move(input)};
+  // Finding the path takes a search in each ancestor, so it is done only now.
+  Path path = place.path();
+  return stored_like(*wanted.json, models, path).error();
+}
+
+Result<Diff::Insertion> Diff::replacement(const Element& stored, Wanted wanted,
+                                          const Place& place) const {
+  const auto* const plain = std::get_if<Value>(&stored);
+  if (plain == nullptr || wanted.json == nullptr || grain_ == Grain::kReplace ||
+      has_other_key(*plain, *wanted.json))
+    return insertion(wanted, {&stored, 1}, place);
+  return insertion(Wanted(overlay(*plain, *wanted.json, *wanted.shape, likeness_)), {&stored, 1},
+                   place);
+}
+
+// ---- maps --------------------------------------------------------------------------------------
+
+Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, Seen seen) {
+  const std::optional<Element> stored = map.get(key);
+  const Place place{map.type(), key};
+  const bool is_whole = stored && is_replaced_whole(*stored, wanted, likeness_);
+  if (stored && !is_whole) {
+    SYNCLINE_TRY_ASSIGN(stays, revise(*stored, wanted, seen, place));
+    if (stays) return {};
+  }
+  if (seen.json != nullptr) {
+    const bool by_us = stored ? seen.is_own_write(map.type().doc(), map.entry_id(key))
+                              : writer_.has_removed(seen.id());
+    // As if both were concurrent: an edit goes with the container that it was made in.
+    const bool is_gone = (!stored || is_whole) && is_edited_container(wanted, seen);
+    if (!by_us && (is_gone || is_unchanged(wanted, seen))) return {};
+  }
+  const bool needs_models = !stored && wanted.json != nullptr;
+  const std::vector<Element> models =
+      needs_models ? models_in(map, key, *wanted.json) : std::vector<Element>();
+  SYNCLINE_TRY_ASSIGN(
+      made, stored ? replacement(*stored, wanted, place) : insertion(wanted, models, place));
+  touches_.push_back(
+      {.kind = stored ? Touch::kChange : Touch::kAdd, .type = &map.type(), .key = key});
+  edits_.emplace_back([this, map, key, made = std::move(made)]() mutable {
+    SharedType* const type = writer_.set(map, key, std::move(made.input));
+    if (made.content != nullptr) fill(type, *made.content);
+  });
+  return {};
+}
+
+Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
+  const Map map(type);
+  const SeenMembers read(seen);
+  std::vector<std::string_view> named;
+  if (wanted.node != nullptr) {
+    for (const ContentNode& entry : wanted.node->entries) {
+      named.push_back(entry.key);
+      SYNCLINE_TRY(plan_member(map, entry.key, Wanted(entry), {}));
+    }
+  } else {
+    for (const auto& [key, member] : wanted.json->members()) {
+      named.push_back(key);
+      SYNCLINE_TRY(plan_member(map, key, Wanted(member, *wanted.shape->member(key)), read[key]));
+    }
+  }
+  const auto is_stored = [&](std::string_view key) { return map.has(key); };
+  if (std::cmp_equal(std::ranges::count_if(named, is_stored), map.size())) return {};
+
+  const std::set<std::string_view> names(named.begin(), named.end());
+  for (std::string& key : map.keys()) {
+    if (names.contains(key)) continue;
+    const Element stored = *map.get(key);
+    if (is_unseen(key, std::get_if<Value>(&stored), *wanted.shape, likeness_)) continue;
+    const Value* const saw = read[key].json;
+    const bool is_unread =
+        seen.has_baseline && (saw == nullptr || is_unseen(key, saw, *wanted.shape, likeness_));
+    if (is_unread && !seen.is_own_write(type.doc(), map.entry_id(key))) continue;
+    touches_.push_back({.kind = Touch::kRemove, .type = &type, .key = key});
+    edits_.emplace_back([this, map, key = std::move(key)] { writer_.remove(map, key); });
+  }
+  return {};
+}
+
+// ---- lists -------------------------------------------------------------------------------------
+
+Result<void> Diff::plan_element(Array list, std::size_t index, Wanted wanted, Seen seen,
+                                bool is_same_record) {
+  const Element stored = list.get(index);
+  const bool is_record = is_type(stored, TypeKind::kMap) || is_type(stored, TypeKind::kArray);
+  const bool is_other =
+      is_type(stored, TypeKind::kMap) && differs_in(kKeyMembers, *type_in(stored), wanted);
+  const bool may_stay = !is_record || grain_ != Grain::kFine || is_typed_form(*wanted.json) ||
+                        (is_same_record && !is_other) ||
+                        continues_element(list, index, *wanted.json, *wanted.shape);
+  const bool carries_members = wanted.shape->kind == Shape::Kind::kStruct && !is_other;
+  if (!may_stay && !carries_members) return plan_replacement(list, index, wanted);
+  SYNCLINE_TRY_ASSIGN(stays, revise(stored, wanted, seen, {list.type(), index}));
+  if (!stays) return plan_replacement(list, index, wanted);
+  if (!may_stay) plan_replacement(list, index, Insertion{.moved = type_in(stored)});
+  return {};
+}
+
+Result<void> Diff::plan_replacement(Array list, std::size_t index, Wanted wanted) {
+  SYNCLINE_TRY_ASSIGN(made, replacement(list.get(index), wanted, {list.type(), index}));
+  plan_replacement(list, index, std::move(made));
+  return {};
+}
+
+void Diff::plan_replacement(Array list, std::size_t index, Insertion made) {
+  touches_.push_back({.kind = Touch::kRemove, .type = &list.type(), .index = index, .count = 1});
+  touches_.push_back({.kind = Touch::kAdd, .type = &list.type()});
+  edits_.emplace_back([this, list, index, made = std::move(made)]() mutable {
+    copy_moved(made);
+    writer_.replace(list, index, std::move(made.input));
+    if (made.content != nullptr) fill(type_in(list.get(index)), *made.content);
+  });
+}
+
+Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
+  std::vector<Value> values;
+  std::vector<std::optional<ID>> ids;
+  if (wanted.node != nullptr) {
+    for (const ContentNode& child : wanted.node->children) {
+      values.push_back(json_of(child));
+      ids.push_back(child.id);
+    }
+  }
+  const std::span<const Value> items = wanted.node != nullptr ? values : wanted.json->items();
+  const Shape& shape = wanted.shape->element();
+  const ListPlan plan = plan_list({type, items, ids, shape, seen, grain_, likeness_}, writer_);
+  const Array list(type);
+  std::map<std::size_t, Splice> splices;  // by the index at which they end
+  std::size_t next = plan.first + plan.stored.size();
+  for (std::size_t n = plan.steps.size(); n-- > 0;) {
+    const std::size_t index = plan.first + n;
+    const Wanted item =
+        wanted.node != nullptr ? Wanted(wanted.node->children[index]) : Wanted(items[index], shape);
+    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next));
+    if (made) splices[next].insertions.push_back(*std::move(made));
+    const ListPlan::Step& step = plan.steps[n];
+    if (step.kind == StepKind::kRevise || step.kind == StepKind::kReplace)
+      next = plan.first + step.from;
+  }
+  std::size_t end = plan.first + plan.stored.size();
+  for (std::size_t i = plan.stored.size(); i-- > 0;) {
+    if (plan.removed[i]) {
+      ++splices[end].count;
+    } else {
+      end = plan.first + i;
+    }
+  }
+  plan_splices(list, std::move(splices));
+  return {};
+}
+
+/// Returns the element to insert before the index `next`, if any.
+Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPlan& plan,
+                                                       std::size_t n, Wanted wanted,
+                                                       std::size_t next) {
+  using Planned = std::optional<Insertion>;
+  const ListPlan::Step& step = plan.steps[n];
+  const Place place{list.type(), plan.first + n};
+  if (step.kind == StepKind::kSkip) return Planned();
+  if (step.kind == StepKind::kInsert) {
+    const std::vector<Element> models =
+        wanted.json != nullptr ? models_in(list, next, *wanted.json) : std::vector<Element>();
+    SYNCLINE_TRY_ASSIGN(made, insertion(wanted, models, place));
+    return Planned(std::move(made));
+  }
+  const Element& stored = plan.stored[step.from];
+  const std::size_t index = plan.first + step.from;
+  bool stays = false;
+  // A string edits the live text at its position.
+  if (step.kind != StepKind::kReplace || (wanted.json != nullptr && !wanted.json->is_array())) {
+    SYNCLINE_TRY_ASSIGN(revised, revise(stored, wanted, step.seen, place));
+    stays = revised || (step.kind == StepKind::kRevise && is_unchanged(wanted, step.seen) &&
+                        !step.seen.is_own_write(list.type().doc(), element_id(list.type(), index)));
+  }
+  if (step.kind != StepKind::kMove) {
+    if (!stays) SYNCLINE_TRY(plan_replacement(list, index, wanted));
+    return Planned();
+  }
+  if (stays && type_in(stored) != nullptr) return Planned(Insertion{.moved = type_in(stored)});
+  if (stays) return Planned(Insertion{.input = input_of(read_content(stored).value())});
+  SYNCLINE_TRY_ASSIGN(made, replacement(stored, wanted, place));
+  return Planned(std::move(made));
+}
+
+/// `splices` are keyed by the index at which they end, and have their insertions in reverse.
+void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
+  for (const auto& [end, splice] : splices) {
+    if (splice.count > 0)
+      touches_.push_back({.kind = Touch::kRemove,
+                          .type = &list.type(),
+                          .index = end - splice.count,
+                          .count = splice.count});
+    if (!splice.insertions.empty()) touches_.push_back({.kind = Touch::kAdd, .type = &list.type()});
+  }
+  if (splices.empty()) return;
+  edits_.emplace_back([this, list, splices = std::move(splices)]() mutable {
+    for (auto& [end, splice] : splices)
+      for (Insertion& made : splice.insertions) copy_moved(made);
+    for (auto at = splices.rbegin(); at != splices.rend(); ++at) {
+      auto& [count, insertions] = at->second;
+      std::ranges::reverse(insertions);
+      std::vector<Input> inputs;
+      for (Insertion& made : insertions) inputs.push_back(std::move(made.input));
+      const std::size_t index = at->first - count;
+      writer_.splice(list, index, count, std::move(inputs));
+      for (std::size_t i = 0; i < insertions.size(); ++i)
+        if (insertions[i].content != nullptr)
+          fill(type_in(list.get(index + i)), *insertions[i].content);
+    }
+  });
+}
+
+/// Reads a moved element, which has its edits by now.
+void Diff::copy_moved(Insertion& made) {
+  if (made.moved == nullptr) return;
+  Result<ContentNode> copy = read_content(*made.moved);
+  made.content = copy.ok() ? &nodes_.emplace_back(*std::move(copy)) : nullptr;
+  made.input = made.content != nullptr ? input_of(*made.content) : shared(made.moved->to_json());
+}
+
+// ---- texts and XML -----------------------------------------------------------------------------
+
+void Diff::plan_text(SharedType& text, const std::string& wanted, Seen seen) {
+  std::string before = Text(text).string();
+  const bool has_read = seen.json != nullptr && seen.json->is_string();
+  std::string after = seen.has_baseline
+                          ? merge_strings(has_read ? seen.json->string() : "", wanted, before)
+                          : wanted;
+  if (after == before) return;
+  touches_.push_back({.kind = Touch::kChange, .type = &text});
+  edits_.emplace_back([this, &text, before = std::move(before), after = std::move(after)] {
+    Changes* const records =
+        records_texts_ ? &texts_.emplace_back(&text, TextRecords{before, {}}).second.changes
+                       : nullptr;
+    SYNCLINE_CHECK(Tree(text, records).assign_text({}, after).ok(), "a text takes any string");
+  });
+}
+
+Result<void> Diff::plan_children(const ContentNode& stored, const ContentNode& wanted) {
+  if (stored.children.empty() && wanted.children.empty()) return {};
+  SharedType& type = *stored.sources.front();
+  if (is_plain_list(type) && is_plain_list(wanted)) return plan_elements(type, Wanted(wanted), {});
+  // Like the editors, empty a paragraph's only text, so that concurrent typing in it survives.
+  if (likeness_ == Likeness::kEditorTree && wanted.children.empty() &&
+      stored.children.size() == 1 && stored.children.front().is(TypeKind::kXmlText))
+    return plan_children(stored.children.front(), wanted);
+  SequenceEdit edit(stored, wanted, likeness_);
+  for (const auto& [from, to] : edit.kept()) {
+    SYNCLINE_TRY(plan_children(*from, *to));
+    SYNCLINE_TRY(plan_members(*from->sources.front(), Wanted(*to), {}));
+  }
+  if (edit.empty()) return {};
+  touches_.push_back({.kind = Touch::kChange, .type = &type});
+  edits_.emplace_back([edit = std::move(edit)] { edit.apply(); });
+  return {};
+}
+
+void Diff::apply(Doc& doc, RecordsByText* records) {
+  if (edits_.empty()) return;
+  records_texts_ = records != nullptr;
+  doc.transact([&](Transaction&) {
+    for (const auto& edit : edits_) edit();
+    for (auto& [text, changes] : texts_)
+      if (!text->deleted()) records->emplace(text->path(), std::move(changes));
+  });
+}
+
+}  // namespace syncline::content
