@@ -16,8 +16,7 @@
 
 namespace syncline {
 
-/// A view of a place; cheap to copy. Create the map together with the object
-/// (`{{"votes", Value::object()}}`): of two who make it at once, one's map stands.
+/// A view of a place; cheap to copy.
 class Counter {
  public:
   explicit Counter(const Node& place) : place_(place) {}

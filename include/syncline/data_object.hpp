@@ -21,6 +21,7 @@
 #include "syncline/live_text.hpp"
 #include "syncline/live_xml.hpp"
 #include "syncline/path.hpp"
+#include "syncline/shape.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline {
@@ -38,6 +39,8 @@ class Set;
 /// Specialize this to read and assign your own type; described.hpp does it for structs.
 template <typename T>
 struct Mapping;
+template <typename T>
+class View;
 
 /// A path into a data object, such as `board["steps"][0]["title"]`. Each read returns the current
 /// value at that path, and the path need not exist. Cheap to copy. Thread: as DataObject.
@@ -57,12 +60,13 @@ class Node {
     return at(static_cast<std::size_t>(index));
   }
 
-  /// Sets the value. Objects become shared maps and arrays shared lists, at every depth. A string
-  /// edits a live text, and an equal value changes nothing. Throws:
+  /// Sets the value. It writes only what differs, at any depth, so concurrent changes to other
+  /// parts survive. Values keep their stored kinds: a string edits a live text. New objects become
+  /// shared maps and new arrays shared lists. After an error nothing has changed. Throws:
   /// - kDenied if the rules forbid it;
   /// - kNotFound if the parent is missing or an index is past the end;
-  /// - kSchema if the parent has another type, a list would hold undefined or a BigInt, or, outside
-  ///   transact(), the result violates the schema;
+  /// - kSchema if the parent has another type, a list would hold undefined or a BigInt, a value
+  ///   cannot have its stored kind, or, outside transact(), the result violates the schema;
   /// - kTooLarge for a string or bytes of 16 MiB;
   /// - kUnavailable just after a rejected write, unless there is a data file;
   /// - the error of DataObject::ended().
@@ -78,8 +82,7 @@ class Node {
     Mapping<T>::write(*this, value);
     return *this;
   }
-  /// Assigns a standard container in one transaction. Only the parts that differ are written, so
-  /// concurrent changes to other parts survive.
+  /// Assigns a standard container. Observers receive a record for each part that differs.
   template <typename T>
     requires(!requires { &Mapping<T>::write; }) && (detail::Sequence<T> || detail::Dictionary<T>)
   const Node& operator=(const T& container) const {
@@ -95,6 +98,9 @@ class Node {
     return *this;
   }
   Node(const Node&) = default;
+  /// Discards the old value whole, with its stored kinds and all concurrent edits in it. Throws as
+  /// assigning does.
+  void replace(const Value& value) const;
   /// Throws if `value` cannot be stored here. It ignores rules and schema, and changes nothing.
   void check(const Value& value) const;
 
@@ -157,11 +163,11 @@ class Node {
   /// Removes this member or element, if it exists.
   void remove() const;
 
-  /// Returns the live text here. It creates one if nothing is here, or converts a plain string
-  /// without notifying observers. Both are writes, and throw as assigning does.
+  /// Returns the live text here. A string becomes one with its first edit, without notifying
+  /// observers. If nothing is here, it creates an empty text, and throws as assigning does.
   LiveText text() const;
   bool is_text() const;
-  /// Returns the XML here, and creates an empty fragment if nothing is. Throws as text() does.
+  /// Returns the XML here, and creates an empty fragment if nothing is. Throws as assigning does.
   LiveXml xml() const;
   bool is_xml() const;
 
@@ -182,9 +188,17 @@ class Node {
   friend class DataObject;
   friend class OrderedList;
   friend class Set;
+  template <typename T>
+  friend struct Mapping;
+  template <typename T>
+  friend class View;
   Node(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
       : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
+  /// `is_copy`: `value` may be an edited result of copy().
+  void assign(const Value& value, const detail::Shape& shape, bool is_copy) const;
   void assign_parts(const Value& value) const;
+  /// As peek(). The object remembers what was read here.
+  std::optional<Value> copy() const;
   Node at(std::size_t index) const;
   std::optional<Value> peek() const;
   /// Rebinds this, for views such as Counter.

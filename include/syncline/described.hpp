@@ -172,89 +172,28 @@ Value write(const T& from) {
   }
 }
 
-/// Whether `now` (nullptr: nothing) is what `value` says, apart from members that a struct does not
-/// know.
 template <typename T>
-bool says(const Value* now, const T& value) {
-  if constexpr (Optional<T>) {
-    return value ? says(now, *value) : now == nullptr || now->is_null();
-  } else if constexpr (Struct<T>) {
-    bool same = now != nullptr && now->is_object();
-    each_member<T>([&](const char* name, auto member) {
-      same = same && says(now->find(name), value.*member);
-    });
-    return same;
-  } else if constexpr (Dictionary<T>) {
-    return now != nullptr && now->is_object() &&
-           std::ranges::all_of(now->members(),
-                               [&](const auto& old) { return value.contains(old.first); }) &&
-           std::ranges::all_of(value, [&](const auto& member) {
-             return says(now->find(member.first), member.second);
-           });
-  } else if constexpr (List<T>) {
-    if (now == nullptr || !now->is_array() || now->items().size() != value.size()) return false;
-    auto item = now->items().begin();
-    return std::ranges::all_of(
-        value, [&](const typename T::value_type& element) { return says(&*item++, element); });
-  } else {
-    return now != nullptr && *now == write(value);
-  }
-}
-
-/// A list of numbers, booleans or enums that is no longer than this, and stays as long as it was,
-/// is one value: a position, a colour, the angles of an arm. Of two who write it at once one
-/// stands; element by element both would, one after the other.
-inline constexpr std::size_t kOneValueMost = 16;
-
-/// Makes a place what `value` says by writing what differs from `now`, which is there (nullptr:
-/// nothing). Members that a struct does not know stay.
-template <typename T>
-void put(const Node& place, const Value* now, const T& value) {
-  if constexpr (Optional<T>) {
-    if (value) return put(place, now, *value);
-    if (now != nullptr && !now->is_null()) place.remove();
-  } else if constexpr (Struct<T>) {
-    if (now == nullptr || !now->is_object()) return void(place = write(value));
-    each_member<T>(
-        [&](const char* name, auto member) { put(place[name], now->find(name), value.*member); });
-  } else if constexpr (Dictionary<T>) {
-    if (now == nullptr || !now->is_object()) return void(place = write(value));
-    for (const auto& [key, old] : now->members())
-      if (!value.contains(key)) place[key].remove();
-    for (const auto& [key, member] : value) put(place[key], now->find(key), member);
-  } else if constexpr (List<T>) {
-    if (now == nullptr || !now->is_array()) return void(place = write(value));
-    using Element = typename T::value_type;
-    const Value::Array& old = now->items();
-    if constexpr (std::is_arithmetic_v<Element> || Enum<Element>) {
-      // In a list, setting an element puts both there.
-      const bool named =
-          !place.path().empty() && std::holds_alternative<std::string>(place.path().back());
-      if (named && old.size() == value.size() && value.size() <= kOneValueMost)
-        return void(place = write(value));
+const detail::Shape& shape_of() {
+  using Kind = detail::Shape::Kind;
+  static const detail::Shape shape = [] {
+    if constexpr (Optional<T>) {
+      return shape_of<typename T::value_type>();
+    } else if constexpr (Struct<T>) {
+      detail::Shape made{Kind::kStruct};
+      each_member<T>([&](const char* name, auto member) {
+        made.members.push_back(
+            {name, &shape_of<std::remove_cvref_t<decltype(std::declval<T&>().*member)>>});
+      });
+      return made;
+    } else if constexpr (List<T>) {
+      return detail::Shape{Kind::kContainer, &shape_of<typename T::value_type>};
+    } else if constexpr (Dictionary<T>) {
+      return detail::Shape{Kind::kContainer, &shape_of<typename T::mapped_type>};
+    } else {
+      return detail::Shape{Enum<T> ? Kind::kEnum : Kind::kValue};
     }
-    // What both begin and end with stays; between, elements change one by one while there are some.
-    const std::size_t both = std::min(old.size(), value.size());
-    std::size_t from = 0;
-    while (from < both && says<Element>(&old[from], value[from])) ++from;
-    std::size_t kept = 0;
-    while (kept < both - from &&
-           says<Element>(&old[old.size() - 1 - kept], value[value.size() - 1 - kept]))
-      ++kept;
-    for (; from < both - kept; ++from) {
-      if constexpr (Optional<Element>) {
-        if (!value[from]) {
-          place[from] = Value();  // Removing it would move the others.
-          continue;
-        }
-      }
-      put<Element>(place[from], &old[from], value[from]);
-    }
-    if (old.size() > value.size()) place.erase(from, old.size() - value.size());
-    for (; from < value.size() - kept; ++from) place.insert(from, write<Element>(value[from]));
-  } else {
-    place = write(value);
-  }
+  }();
+  return shape;
 }
 
 }  // namespace described
@@ -263,13 +202,18 @@ void put(const Node& place, const Value* now, const T& value) {
 template <described::Composed T>
 struct Mapping<T> {
   static T read(const Value& from, Path at) { return described::read<T>(&from, at); }
-  static void write(const Node& place, const T& value) {
-    place.object().transact([&] {
-      // What cannot be stored is found before the first change: nothing is written in part.
-      if (const Value whole = described::write(value); !whole.is_null()) place.check(whole);
-      const std::optional<Value> now = place.exists() ? std::optional(place.get()) : std::nullopt;
-      described::put(place, now ? &*now : nullptr, value);
-    });
+  static void write(const Node& place, const T& value) { assign(place, value, false); }
+
+ private:
+  friend class View<T>;
+  static void assign(const Node& place, const T& value, bool is_copy) {
+    if constexpr (described::Optional<T>) {
+      if (!value)
+        return place.object().transact([&] {
+          if (place.exists() && place != nullptr) place.remove();
+        });
+    }
+    place.assign(described::write(value), described::shape_of<T>(), is_copy);
   }
 };
 
@@ -292,15 +236,23 @@ class View {
   /// A copy of what is here. Throws kSchema, naming the place, what was expected and what is there;
   /// kNotFound where nothing is (nothing is an empty optional).
   T get() const {
-    const Value here = described::Optional<T> ? place_.value_or(Value()) : place_.get();
+    std::optional<Value> here = place_.copy();
+    if (!here && !described::Optional<T>) here = place_.get();
     Path at = place_.path();
-    return described::read<T>(&here, at);
+    return described::read<T>(here ? &*here : nullptr, at);
   }
   operator T() const { return get(); }  // NOLINT(google-explicit-constructor): it stands for a T
 
-  /// Writes what differs, as one change.
+  /// Writes what differs, as one change. If this thread has taken a copy here, outside an observer,
+  /// it writes what differs from that copy: the later changes of other clients stay.
   const View& operator=(const T& value) const {
-    place_ = value;
+    if constexpr (described::Composed<T>) {
+      Mapping<T>::assign(place_, value, true);
+    } else if constexpr (std::same_as<T, std::string>) {
+      place_.assign(value, detail::Shape::value(), true);
+    } else {
+      place_ = value;
+    }
     return *this;
   }
   /// As for a Node: a named view is not assigned another.

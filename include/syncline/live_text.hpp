@@ -27,7 +27,8 @@ class LiveObject;
 /// inside a surrogate pair means the start of the pair, and a pair is erased as a whole. A position
 /// past the end means the end.
 ///
-/// Every call throws kNotFound if nothing is at the path now, and kSchema if something else is.
+/// A string at the path reads as a text, and the first edit or cursor() makes it one. Every call
+/// throws kNotFound if nothing is at the path now, and kSchema if something else is.
 /// Writes also throw what Node::operator= does. Thread: as DataObject.
 class LiveText {
  public:
@@ -42,8 +43,8 @@ class LiveText {
   void format(std::size_t index, std::size_t length, const Value& attributes) const;
   /// Applies all operations as one change. Throws kSchema, and changes nothing, if one is invalid.
   void apply_delta(const TextDelta& delta) const;
-  /// Edits the text to become `text`. It keeps the common prefix and suffix, and in a rich text all
-  /// unchanged words with their formats. If `text` has no U+FFFC, all embeds stay.
+  /// Edits the text to become `text`. It keeps all unchanged words, with their formats. If `text`
+  /// has no U+FFFC, all embeds stay.
   void assign(std::string_view text) const;
 
   std::size_t size() const;

@@ -20,8 +20,8 @@
 
 namespace syncline {
 
-/// A view of a Node; cheap to copy. Create the map together with the object, as in
-/// `{{"cards", Value::object()}}`: if two clients create it concurrently, only one map survives.
+/// A view of a Node; cheap to copy. An entry of the map that has a value but no valid position
+/// comes first, and other entries that are no elements are ignored.
 ///
 /// Of concurrent moves of one element, one wins. Edits of its value survive a move, and a removal
 /// wins over both. Calls that involve an index read all positions.

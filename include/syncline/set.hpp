@@ -14,9 +14,8 @@
 
 namespace syncline {
 
-/// A view of a place; cheap to copy. Create the map together with the object
-/// (`{{"tags", Value::object()}}`): of two who make it at once, one's map stands. Elements are
-/// compared as JSON: members of objects in any order.
+/// A view of a place; cheap to copy. Elements are compared as JSON: members of objects in any
+/// order.
 class Set {
  public:
   explicit Set(const Node& place) : place_(place) {}

@@ -22,7 +22,7 @@ struct UndoHistoryOptions {
 /// hub may reject it.
 ///
 /// The history is kept in memory. It is cleared when the object is rebuilt: after a rejected write,
-/// a schema violation or a compaction.
+/// a schema violation, a compaction, or when two clients created the same container.
 ///
 /// Thread: as DataObject. Copies share one history.
 class UndoHistory {
@@ -30,7 +30,7 @@ class UndoHistory {
   /// Records the changes of all roots.
   explicit UndoHistory(const DataObject& object, UndoHistoryOptions options = {});
   /// Records the changes inside the map, list, live text or XML that is at `scope` now, or inside a
-  /// root. Throws kNotFound, or kSchema for a plain value.
+  /// root. A string becomes a live text. Throws kNotFound, or kSchema for another plain value.
   explicit UndoHistory(const Node& scope, UndoHistoryOptions options = {});
   UndoHistory(const UndoHistory&) = default;
   UndoHistory& operator=(const UndoHistory&) = default;

@@ -88,6 +88,13 @@ class Supposed final : public Authors {
 
 }  // namespace
 
+bool tells_change_from_removal(const Value& rules) {
+  const Result<Rules> parsed = Rules::parse(rules);
+  return parsed.ok() && std::ranges::any_of(parsed->rules(), [](const Rule& rule) {
+           return rule.actions.contains(Action::kChange) != rule.actions.contains(Action::kRemove);
+         });
+}
+
 std::optional<Foresight> Foresight::of(const Value& rules, const std::string& identity,
                                        bool owner) {
   const Result<Rules> parsed = Rules::parse(rules);

@@ -39,4 +39,8 @@ class Foresight {
   std::string identity_;
 };
 
+/// Whether a rule treats changing a value and removing it differently, so that it may forbid
+/// editing a record that it lets a writer replace, or the reverse.
+bool tells_change_from_removal(const Value& rules);
+
 }  // namespace syncline::access

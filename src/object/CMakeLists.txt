@@ -1,8 +1,8 @@
 syncline_layer(object SOURCES
-  assign_parts.cpp
   authors.cpp
   collections.cpp
   conflicts.cpp
+  copies.cpp
   data_object.cpp
   delivery.cpp
   difference.cpp

@@ -80,7 +80,12 @@ std::optional<Value> value_at(crdt::SharedType& root, const Path& path) {
 
 Result<void> remake(const Change& change, content::Tree& tree, std::size_t* index) {
   switch (change.type) {
-    case Change::Type::kAdd:
+    case Change::Type::kAdd: {
+      // The writer saw no value here, so a container that another client has made meanwhile stays.
+      const Value added = change.new_value.value_or(Value());
+      const content::Baseline nothing{added.is_array() ? Value::array() : Value::object(), {}};
+      return tree.set(change.path, added, {.baseline = &nothing});
+    }
     case Change::Type::kUpdate:
       return tree.set(change.path, change.new_value.value_or(Value()));
     case Change::Type::kDelete:

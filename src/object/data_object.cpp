@@ -21,6 +21,10 @@ Path below(Path path, Step step) {
 
 bool is_empty_root(const Found& found) { return found.type(TypeKind::kUntyped) != nullptr; }
 
+bool is_text_or_string(const Found& found) {
+  return found.string() != nullptr || (found.found() && found.type(TypeKind::kText) != nullptr);
+}
+
 std::vector<std::string> keys_of(const Found& found) {
   std::vector<std::string> keys;
   const auto* plain = std::get_if<Value>(&found.element);
@@ -70,6 +74,10 @@ Node Node::operator[](std::string_view key) const {
 Node Node::at(std::size_t index) const { return {object_, root_, below(path_, index)}; }
 
 const Node& Node::operator=(const Value& value) const {
+  if (value.is_object() || value.is_array()) {
+    assign(value, detail::Shape::value(), false);
+    return *this;
+  }
   object_->write(root_, object::root_kind_for(path_, value), [&](Tree& tree) -> Result<void> {
     SYNCLINE_TRY(object_->check_size(tree, path_, value));
     return tree.set(path_, value);
@@ -78,6 +86,20 @@ const Node& Node::operator=(const Value& value) const {
 }
 
 const Node& Node::operator=(const Node& other) const&& { return *this = other.get(); }
+
+void Node::assign(const Value& value, const detail::Shape& shape, bool is_copy) const {
+  object_->assign(root_, path_, value, {.shape = &shape}, is_copy);
+}
+
+void Node::assign_parts(const Value& value) const {
+  assign(value, detail::Shape::container(), false);
+}
+
+void Node::replace(const Value& value) const {
+  object_->assign(root_, path_, value, {.grain = content::Grain::kReplace});
+}
+
+std::optional<Value> Node::copy() const { return object_->copy(root_, path_); }
 
 void Node::check(const Value& value) const { object_->check_value(root_, path_, value).or_throw(); }
 
@@ -159,7 +181,8 @@ LiveText Node::text() const {
   if (path_.empty()) {
     object_->read(
         root_, [](const Tree& tree) { tree.require_text({}).take_or_throw(); }, TypeKind::kText);
-  } else if (!is_text()) {
+  } else if (!object_->read(
+                 root_, [&](const Tree& tree) { return is_text_or_string(tree.find(path_)); })) {
     object_->write(root_, object::root_kind_for(path_, TypeKind::kText),
                    [&](Tree& tree) { return tree.make_text(path_); });
   }

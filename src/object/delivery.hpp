@@ -34,6 +34,7 @@ class Delivery {
   bool wanted(std::string_view root = kDataRoot) const {
     return root == kDataRoot ? !places_.empty() : other_roots_.contains(root);
   }
+  bool is_delivering() const { return delivering_; }
   /// The roots that have observers.
   std::vector<std::string> roots() const;
   /// Hears of what observers throw.

@@ -13,6 +13,7 @@
 #include "crdt/inspect.hpp"
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
+#include "object/records.hpp"
 
 namespace syncline::object {
 namespace {
@@ -147,6 +148,7 @@ void LiveObject::change(FunctionRef<void()> body) {
   delivery_.close();
   if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr)
     events_->on_local_update(std::move(made));
+  if (!log_.tentative.empty()) log_.tentative = {};
   delivery_.deliver();
   if (thrown) std::rethrow_exception(thrown);
 }
@@ -167,7 +169,8 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
-    content::Tree tree(root_named(root, fallback), records, std::move(gate));
+    content::Tree tree(root_named(root, fallback), records, std::move(gate),
+                       content::Writer(events_ != nullptr ? &log_ : nullptr));
     const Result<void> done = edit(tree);
     if (records != nullptr) sign(std::span(*records).subspan(before));
     if (records != nullptr && root != kDataRoot)
@@ -176,6 +179,29 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
   };
   if (in_transaction()) return make();
   change(make);  // An edit by itself is a transaction.
+}
+
+void LiveObject::assign(const std::string& root, const Path& path, const Value& value,
+                        content::AssignOptions options, bool is_copy) {
+  write(root, root_kind_for(path, value), [&](content::Tree& tree) -> Result<void> {
+    SYNCLINE_TRY(check_size(tree, path, value));
+    if (options.grain == content::Grain::kFine && events_ != nullptr &&
+        events_->forbids_fine_edits())
+      options.grain = options.coarse();
+    // No change arrives while an observer runs, so what it reads is current.
+    if (!is_copy || delivery_.is_delivering()) return tree.set(path, value, options);
+    return copies_.assign(tree, root, path, value, options);
+  });
+}
+
+std::optional<Value> LiveObject::copy(const std::string& root, const Path& path) {
+  return read(root, [&](const content::Tree& tree) -> std::optional<Value> {
+    const content::Found found = tree.find(path);
+    if (!found.found() || found.type(crdt::TypeKind::kUntyped) != nullptr) return std::nullopt;
+    if (events_ != nullptr && found.type() != nullptr && !delivery_.is_delivering())
+      copies_.note_copy(root, path);
+    return to_json(found.element);
+  });
 }
 
 void LiveObject::write_directly(FunctionRef<void()> body) {
@@ -195,9 +221,14 @@ Result<void> LiveObject::check_size(const content::Tree& tree, const Path& path,
   const std::size_t bytes = longest(value);
   const std::size_t most = events_->value_bytes_max();
   if (bytes <= most) return {};
-  // What is written into a live text goes in pieces.
+  // What is written into a live text goes in pieces, and each member may be one.
   const content::Found here = tree.find(path);
   if (value.is_string() && here.found() && here.type(crdt::TypeKind::kText) != nullptr) return {};
+  if (value.is_object() && here.found() && here.type(crdt::TypeKind::kMap) != nullptr) {
+    for (const auto& [name, member] : value.members())
+      SYNCLINE_TRY(check_size(tree, below(path, name), member));
+    return {};
+  }
   return Error(Code::kTooLarge, (path.empty() ? "the top" : to_pointer(path)) + ": a value of " +
                                     std::to_string(bytes) + " bytes exceeds the size limit (" +
                                     std::to_string(most) +
@@ -208,17 +239,7 @@ Result<void> LiveObject::check_value(std::string_view root, const Path& path,
                                      const Value& value) const {
   const Executor::Guard guard = enter();
   const content::Tree tree(root_named(root, root_kind_for(path, value)));
-  // Member by member: each may be a live text.
-  const auto check_each = [&](const auto& self, const Path& at, const Value& part) -> Result<void> {
-    if (!part.is_object()) return check_size(tree, at, part);
-    for (const auto& [name, member] : part.members()) {
-      Path below = at;
-      below.emplace_back(name);
-      SYNCLINE_TRY(self(self, below, member));
-    }
-    return {};
-  };
-  if (!check_size(tree, path, value).ok()) SYNCLINE_TRY(check_each(check_each, path, value));
+  SYNCLINE_TRY(check_size(tree, path, value));
   // The gate is asked once all else is known to be right, and lets nothing be made.
   bool right = false;
   const content::Tree::Gate gate = [&](const content::TreeTouch&) -> Result<void> {
@@ -239,7 +260,8 @@ void LiveObject::sign(std::span<Change> made) const {
 
 // ---- remote changes ----------------------------------------------------------------------------
 
-Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts) {
+Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts,
+                                      const crdt::IdSet& tentative) {
   const Executor::Guard guard = enter();
   const auto self = shared_from_this();
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "a remote change inside a local transaction");
@@ -263,12 +285,21 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts) {
   } else {
     for (std::size_t i = 0; i < good.size(); ++i) authors_.add(good[i].by, updates[i]);
   }
+  copies_.save_baselines(*doc_);
   phase_ = Phase::kRemote;
   // As with updates: events are made only for those who hear of them, and only now. Local changes
   // make their own records.
   std::vector<Handle> watching = record_events();
+  if (!watching.empty()) copies_.note_read();
+  crdt::Update yielded;
   doc_->transact([&](crdt::Transaction&) {
-    for (crdt::Update& update : updates) doc_->apply(std::move(update));
+    crdt::DeleteSet deleted;
+    for (crdt::Update& update : updates) {
+      if (!tentative.empty()) deleted.add(update.deletes);
+      doc_->apply(std::move(update));
+    }
+    if (!deleted.empty()) yielded.deletes = crdt::outrun_replacements(*doc_, tentative, deleted);
+    if (!yielded.empty()) doc_->apply(yielded);
     // A root's first content decides its type, and with that the form of its events.
     if (watching.size() > std::size_t{delivery_.wanted()})
       for (const std::string& root : delivery_.roots()) open_root(*doc_, root);
@@ -277,6 +308,11 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts) {
   phase_ = Phase::kIdle;
   only_author_ = nullptr;
   report_violation(good);
+  if (!yielded.empty() && events_ != nullptr) {
+    const SharedBytes deletion = share(crdt::encode_update_v1(yielded));
+    if (guard_) guard_->keep(deletion);
+    events_->on_local_update(deletion);
+  }
   const bool pending = doc_->has_pending();
   remember(pending ? good : std::span<const RemotePart>(), one_author);
   delivery_.close();
@@ -299,6 +335,8 @@ void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& caus
   const Executor::Guard guard = enter();
   const auto self = shared_from_this();
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "another document inside a local transaction");
+  copies_.save_baselines(*doc_);
+  if (!delivery_.roots().empty()) copies_.note_read();
   const std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
   // A new main client ID means that the old ones may be rejected or in use elsewhere.
   if (doc_->client() == old->client())

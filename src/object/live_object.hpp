@@ -21,6 +21,7 @@
 #include "content/tree.hpp"
 #include "crdt/doc.hpp"
 #include "object/authors.hpp"
+#include "object/copies.hpp"
 #include "object/delivery.hpp"
 #include "object/roots.hpp"
 #include "object/schema_guard.hpp"
@@ -50,10 +51,13 @@ class LiveObjectEvents {
     (void)since;
     return {};
   }
+  /// Whether the rules may forbid the fine edits of an assignment that they allow as a whole, in a
+  /// way that may_edit cannot tell.
+  virtual bool forbids_fine_edits() const { return false; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }
   /// After a local transaction that changed something, before observers hear of it: its v1 update,
-  /// to be queued and sent.
+  /// to be queued and sent. LiveObject::tentative() has its marks.
   virtual void on_local_update(SharedBytes update) = 0;
   /// Local updates handed out and not yet acknowledged.
   virtual std::size_t unacknowledged() const = 0;
@@ -90,8 +94,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
 
   /// Applies a remote batch; observers hear of it once, as its net change, with the last author of
   /// each change. On error (kMalformed) what came before the bad part stands. True in the result:
-  /// something is still pending (a gap). REQUIRES: !in_transaction().
-  Result<bool> apply_remote(std::span<const RemotePart> parts);
+  /// something is still pending (a gap). It also deletes the `tentative` elements
+  /// whose rivals arrive, with a local update. REQUIRES: !in_transaction().
+  Result<bool> apply_remote(std::span<const RemotePart> parts, const crdt::IdSet& tentative = {});
 
   /// Puts another document in place (a rebuild, a new incarnation). Observers get the difference
   /// between the trees as records with `cause`. Handles go on working: they are paths. REQUIRES:
@@ -138,6 +143,13 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// The same in any root. `fallback` is as for open_root.
   void write(std::string_view root, crdt::TypeKind fallback,
              FunctionRef<Result<void>(content::Tree&)> edit);
+  /// Writes `value` at `path`. `is_copy`: it comes from a view, and may be an edited copy().
+  void assign(const std::string& root, const Path& path, const Value& value,
+              content::AssignOptions options, bool is_copy = false);
+  /// Returns the value at `path`, if any, and remembers it as the baseline of the next such write.
+  std::optional<Value> copy(const std::string& root, const Path& path);
+  /// The marks of the local transaction that is open or is being handed to on_local_update.
+  crdt::Tentative& tentative() { return log_.tentative; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
   /// left to the room. Throws as write does, and kConflict "inside" in a transaction.
   void write_directly(FunctionRef<void()> body);
@@ -151,6 +163,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   auto read(std::string_view root, const Look& look,
             crdt::TypeKind fallback = crdt::TypeKind::kUntyped) const {
     const Executor::Guard guard = enter();
+    if (events_ != nullptr) copies_.note_read();
     const content::Tree tree(root_named(root, fallback));
     return look(tree);
   }
@@ -201,6 +214,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// The first unit that it makes.
   crdt::ID since_;
   SharedBytes made_;
+  content::WriteLog log_;
+  mutable Copies copies_{log_};
   /// Of the batch that is applied, and of earlier ones that wait.
   Authors authors_;
   /// Set where one author made all of the batch.

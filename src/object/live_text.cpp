@@ -18,7 +18,14 @@ auto read_text(const object::LiveObject& live, const std::string& root, const Pa
   return live.read(
       root,
       [&](const content::Tree& tree) {
-        return look(crdt::Text(*tree.require_text(path).take_or_throw().type()));
+        const content::Found found = tree.find(path);
+        if (found.string() == nullptr)
+          return look(crdt::Text(*tree.require_text(path).take_or_throw().type()));
+        // A string becomes a text only with its first edit. Until then, a copy stands for it.
+        crdt::Doc scratch({});
+        crdt::Text text(*scratch.root("", crdt::TypeKind::kText).value());
+        text.insert(0, *found.string());
+        return look(text);
       },
       path.empty() ? crdt::TypeKind::kText : crdt::TypeKind::kUntyped);
 }
@@ -84,6 +91,12 @@ TextDelta LiveText::delta() const {
 }
 
 RelativePosition LiveText::cursor(std::size_t index, RelativePosition::Side side) const {
+  // A cursor names a character's ID, which only a text has.
+  const Executor::Guard guard = object_->enter();
+  if (object_->read(
+          root_, [&](const content::Tree& tree) { return tree.find(path_).string() != nullptr; }))
+    object_->write(root_, text_root(path_),
+                   [&](content::Tree& tree) { return tree.make_text(path_); });
   return read_text(*object_, root_, path_, [&](const crdt::Text& text) {
     return content::make_cursor(text.type(), index, side);
   });

@@ -1,8 +1,8 @@
 // LiveXml: each operation enters the object and becomes one call of its Tree.
 #include "syncline/live_xml.hpp"
-#include "content/typed_form.hpp"
 
 #include "content/rich_values.hpp"
+#include "content/typed_form.hpp"
 #include "object/live_object.hpp"
 
 namespace syncline {

@@ -18,14 +18,20 @@ struct OrderedEntry {
 };
 using OrderedEntries = std::vector<OrderedEntry>;
 
+/// Returns nullopt for what is no element. One that has lost its position gets the lowest, "".
 std::optional<std::string> position_in(const crdt::Element& entry) {
-  const auto* type = std::get_if<crdt::SharedType*>(&entry);
-  if (type == nullptr || (*type)->kind() != crdt::TypeKind::kMap) return std::nullopt;
-  std::optional<crdt::Element> member = crdt::Map(**type).get("position");
-  Value* const position = member ? std::get_if<Value>(&*member) : nullptr;
-  if (position == nullptr || !position->is_string() || !object::is_position(position->string()))
-    return std::nullopt;
-  return std::move(*position).string();
+  const auto member = [&](const char* name) -> std::optional<crdt::Element> {
+    if (content::is_type(entry, crdt::TypeKind::kMap))
+      return crdt::Map(*content::type_in(entry)).get(name);
+    const auto* const plain = std::get_if<Value>(&entry);
+    const Value* const found = plain != nullptr ? plain->find(name) : nullptr;
+    return found != nullptr ? std::optional<crdt::Element>(*found) : std::nullopt;
+  };
+  std::optional<crdt::Element> stored = member("position");
+  Value* const position = stored ? std::get_if<Value>(&*stored) : nullptr;
+  if (position != nullptr && position->is_string() && object::is_position(position->string()))
+    return std::move(*position).string();
+  return member("value") ? std::optional<std::string>("") : std::nullopt;
 }
 
 /// Returns the entries in no particular order, or nullopt if the map does not exist yet.
@@ -41,14 +47,9 @@ std::optional<OrderedEntries> read_entries(const Node& node) {
           throw content::wrong_kind(found.path, found.element, "an ordered list");
         const crdt::Map map(*found.type());
         OrderedEntries entries;
-        for (std::string& id : map.keys()) {
-          std::optional<std::string> position = position_in(*map.get(id));
-          if (!position)
-            throw Error(Code::kSchema,
-                        to_pointer(node[id].path()) +
-                            " is not an element of an ordered list: it needs a valid \"position\"");
-          entries.push_back({std::move(*position), std::move(id)});
-        }
+        for (std::string& id : map.keys())
+          if (std::optional<std::string> position = position_in(*map.get(id)))
+            entries.push_back({std::move(*position), std::move(id)});
         return entries;
       });
 }

@@ -21,4 +21,8 @@ inline constexpr std::size_t kWaitingPartsMax = 4096;
 /// the state is encoded anew.
 inline constexpr std::size_t kGuardBytes = std::size_t{64} << 10;
 
+/// Copies of views that an object remembers. Past it, the older half is forgotten, and assigning
+/// one of those compares it with the current value.
+inline constexpr std::size_t kCopiesMax = 4096;
+
 }  // namespace syncline::object

@@ -4,7 +4,9 @@
 #include <optional>
 #include <utility>
 
+#include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
+#include "encoding/utf16.hpp"
 #include "object/live_object.hpp"
 
 namespace syncline {
@@ -15,6 +17,9 @@ class UndoHistory::Impl {
   Impl(const Node& node, bool all_roots, UndoHistoryOptions options)
       : live(node.object().live()), node_(node), all_roots_(all_roots), options_(options) {
     const Executor::Guard guard = live->enter();
+    if (!all_roots && is_plain_string(node))
+      live->write(node.root(), crdt::TypeKind::kUntyped,
+                  [&](content::Tree& tree) { return tree.make_text(node.path()); });
     start().or_throw();
     // If the new document lacks the scope, nothing is recorded until the next one has it.
     replaced_ = live->on_replaced([this] { (void)start(); });
@@ -24,7 +29,7 @@ class UndoHistory::Impl {
     replaced_.reset();
     // This lets the document collect the deleted content that the steps kept.
     if (manager && !live->ended()) manager->clear();
-    manager.reset();
+    stop();
   }
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
@@ -43,32 +48,82 @@ class UndoHistory::Impl {
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
     return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
   }
+  bool is_plain_string(const Node& node) const {
+    return live->read(node.root(), [&](const content::Tree& tree) {
+      return tree.find(node.path()).string() != nullptr;
+    });
+  }
   static bool is_local_change(const crdt::Transaction& transaction) {
     return transaction.local() &&
            (!transaction.deletes().empty() || transaction.before() != transaction.after());
   }
 
-  Result<void> start() {
+  void stop() {
+    added_.reset();
+    grown_.reset();
     manager.reset();
-    crdt::UndoOptions options{.now_ms = now_ms,
-                              .capture_timeout_ms = options_.capture_timeout.count(),
-                              .capture_transaction = is_local_change};
+  }
+
+  Result<void> start() {
+    stop();
+    created_empty_ = {};
+    crdt::UndoOptions options{
+        .now_ms = now_ms,
+        .capture_timeout_ms = options_.capture_timeout.count(),
+        .capture_transaction = is_local_change,
+        .delete_filter = [this](const crdt::UndoneRun& run) { return may_delete(run); },
+        .keeps_one_value = true,
+        .on_replacement =
+            [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); }};
     if (all_roots_) {
       manager.emplace(live->doc(), std::move(options));
-      return {};
+    } else {
+      const content::Tree tree(object::open_root(live->doc(), node_.root()));
+      SYNCLINE_TRY_ASSIGN(found, tree.require(node_.path()));
+      if (found.type() == nullptr)
+        return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
+      manager.emplace(std::vector{found.type()}, std::move(options));
     }
-    const content::Tree tree(object::open_root(live->doc(), node_.root()));
-    SYNCLINE_TRY_ASSIGN(found, tree.require(node_.path()));
-    if (found.type() == nullptr)
-      return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
-    manager.emplace(std::vector{found.type()}, std::move(options));
+    added_ =
+        manager->on_item_added([this](crdt::StackEvent& event) { note_creations(event.item); });
+    grown_ =
+        manager->on_item_updated([this](crdt::StackEvent& event) { note_creations(event.item); });
     return {};
+  }
+
+  /// Other clients write into the containers that a step made on its way, so those outlast it.
+  void note_creations(crdt::StackItem& step) {
+    const crdt::Doc& doc = live->doc();
+    const crdt::Tentative& marks = live->tentative();
+    for (const auto& [text, first, string] : marks.conversions) {
+      const crdt::ID replaced = crdt::origins_at(doc, text).origin.value();
+      step.deletions.remove(replaced.client, replaced.clock, 1);
+      step.insertions.remove(text.client, text.clock, 1);
+      step.insertions.remove(first.client, first.clock, encoding::utf16_length(string));
+    }
+    crdt::all_parts(doc, marks.units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      const bool is_member = unit != nullptr && unit->kind == crdt::StructKind::kType && unit->key;
+      const crdt::ID next{part.client, part.clock + 1};
+      if (is_member &&
+          !(marks.units.contains(next) && crdt::unit_at(doc, next)->parent.holder == unit->id))
+        created_empty_.add(part.client, part.clock, 1);
+      return true;
+    });
+  }
+
+  /// The step's own content in a container is deleted before the container.
+  bool may_delete(const crdt::UndoneRun& run) const {
+    if (run.type == nullptr || !created_empty_.contains(run.type->id())) return true;
+    return crdt::Array(*run.type).size() + crdt::Map(*run.type).size() == 0;
   }
 
   const Node node_;
   const bool all_roots_;
   const UndoHistoryOptions options_;
+  crdt::IdSet created_empty_;
   Handle replaced_;
+  Handle added_;
+  Handle grown_;
 };
 
 UndoHistory::UndoHistory(const DataObject& object, UndoHistoryOptions options)

@@ -347,16 +347,15 @@ TEST_F(Sharing, PlainObjectsOfOtherClientsAreReadInsideAndWrittenAsAWhole) {
   EXPECT_EQ(plain["a"][1]["b"].as<int>(), 2);
   EXPECT_EQ(plain["a"].size(), 2U);
   EXPECT_EQ(plain.keys(), std::vector<std::string>{"a"});
-  EXPECT_EQ(message_of([&] { plain["c"] = 1; }),
-            "/plain is a plain object, stored as one value: assign it as a whole: it cannot have "
-            "the member \"c\"");
-  EXPECT_EQ(code_of([&] { plain["a"][0].remove(); }), Code::kSchema);
   Transcript heard(alice.object);
-  plain.operator=(plain.get());  // Becomes live, and stays what it was to observers.
-  EXPECT_EQ(heard.take(), Calls{});
+  plain.operator=(plain.get());
+  EXPECT_TRUE(alice.take().empty());
   plain["c"] = 1;
   plain["a"].push_back(3);
-  EXPECT_EQ(heard.take().size(), 2U);
+  plain["a"][0].remove();
+  EXPECT_EQ(heard.take().size(), 3U);
+  ship(alice, bob);
+  EXPECT_EQ(std::get<Value>(*root.get("plain")).to_json(), R"({"a":[{"b":2},3],"c":1})");
 }
 
 }  // namespace

@@ -59,9 +59,19 @@ TEST_F(OrderedPair, RejectsUnknownElementsAndOtherValues) {
   EXPECT_EQ(code_of([&] { ours_.move("none", 0); }), Code::kNotFound);
   EXPECT_EQ(code_of([&] { ours_.insert(5, 1); }), Code::kNotFound);
   EXPECT_EQ(code_of([&] { ours_.at(4); }), Code::kNotFound);
-  EXPECT_EQ(code_of([&] { OrderedList(alice_.object["cards"][ours_.ids()[0]]).size(); }),
-            Code::kSchema);
+  EXPECT_EQ(code_of([&] { OrderedList(ours_.at(0)["title"]).size(); }), Code::kSchema);
   EXPECT_TRUE(alice_.take().empty());
+}
+
+TEST_F(OrderedPair, StaysUsableWhateverAnotherClientStores) {
+  const Node stored = bob_.object["cards"];
+  stored["junk"] = 5;
+  stored["empty"] = Value::object();
+  stored[theirs_.ids()[2]]["position"] = false;
+  EXPECT_EQ(merged(), "cabd");
+  ours_.insert(1, {{"title", "x"}});
+  ours_.move(0, 3);
+  EXPECT_EQ(merged(), "xabcd");
 }
 
 TEST(OrderedList, BehavesLikeAVector) {

@@ -1,0 +1,63 @@
+// Copies: remembers what the views of an object have returned, so that assigning such a copy back
+// writes only what the program changed in it.
+//
+// Taking a copy only notes its path. The value there is saved as a baseline when a remote change is
+// about to arrive, so a client that is alone pays nothing and assigns as without a baseline.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+
+#include "content/tree.hpp"
+
+namespace syncline::object {
+
+/// Thread: the object's executor.
+class Copies {
+ public:
+  /// `log` must outlive this.
+  explicit Copies(content::WriteLog& log) : log_(log) {}
+
+  /// The calling thread has taken a copy of the value at `path`.
+  void note_copy(const std::string& root, const Path& path);
+  /// The program has read the object, or was told of a change. A copy that it has already assigned
+  /// back is then no longer known to be all that it has seen.
+  void note_read() { ++reads_; }
+  /// Call it before `doc` changes in any other way than by this program's writes.
+  void save_baselines(crdt::Doc& doc) {
+    if (has_unsaved_) save_all(doc);
+  }
+
+  /// As Tree::set, with the baseline of the last copy at `path`. Also kNotFound if that was a list
+  /// element which another client has removed.
+  Result<void> assign(content::Tree& tree, const std::string& root, const Path& path,
+                      const Value& value, content::AssignOptions options);
+
+ private:
+  /// The root, the path and the thread.
+  using Key = std::tuple<std::string, Path, std::uintptr_t>;
+  struct Copy {
+    /// Copies are numbered in the order in which they were taken.
+    std::uint64_t number = 0;
+    /// The value of `reads_` when it was assigned back.
+    std::optional<std::uint64_t> assigned_at;
+    std::optional<content::Baseline> baseline;
+  };
+
+  void save_all(crdt::Doc& doc);
+  bool is_outdated(const Copy& copy) const { return copy.assigned_at.value_or(reads_) != reads_; }
+  Copy* find(const std::string& root, const Path& path);
+  Result<std::optional<Path>> path_now(const content::Tree& tree, const Path& path,
+                                       const Value& value, const content::Baseline& baseline) const;
+
+  content::WriteLog& log_;
+  std::map<Key, Copy> copies_;
+  std::uint64_t taken_ = 0;
+  std::uint64_t reads_ = 0;
+  bool has_unsaved_ = false;
+};
+
+}  // namespace syncline::object
