@@ -70,7 +70,7 @@ void add_set(CommandLine& line) {
   CLI::Option* text = sub.add_flag("--text", to.text,
                                    "Store a string as a live text, which merges concurrent edits");
   CLI::Option* replace =
-      sub.add_flag("--replace", to.replace, "Replace a live text instead of editing it")
+      sub.add_flag("--replace", to.replace, "Replace the value whole instead of editing it")
           ->excludes(text);
   add_root(sub, to.location.root);
   add_as(sub, to.location.as)->excludes(text)->excludes(replace);

@@ -97,7 +97,8 @@ std::string line_of(const Change& change) {
 /// Makes a live text of a plain string, which changes no value: whoever types in it at once with
 /// others keeps their letters.
 void enliven(const Node& place) {
-  if (place.exists() && place.get().is_string()) place.text();
+  if (!place.exists() || place.is_text() || !place.get().is_string()) return;
+  place = {{"$type", "text"}, {"text", place.get()}};
 }
 
 /// The native side of the shared board: prints what others change, keeps `progress` true, and makes
@@ -107,6 +108,7 @@ class Board {
   explicit Board(Syncer& syncer)
       : object_(create_or_subscribe(syncer, kBoard, first_content(), "open")) {
     object_["notes"].text();
+    enliven(object_["notes"]);
     refresh();
     watching_ = object_.observe([this](const Changes& changes) { react(changes); });
   }

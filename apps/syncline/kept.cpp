@@ -195,11 +195,9 @@ void set_kept(const Caller& caller, const std::string& url, const std::string& p
               const Value& value, bool as_text) {
   DataFile file(caller);
   const DataObject object = file.open(url);
-  object.transact([&] {
-    const Node place = object.at(pointer);
-    place = value;
-    if (as_text) place.text();
-  });
+  const Node place = object.at(pointer);
+  const bool is_new_text = as_text && !place.is_text();
+  place = is_new_text ? Value::object({{"$type", "text"}, {"text", value}}) : value;
   file.finish(url);
 }
 

@@ -23,7 +23,8 @@ std::size_t bytes_in(const Value& value) {
 
 /// Estimates the content of the messages that a client can send, or cause, in a stream.
 std::size_t bytes_in(const bus::Body& body) {
-  if (const auto* update = std::get_if<bus::Update>(&body)) return bytes_in(update->update);
+  if (const auto* update = std::get_if<bus::Update>(&body))
+    return bytes_in(update->update) + bytes_in(update->tentative);
   if (const auto* presence = std::get_if<bus::Presence>(&body))
     return bytes_in(presence->awareness);
   if (const auto* event = std::get_if<bus::Event>(&body)) return bytes_in(event->value);

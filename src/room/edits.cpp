@@ -13,6 +13,7 @@
 namespace syncline::room {
 namespace {
 
+using content::Grain;
 using crdt::TypeKind;
 
 constexpr const char* kTreeRoot = "data";
@@ -87,19 +88,6 @@ Result<void> check_kind(crdt::SharedType& root, TypeKind kind, const std::string
                                   (members ? "map" : "array, text or xml"));
 }
 
-/// The edit "replace": what is there goes, even a live text, and the value comes.
-Result<void> replace(crdt::SharedType& root, const Path& path, const Value& value) {
-  content::Tree tree(root);
-  const content::Found found = tree.find(path);
-  if (!found.found() || found.type(TypeKind::kText) == nullptr || path.empty())
-    return tree.set(path, value);
-  // A list closes up over what is removed, so the value is inserted where it was.
-  const Path parent(found.path.begin(), found.path.end() - 1);
-  const std::size_t* index = std::get_if<std::size_t>(&found.path.back());
-  SYNCLINE_TRY(tree.remove(found.path));
-  return index != nullptr ? tree.insert(parent, *index, value) : tree.set(found.path, value);
-}
-
 /// The edit "text": the place holds a live text with this content.
 Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& value) {
   if (!value.is_string())
@@ -114,6 +102,8 @@ Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& val
   const content::Found found = tree.find(path);
   if (path.empty() || (found.found() && found.type(TypeKind::kText) != nullptr))
     return tree.assign_text(path, value.string());
+  if (std::holds_alternative<Value>(found.element) && (!found.found() || found.holder == nullptr))
+    return tree.make_text(path);  // It fails: a plain value cannot hold a text.
   const bool appends = !found.found() && found.type(TypeKind::kArray) != nullptr;
   if (!found.found() && !appends) {
     SYNCLINE_TRY(tree.make_text(path));
@@ -121,26 +111,28 @@ Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& val
   }
   Path place = found.path;
   if (appends) place.emplace_back(crdt::Array(*found.type(TypeKind::kArray)).size());
-  SYNCLINE_TRY(tree.set(path, value));
+  SYNCLINE_TRY(tree.set(path, value, {.grain = Grain::kReplace}));
   return tree.make_text(place);
 }
 
-Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op) {
+Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, Grain grain) {
   SYNCLINE_TRY_ASSIGN(path, path_of(op.pointer));
-  if (op.op == "set") return content::Tree(root).set(path, op.value);
+  if (op.op == "set" || op.op == "replace")
+    return content::Tree(root).set(
+        path, op.value,
+        {.grain = op.op == "set" ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
   if (op.op == "delete") {
     if (!content::Tree(root).find(path).found()) return get(root, path).error();
     return content::Tree(root).remove(path);
   }
   if (op.op == "text") return set_text(root, path, op.value);
-  if (op.op == "replace") return replace(root, path, op.value);
   return Error(Code::kMalformed, "unknown operation \"" + op.op.substr(0, 40) +
                                      "\": expected set, delete, text or replace");
 }
 
-Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops) {
+Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops, Grain grain) {
   for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Result<void> done = apply_op(root, ops[i]);
+    const Result<void> done = apply_op(root, ops[i], grain);
     if (done.ok()) continue;
     const Error& error = done.error();
     if (ops.size() == 1) return error;
@@ -152,11 +144,11 @@ Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops)
 }
 
 /// Whether the operations can be carried out, without doing so.
-Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind) {
+Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind, Grain grain) {
   const std::unique_ptr<crdt::Doc> copy = copy_of(doc);
   SYNCLINE_TRY_ASSIGN(root, copy->root(edit.root, kind));
   Result<void> done;
-  copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops); });
+  copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, grain); });
   return done;
 }
 
@@ -219,17 +211,16 @@ Result<Bytes> apply_document(editors::Format format, crdt::Doc& doc, const bus::
   return update;
 }
 
-Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit) {
+Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
   SYNCLINE_TRY(check_edit_size(edit));
-  // One simple operation changes nothing when it fails; more are tried on a copy first.
-  const bool simple = edit.ops.size() == 1 && edit.ops[0].op != "replace";
-  if (!simple) SYNCLINE_TRY(rehearse(doc, edit, kind));
+  // One operation changes nothing when it fails; more are tried on a copy first.
+  if (edit.ops.size() != 1) SYNCLINE_TRY(rehearse(doc, edit, kind, grain));
   SYNCLINE_TRY_ASSIGN(root, doc.root(edit.root, kind));
   Bytes update;
   const Handle listening =
       doc.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
   Result<void> done;
-  doc.transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops); });
+  doc.transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, grain); });
   if (done.ok()) return update;
   SYNCLINE_CHECK(update.empty(), "an edit that failed changed nothing");
   return done.error();
@@ -270,25 +261,25 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
   return get(*root, path);
 }
 
-Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit) {
+Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
   if (const auto format = editors::format_of_kind(edit.kind))
     return apply_document(*format, doc, edit);
   SYNCLINE_TRY_ASSIGN(kind, kind_to_edit(doc, edit));
   // Opening a root fixes its kind, so an edit that writes nothing must not create one.
   if (doc.find_root(edit.root) == nullptr) {
     crdt::Doc empty({.client = doc.client(), .cleanup = false});
-    Result<Bytes> tried = apply_as(kind, empty, edit);
+    Result<Bytes> tried = apply_as(kind, empty, edit, grain);
     if (!tried.ok() || tried->empty()) return tried;
   }
-  return apply_as(kind, doc, edit);
+  return apply_as(kind, doc, edit, grain);
 }
 
-Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit) {
+Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
   if (const auto format = editors::format_of_kind(edit.kind))
     return apply_document(*format, *copy_of(doc), edit);
   // Of the document itself, since its copy does not know as what roots were opened.
   SYNCLINE_TRY_ASSIGN(kind, kind_to_edit(doc, edit));
-  return apply_as(kind, *copy_of(doc), edit);
+  return apply_as(kind, *copy_of(doc), edit, grain);
 }
 
 Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "bus/message.hpp"
+#include "content/grain.hpp"
 #include "crdt/doc.hpp"
 
 namespace syncline::room {
@@ -16,13 +17,15 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read);
 
 /// Carries out all operations in one transaction, or none. Returns the update, empty if nothing
 /// changed. Errors name the operation.
-Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit);
+Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit,
+                         content::Grain grain = content::Grain::kFine);
 
 /// Returns read_value(), or its JSON text if `read` asks for that.
 Result<Value> read_reply(crdt::Doc& doc, const bus::Read& read);
 
 /// The update that apply_edit would return, without changing the document.
-Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit);
+Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit,
+                            content::Grain grain = content::Grain::kFine);
 
 /// The root that an edit without a pointer writes. An editor's document may leave it to the room.
 Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit);

@@ -52,6 +52,8 @@ struct Parked {
   /// How much was judged while parts of it went ahead.
   std::size_t judged_bytes = 0;
   Handle timeout;
+
+  std::size_t bytes() const { return update->size() + (tentative ? tentative->size() : 0); }
 };
 
 struct Member {

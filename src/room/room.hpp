@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/seldom.hpp"
+#include "content/grain.hpp"
 #include "room/capacity.hpp"
 #include "room/encoded_state.hpp"
 #include "room/gate.hpp"
@@ -326,7 +327,7 @@ class Room final : public std::enable_shared_from_this<Room>, private RoomLog::E
   };
   /// Checks and applies an edit. `reads`: the caller may read the object. Safe on a worker.
   EditResult integrate_edit(const bus::Message& message, const access::WriteVerdict& verdict,
-                            bool reads, Random& random);
+                            bool reads, Random& random, content::Grain grain);
   /// Notes and logs what was applied: `relay` is what others are sent of it.
   void log_taken(const Member& member, const Judgement& judgement, Brought brought, Bytes relay);
   void log_gone(const crdt::IdSet& gone, const std::string& author);

@@ -309,7 +309,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
       [this, reads, verdict = write_verdict(message.identity, message.token.get()),
        random = DrawnRandom(state_.guard ? ports_.random.next() : 0)](
           const bus::Message& asked) mutable {
-        return integrate_edit(asked, verdict, reads, random);
+        return integrate_edit(asked, verdict, reads, random, content::Grain::kFine);
       },
       [this, reads, id = request.request](const bus::Message& asked, EditResult result) {
         if (result.forbidden_by) ++ports_.counters.updates_refused;
@@ -326,7 +326,7 @@ void Room::edit(const bus::Message& message, const bus::Edit& request) {
 
 Room::EditResult Room::integrate_edit(const bus::Message& message,
                                       const access::WriteVerdict& verdict, bool reads,
-                                      Random& random) {
+                                      Random& random, content::Grain grain) {
   const auto& request = std::get<bus::Edit>(message.body);
   if (capacity_.reserve(*state_.doc, request)) return {object_full(url(), ports_.object_bytes), ""};
   if (verdict.verdict == access::Verdict::kByPath) {
@@ -335,7 +335,7 @@ Room::EditResult Room::integrate_edit(const bus::Message& message,
                        message.identity + " may not write this to " + url() +
                            ", or the value is already there; details require read access");
     // What it would do is judged before it is done.
-    Result<Bytes> rehearsed = rehearse_edit(*state_.doc, request);
+    Result<Bytes> rehearsed = rehearse_edit(*state_.doc, request, grain);
     if ((!rehearsed.ok() || rehearsed->empty()) && !reads) return {unseen, ""};
     // To open a root decides its kind for everybody, whatever else is done.
     if (!rehearsed.ok() || rehearsed->empty()) return {std::move(rehearsed)};
@@ -344,11 +344,15 @@ Room::EditResult Room::integrate_edit(const bus::Message& message,
     const auto refusal = judge_edit(
         *made, *state_.doc, state_.head, state_.authorship,
         {.identity = message.identity, .verdict = verdict, .token = message.token.get()});
+    if (refusal && grain == content::Grain::kFine) {
+      EditResult whole = integrate_edit(message, verdict, reads, random, content::Grain::kWhole);
+      if (!whole.forbidden_by || whole.update.ok()) return whole;
+    }
     if (refusal && !reads) return {unseen, ""};
     if (refusal) return {Error(refusal->code, refusal->reason, refusal->message), refusal->rule};
   }
   state_.doc->use_hot_keys();
-  Result<Bytes> update = apply_edit(*state_.doc, request);
+  Result<Bytes> update = apply_edit(*state_.doc, request, grain);
   const auto unfit = [&] {
     return Error(Code::kSchema, "schema",
                  "the edit does not fit the structure or schema of " + url() +
@@ -383,8 +387,7 @@ void Room::refuse(const Member& member, std::uint64_t sequence, bus::UpdateRefus
 
 void Room::park(Member& member, Parked parked) {
   const std::uint64_t sequence = parked.sequence;
-  if (member.parked_bytes + parked.update->size() > kParkedBytes ||
-      member.parked.size() >= kParkedUpdates)
+  if (member.parked_bytes + parked.bytes() > kParkedBytes || member.parked.size() >= kParkedUpdates)
     return refuse(member, sequence,
                   gap(", and too many updates are already waiting for missing changes"));
   parked.timeout =
@@ -394,7 +397,7 @@ void Room::park(Member& member, Parked parked) {
       !member.left_out_bytes || capacity_.has_room(*state_.doc, *member.left_out_bytes);
   const bool asks =
       member.plain && !parked.relayed && may_fit && !std::exchange(member.asked, true);
-  member.parked_bytes += parked.update->size();
+  member.parked_bytes += parked.bytes();
   ++parked_;
   member.parked.push_back(std::move(parked));
   if (asks) say(member.session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
@@ -406,7 +409,7 @@ void Room::give_up_parked(MemberId id, std::uint64_t sequence) {
   const auto found = std::find_if(member->parked.begin(), member->parked.end(),
                                   [&](const Parked& one) { return one.sequence == sequence; });
   if (found == member->parked.end()) return;
-  member->parked_bytes -= found->update->size();
+  member->parked_bytes -= found->bytes();
   member->parked.erase(found);
   --parked_;
   refuse(*member, sequence, gap());
@@ -431,7 +434,7 @@ void Room::retry_parked() {
         const bool waits = judgement.outcome == Judgement::Outcome::kWaits;
         const bool ahead = waits && take_ahead(member, std::move(judgement.update));
         progress = progress || ahead;
-        if (ahead) parked.judged_bytes += parked.update->size();
+        if (ahead) parked.judged_bytes += parked.bytes();
         const bool again = ahead ? parked.judged_bytes < kParkedJudgedBytes
                                  : waits && ++parked.tries < kParkedTries;
         if (again) {
@@ -441,7 +444,7 @@ void Room::retry_parked() {
         }
         const std::uint64_t sequence = parked.sequence;
         const bool relayed = parked.relayed;
-        member.parked_bytes -= parked.update->size();
+        member.parked_bytes -= parked.bytes();
         member.parked.erase(member.parked.begin() + static_cast<std::ptrdiff_t>(i));
         --parked_;
         if (waits) {

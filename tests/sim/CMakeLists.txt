@@ -5,7 +5,7 @@ syncline_test(sim_offline LABEL sim TIMEOUT 600
           compaction_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_cluster LABEL sim TIMEOUT none
-  SOURCES cluster_storage_test.cpp cluster_test.cpp nats.cpp
+  SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp
   LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp

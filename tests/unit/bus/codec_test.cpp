@@ -62,6 +62,14 @@ TEST(SyncApiCodec, HasAGoldenVectorForEveryMessageOfTheWire) {
         << "alternative " << i;
 }
 
+TEST(SyncApiCodec, AnUpdateWithTentativeUnitsHasItsOwnType) {
+  const Bytes frame = from_hex("1d00010200020000050101010002");
+  const Update update = std::get<Update>(decode(frame).value());
+  EXPECT_EQ(update.sequence, 2U);
+  EXPECT_EQ(to_hex(*update.tentative), "0101010002");
+  EXPECT_EQ(encode(update), frame);
+}
+
 TEST(SyncApiCodec, RefusesEveryVectorCutShort) {
   for (const Vector& vector : golden()) {
     for (std::size_t length = 0; length < vector.frame.size(); ++length) {
