@@ -19,9 +19,9 @@ namespace {
 using encoding::Reader;
 using encoding::Writer;
 
-/// Up to the third, all that is parked was written here; up to the second, a snapshot had the base
-/// as an update; the first had no schemas.
-constexpr std::uint64_t kFormat = 4;
+/// Up to the fourth, queued updates had no tentative marks. Up to the third, all that is parked was
+/// written here; up to the second, a snapshot had the base as an update; the first had no schemas.
+constexpr std::uint64_t kFormat = 5;
 
 constexpr std::string_view kMissing = "missing";
 
@@ -35,6 +35,7 @@ enum EntryKind : std::uint64_t {
   kParked = 7,
   kReleased = 8,
   kLost = 9,
+  kMadeTentative = 10,
 };
 
 SharedBytes read_bytes(Reader& reader) {
@@ -194,6 +195,12 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
     case kMade:
       entry = read_made(reader);
       break;
+    case kMadeTentative: {
+      Made made = read_made(reader);
+      made.tentative = crdt::Tentative::read(reader);
+      entry = std::move(made);
+      break;
+    }
     case kCame: {
       Came came{.position = reader.var_uint(), .by = record.author, .update = nullptr};
       came.update = read_bytes(reader);
@@ -327,8 +334,9 @@ Bytes encode_entry(const JournalEntry& entry) {
           writer.var_uint(kConfirmed);
           writer.var_uint(one.position);
         } else if constexpr (std::is_same_v<E, Made>) {
-          writer.var_uint(kMade);
+          writer.var_uint(one.tentative.empty() ? kMade : kMadeTentative);
           write_made(writer, one);
+          if (!one.tentative.empty()) one.tentative.write(writer);
         } else if constexpr (std::is_same_v<E, Came>) {
           writer.var_uint(kCame);
           writer.var_uint(one.position);
@@ -444,13 +452,14 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
   std::uint64_t number = queue.front().number - 1;
   for (const Made& made : queue) {
     const std::uint64_t changes = made.number - std::exchange(number, made.number);
-    made.relayed ? outbox.push_relayed(made.update, changes) : outbox.push(made.update, changes);
+    made.relayed ? outbox.push_relayed(made.update, changes)
+                 : outbox.push(made.update, changes, made.tentative);
   }
   outbox.merge();
   std::deque<Made> merged;
   number = queue.front().number - 1;
   for (const Outbox::Entry& entry : outbox.entries())
-    merged.push_back({number += entry.changes, entry.relayed, entry.update});
+    merged.push_back({number += entry.changes, entry.relayed, entry.update, entry.tentative});
   return merged;
 }
 
@@ -470,7 +479,10 @@ Bytes Kept::encode_snapshot() const {
   writer.var_uint(made);
   const std::deque<Made> queued = shortened(queue);
   writer.var_uint(queued.size());
-  for (const Made& one : queued) write_made(writer, one);
+  for (const Made& one : queued) {
+    write_made(writer, one);
+    one.tentative.write(writer);
+  }
   writer.var_uint(last_parked);
   writer.var_uint(parked.size());
   for (const auto& [id, edit] : parked) {
@@ -500,8 +512,10 @@ Result<Kept> read_kept(const storage::Stored& stored) {
     kept.position = reader.var_uint();
     kept.made = reader.var_uint();
     const std::uint64_t queued = reader.var_uint();
-    for (std::uint64_t i = 0; i < queued && !reader.failed(); ++i)
+    for (std::uint64_t i = 0; i < queued && !reader.failed(); ++i) {
       kept.queue.push_back(read_made(reader));
+      if (format >= 5) kept.queue.back().tentative = crdt::Tentative::read(reader);
+    }
     kept.last_parked = reader.var_uint();
     const std::uint64_t parked = reader.var_uint();
     for (std::uint64_t i = 0; i < parked && !reader.failed(); ++i) {

@@ -19,6 +19,7 @@
 
 #include "base/bytes.hpp"
 #include "crdt/doc.hpp"
+#include "crdt/tentative.hpp"
 #include "storage/storage.hpp"
 #include "syncline/changes.hpp"
 
@@ -70,6 +71,7 @@ struct Made {
   /// Others' structs may be in it (an imported document).
   bool relayed = false;
   SharedBytes update;
+  crdt::Tentative tentative = {};
 };
 
 /// Changes that are neither in the object nor forgotten: the room refused them, took the object

@@ -185,6 +185,8 @@ void Link::greeted(bus::Body body) {
   const bool uploads =
       std::ranges::find(welcome->features, bus::kUploads) != welcome->features.end();
   upload_bytes_max_ = uploads ? limit_of(*welcome, "upload_bytes", 0) : 0;
+  takes_tentative_ =
+      std::ranges::find(welcome->features, bus::kTentative) != welcome->features.end();
   delay_ = Duration{0};
   watch();
   watch_token(*welcome);

@@ -55,6 +55,8 @@ class Link final : public transport::ConnectionEvents {
   void restart(const std::string& why);
 
   bool up() const { return state_ == State::kUp; }
+  /// Whether the host accepts `tentative_update`.
+  bool takes_tentative() const { return takes_tentative_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
   bool tried() const { return tried_; }
   /// False: it is larger than what the host said it takes, and was not sent. REQUIRES: up().
@@ -101,6 +103,7 @@ class Link final : public transport::ConnectionEvents {
   std::size_t bytes_max_ = 0;
   /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
   std::size_t upload_bytes_max_ = 0;
+  bool takes_tentative_ = false;
   Duration delay_{0};
   Duration heard_{0};
   int pings_ = 0;                ///< since something was heard

@@ -11,13 +11,15 @@
 
 namespace syncline::sync {
 
-void Outbox::push(SharedBytes update, std::uint64_t changes) {
+void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative tentative) {
+  may_have_marks_ = may_have_marks_ || !tentative.empty();
   bytes_ += update->size();
   changes_ += changes;
   const std::size_t bytes = update->size();
   unmerged_bytes_ = (unmerged_ > 0 ? unmerged_bytes_ : 0) + bytes;
   unmerged_ = bytes < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
-  entries_.push_back({.update = std::move(update), .changes = changes});
+  entries_.push_back(
+      {.update = std::move(update), .changes = changes, .tentative = std::move(tentative)});
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
     merge_unsent();
@@ -43,6 +45,15 @@ void Outbox::push_missing(SharedBytes update) {
   ++missing_;
   entries_.insert(entries_.begin() + static_cast<std::ptrdiff_t>(sent_),
                   {.update = std::move(update), .relayed = true, .missing = true, .changes = 0});
+}
+
+crdt::IdSet Outbox::tentative() {
+  crdt::IdSet units;
+  if (!may_have_marks_) return units;
+  for (const Entry& entry : entries_)
+    if (!entry.refused) units.add(entry.tentative.units);
+  may_have_marks_ = !units.empty();
+  return units;
 }
 
 const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {
@@ -125,9 +136,13 @@ void Outbox::merge_unsent() {
     unmerged_ = merged->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4) ? 1 : 0;
     unmerged_bytes_ = merged->size();
   }
-  entries_.erase(entries_.end() - static_cast<std::ptrdiff_t>(taken), entries_.end());
+  const auto first = entries_.end() - static_cast<std::ptrdiff_t>(taken);
+  crdt::Tentative marks;
+  for (auto entry = first; entry != entries_.end(); ++entry) marks.add(entry->tentative);
+  entries_.erase(first, entries_.end());
   bytes_ = bytes_ - bytes + merged->size();
-  entries_.push_back({.update = share(std::move(*merged)), .changes = changes});
+  entries_.push_back(
+      {.update = share(std::move(*merged)), .changes = changes, .tentative = std::move(marks)});
 }
 
 }  // namespace syncline::sync

@@ -9,7 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
-#include "crdt/id.hpp"
+#include "crdt/tentative.hpp"
 
 namespace syncline::sync {
 
@@ -29,12 +29,13 @@ class Outbox {
     crdt::IdSet refused_units = {};
     /// Its number on the channel it was sent on; 0: not sent on this one.
     std::uint64_t sequence = 0;
+    crdt::Tentative tentative = {};
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
   /// loses the values that it overwrites itself.
   /// `changes`: how many local transactions are in it.
-  void push(SharedBytes update, std::uint64_t changes = 1);
+  void push(SharedBytes update, std::uint64_t changes = 1, crdt::Tentative tentative = {});
   /// Appends what came from elsewhere (an imported document), however large.
   void push_relayed(SharedBytes update, std::uint64_t changes = 1);
   /// Makes one update of everything unsent, as far as kMergeBytesMax permits.
@@ -50,6 +51,8 @@ class Outbox {
   std::uint64_t changes() const { return changes_; }
   /// Sent on this channel, not answered.
   std::size_t in_flight() const { return sent_; }
+  /// The tentative units of all entries that are not rejected.
+  crdt::IdSet tentative();
   const std::deque<Entry>& entries() const { return entries_; }
 
   /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
@@ -78,6 +81,7 @@ class Outbox {
   std::size_t missing_ = 0;   // of the entries
   std::size_t unmerged_ = 0;  // the last entries that were pushed and never merged
   std::size_t unmerged_bytes_ = 0;
+  bool may_have_marks_ = false;
 };
 
 }  // namespace syncline::sync

@@ -50,6 +50,12 @@ bool may_pass(const Error& error, bool kept) {
          (kept && (error.code() == Code::kUnauthenticated || error.code() == Code::kNotFound));
 }
 
+SharedBytes encoded(const crdt::IdSet& units) {
+  encoding::Writer writer;
+  units.write_v1(writer);
+  return share(writer.take());
+}
+
 }  // namespace
 
 std::string changes_text(std::uint64_t changes) {
@@ -279,13 +285,23 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
     subscribe(Want::kRebuild);
     return {};
   }
+  has_rival_ = !replaced && position_ && (has_rival_ || brings_rival(subscribed.missing));
+  if (has_rival_ && asked != Want::kRebuild) {
+    subscribe(Want::kRebuild);
+    return {};
+  }
+  if (has_rival_)
+    compaction_ =
+        std::make_unique<Compaction>(Compaction{incarnation, crdt::IdMap::identity(room)});
+  if (!compacted && !has_rival_) compaction_.reset();
   missing_ = missing_ && asked == Want::kRebuild;
   if (position_ && (position_->seq > subscribed.position.seq ||
                     (asked == Want::kResume && !subscribed.complete)))
     room_went_back_ = true;
   if (compacted || (!empty_ && asked == Want::kRebuild)) {
-    if (compacted && compaction_->ids && !weigh(subscribed, compaction_->ids->clocks())) return {};
-    SYNCLINE_TRY(compacted ? follow_compaction(subscribed) : rebuild(subscribed));
+    if (compaction_ && compaction_->ids && !weigh(subscribed, compaction_->ids->clocks()))
+      return {};
+    SYNCLINE_TRY(compaction_ ? follow_compaction(subscribed) : rebuild(subscribed));
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema);
@@ -293,7 +309,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
   } else {
     if (!weigh(subscribed, room)) return {};
     const Journal::Batch batch(journal_);
-    SYNCLINE_TRY(apply(subscribed.missing));
+    SYNCLINE_TRY(apply(subscribed.missing, room));
     if (phase_ == Phase::kEnded) return {};
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema);
@@ -329,12 +345,15 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
   return {};
 }
 
-Result<bool> Replica::apply(const std::vector<bus::Part>& parts) {
+Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
+                            const crdt::StateVector& accepted) {
   note_authors(parts);
   std::vector<object::RemotePart> remote;
   remote.reserve(parts.size());
   for (const bus::Part& part : parts) remote.push_back({.by = part.by, .update = *part.update});
-  return live_->apply_remote(remote);
+  crdt::IdSet tentative = outbox_.tentative();
+  for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
+  return live_->apply_remote(remote, tentative);
 }
 
 void Replica::send_what_lacks(const crdt::StateVector& room, bool deletions) {
@@ -364,6 +383,8 @@ void Replica::send_what_lacks(const crdt::StateVector& room, bool deletions) {
 
 void Replica::on_updated(const bus::Updated& updated) {
   if (!position_ || phase_ == Phase::kEnded) return;
+  has_rival_ = has_rival_ || brings_rival(updated.parts);
+  if (has_rival_) return subscribe(Want::kRebuild);
   const bool gap = updated.first > position_->seq + 1;
   epoch_ = std::max(epoch_, updated.epoch);
   const Journal::Batch batch(journal_);
@@ -426,8 +447,15 @@ void Replica::all_acknowledged() {
 void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   if (!outbox_.holds(refused.sequence)) return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
-  if (phase_ == Phase::kSubscribing && refused_ && !is_passing(why) && why.reason() != "gap")
-    return note_refused(refused);      // For the coming rebuild.
+  if (why.reason() == bus::kCreatedMeanwhile) {
+    has_rival_ = true;
+    return subscribe(Want::kRebuild);
+  }
+  if (phase_ == Phase::kSubscribing && (refused_ || has_rival_) && !is_passing(why) &&
+      why.reason() != "gap") {
+    if (!refused_) refused_ = why;
+    return note_refused(refused);  // For the coming rebuild.
+  }
   if (phase_ != Phase::kLive) return;  // The next subscription settles it.
   if (why.reason() == "unsubscribed") {
     subscribe(Want::kResume);
@@ -514,7 +542,7 @@ Result<void> Replica::may_write() {
   }
   // A change made now would be made on top of one that is about to disappear. With a journal what
   // that takes along is made anew, or parked.
-  if (want_ == Want::kRebuild && !(journal_ && position_)) {
+  if (want_ == Want::kRebuild && !(journal_ && position_) && (refused_ || !has_rival_)) {
     return Error(Code::kUnavailable, "rebuilding",
                  url_ + " is being brought back into step with its room: try again in a moment");
   }
@@ -554,6 +582,7 @@ Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) 
 void Replica::learn_rules(const Value& access, const std::string& may_write) {
   may_write_ = may_write;
   foresight_.reset();
+  forbids_fine_edits_ = false;
   if (may_write != "paths") return;
   const access::Role role = context_->role_on(url_);
   if (role == access::Role::kAdmin) return;
@@ -561,6 +590,7 @@ void Replica::learn_rules(const Value& access, const std::string& may_write) {
   const bool owner = context_->identity() == owner_ || role == access::Role::kOwner ||
                      (role == access::Role::kNone && access::is_anonymous(owner_));
   foresight_ = access::Foresight::of(access, context_->identity(), owner);
+  forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
 }
 
 /// The state of the document is what it was before the parts.
@@ -576,8 +606,10 @@ void Replica::note_authors(const std::vector<bus::Part>& parts) {
 
 void Replica::on_local_update(SharedBytes update) {
   ++made_;
-  if (journal_) keep({Made{.number = made_, .relayed = false, .update = update}});
-  outbox_.push(std::move(update));
+  const crdt::Tentative& marks = live_->tentative();
+  if (journal_)
+    keep({Made{.number = made_, .relayed = false, .update = update, .tentative = marks}});
+  outbox_.push(std::move(update), 1, marks);
   pump();
 }
 
@@ -610,7 +642,10 @@ void Replica::pump() {
     context_->send(bus::Update{.channel = channel_,
                                .sequence = entry->sequence,
                                .update = entry->update,
-                               .relayed = entry->relayed});
+                               .relayed = entry->relayed,
+                               .tentative = entry->tentative.empty() || !context_->takes_tentative()
+                                                ? nullptr
+                                                : encoded(entry->tentative.units)});
   }
   watch_acks();
 }

@@ -49,6 +49,8 @@ class ReplicaContext {
   /// Whether more updates may be queued on the connection. When not, on_sent() of the replica that
   /// asked follows.
   virtual bool may_send(Replica& replica) = 0;
+  /// Whether the host knows tentative writes.
+  virtual bool takes_tentative() const = 0;
   virtual void send(const bus::Body& body) = 0;
   virtual void request(bus::Body body, Repeat repeat, Requests::Done done) = 0;
   /// The connection is of no use: begin anew.
@@ -188,6 +190,7 @@ class Replica final : public object::LiveObjectEvents,
   Result<void> may_write() override;
   bool judges_places() const override { return foresight_.has_value(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
+  bool forbids_fine_edits() const override { return forbids_fine_edits_; }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;
@@ -218,7 +221,8 @@ class Replica final : public object::LiveObjectEvents,
   void subscribe_later(Want want);
   void answered(Want asked, Result<Answer> answer);
   Result<void> adopt(const bus::Subscribed& subscribed, Want asked);
-  Result<bool> apply(const std::vector<bus::Part>& parts);
+  /// `accepted`: the clocks up to which the room is known to have the queued updates.
+  Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {});
   /// Queues what the room lacks and the outbox does not bring. `deletions`: it may lack some, which
   /// its clocks do not tell.
   void send_what_lacks(const crdt::StateVector& room, bool deletions);
@@ -242,7 +246,7 @@ class Replica final : public object::LiveObjectEvents,
   /// `lost`: as ParkedEdit has it.
   void park(Changes changes, const Error& why, SharedBytes lost = nullptr);
 
-  // After a compaction (replica_compaction.cpp).
+  // After a compaction, or a rival creation (replica_compaction.cpp).
   /// The hub's reply to `id_map`.
   struct Compaction {
     /// The hub's incarnation.
@@ -253,6 +257,9 @@ class Replica final : public object::LiveObjectEvents,
     bool restored = false;
   };
   void request_id_map();
+  /// Whether `parts` create a container that a queued update creates too. Applying them would
+  /// delete one of the two.
+  bool brings_rival(const std::vector<bus::Part>& parts);
   /// Replaces the document by the hub's, and reapplies or parks each queued update.
   Result<void> follow_compaction(const bus::Subscribed& subscribed);
 
@@ -300,6 +307,9 @@ class Replica final : public object::LiveObjectEvents,
   /// The document here predates a compaction, so subscriptions ask for the ID map and the whole
   /// state.
   bool compacted_ = false;
+  /// A queued creation has a rival. No remote update applies until the queue has been reapplied on
+  /// the hub's state.
+  bool has_rival_ = false;
   /// Of the attempt that is under way.
   std::unique_ptr<Compaction> compaction_;
   std::string owner_;
@@ -307,6 +317,7 @@ class Replica final : public object::LiveObjectEvents,
   std::uint64_t epoch_ = 0;
   /// What the rules say about places, as far as that can be told here.
   std::optional<access::Foresight> foresight_;
+  bool forbids_fine_edits_ = false;
   /// Who made what came since the object is followed here, where the rules ask for creators.
   access::Authorship authors_;
   std::shared_ptr<const Value> schema_;

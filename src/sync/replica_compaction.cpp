@@ -1,7 +1,9 @@
-// How a replica carries on after the hub has compacted its object.
+// How a replica carries on after the hub has compacted its object, or has a rival of a queued
+// creation.
 //
-// A compaction gives every unit a new ID. The replica takes the hub's state and reapplies each
-// queued update through the hub's ID map. What has lost its place becomes a rejected edit.
+// The replica takes the hub's state and reapplies each queued update through an ID map: the hub's,
+// since a compaction gives every unit a new ID, or else the identity. What has lost its place
+// becomes a rejected edit.
 #include <algorithm>
 #include <deque>
 #include <iterator>
@@ -9,6 +11,7 @@
 
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "content/rival.hpp"
 #include "crdt/reapply.hpp"
 #include "object/client_id.hpp"
 #include "sync/replica.hpp"
@@ -18,6 +21,9 @@ namespace syncline::sync {
 namespace {
 
 using Queue = std::deque<Outbox::Entry>;
+
+/// As client_shift(), where the incarnation stays. Any constant other than 0 would do.
+constexpr std::uint32_t kRivalShift = 0x9e3779b9;
 
 struct Reapplied {
   /// The queue for the new document.
@@ -30,7 +36,12 @@ struct Reapplied {
 Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
                         const crdt::IdMap& ids, std::uint32_t shift) {
   Reapplied out;
-  crdt::Reapplier reapplier(before, doc, ids, shift);
+  crdt::Tentative marks;
+  for (const Outbox::Entry& entry : queue) marks.add(entry.tentative);
+  crdt::Reapplier reapplier(before, doc, ids, shift, marks.units,
+                            [&](crdt::ID ours, crdt::SharedType& rival) {
+                              return content::yield_to(rival, before, ours, marks);
+                            });
   // This includes acknowledged units that the hub lost when it was restored from a backup.
   crdt::IdSet written;
   const crdt::StateVector clocks = before.state_vector();
@@ -46,7 +57,9 @@ Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
     }
     if (entry.refused) continue;
     if (Bytes again = reapplier.reapply(std::move(update)); !again.empty())
-      out.queue.push_back({.update = share(std::move(again)), .changes = entry.changes});
+      out.queue.push_back({.update = share(std::move(again)),
+                           .changes = entry.changes,
+                           .tentative = reapplier.translate(entry.tentative)});
   }
   if (const crdt::IdSet lost = reapplier.lost(written); !lost.empty())
     out.lost = object::restorable_difference(*without(before, lost), before);
@@ -54,6 +67,14 @@ Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
 }
 
 }  // namespace
+
+bool Replica::brings_rival(const std::vector<bus::Part>& parts) {
+  const crdt::IdSet tentative = outbox_.tentative();
+  return !tentative.empty() && std::ranges::any_of(parts, [&](const bus::Part& part) {
+    const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
+    return update.ok() && crdt::has_rival_creation(live_->doc(), *update, tentative);
+  });
+}
 
 void Replica::request_id_map() {
   // The room answers in order, so the reply comes before that to the subscription.
@@ -93,11 +114,17 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   crdt::Doc& before = live_->doc();
 
   Reapplied reapplied;
-  Error why_lost(Code::kConflict, bus::kCompacted,
-                 "writes were undone because their place is gone since " + url_ + " was compacted");
+  const bool merges = std::exchange(has_rival_, false);
+  Error why_lost =
+      merges ? Error(Code::kConflict, bus::kCreatedMeanwhile,
+                     "writes were undone because another client has removed their place in " + url_)
+             : Error(Code::kConflict, bus::kCompacted,
+                     "writes were undone because their place is gone since " + url_ +
+                         " was compacted");
   if (compaction->ids) {
-    reapplied = reapply_queue(queue, before, *doc, *compaction->ids,
-                              crdt::client_shift(position_->incarnation, compaction->to));
+    reapplied = reapply_queue(
+        queue, before, *doc, *compaction->ids,
+        merges ? kRivalShift : crdt::client_shift(position_->incarnation, compaction->to));
   } else if (compaction->restored) {
     reapplied.lost = object::restorable_difference(*doc, before);
     why_lost = Error(Code::kGone, "lost",
@@ -127,7 +154,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   position_ = subscribed.position;
   rebuild_cause_.clear();
   not_taken_back_.reset();
-  authors_ = {};
+  if (!merges) authors_ = {};
   // Entries that needed no update count as settled, ahead of earlier ones.
   stand_ins_ = made_;
   requeue(reapplied.queue);
@@ -138,7 +165,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
     std::ranges::move(queued(), std::back_inserter(entries));
     keep(std::move(entries));
   }
-  live_->replace(std::move(doc), bus::kCompacted);
+  live_->replace(std::move(doc), merges ? "rebuilt" : bus::kCompacted);
 
   const auto report = [this](Changes changes, std::uint64_t count, const Error& why) {
     if (context_ == nullptr) return;

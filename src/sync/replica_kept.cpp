@@ -97,7 +97,10 @@ std::vector<JournalEntry> Replica::queued() const {
   std::uint64_t number = settled();
   for (const Outbox::Entry& entry : outbox_.entries()) {
     number += entry.changes;
-    entries.emplace_back(Made{.number = number, .relayed = entry.relayed, .update = entry.update});
+    entries.emplace_back(Made{.number = number,
+                              .relayed = entry.relayed,
+                              .update = entry.update,
+                              .tentative = entry.tentative});
   }
   return entries;
 }
@@ -125,7 +128,7 @@ void Replica::restore(const Kept& kept) {
     if (made.relayed) {
       outbox_.push_relayed(made.update, changes);
     } else {
-      outbox_.push(made.update, changes);
+      outbox_.push(made.update, changes, made.tentative);
     }
   }
 }
@@ -410,11 +413,12 @@ void Replica::drop(std::function<void(Result<void>)> done) {
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room) {
   if (resolver_.take_keeps_all()) resolver_.want_tree(value_of(live_->doc()));
   if (!before_ || resolver_.decided() || outbox_.empty() || !resolver_.has_hook()) return true;
-  Kept kept = compacted_ ? *before_ : *std::exchange(before_, std::nullopt);
+  const bool is_whole = compaction_ != nullptr;
+  Kept kept = is_whole ? *before_ : *std::exchange(before_, std::nullopt);
   take_accepted(kept, room);
   const auto base = base_document(kept, 0);
   // After a compaction the hub has sent its whole state, under other IDs.
-  const auto remote = base_document(compacted_ ? Kept() : kept, 0);
+  const auto remote = base_document(is_whole ? Kept() : kept, 0);
   for (const bus::Part& part : subscribed.missing)
     if (!remote->apply_update_v1(*part.update).ok()) return true;  // apply() will say so.
   const std::optional<Error> undecided = resolver_.weigh(url_, *base, live_->doc(), *remote);

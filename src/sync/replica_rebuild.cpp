@@ -65,7 +65,7 @@ void Replica::requeue(const std::vector<Outbox::Entry>& entries) {
     if (entry.relayed) {
       outbox_.push_relayed(entry.update, entry.changes);
     } else {
-      outbox_.push(entry.update, entry.changes);
+      outbox_.push(entry.update, entry.changes, entry.tentative);
     }
   }
 }

@@ -100,13 +100,14 @@ void Syncer::create(const std::string& url, const Value& initial, CreateRequest 
     return;
   }
   auto doc = make_doc(random_);
+  Result<void> filled;
   doc->transact([&](crdt::Transaction& transaction) {
     Result<crdt::SharedType*> root =
         transaction.doc().root(object::kDataRoot, crdt::TypeKind::kMap);
     SYNCLINE_CHECK(root.ok(), "a new document has a root of another kind");
-    crdt::Map map(**root);
-    for (const auto& [name, value] : initial.members()) map.set(name, crdt::shared(value));
+    filled = content::fill_map(crdt::Map(**root), initial);
   });
+  if (!filled.ok()) return later([done, filled] { done(filled.error()); });
   Bytes state = doc->encode_state_as_update_v1();
   create_with(url, std::move(doc), std::move(state), std::move(request), std::move(done));
 }

@@ -8,22 +8,24 @@
 namespace syncline::sync {
 namespace {
 
-Bytes encode_initial(const Value& initial, crdt::ClientId client) {
+Result<Bytes> encode_initial(const Value& initial, crdt::ClientId client) {
   crdt::Doc doc({.client = client});
+  Result<void> filled;
   doc.transact([&](crdt::Transaction&) {
-    crdt::Map data(object::open_root(doc, object::kDataRoot));
-    for (const auto& [name, value] : initial.members()) data.set(name, crdt::shared(value));
+    filled = content::fill_map(crdt::Map(object::open_root(doc, object::kDataRoot)), initial);
   });
+  if (!filled.ok()) return filled.error();
   return doc.encode_state_as_update_v1();
 }
 
 /// Encodes `initial` under a client ID that is a hash of the URL and the content, as initialState()
 /// in clients/js/src/creation.ts does. Clients that open an object offline thus edit the same
 /// items.
-Bytes shared_initial_state(const std::string& url, const Value& initial) {
+Result<Bytes> shared_initial_state(const std::string& url, const Value& initial) {
+  SYNCLINE_TRY_ASSIGN(draft, encode_initial(initial, 0));
   std::string text = url;
   char separator = ' ';
-  for (const std::uint8_t byte : encode_initial(initial, 0)) {
+  for (const std::uint8_t byte : draft) {
     text += std::exchange(separator, ',');
     text += std::to_string(byte);
   }
@@ -43,7 +45,9 @@ void Syncer::open(const std::string& url, const Value& initial, CreateRequest re
   request.merges = true;
   // `or_subscribe`: whether to ask for an object that this identity may read but not create.
   const auto create_it = [this, url = *canonical, initial, request, done](bool or_subscribe) {
-    create_from(url, shared_initial_state(url, initial), request,
+    Result<Bytes> state = shared_initial_state(url, initial);
+    if (!state.ok()) return done(state.error());
+    create_from(url, *std::move(state), request,
                 [this, url, done, or_subscribe](Result<Object> created) {
                   if (created.ok()) return done(std::move(created));
                   const Error why = created.error();
