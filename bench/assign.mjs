@@ -1,5 +1,7 @@
 // node --expose-gc bench/assign.mjs PATH-OF-SYNCLINE [ROUNDS]: the cost of assigning a list in which one record has
 // changed, at two sizes. Prints Markdown. A cell is the median CPU time of several rounds. The hub runs in another process.
+import { execFileSync } from 'node:child_process'
+import { dirname, resolve } from 'node:path'
 import process from 'node:process'
 import { Syncer } from '@syncline/client'
 import { WebSocket } from 'ws'
@@ -48,14 +50,27 @@ async function timesOf (syncer, { record, read }) {
   return medians
 }
 
+/** Builds the C++ side against the library beside `command`, and returns its path. */
+function buildCpp () {
+  const out = resolve('build/bench/assign')
+  const cmake = (...args) => execFileSync('cmake', args, { stdio: ['ignore', 'pipe', 'inherit'] })
+  cmake('--install', dirname(command), '--component', 'library', '--prefix', `${out}/prefix`)
+  cmake('-S', 'bench/assign', '-B', out, '-G', 'Ninja', '-DCMAKE_BUILD_TYPE=Release', `-DCMAKE_PREFIX_PATH=${out}/prefix`)
+  cmake('--build', out)
+  return `${out}/assign`
+}
+
 function row (title, [small, large]) {
   return `| ${title} | ${small.toFixed(1)} ms | ${large.toFixed(1)} ms | ${(large / small).toFixed(1)}× |`
 }
 
+const cpp = buildCpp()
 await withHub(command, async address => {
   const syncer = new Syncer({ url: `ws://${address}`, identity: 'hyperty://bench/writer', WebSocket })
   console.log(`| assigning a list with one change | ${SIZES.map(size => `${size.toLocaleString('en')} records`).join(' | ')} | ratio |\n|---|---|---|---|`)
   for (const job of jobs) console.log(row(job.title, await timesOf(syncer, job)))
-  console.log(`\nMedian CPU time of ${rounds} rounds.`)
   await syncer.close()
+  const figures = JSON.parse(execFileSync(cpp, [`ws://${address}`, rounds, ...SIZES].map(String), { encoding: 'utf8' }))
+  for (const [title, times] of Object.entries(figures)) console.log(row(title, times))
+  console.log(`\nMedian CPU time of ${rounds} rounds.`)
 })
