@@ -587,7 +587,7 @@ components:
     writeAs:
       name: as
       in: query
-      description: An editor's format, or how to store a string
+      description: An editor's format, or how to store the value
       schema: {type: string, enum: [prosemirror, delta, xml, text, replace]}
     ifMatch: {name: If-Match, in: header, schema: {type: string}}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}}
