@@ -161,7 +161,7 @@ export class Ledger {
   #mayRemove(other, edit, { token, place, register }) {
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
-    if (other.invalid) return edit.mayBeRejected && has(other.takes, token);
+    if (other.invalid && !edit.mayBeRejected) return false;
     if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
     if (has(other.puts, token)) return false;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
