@@ -1,6 +1,5 @@
 // Draws an edit, and performs it: a change (changes.mjs) at a place, written in an idiom (idioms/).
 import { isDeepStrictEqual } from "node:util";
-import _ from "lodash";
 import { nodesOf, tokensOf } from "./board.mjs";
 import { CHANGES } from "./changes.mjs";
 import { effectsOf } from "./effects.mjs";
@@ -10,6 +9,14 @@ import { Fault } from "./model.mjs";
 const LETTERS = "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 /** Edits in one run. Each needs a letter, and a bit of the counter. */
 export const EDITS_MAX = LETTERS.length - 1;
+
+/** Returns `container` with `value` at `path`, or without that member if `value` is undefined. */
+function withValue(container, [step, ...rest], value) {
+  const copy = Array.isArray(container) ? [...container] : { ...container };
+  copy[step] = rest.length > 0 ? withValue(container[step], rest, value) : value;
+  if (copy[step] === undefined) delete copy[step];
+  return copy;
+}
 
 /** Returns what an idiom needs in order to perform `step` on `copy`, or null if the step does not apply to it. */
 function plan(copy, step) {
@@ -21,11 +28,7 @@ function plan(copy, step) {
   if (record && nodesOf(copy).filter(({ place }) => place === record).length > 1) return null;
   const planned = change.plan(node, { ...step, token: `t${step.number}`, letter: LETTERS[step.number] });
   if (!planned) return null;
-  const after = structuredClone(copy);
-  if (planned.next === undefined) _.unset(after, node.path);
-  else _.set(after, node.path, structuredClone(planned.next));
-  // The idiom gets values of its own, since a client may keep or freeze them.
-  return { ...node, ...structuredClone(planned), after };
+  return { ...node, ...planned, after: withValue(copy, node.path, planned.next) };
 }
 
 const allows = (idiom, edit) => idiom.condition?.(edit) ?? true;
@@ -65,9 +68,10 @@ export async function performEdit(run, writer, step) {
   const edit = before && plan(before, step);
   if (!edit || !allows(idiom, edit)) return;
   run.copies.delete(writer);
-  const after = structuredClone(edit.after);
+  const { after } = edit;
   try {
-    await writer.write(idiom, edit);
+    // The idiom gets values of its own, since a client may keep or freeze them.
+    await writer.write(idiom, { ...edit, ...structuredClone({ after, next: edit.next, element: edit.element }) });
   } catch (error) {
     if (isRefusal(error, idiom, edit, step)) return;
     throw new Fault("write failed", error.message);

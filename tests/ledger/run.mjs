@@ -147,7 +147,7 @@ export class Run {
       let caughtUp = await writer.hasCaughtUp();
       while (await this.#exchange(writer)) caughtUp = false;
       if (caughtUp || (await writer.hasCaughtUp())) {
-        [own, stored] = await Promise.all([writer.read(), this.hub.json("/data")]);
+        [own, { value: stored }] = await Promise.all([writer.read(), this.hub.content()]);
         if (isDeepStrictEqual(own, stored) && !(await this.#exchange(writer))) return true;
       }
       await writer.wait();
@@ -159,10 +159,9 @@ export class Run {
 
   /** Syncs all writers until the hub stays the same, and checks the promise. */
   async audit() {
-    for (let etag, previous = null; etag !== previous; ) {
-      previous = etag ?? (await this.hub.ok("GET", "")).etag;
+    for (let etag; etag !== (await this.hub.content()).etag; ) {
+      ({ etag } = await this.hub.content());
       for (const writer of this.writers) await this.sync(writer);
-      ({ etag } = await this.hub.ok("GET", ""));
     }
     this.ledger.audit(await this.hub.stored());
   }
@@ -171,6 +170,7 @@ export class Run {
     const end = performance.now() + PATIENCE_MS;
     for (let round = 0; !(await attempt()); round++) {
       if (performance.now() > end) throw new Fault("stuck", typeof problem === "string" ? problem : problem());
+      if (round > 3) this.hub.touch(); // it has timers of its own
       if (round > 100) await sleep(20);
     }
   }

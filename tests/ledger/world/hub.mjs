@@ -14,6 +14,9 @@ export class Hub {
   #data = temporaryDirectory();
   #process;
   #rooms = 0;
+  #content = null;
+  /** Counts the calls of `touch`. While it stays the same, there is no need to ask the hub again. */
+  epoch = 0;
 
   get url() {
     return this.#process.url;
@@ -29,6 +32,7 @@ export class Hub {
 
   /** Kills the hub. It must have stored what it has acknowledged. */
   async stop() {
+    this.touch();
     this.#agent.destroy();
     await this.#process.stop("SIGKILL");
   }
@@ -58,6 +62,7 @@ export class Hub {
 
   /** Resolves to `{ status, etag, bytes }`. `body` is bytes or a JSON value. */
   request(method, route, { body, headers, identity = OWNER, objects = `/${this.room}` } = {}) {
+    if (method !== "GET") this.touch();
     const path = `/api/v1/objects${objects}${route}${route.includes("?") ? "&" : "?"}identity=${identity}`;
     return new Promise((resolve, reject) => {
       const options = { host: "127.0.0.1", port: this.#process.port, agent: this.#agent, method, path, headers };
@@ -82,9 +87,15 @@ export class Hub {
     return JSON.parse((await this.ok("GET", route)).bytes);
   }
 
-  /** Waits until the hub has stored, and has answered, every update that it has read. */
-  drain() {
-    return this.ok("GET", "/data/title").catch(() => {});
+  /** Notes that the hub may have changed, or may have sent something. */
+  touch() {
+    this.epoch++;
+    this.#content = null;
+  }
+
+  /** Resolves to `{ etag, value }`, once the hub has stored and answered every update that it has read. */
+  content() {
+    return (this.#content ??= this.ok("GET", "/data").then(({ etag, bytes }) => ({ etag, value: JSON.parse(bytes) })));
   }
 
   /** The content as a Y.Map, which shows the stored kinds. */

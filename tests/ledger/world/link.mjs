@@ -15,7 +15,7 @@ export function roundTrip(socket) {
 }
 
 export class Link {
-  /** The client's current connection: `{ client, up, down, socket }`, or null. */
+  /** The client's current connection: `{ client, up, down, socket, epoch }`, or null. */
   #connection = null;
 
   constructor(hub) {
@@ -48,7 +48,8 @@ export class Link {
     if (frames.length === 0 || connection.socket.readyState !== WebSocket.OPEN) return false;
     for (const frame of frames) connection.socket.send(frame);
     await roundTrip(connection.socket);
-    await this.hub.drain();
+    this.hub.touch();
+    await this.hub.content();
     return true;
   }
 
@@ -56,7 +57,8 @@ export class Link {
   async pull(count = Infinity) {
     const connection = this.#connection;
     if (!connection) return false;
-    await roundTrip(connection.socket);
+    if (connection.epoch !== this.hub.epoch) await roundTrip(connection.socket);
+    connection.epoch = this.hub.epoch;
     const events = connection.down.splice(0, count);
     for (const deliver of events) if (this.#connection === connection) await deliver();
     return events.length > 0;

@@ -8,15 +8,14 @@ export class RestWriter {
     Object.assign(this, { name, hub });
   }
 
-  read() {
-    return this.hub.json("/data");
+  async read() {
+    return (await this.hub.content()).value;
   }
 
   /** Reads the content for a later conditional write. */
   async copy() {
-    const { etag, bytes } = await this.hub.ok("GET", "/data");
-    this.etag = etag;
-    return JSON.parse(bytes);
+    ({ etag: this.etag } = await this.hub.content());
+    return this.read();
   }
 
   write(idiom, edit) {
