@@ -183,6 +183,10 @@ pair("values keep their kinds", { shapes: { a: plain({ at: { x: 1 } }) }, rows: 
   assert.ok(data.get("shapes").get("a") instanceof Y.Map);
 });
 
+pair("changed plain elements do not displace an unchanged one", { list: [0, 1, 2].map((id) => plain({ id })) }, ({ alice, mine }) => {
+  assert.deepEqual(stays(alice, () => (mine.list = [{ id: 1, n: 1 }, { id: 2, n: 1 }, { id: 0 }])), [null, null, 0]);
+});
+
 const CELLS = [{ outputs: [], meta: { n: 1 } }, { outputs: [plain({ text: "a" })], meta: { tags: plain(["x"]) } }];
 pair("a first element and a new member take their kinds from neighbouring records", { cells: CELLS }, ({ alice, mine }) => {
   mine.cells[0] = { ...mine.cells[0], outputs: [{ text: "b" }] };

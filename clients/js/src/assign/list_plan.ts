@@ -6,12 +6,12 @@ import type { Splice } from "../observe/splices.js";
 import type { ListNode } from "../view/list_node.js";
 import { nodeOf } from "../view/node.js";
 import { pairByIdentity } from "./base.js";
-import { isScalar } from "./content.js";
+import { equal, isScalar } from "./content.js";
 import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
 import type { ListEdit } from "./list_edits.js";
 import { matchLists } from "./match.js";
 import type { Plan } from "./plan.js";
-import { longestChain, unpaired } from "./sequence.js";
+import { forEachGap, longestChain, unpaired } from "./sequence.js";
 import type { Pairing } from "./sequence.js";
 
 /** How many elements on each side of a range count when keys and distinctive values are determined. */
@@ -50,7 +50,7 @@ export class ListPlan {
     this.sources = count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
-    const chain = plan.replaces ? unpaired(items.length) : longestChain(this.sources);
+    const chain = plan.replaces ? unpaired(items.length) : this.chain();
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
       const source = chain[end] ?? count;
       if (source < 0) continue;
@@ -81,6 +81,18 @@ export class ListPlan {
     const sources = matchLists(before, after, open, pairs).subarray(left.length, left.length + items.length);
     // Another element of this list is another record, however similar it is.
     return sources.map((from, to) => (from < 0 || (known[to]! < 0 && this.isSibling(items[to])) ? -1 : from - left.length));
+  }
+
+  /** The pairs that stay in place. Plain values that change are rewritten anyway, so they only fill the gaps. */
+  private chain(): Pairing {
+    const { node, sources } = this;
+    const { index, count, items } = this.splice;
+    const isRewritten = (from: number, to: number): boolean => !!nodeOf(node.target[index + from])?.json && !equal(node.target[index + from], items[to], open);
+    const chain = longestChain(sources.map((from, to) => (from >= 0 && isRewritten(from, to) ? -1 : from)));
+    forEachGap(chain, count, (from, fromEnd, to, toEnd) => {
+      chain.set(longestChain(sources.slice(to, toEnd).map((source) => (source >= from && source < fromEnd ? source : -1))), to);
+    });
+    return chain;
   }
 
   private isSibling(item: unknown): boolean {
