@@ -15,6 +15,8 @@
 namespace syncline::crdt {
 namespace {
 
+const IdSet kNoMarks;
+
 struct Rewritten {
   Rewritten(const Doc& from, ClientId client) : doc({.client = client, .cleanup = false}) {
     IdMap::Runs runs;
@@ -112,7 +114,7 @@ TEST(Reapplier, RepeatsRandomEditsOnceAcrossTwoCompactions) {
 
     Doc client({.client = 5, .cleanup = false});
     client.apply_update_v1(second.doc.encode_state_as_update_v1()).value();
-    Reapplier reapplier(writer.doc, client, ids, 2000);
+    Reapplier reapplier(writer.doc, client, ids, 2000, kNoMarks, nullptr);
     for (const Bytes& update : queue)
       if (const Bytes again = reapplier.reapply(decode_update_v1(update).value()); !again.empty())
         EXPECT_FALSE(second.doc.apply_update_v1(again).value().pending);
@@ -130,7 +132,7 @@ TEST(Reapplier, RepeatsRandomEditsOnceAcrossTwoCompactions) {
     EXPECT_TRUE(reapplier.lost(all).empty());
 
     // A second client with the same queue, as after a restored backup, adds nothing.
-    Reapplier again(writer.doc, second.doc, ids, 2000);
+    Reapplier again(writer.doc, second.doc, ids, 2000, kNoMarks, nullptr);
     for (const Bytes& update : queue) (void)again.reapply(decode_update_v1(update).value());
     EXPECT_EQ(content_of(second.doc), content);
   });
@@ -155,7 +157,7 @@ TEST(Reapplier, KeepsFormatsAndReportsWritesWhosePlaceIsGone) {
   text.remove(1, 2);
 
   Rewritten compacted(hub, 3);
-  Reapplier reapplier(writer, compacted.doc, compacted.ids, 1000);
+  Reapplier reapplier(writer, compacted.doc, compacted.ids, 1000, kNoMarks, nullptr);
   (void)reapplier.reapply(decode_update_v1(writer.encode_state_as_update_v1(sent)).value());
   EXPECT_EQ(content_of(compacted.doc).items()[3], content_of(writer).items()[3]);
   IdSet unsent;

@@ -79,7 +79,7 @@ TEST(Assign, ReachesAnyContentAlsoAfterConcurrentEdits) {
         mutate_content(chance, wanted, 3);
       join_runs(wanted);
       const auto assign = [&] {
-        content::assign_children(content_of(writer), wanted, content::Likeness::kExact);
+        content::assign_children(content_of(writer), wanted, content::Likeness::kExact).or_throw();
       };
       assign();
       ASSERT_EQ(shown(content_of(writer)), shown(wanted));

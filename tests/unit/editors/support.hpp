@@ -47,7 +47,8 @@ struct Replica {
     crdt::SharedType& type = *doc.root(root, crdt::TypeKind::kUntyped).value();
     content::assign_children(content::read_content(type).value(),
                              content::from_delta(Value::parse(delta)).take_or_throw(),
-                             content::Likeness::kExact);
+                             content::Likeness::kExact)
+        .or_throw();
   }
   /// The type at these child indexes.
   crdt::SharedType& at(std::initializer_list<std::size_t> indexes) const {
