@@ -529,10 +529,14 @@ Result<void> Tree::insert(const Path& path, std::size_t index, const Value& valu
   if (found.outcome == Found::Outcome::kMissing && found.path.size() + 1 == path.size()) {
     if (index > 0)
       return past_the_end(path, 0, "nothing to insert before at " + std::to_string(index));
-    SYNCLINE_TRY(set(path, Value::array({value})));
-    // The element is not initial content, which would yield to an equal one of a rival list.
-    if (SharedType* const list = find(path).type(TypeKind::kArray)) writer_.keep_content_of(*list);
-    return {};
+    Result<void> done;
+    root_->doc().transact([&](Transaction&) {
+      done = set(path, Value::array({value}));
+      // The element is not initial content, which would yield to an equal one of a rival list.
+      SharedType* const list = done.ok() ? find(path).type(TypeKind::kArray) : nullptr;
+      if (list != nullptr) writer_.keep_content_of(*list);
+    });
+    return done;
   }
   if (!found.found()) return nowhere(found, path);
   const std::optional<std::size_t> size = size_of_list(found.element);
