@@ -456,8 +456,8 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   Judgement out =
       taken(std::move(update), doc, head, authors, writer, std::move(ids.held), ids.adds);
   if (!tentative.empty()) {
-    out.outrun = crdt::lost_replacements(doc, out.update, tentative);
-    out.update.deletes.add(out.outrun);
+    out.outrun = std::make_unique<crdt::IdSet>(crdt::lost_replacements(doc, out.update, tentative));
+    out.update.deletes.add(*out.outrun);
   }
   if (tells_cut && !out.refusal)
     out.refusal = taken_client_id(ids.cut.front(), writer.identity).refusal;

@@ -7,6 +7,7 @@
 // the head has no room for more of them (kRefusedRanges), the update is refused as a whole.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -66,7 +67,8 @@ struct Judgement {
   /// remembered.
   crdt::IdSet kept;
   /// Replacements that came second. `update` deletes them, and their author must learn of that.
-  crdt::IdSet outrun;
+  /// Null in most judgements, which are moved several times.
+  std::unique_ptr<crdt::IdSet> outrun;
   /// Without channel, sequence and epoch.
   std::optional<bus::UpdateRefused> refusal;
 };

@@ -246,7 +246,7 @@ void Room::log_taken(const Member& member, const Judgement& judgement, Brought b
   log_update(std::move(relay), member.identity, member.id);
   crdt::IdSet gone = std::move(brought.collected);
   gone.add(judgement.refused);
-  gone.add(judgement.outrun);
+  if (judgement.outrun) gone.add(*judgement.outrun);
   if (!gone.empty()) log_gone(gone, member.identity);
 }
 
