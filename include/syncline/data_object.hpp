@@ -194,11 +194,11 @@ class Node {
   friend class View;
   Node(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
       : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
-  /// `is_copy`: `value` may be an edited result of copy().
-  void assign(const Value& value, const detail::Shape& shape, bool is_copy) const;
+  /// `holder`: the variable that has `value`, if that may be an edited result of copy().
+  void assign(const Value& value, const detail::Shape& shape, const void* holder) const;
   void assign_parts(const Value& value) const;
-  /// As peek(). The object remembers what was read here.
-  std::optional<Value> copy() const;
+  /// As peek(). The object remembers what was read here into the variable at `holder`.
+  std::optional<Value> copy(void* holder) const;
   Node at(std::size_t index) const;
   std::optional<Value> peek() const;
   /// Rebinds this, for views such as Counter.

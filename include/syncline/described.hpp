@@ -202,18 +202,18 @@ const detail::Shape& shape_of() {
 template <described::Composed T>
 struct Mapping<T> {
   static T read(const Value& from, Path at) { return described::read<T>(&from, at); }
-  static void write(const Node& place, const T& value) { assign(place, value, false); }
+  static void write(const Node& place, const T& value) { assign(place, value, nullptr); }
 
  private:
   friend class View<T>;
-  static void assign(const Node& place, const T& value, bool is_copy) {
+  static void assign(const Node& place, const T& value, const void* holder) {
     if constexpr (described::Optional<T>) {
       if (!value)
         return place.object().transact([&] {
           if (place.exists() && place != nullptr) place.remove();
         });
     }
-    place.assign(described::write(value), described::shape_of<T>(), is_copy);
+    place.assign(described::write(value), described::shape_of<T>(), holder);
   }
 };
 
@@ -236,20 +236,19 @@ class View {
   /// A copy of what is here. Throws kSchema, naming the place, what was expected and what is there;
   /// kNotFound where nothing is (nothing is an empty optional).
   T get() const {
-    std::optional<Value> here = place_.copy();
-    if (!here && !described::Optional<T>) here = place_.get();
-    Path at = place_.path();
-    return described::read<T>(here ? &*here : nullptr, at);
+    // The result is built in the caller's variable, whose address tells the copies apart.
+    T made = copy_into(&made);
+    return made;
   }
   operator T() const { return get(); }  // NOLINT(google-explicit-constructor): it stands for a T
 
-  /// Writes what differs, as one change. If this thread has taken a copy here, outside an observer,
-  /// it writes what differs from that copy: the later changes of other clients stay.
+  /// Writes what differs, as one change. If `value` was copied from here, outside an observer, it
+  /// writes what differs from that copy: the later changes of other clients stay.
   const View& operator=(const T& value) const {
     if constexpr (described::Composed<T>) {
-      Mapping<T>::assign(place_, value, true);
+      Mapping<T>::assign(place_, value, &value);
     } else if constexpr (std::same_as<T, std::string>) {
-      place_.assign(value, detail::Shape::value(), true);
+      place_.assign(value, detail::Shape::value(), &value);
     } else {
       place_ = value;
     }
@@ -294,6 +293,13 @@ class View {
   const Node& node() const { return place_; }
 
  private:
+  T copy_into(void* holder) const {
+    std::optional<Value> here = place_.copy(holder);
+    if (!here && !described::Optional<T>) here = place_.get();
+    Path at = place_.path();
+    return described::read<T>(here ? &*here : nullptr, at);
+  }
+
   Node place_;
 };
 

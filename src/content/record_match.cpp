@@ -37,6 +37,17 @@ void each_feature(const Value& value, std::uint64_t place, const Visit& visit) {
   }
 }
 
+void add_scalars(const Value& value, std::uint64_t place, std::vector<std::uint64_t>& hashes) {
+  if (value.is_object()) {
+    for (const auto& [name, member] : value.members())
+      add_scalars(member, combine_hashes(place, hash_text(name)), hashes);
+  } else if (value.is_array()) {
+    for (const Value& item : value.items()) add_scalars(item, place, hashes);
+  } else {
+    hashes.push_back(combine_hashes(place, hash_value(value)));
+  }
+}
+
 /// The features of one record.
 struct Features {
   explicit Features(const Value& record) {
@@ -324,6 +335,19 @@ bool is_tuple(const Value& value, const detail::Shape& shape) {
   return shape.element().kind == detail::Shape::Kind::kEnum ||
          std::ranges::all_of(value.items(),
                              [](const Value& item) { return item.is_number() || item.is_bool(); });
+}
+
+std::size_t count_differences(const Value& a, const Value& b) {
+  const auto scalars_of = [](const Value& value) {
+    std::vector<std::uint64_t> hashes;
+    add_scalars(value, 0, hashes);
+    std::ranges::sort(hashes);
+    return hashes;
+  };
+  std::vector<std::uint64_t> different;
+  std::ranges::set_symmetric_difference(scalars_of(a), scalars_of(b),
+                                        std::back_inserter(different));
+  return different.size();
 }
 
 std::vector<Listed> listed(std::span<const Value> values) {

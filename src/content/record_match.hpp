@@ -56,4 +56,7 @@ struct Pairing {
 std::vector<Pairing> match_records(std::span<const Listed> from, std::span<const Listed> to,
                                    std::span<const Value* const> others = {});
 
+/// Counts the scalars, with the member names that lead to them, that only one of the two has.
+std::size_t count_differences(const Value& a, const Value& b);
+
 }  // namespace syncline::content

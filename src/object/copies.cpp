@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
@@ -11,18 +12,32 @@
 namespace syncline::object {
 namespace {
 
+std::uintptr_t address_of(const void* variable) {
+  return reinterpret_cast<std::uintptr_t>(variable);
+}
+
 std::uintptr_t this_thread() {
   static thread_local const char marker = 0;
-  return reinterpret_cast<std::uintptr_t>(&marker);
+  return address_of(&marker);
+}
+
+/// Returns the entries of `copies` at one place.
+auto copies_at(auto& copies, const std::string& root, const Path& path) {
+  return std::ranges::subrange(copies.lower_bound({root, path, 0}),
+                               copies.upper_bound({root, path, ~std::uintptr_t{0}}));
 }
 
 }  // namespace
 
-void Copies::note_copy(const std::string& root, const Path& path) {
+void Copies::note_copy(const std::string& root, const Path& path, const void* holder) {
   if (copies_.size() >= kCopiesMax)
     std::erase_if(copies_,
                   [this](const auto& one) { return taken_ - one.second.number >= kCopiesMax / 2; });
-  copies_.insert_or_assign({root, path, this_thread()}, Copy{++taken_, {}, {}});
+  copies_.insert_or_assign({root, path, address_of(holder)}, Copy{++taken_, this_thread(), {}, {}});
+  const auto here = copies_at(copies_, root, path);
+  if (std::cmp_greater(std::ranges::distance(here), kCopiesPerPlaceMax))
+    copies_.erase(
+        std::ranges::min_element(here, {}, [](const auto& one) { return one.second.number; }));
   has_unsaved_ = true;
 }
 
@@ -42,17 +57,27 @@ void Copies::save_all(crdt::Doc& doc) {
   if (!copies_.empty() && !log_.removed) log_.removed.emplace();
 }
 
-/// Prefers the calling thread's copy, and otherwise the newest.
-Copies::Copy* Copies::find(const std::string& root, const Path& path) {
-  Copy* best = nullptr;
-  for (auto at = copies_.lower_bound({root, path, 0}); at != copies_.end(); ++at) {
-    const auto& [its_root, its_path, thread] = at->first;
-    if (its_root != root || its_path != path) break;
-    if (best == nullptr || at->second.number > best->number || thread == this_thread())
-      best = &at->second;
-    if (thread == this_thread()) break;
-  }
-  return best != nullptr && !is_outdated(*best) ? best : nullptr;
+/// Prefers the copies of the calling thread.
+Copies::Copy* Copies::last_at(const std::string& root, const Path& path) {
+  const auto here = copies_at(copies_, root, path);
+  const auto last = std::ranges::max_element(here, {}, [](const auto& one) {
+    return std::pair(one.second.thread == this_thread(), one.second.number);
+  });
+  return last != here.end() && !is_outdated(last->second) ? &last->second : nullptr;
+}
+
+Copies::Copy* Copies::source_of(const content::Tree& tree, const Key& key, const Value& value) {
+  const auto& [root, path, holder] = key;
+  Copy* const last = last_at(root, path);
+  const auto found = copies_.find(key);
+  if (found == copies_.end() || &found->second == last || !found->second.baseline ||
+      is_outdated(found->second))
+    return last;
+  // The variable may have been given a later copy since. Its content tells.
+  const Value later =
+      last != nullptr && last->baseline ? last->baseline->json : to_json(tree.find(path).element);
+  const std::size_t edits = content::count_differences(found->second.baseline->json, value);
+  return edits > 0 && edits < content::count_differences(later, value) ? &found->second : last;
 }
 
 /// Returns where the value of `baseline` is now, or nullopt if `value` is not a copy of it.
@@ -85,8 +110,9 @@ Result<std::optional<Path>> Copies::path_now(const content::Tree& tree, const Pa
 }
 
 Result<void> Copies::assign(content::Tree& tree, const std::string& root, const Path& path,
-                            const Value& value, content::AssignOptions options) {
-  Copy* const copy = find(root, path);
+                            const Value& value, content::AssignOptions options,
+                            const void* holder) {
+  Copy* const copy = source_of(tree, {root, path, address_of(holder)}, value);
   if (copy == nullptr) return tree.set(path, value, options);
   copy->assigned_at = reads_;
   std::optional<Path> place = path;

@@ -21,8 +21,8 @@ class Copies {
   /// `log` must outlive this.
   explicit Copies(content::WriteLog& log) : log_(log) {}
 
-  /// The calling thread has taken a copy of the value at `path`.
-  void note_copy(const std::string& root, const Path& path);
+  /// The calling thread has copied the value at `path` into the variable at `holder`.
+  void note_copy(const std::string& root, const Path& path, const void* holder);
   /// The program has read the object, or was told of a change. A copy that it has already assigned
   /// back is then no longer known to be all that it has seen.
   void note_read() { ++reads_; }
@@ -31,17 +31,18 @@ class Copies {
     if (has_unsaved_) save_all(doc);
   }
 
-  /// As Tree::set, with the baseline of the last copy at `path`. Also kNotFound if that was a list
-  /// element which another client has removed.
+  /// As Tree::set, with the baseline of the copy that `holder` has, or else of the last copy at
+  /// `path`. Also kNotFound if that was a list element which another client has removed.
   Result<void> assign(content::Tree& tree, const std::string& root, const Path& path,
-                      const Value& value, content::AssignOptions options);
+                      const Value& value, content::AssignOptions options, const void* holder);
 
  private:
-  /// The root, the path and the thread.
+  /// The root, the path and the holder's address.
   using Key = std::tuple<std::string, Path, std::uintptr_t>;
   struct Copy {
     /// Copies are numbered in the order in which they were taken.
     std::uint64_t number = 0;
+    std::uintptr_t thread = 0;
     /// The value of `reads_` when it was assigned back.
     std::optional<std::uint64_t> assigned_at;
     std::optional<content::Baseline> baseline;
@@ -49,7 +50,8 @@ class Copies {
 
   void save_all(crdt::Doc& doc);
   bool is_outdated(const Copy& copy) const { return copy.assigned_at.value_or(reads_) != reads_; }
-  Copy* find(const std::string& root, const Path& path);
+  Copy* last_at(const std::string& root, const Path& path);
+  Copy* source_of(const content::Tree& tree, const Key& key, const Value& value);
   Result<std::optional<Path>> path_now(const content::Tree& tree, const Path& path,
                                        const Value& value, const content::Baseline& baseline) const;
 

@@ -87,19 +87,19 @@ const Node& Node::operator=(const Value& value) const {
 
 const Node& Node::operator=(const Node& other) const&& { return *this = other.get(); }
 
-void Node::assign(const Value& value, const detail::Shape& shape, bool is_copy) const {
-  object_->assign(root_, path_, value, {.shape = &shape}, is_copy);
+void Node::assign(const Value& value, const detail::Shape& shape, const void* holder) const {
+  object_->assign(root_, path_, value, {.shape = &shape}, holder);
 }
 
 void Node::assign_parts(const Value& value) const {
-  assign(value, detail::Shape::container(), false);
+  assign(value, detail::Shape::container(), nullptr);
 }
 
 void Node::replace(const Value& value) const {
   object_->assign(root_, path_, value, {.grain = content::Grain::kReplace});
 }
 
-std::optional<Value> Node::copy() const { return object_->copy(root_, path_); }
+std::optional<Value> Node::copy(void* holder) const { return object_->copy(root_, path_, holder); }
 
 void Node::check(const Value& value) const { object_->check_value(root_, path_, value).or_throw(); }
 

@@ -182,24 +182,25 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
 }
 
 void LiveObject::assign(const std::string& root, const Path& path, const Value& value,
-                        content::AssignOptions options, bool is_copy) {
+                        content::AssignOptions options, const void* holder) {
   write(root, root_kind_for(path, value), [&](content::Tree& tree) -> Result<void> {
     SYNCLINE_TRY(check_size(tree, path, value));
     if (options.grain == content::Grain::kFine && events_ != nullptr &&
         events_->forbids_fine_edits())
       options.grain = options.coarse();
     // No change arrives while an observer runs, so what it reads is current.
-    if (!is_copy || delivery_.is_delivering()) return tree.set(path, value, options);
-    return copies_.assign(tree, root, path, value, options);
+    if (holder == nullptr || delivery_.is_delivering()) return tree.set(path, value, options);
+    return copies_.assign(tree, root, path, value, options, holder);
   });
 }
 
-std::optional<Value> LiveObject::copy(const std::string& root, const Path& path) {
+std::optional<Value> LiveObject::copy(const std::string& root, const Path& path,
+                                      const void* holder) {
   return read(root, [&](const content::Tree& tree) -> std::optional<Value> {
     const content::Found found = tree.find(path);
     if (!found.found() || found.type(crdt::TypeKind::kUntyped) != nullptr) return std::nullopt;
     if (events_ != nullptr && found.type() != nullptr && !delivery_.is_delivering())
-      copies_.note_copy(root, path);
+      copies_.note_copy(root, path, holder);
     return to_json(found.element);
   });
 }

@@ -143,11 +143,11 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// The same in any root. `fallback` is as for open_root.
   void write(std::string_view root, crdt::TypeKind fallback,
              FunctionRef<Result<void>(content::Tree&)> edit);
-  /// Writes `value` at `path`. `is_copy`: it comes from a view, and may be an edited copy().
+  /// Writes `value` at `path`. `holder`: the variable that has it, if it may be an edited copy().
   void assign(const std::string& root, const Path& path, const Value& value,
-              content::AssignOptions options, bool is_copy = false);
+              content::AssignOptions options, const void* holder = nullptr);
   /// Returns the value at `path`, if any, and remembers it as the baseline of the next such write.
-  std::optional<Value> copy(const std::string& root, const Path& path);
+  std::optional<Value> copy(const std::string& root, const Path& path, const void* holder);
   /// The marks of the local transaction that is open or is being handed to on_local_update.
   crdt::Tentative& tentative() { return log_.tentative; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are

@@ -24,5 +24,7 @@ inline constexpr std::size_t kGuardBytes = std::size_t{64} << 10;
 /// Copies of views that an object remembers. Past it, the older half is forgotten, and assigning
 /// one of those compares it with the current value.
 inline constexpr std::size_t kCopiesMax = 4096;
+/// The same for one path. Past it, the oldest is forgotten.
+inline constexpr std::size_t kCopiesPerPlaceMax = 8;
 
 }  // namespace syncline::object

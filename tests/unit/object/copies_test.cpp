@@ -56,6 +56,26 @@ TEST_F(ViewCopies, ChangesThatArriveAfterTheCopyStay) {
   EXPECT_EQ(merged(), "Gate: saw5 paint7 rest0");
 }
 
+TEST_F(ViewCopies, ACopyKeepsItsBaseThroughLaterReads) {
+  Kanban copy = ours_;
+  theirs_["cards"].push_back({{"title", "rest"}, {"cost", 0}});
+  ship(bob_, alice_);
+  for (int frame = 0; frame < 20; ++frame) EXPECT_EQ(ours_.get().cards.size(), 4U);
+  copy.name = "Gate";
+  ours_ = copy;
+  EXPECT_EQ(merged(), "Gate: buy0 saw0 paint0 rest0");
+}
+
+TEST_F(ViewCopies, AVariableThatWasReadAgainHasTheLaterBase) {
+  Kanban copy = ours_;
+  theirs_["cards"].push_back({{"title", "rest"}, {"cost", 0}});
+  ship(bob_, alice_);
+  copy = ours_;
+  copy.cards.pop_back();
+  ours_ = copy;
+  EXPECT_EQ(merged(), "Fence: buy0 saw0 paint0");
+}
+
 TEST_F(ViewCopies, OneCopyIsAssignedManyTimes) {
   Kanban copy = ours_;
   for (const char* title : {"x", "y"}) {
