@@ -4,9 +4,11 @@ import { lacking, merged, runsOf } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { partsOf } from "./recovery/parts.js";
 import { joinWholes } from "./recovery/wholes.js";
+import { isReapplied } from "./recovery/translation.js";
 import { squash } from "./squash.js";
 import { marksIn } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
+import { bringsRival } from "./tentative/rivals.js";
 import { deletionsFrom, pieces, updateOf } from "./updates.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
@@ -42,6 +44,26 @@ export class Outbox {
   /** The tentative units of the queue. */
   get marks(): Mark[] {
     return this.items.flatMap(({ marks }) => marks);
+  }
+
+  /**
+   * Whether applying the hub's `update` to `doc` would harm a queued edit. It may bring the rival of a
+   * creation, of which Yjs would delete one, or a copy of the edit that another tab has reapplied.
+   */
+  collides(update: Uint8Array, doc: Y.Doc): boolean {
+    if (this.items.length === 0) return false;
+    const { marks } = this;
+    if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
+    if (!this.items.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
+    const fresh = new Set([...Y.parseUpdateMeta(update).from.keys()].filter((client) => !doc.store.clients.has(client)));
+    return fresh.size > 0 && this.items.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
+  }
+
+  /** Drops the marks of the units below `clocks`, which the hub has accepted. */
+  confirm(clocks: Map<number, number>): void {
+    for (const item of this.items) {
+      if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
+    }
   }
 
   add(edit: Edit): Queued {
@@ -130,7 +152,7 @@ export class Outbox {
   }
 
   /** An item for `edit`, which is not in the queue yet. */
-  queued({ update, marks, relayed, viaView, restores, hollow = false, wholes = [] }: Edit, number: number): Queued {
-    return { update, marks, relayed, viaView, restores, hollow, wholes, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
+  queued({ update, marks, relayed, viaView, restores, hollow = false, wholes = [], places }: Edit, number: number): Queued {
+    return { update, marks, relayed, viaView, restores, hollow, wholes, places, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
   }
 }

@@ -2,8 +2,7 @@
 import * as Y from "yjs";
 import type { SynclineError } from "./error.js";
 import { clocksOf, stateOf } from "./incarnation.js";
-import type { Place } from "./recovery/insertions.js";
-import type { Location } from "./recovery/paths.js";
+import type { Places } from "./recovery/paths.js";
 import { mergeWholes } from "./recovery/wholes.js";
 import type { Write } from "./recovery/writes.js";
 import { mergeMarks } from "./tentative/marks.js";
@@ -24,8 +23,8 @@ export interface Edit {
   restores: boolean;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
-  /** For a stored edit: the place of each value, by its ID. */
-  places?: Map<string, Place & Location>;
+  /** Recorded if it is stored or was reapplied. */
+  places?: Places | undefined;
 }
 
 /** What became of an edit while its document is being rebuilt. */
@@ -85,7 +84,8 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   if (run.length === 1) return run[0]!;
   const update = merge(run.map(({ update }) => update));
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
-  return { ...run[0]!, update, marks, wholes: mergeWholes(run.map(({ wholes }) => wholes)), viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
+  const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
+  return { ...run[0]!, update, marks, places, wholes: mergeWholes(run.map(({ wholes }) => wholes)), viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

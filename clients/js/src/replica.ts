@@ -28,7 +28,7 @@ import type { MayWrite } from "./rights.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
-import { bringsRival, losingReplacements } from "./tentative/rivals.js";
+import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
 import type { Units } from "./updates.js";
@@ -243,12 +243,12 @@ export class Replica {
   /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
   private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
     const { doc, outbox, mayWrite } = this;
-    for (const item of outbox.items) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
+    outbox.confirm(clocks);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
     // A document from elsewhere may hold what the hub rejected before its session could rebuild it.
     const tainted = mayWrite && hasRefused(doc, this.url);
-    const diverges = tainted || this.wasReapplied(clocks) || this.bringsRival(message.missing);
+    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
     if (!diverges) {
       this.creation = null;
       this.compactions.clear();
@@ -395,8 +395,7 @@ export class Replica {
     this.rights.metadata.epoch = message.epoch;
     if (this.rebuilding) {
       for (const { update } of message.parts) this.recovery.received(unmarked(update));
-    } else if (this.bringsRival(message.parts)) {
-      // Yjs would delete one of the two containers.
+    } else if (this.collides(message.parts)) {
       return this.rebuild({ wait: false });
     } else {
       this.apply(message.parts);
@@ -404,9 +403,8 @@ export class Replica {
     this.advance(message.seq);
   }
 
-  private bringsRival(parts: Part[]): boolean {
-    const { marks } = this.outbox;
-    return marks.length > 0 && parts.some(({ update }) => bringsRival(update, this.doc, marks));
+  private collides(parts: Part[]): boolean {
+    return parts.some(({ update }) => this.outbox.collides(update, this.doc));
   }
 
   private catchUp({ position, missing }: MessageOf<"subscribed">): void {
@@ -431,9 +429,11 @@ export class Replica {
       let losers: Units[] = [];
       // In one transaction, so that observers never see an element together with its rival.
       this.applyQuietly([content], by, (transaction) => {
-        const { marks } = this.outbox;
-        if (marks.length === 0) return;
-        losers = losingReplacements(content, this.doc, marks, (client) => HotKeys.of(this.doc).owns(client));
+        const { outbox } = this;
+        if (outbox.marks.length === 0) return;
+        // Another tab may have sent them.
+        outbox.confirm(Y.parseUpdateMeta(content).to);
+        losers = losingReplacements(content, this.doc, outbox.marks, (client) => HotKeys.of(this.doc).owns(client));
         deleteUnits(transaction, losers);
       });
       if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });

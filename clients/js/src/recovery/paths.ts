@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
 import { itemAt } from "../updates.js";
-import { placeOf } from "./insertions.js";
+import { hasContent, idKey, insertionsOf, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
 
 /** Both are empty if the place no longer exists. */
@@ -13,6 +13,28 @@ export interface Location {
 
 /** A list is searched this many times. Then all of its indexes are computed at once. */
 const SEARCHES_MAX = 8;
+
+/** Finding an index in a longer list would take most of the time of an edit. A recorded path is only a last resort. */
+const RECORDED_LENGTH_MAX = 2000;
+
+/** The place of each value that an edit writes, by the value's ID. */
+export type Places = Map<string, Place & Location>;
+
+/** The places of `update`, which `doc` has applied. `earlier` has those that `doc` no longer knows. */
+export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Places {
+  const paths = new Paths(doc, RECORDED_LENGTH_MAX);
+  const containers = new Set<string>();
+  const places: Places = new Map();
+  for (const { struct, parent, key } of insertionsOf(update, doc).filter(hasContent)) {
+    const id = idKey(struct.id);
+    if (struct.content instanceof Y.ContentType) containers.add(id);
+    if (parent instanceof Y.ID && containers.has(idKey(parent))) continue;
+    const location = paths.locate({ parent, key });
+    const place = location.root === "" ? earlier?.get(id) : { parent, key, ...location };
+    if (place) places.set(id, place);
+  }
+  return places;
+}
 
 export class Paths {
   private readonly searches = new Map<unknown, number>();

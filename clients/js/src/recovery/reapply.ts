@@ -247,7 +247,8 @@ export class Reapplier {
     const { before } = this;
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted);
-    const isLost = (id: Y.ID, len: number): boolean => this.ids.absent({ ...id, len }).some(isShown);
+    // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.
+    const isLost = (id: Y.ID, len: number): boolean => this.undone.has(idKey(id)) || this.ids.absent({ ...id, len }).some(isShown);
     // Describing writes is costly, and usually none is lost.
     const any = structs.some(({ id, length, content }) => !(content instanceof Y.ContentDeleted) && isLost(id, length));
     return any ? this.describe(edit, { inserted: isLost, deleted: () => false }) : [];

@@ -13,6 +13,7 @@ import { mergeContent } from "../tentative/merge.js";
 import { idsOf } from "../updates.js";
 import type { IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
+import { placesOf } from "./paths.js";
 import { Reapplier } from "./reapply.js";
 import { Translation } from "./translation.js";
 import type { Write } from "./writes.js";
@@ -149,7 +150,8 @@ export class Recovery {
     const { items } = outbox;
     outbox.items = items.slice(attempt.next).flatMap((item) => {
       const edit = this.reapply(attempt, item);
-      return edit ? [{ ...outbox.queued(edit, item.number), setbacks: item.setbacks, fixed: item.fixed }] : [];
+      // A later edit may delete the places.
+      return edit ? [{ ...outbox.queued(edit, item.number), places: placesOf(edit.update, doc, item.places), setbacks: item.setbacks, fixed: item.fixed }] : [];
     });
     for (const [{ outcome }, writes] of attempt.rejected) if (outcome?.kind === "rejected") notices.add(outcome.error, outcome.paths, writes);
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? item.lost : []));

@@ -28,6 +28,11 @@ export function successorsOf(client: number, used: (client: number) => boolean):
   return found;
 }
 
+/** Whether a client of `update` has a successor that is `used`. */
+export function isReapplied(update: Uint8Array, used: (client: number) => boolean): boolean {
+  return [...Y.parseUpdateMeta(update).from.keys()].some((client) => successorsOf(client, used).length > 0);
+}
+
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();

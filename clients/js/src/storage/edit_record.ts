@@ -3,13 +3,8 @@
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
 import type { Edit } from "../queue.js";
-import { hasContent, idKey, insertionsOf } from "../recovery/insertions.js";
-import { Paths } from "../recovery/paths.js";
 import type { Mark } from "../tentative/marks.js";
 import { decodeRecord, encodeRecord } from "./records.js";
-
-/** Finding an index in a longer list would take most of the time of an edit. The stored path is only a last resort. */
-const SEARCHED_LENGTH_MAX = 2000;
 
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
 
@@ -22,18 +17,8 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView"> {
   places?: StoredPlace[];
 }
 
-/** `doc` has applied the edit. */
-export function encodeEdit({ update, relayed, viaView, restores, marks, wholes = [] }: Edit, incarnation: string, doc: Y.Doc): Uint8Array {
-  const paths = new Paths(doc, SEARCHED_LENGTH_MAX);
-  const made = new Set<string>();
-  const places = insertionsOf(update, doc).flatMap((insertion): StoredPlace[] => {
-    const { struct, parent, key } = insertion;
-    if (!hasContent(insertion) || parent === null) return [];
-    if (struct.content instanceof Y.ContentType) made.add(idKey(struct.id));
-    if (parent instanceof Y.ID && made.has(idKey(parent))) return [];
-    const { root, path } = paths.locate(insertion);
-    return [[idKey(struct.id), parent instanceof Y.ID ? [parent.client, parent.clock] : parent, key, root, path]];
-  });
+export function encodeEdit({ update, relayed, viaView, restores, marks, wholes = [], places: known }: Edit, incarnation: string): Uint8Array {
+  const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
   return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, marks, wholes, places });
 }
 

@@ -2,7 +2,8 @@
 import type * as Y from "yjs";
 import type { Outbox } from "../outbox.js";
 import type { Queued } from "../queue.js";
-import { bringsRival, meetsRival } from "../tentative/rivals.js";
+import { isReapplied } from "../recovery/translation.js";
+import { meetsRival } from "../tentative/rivals.js";
 import { standsOn } from "../updates.js";
 import { writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
@@ -28,8 +29,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
   for (const item of touched) item.fixed = true;
   const moved = incarnation !== "" && copy.incarnation !== "" && copy.incarnation !== incarnation;
   const stale = moved || (copy.rebuilt && touched.length > 0);
-  const { marks } = outbox;
-  const diverges = stale || copy.base.some((update) => bringsRival(update, doc, marks));
+  const diverges = stale || copy.base.some((update) => outbox.collides(update, doc));
   if (!diverges) recipient.apply(copy.base, false);
   const ended = touched.filter(({ keys }) => keys.every((key) => gone.has(key)));
   const rest = diverges ? copy.edits : applyEdits(copy.edits, recipient, ended);
@@ -50,7 +50,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
     const item = leads ? outbox.queued(stored.edit, 0) : outbox.add(stored.edit);
     if (leads) leading.push(item);
     if (stored.incarnation && stored.incarnation !== incarnation) item.incarnation = stored.incarnation;
-    journal.adopt(stored.key, Object.assign(item, { unapplied: true, fixed: true, places: stored.edit.places }));
+    journal.adopt(stored.key, Object.assign(item, { unapplied: true, fixed: true }));
   }
   outbox.items = [...leading, ...outbox.items];
   return diverges || rest.length > 0;
@@ -60,7 +60,10 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
 function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
   const { outbox, journal, doc, incarnation } = recipient;
   const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
-    (its === "" || its === incarnation) && standsOn(edit.update, doc) && !meetsRival(edit.update, doc, edit.marks);
+    (its === "" || its === incarnation) &&
+    standsOn(edit.update, doc) &&
+    !meetsRival(edit.update, doc, edit.marks) &&
+    !isReapplied(edit.update, (client) => doc.store.clients.has(client));
   let waiting = edits;
   for (let count = Infinity; waiting.length < count; ) {
     count = waiting.length;

@@ -13,6 +13,7 @@ import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
 import type { Edit, Queued } from "../queue.js";
 import { randomId } from "../random.js";
+import { placesOf } from "../recovery/paths.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
 import { Base, BASE } from "./base.js";
@@ -130,8 +131,9 @@ export class Journal {
   /** Stores an edit, which `doc` has applied. */
   queued(item: Queued, doc: Y.Doc, key = EDIT + this.nextId()): void {
     item.keys = [key];
+    item.places = placesOf(item.update, doc, item.places);
     this.edits.set(key, item.update);
-    this.store.put(this.url, key, encodeEdit(item, this.incarnation, doc));
+    this.store.put(this.url, key, encodeEdit(item, this.incarnation));
   }
 
   /** Replaces the records of an edit that was merged from several by one. Its key is new, since another tab may delete those that it has read. */
