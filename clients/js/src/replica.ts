@@ -146,7 +146,7 @@ export class Replica {
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
-    const apply = (updates: Uint8Array[], own: boolean): void => this.applyQuietly(updates, own ? this.wire.identity : "");
+    const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
     if (takeIn(copy, { outbox, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
@@ -426,18 +426,23 @@ export class Replica {
       this.rights.foresight.noteAuthor(update, by);
       const content = unmarked(update);
       this.journal?.received(content);
-      let losers: Units[] = [];
-      // In one transaction, so that observers never see an element together with its rival.
-      this.applyQuietly([content], by, (transaction) => {
-        const { outbox } = this;
-        if (outbox.marks.length === 0) return;
-        // Another tab may have sent them.
-        outbox.confirm(Y.parseUpdateMeta(content).to);
-        losers = losingReplacements(content, this.doc, outbox.marks, (client) => HotKeys.of(this.doc).owns(client));
-        deleteUnits(transaction, losers);
-      });
-      if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
+      this.applyRemote([content], by);
     }
+  }
+
+  /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
+  private applyRemote(updates: Uint8Array[], by = ""): void {
+    const { outbox, doc } = this;
+    let losers: Units[] = [];
+    // In one transaction, so that observers never see an element together with its rival.
+    this.applyQuietly(updates, by, (transaction) => {
+      if (outbox.marks.length === 0) return;
+      // Another tab may have sent them.
+      for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
+      losers = updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client)));
+      deleteUnits(transaction, losers);
+    });
+    if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
   }
 
   /** Applies updates without sending them. An observer that throws does not interrupt the caller. */
@@ -572,12 +577,13 @@ export class Replica {
     if (!recovery.advance()) return;
     const { incarnation } = this.position!;
     if (outbox.items.some(({ outcome }) => outcome?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, translate } = recovery.finish(journal !== null);
+    const { doc, state, merged, translate } = recovery.finish(journal !== null);
     const { cause } = this;
     this.cause = "refused";
     this.creation = null;
     this.compactions.clear();
     this.markIncarnation(doc, incarnation);
+    journal?.keepMerged(merged);
     journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
     host.replaceDocument(doc, translate, cause);
     host.seal();

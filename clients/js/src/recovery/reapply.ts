@@ -26,12 +26,14 @@ export interface Reapplied {
 
 export class Reapplier {
   private readonly targets: Targets;
-  /** The last IDs of the members that were rejected or lost. */
+  /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
   private readonly replaced = new Map<number, Map<number, Units[]>>();
   /** The creations that were merged into a rival. */
   private readonly merged: Creation[] = [];
+  /** The edits that have those creations. */
+  readonly mergedEdits = new Set<Edit>();
 
   /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
   constructor(
@@ -91,6 +93,7 @@ export class Reapplier {
     const structs = [...inOrder(decoded.structs)].filter((struct) => struct instanceof Y.Item);
     const creations = new Map(edit.marks.flatMap((mark) => (mark.kind === "creation" ? [[idKey(mark), mark] as const] : [])));
     const replacements = deletionsFrom(edit.marks.filter(({ kind }) => kind === "replacement"));
+    const tombstones = new Map(structs.filter(({ content }) => content instanceof Y.ContentDeleted).map((struct) => [idKey(struct.lastId), struct]));
     for (const struct of structs) {
       const { id, content } = struct;
       // The target of a struct that the old document lacks leads to those of later ones.
@@ -99,7 +102,7 @@ export class Reapplier {
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
-      const rival = target.key === null ? this.rivalOfElement(struct, target.parent) : this.hasSeen(id, target) ? undefined : memberOf(target.parent, target.key);
+      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.hasSeen(id, target) ? undefined : memberOf(target.parent, target.key);
       if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
@@ -108,6 +111,7 @@ export class Reapplier {
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     this.merged.push(creation);
+    this.mergedEdits.add(edit);
     mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       this.ids.give(ours, theirs);
       const content = theirs && itemAt(this.doc, theirs)!.content;
@@ -116,14 +120,21 @@ export class Reapplier {
   }
 
   /** The value that another client has put in the place of the element that `struct` replaces, or undefined. */
-  private rivalOfElement(struct: Y.Item, list: Type): unknown {
+  private rivalOfElement(struct: Y.Item, list: Type, tombstones: Map<string, Y.Item>): unknown {
     const { ids, targets, before } = this;
-    const { id, origin } = struct;
-    // Without the old document, a deleted origin is the only sign.
-    if (!itemAt(before, id)) return origin && (targets.item(origin)?.deleted ?? ids.isDropped(origin)) ? null : undefined;
+    const { id, origin, rightOrigin } = struct;
+    if (!itemAt(before, id)) {
+      // Without the old document, the state of the first element that the edit replaced is the only sign.
+      let first = origin;
+      while (first && tombstones.has(idKey(first))) first = tombstones.get(idKey(first))!.origin;
+      if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
+      if (ids.find(first) || ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
+      return void this.undone.add(idKey(id));
+    }
     const old = replacedBy(before, origin, (each) => (ids.find(each) || each.clock < ids.end(each.client) ? null : ids.end(each.client)));
     if (!old || targets.item(old)?.deleted === false) return undefined;
-    const [left, right] = [ids.find(old) ?? targets.nearest(old, "left", list), targets.nearest(id, "right", list)];
+    const left = ids.find(old) ?? targets.nearest(old, "left", list);
+    const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
     let unit = left ? targets.beside(left, "right") : (list._start?.id ?? null);
     for (; unit && !Y.compareIDs(unit, right); unit = targets.beside(unit, "right")) {
       if (isLive(this.doc, unit)) return valueAt(this.doc, unit) ?? null;
@@ -163,7 +174,7 @@ export class Reapplier {
       while (clock < end && ids.isDropped(Y.createID(gap.client, clock))) ++clock;
       const old = Y.createID(gap.client, clock);
       const target = clock < end ? this.targetOf(struct, old, edit) : null;
-      const made = target !== null && (target.key === null || this.maySet(struct, target, edit));
+      const made = target !== null && (target.key === null ? !this.undone.has(idKey(old)) : this.maySet(struct, target, edit));
       complete &&= made && clock === gap.clock;
       if (!made) continue;
 
@@ -251,7 +262,9 @@ export class Reapplier {
     const isLost = (id: Y.ID, len: number): boolean => this.undone.has(idKey(id)) || this.ids.absent({ ...id, len }).some(isShown);
     // Describing writes is costly, and usually none is lost.
     const any = structs.some(({ id, length, content }) => !(content instanceof Y.ContentDeleted) && isLost(id, length));
-    return any ? this.describe(edit, { inserted: isLost, deleted: () => false }) : [];
+    const writes = any ? this.describe(edit, { inserted: isLost, deleted: () => false }) : [];
+    // What has no recorded place was inside a container of the edit, which the hub has accepted and deleted since.
+    return edit.places?.size ? writes.filter(({ root }) => root !== "") : writes;
   }
 
   private describe(edit: Edit, filter: WriteFilter): Write[] {

@@ -35,6 +35,8 @@ export interface Rebuilt {
   doc: Y.Doc;
   /** The hub's state, if it is to be stored. */
   state: Uint8Array | null;
+  /** The old edits with a creation that was merged into its rival. */
+  merged: Queued[];
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
 }
@@ -161,7 +163,8 @@ export class Recovery {
     this.awaited = -1;
     this.attempt = this.position = null;
     this.base = [];
-    return { doc, state, translate: attempt.reapplier().shownAt };
+    const merged = items.filter((item) => item.outcome?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
+    return { doc, state, merged, translate: attempt.reapplier().shownAt };
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {

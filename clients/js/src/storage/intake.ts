@@ -1,10 +1,11 @@
 // Brings stored records into a replica: at opening, and those that other tabs have written since.
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import type { Outbox } from "../outbox.js";
 import type { Queued } from "../queue.js";
 import { isReapplied } from "../recovery/translation.js";
 import { meetsRival } from "../tentative/rivals.js";
-import { standsOn } from "../updates.js";
+import { idsOf, needs, standsOn, unitsIn } from "../updates.js";
+import type { Ids } from "../updates.js";
 import { writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
 
@@ -28,7 +29,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
   const touched = outbox.items.filter(({ keys }) => keys.some((key) => gone.has(key)));
   for (const item of touched) item.fixed = true;
   const moved = incarnation !== "" && copy.incarnation !== "" && copy.incarnation !== incarnation;
-  const stale = moved || (copy.rebuilt && touched.length > 0);
+  const stale = moved || (copy.rebuilt !== null && touched.length > 0);
   const diverges = stale || copy.base.some((update) => outbox.collides(update, doc));
   if (!diverges) recipient.apply(copy.base, false);
   const ended = touched.filter(({ keys }) => keys.every((key) => gone.has(key)));
@@ -43,17 +44,34 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
     outbox.take((item) => settled.has(item));
     journal.caughtUp(copy);
   }
-  const leading: Queued[] = [];
-  for (const stored of rest) {
+  if (rest.length > 0) queueUnapplied(rest, copy, recipient, stale);
+  return diverges || rest.length > 0;
+}
+
+/** Queues edits that the next rebuild applies. `stale`: another tab has rebuilt the copy of this one. */
+function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, journal, incarnation }: Recipient, stale: boolean): void {
+  const unapplied = (stored: StoredEdit) => ({ unapplied: true, fixed: true, ...(![incarnation, ""].includes(stored.incarnation) && { incarnation: stored.incarnation }) });
+  const incarnations = new Set(edits.map((stored) => stored.incarnation));
+  const merged = copy.merged.filter((stored) => incarnations.has(stored.incarnation));
+  const leading = merged.map((stored): Queued => ({ ...outbox.queued(stored.edit, 0), ...unapplied(stored), outcome: { kind: "taken" } }));
+  const open = outbox.items.filter(({ outcome }) => outcome?.kind !== "taken").flatMap(({ update }) => idsOf(update));
+  for (const stored of edits) {
     // What the other tab has reapplied precedes what this one has written since.
-    const leads = stale && stored.incarnation === copy.incarnation;
+    const leads = stale && stored.incarnation === copy.incarnation && !buildsOn(stored.edit.update, open);
     const item = leads ? outbox.queued(stored.edit, 0) : outbox.add(stored.edit);
     if (leads) leading.push(item);
-    if (stored.incarnation && stored.incarnation !== incarnation) item.incarnation = stored.incarnation;
-    journal.adopt(stored.key, Object.assign(item, { unapplied: true, fixed: true }));
+    else open.push(...idsOf(item.update));
+    journal.adopt(stored.key, Object.assign(item, unapplied(stored)));
   }
-  outbox.items = [...leading, ...outbox.items];
-  return diverges || rest.length > 0;
+  const first = outbox.items.findIndex(({ outcome }) => outcome?.kind !== "taken");
+  outbox.items.splice(first < 0 ? Infinity : first, 0, ...leading);
+}
+
+/** Whether `update` continues, refers to or deletes some of these IDs. */
+function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
+  const { structs, ds } = Y.decodeUpdate(update);
+  const used = [...structs.flatMap((struct) => [struct.id, ...needs(struct)]), ...unitsIn(ds).map(({ client, clock, len }) => ({ client, clock: clock + len - 1 }))];
+  return used.some((id) => id && ids.some(({ client, from }) => client === id.client && from <= id.clock));
 }
 
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */

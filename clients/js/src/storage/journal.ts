@@ -5,6 +5,7 @@
 //   rebuilt                an ID that changes whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
+//   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
 //
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
@@ -23,9 +24,12 @@ import type { Store } from "./store.js";
 
 export const CREATION = "creation";
 export const EDIT = "edit/";
+const MERGED = "merged/";
 const OBJECT = "object";
 const REBUILT = "rebuilt";
 
+/** The merged edits that are kept. A write into an older one is rejected. */
+const MERGED_MAX = 16;
 /** The digits of a record's order, padded so that keys sort by it. */
 const ORDER_DIGITS = 12;
 
@@ -44,6 +48,7 @@ export interface StoredCopy {
   creation: Creation | null;
   base: Uint8Array[];
   edits: StoredEdit[];
+  merged: StoredEdit[];
   /** The keys of the known edits that another tab has deleted. */
   gone: string[];
   /** If another tab has rebuilt the copy since: the ID of its last rebuild. */
@@ -160,6 +165,11 @@ export class Journal {
     for (const key of keys) if (this.edits.delete(key)) this.delete(key);
   }
 
+  /** Keeps the edits of the current copy whose creations a rebuild has merged. */
+  keepMerged(items: Queued[]): void {
+    for (const item of items.slice(-MERGED_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation));
+  }
+
   /** Replaces the whole copy after a rebuild. `doc` is the hub's `state` with the queue. */
   replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: Queued[], doc: Y.Doc): void {
     this.clear();
@@ -169,7 +179,7 @@ export class Journal {
     for (const item of queue) this.queued(item, doc);
   }
 
-  /** Deletes the copy. Rejected edits stay. */
+  /** Deletes the copy. Rejected and merged edits stay. */
   clear(): void {
     for (const key of [OBJECT, CREATION, REBUILT]) this.delete(key);
     this.forget([...this.edits.keys()]);
@@ -185,6 +195,8 @@ export class Journal {
     const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
     const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
     for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
+    const merged = [...records.keys()].filter((key) => key.startsWith(MERGED)).sort();
+    for (const key of merged.splice(0, merged.length - MERGED_MAX)) this.delete(key);
     const rebuilt = optional<string>(REBUILT);
     return {
       metadata,
@@ -192,6 +204,7 @@ export class Journal {
       creation: metadata ? null : optional<Creation>(CREATION),
       base: this.base.read(records),
       edits,
+      merged: edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
       rebuilt: rebuilt === this.rebuilt ? null : rebuilt,
     };

@@ -1,7 +1,7 @@
 // Finds the rivals of tentative writes in other clients' updates.
 import * as Y from "yjs";
 import { idKey, insertionsOf, placeKey, placeOf } from "../recovery/insertions.js";
-import type { Place } from "../recovery/insertions.js";
+import type { Insertion, Place } from "../recovery/insertions.js";
 import { deletionsFrom, firstEndingAfter, itemAt, structsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Mark } from "./marks.js";
@@ -28,8 +28,13 @@ export function bringsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): bool
   return created.size > 0 && newContainers(update, doc).some(({ place, type }) => sameKind(type, created.get(slot(place, place.struct))));
 }
 
-/** Whether `doc` has a rival of a creation in `update`, which it has not applied. */
+/** Whether `doc` may have a rival of a tentative write in `update`, which it has not applied. */
 export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
+  if (marks.length === 0) return false;
+  const marked = deletionsFrom(marks);
+  const replacesDeleted = ({ struct: { id, origin }, key }: Insertion): boolean =>
+    key === null && origin !== null && Y.isDeleted(marked, id) && !itemAt(doc, id) && itemAt(doc, origin)?.deleted === true;
+  if (insertionsOf(update, doc).some(replacesDeleted)) return true;
   const created = new Set(marks.filter(({ kind }) => kind === "creation").map(idKey));
   if (created.size === 0) return false;
   return newContainers(update, doc).some(({ id, place: { parent, key }, type }) => {
