@@ -14,6 +14,15 @@ namespace {
 
 std::string with_embeds(SharedType& text) { return Text(text).slice(0, Text(text).size()); }
 
+Value key_members(SharedType& map) {
+  Value keys = Value::object();
+  for (const std::string_view name : kKeyMembers)
+    if (const std::optional<Element> member = Map(map).get(name))
+      if (const auto* const plain = std::get_if<Value>(&*member))
+        keys.set(std::string(name), *plain);
+  return keys;
+}
+
 /// Returns the ID of the first character, if `text` began as `string`. A compaction hides that.
 std::optional<ID> start_of_copy(SharedType& text, const std::string& string) {
   const crdt::TypeState& state = crdt::state_of(text);
@@ -46,11 +55,14 @@ class Yielding {
   Yielding(const Doc& before, const crdt::Tentative& marks) : before_(before), marks_(marks) {}
 
   void container(ID id, SharedType& rival) {
+    SharedType* const ours = crdt::live_type_at(before_, id);
+    if (ours != nullptr && rival.kind() == TypeKind::kMap &&
+        has_other_key(key_members(*ours), key_members(rival)))
+      return;
     aliases_.push_back({.from = id, .to = rival.id(), .is_container = true});
     const auto conversion =
         std::ranges::find(marks_.conversions, id, &crdt::Tentative::Conversion::text);
     if (conversion != marks_.conversions.end()) return converted(*conversion, rival);
-    SharedType* const ours = crdt::live_type_at(before_, id);
     if (ours == nullptr) return;
     if (rival.kind() == TypeKind::kMap) members(Map(*ours), Map(rival));
     if (rival.kind() == TypeKind::kArray) elements(*ours, rival);

@@ -75,7 +75,7 @@ Node Node::at(std::size_t index) const { return {object_, root_, below(path_, in
 
 const Node& Node::operator=(const Value& value) const {
   if (value.is_object() || value.is_array()) {
-    assign(value, detail::Shape::value(), false);
+    assign(value, detail::Shape::value(), nullptr);
     return *this;
   }
   object_->write(root_, object::root_kind_for(path_, value), [&](Tree& tree) -> Result<void> {

@@ -85,6 +85,13 @@ TEST_P(TentativeTest, BothWriteTheSameDefaults) {
       {"columns": ["todo"], "people": {"alice": true, "bob": true}, "size": 1})"));
 }
 
+TEST_P(TentativeTest, RecordsWithDifferentIdsDoNotMerge) {
+  const auto merged = race(
+      "{}", [](auto& board) { board["current"] = Value::parse(R"({"id": 1, "a": 1})"); },
+      [](auto& board) { board["current"] = Value::parse(R"({"id": 2, "b": 2})"); });
+  EXPECT_EQ(merged["current"].to_json(), R"({"id":2,"b":2})");
+}
+
 TEST_P(TentativeTest, BothCountInAMissingCounter) {
   const auto count = [](auto& board) { Counter(board["votes"]).add(2); };
   EXPECT_EQ(Counter(DataObject::local(race("{}", count, count))["votes"]).value(), 4);
