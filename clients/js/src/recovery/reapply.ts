@@ -128,13 +128,21 @@ export class Reapplier {
       let first = origin;
       while (first && tombstones.has(idKey(first))) first = tombstones.get(idKey(first))!.origin;
       if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
-      if (ids.find(first) || ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
+      if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
+      const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
+      if (left) return this.valueBetween(list, left, right);
       return void this.undone.add(idKey(id));
     }
     const old = replacedBy(before, origin, (each) => (ids.find(each) || each.clock < ids.end(each.client) ? null : ids.end(each.client)));
     if (!old || targets.item(old)?.deleted === false) return undefined;
     const left = ids.find(old) ?? targets.nearest(old, "left", list);
     const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
+    return this.valueBetween(list, left, right);
+  }
+
+  /** The first live value between two units of the new document, or undefined. Null stands for an end of `list`. */
+  private valueBetween(list: Type, left: Y.ID | null, right: Y.ID | null): unknown {
+    const { targets } = this;
     let unit = left ? targets.beside(left, "right") : (list._start?.id ?? null);
     for (; unit && !Y.compareIDs(unit, right); unit = targets.beside(unit, "right")) {
       if (isLive(this.doc, unit)) return valueAt(this.doc, unit) ?? null;
