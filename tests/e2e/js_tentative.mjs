@@ -49,6 +49,7 @@ const RACES = {
     ({ value }) => ((value.cards = [{ id: 1, a: 0 }, { id: 2 }]), (value.cards[0].b = 2)),
     { cards: [{ id: 1, a: 1, b: 2 }, { id: 2 }] },
   ],
+  "records with different keys": [{}, ({ value }) => (value.card = { id: 1, a: 1 }), ({ value }) => (value.card = { id: 2, b: 2 }), { card: { id: 2, b: 2 } }],
   "a member of a map of the same transaction": [
     {},
     ({ data }) => data.set("map", toShared({ list: ["a"] })),

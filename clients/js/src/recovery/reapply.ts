@@ -34,6 +34,8 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
+  /** The edits that create another record than the hub has in that place. They are written over it. */
+  private readonly overwriting = new Set<Edit>();
 
   /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
   constructor(
@@ -110,13 +112,14 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    this.merged.push(creation);
-    this.mergedEdits.add(edit);
-    mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+    const merges = mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       this.ids.give(ours, theirs);
       const content = theirs && itemAt(this.doc, theirs)!.content;
       if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
     });
+    if (!merges) return void this.overwriting.add(edit);
+    this.merged.push(creation);
+    this.mergedEdits.add(edit);
   }
 
   /** The value that another client has put in the place of the element that `struct` replaces, or undefined. */
@@ -161,7 +164,7 @@ export class Reapplier {
   private fits(edit: Edit, structs: Y.Item[], ds: Deletions): boolean {
     const { ids, doc } = this;
     const units = structs.map(({ id, length }) => ({ ...id, len: length }));
-    if (edit.hollow || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
+    if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
     const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
     // The hub has GC structs in the place of what it rejected in part.

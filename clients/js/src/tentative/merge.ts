@@ -1,7 +1,7 @@
 // Pairs the initial content of a container with the content of its rival.
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
-import { fingerprint, KEY_NAMES, keyOf } from "../assign/content.js";
+import { fingerprint, KEY_NAMES, keyOf, sameKey } from "../assign/content.js";
 import { commonSubsequence, pairInOrder } from "../assign/sequence.js";
 import { units } from "../difference.js";
 import { plain } from "../json.js";
@@ -18,12 +18,20 @@ type Type = Y.AbstractType<unknown>;
 /** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
 export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
 
-/** Makes a creation yield to `rival`. `update` has the creation. */
-export function mergeCreation(mark: Creation, update: Uint8Array, rival: Type, give: Yield): void {
+/** Makes a creation yield to `rival`, and returns false if that is another record. `update` has the creation. */
+export function mergeCreation(mark: Creation, update: Uint8Array, rival: Type, give: Yield): boolean {
   const { client, clock } = mark.content;
+  const initial = mark.was === undefined ? initialValue(mark, update) : undefined;
+  if (areOtherRecords(initial, rival)) return false;
   give(Y.createID(mark.client, mark.clock), rival._item!.id);
-  if (mark.was === undefined) mergeContent(initialValue(mark, update), rival, give);
+  if (mark.was === undefined) mergeContent(initial, rival, give);
   else mergeString(mark.was, (at) => Y.createID(client, clock + at), rival as unknown as Y.Text, give);
+  return true;
+}
+
+function areOtherRecords(ours: unknown, theirs: unknown): boolean {
+  const keysOf = (map: Y.Map<unknown>): unknown => Object.fromEntries(KEY_NAMES.map((name) => [name, map.get(name)]));
+  return ours instanceof Y.Map && theirs instanceof Y.Map && sameKey(keysOf(ours), keysOf(theirs)) === false;
 }
 
 /** Makes the content of `ours` yield to that of `theirs`, if they are containers of one kind. */
@@ -37,7 +45,7 @@ export function mergeContent(ours: unknown, theirs: unknown, give: Yield): void 
 function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield): void {
   for (const [key, value] of ours) {
     const other = memberOf(theirs, key);
-    if (other === undefined || (other === null && value instanceof Y.AbstractType)) continue;
+    if (other === undefined || (other === null && value instanceof Y.AbstractType) || areOtherRecords(value, other)) continue;
     pair(ours._map.get(key)!.lastId, value, theirs._map.get(key)!.lastId, other, give);
   }
 }
