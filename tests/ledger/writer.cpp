@@ -57,6 +57,12 @@ BOOST_DESCRIBE_STRUCT(Board, (),
                       (title, notes, point, labels, position, tags, cells, cards, rows, shapes,
                        extras, index))
 
+/// A variable that a view initializes, and that is assigned back in a later request.
+struct Copy {
+  explicit Copy(const syncline::View<Board>& view) : board(view.get()) {}
+  Board board;
+};
+
 /// The parameters of a write.
 struct Write {
   Node node;
@@ -122,11 +128,15 @@ class Session {
     if (op == "read") return object_.get();
     if (op == "undo") return history_->undo();
     if (op == "redo") return history_->redo();
-    if (op == "copy") return view_->get().title;
+    if (op == "copy") {
+      copy_ = std::make_unique<Copy>(*view_);
+      return {};
+    }
 
     Write write = parse(request);
     if (op == "assign copy") {
-      *view_ = write.as<Board>();
+      copy_->board = write.as<Board>();
+      *view_ = copy_->board;
     } else {
       kWrites.at(op)(write);
     }
@@ -195,6 +205,7 @@ class Session {
   std::optional<syncline::UndoHistory> history_;
   std::optional<syncline::View<Board>> view_;
   std::optional<syncline::Pending<syncline::Unit>> catching_up_;
+  std::unique_ptr<Copy> copy_;
   std::set<std::uint64_t> reported_;
 };
 
