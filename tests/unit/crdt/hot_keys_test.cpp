@@ -143,7 +143,8 @@ TEST_F(HotKeysTest, AReplacementNeverReusesClocksThatMayHaveBeenSent) {
     std::size_t continued = 0;
     const StateVector clocks = next.state_vector();
     for (const auto& [client, clock] : clocks.clocks()) continued += next.writes_under(client);
-    EXPECT_EQ(continued, dropped == DroppedWrites::kUnsent ? 15U : 14U);
+    // Of the 15 keys, the last one is alone under the main ID.
+    EXPECT_EQ(continued, dropped == DroppedWrites::kUnsent ? 14U : 13U);
   }
 }
 

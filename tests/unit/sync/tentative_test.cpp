@@ -115,12 +115,12 @@ TEST_P(TentativeTest, AnErasedCharacterGoesFromAWordThatTheOtherTypedIn) {
   const auto merged = race(
       R"({"code": "456"})",
       [](auto& board) {
-        board["code"].text().insert(0, "<");
-        board["code"].text().insert(4, ">");
+        board["code"].text().insert(0, "x");
+        board["code"].text().insert(4, "y");
       },
       [](auto& board) { board["code"].text().erase(1, 1); });
   // After a compaction, nothing shows which characters of the word are the old ones.
-  EXPECT_EQ(merged["code"], GetParam() == Delay::kCompacted ? "<456>" : "<46>");
+  EXPECT_EQ(merged["code"], GetParam() == Delay::kCompacted ? "x456y" : "x46y");
 }
 
 TEST_P(TentativeTest, BothEditAStringInAList) {

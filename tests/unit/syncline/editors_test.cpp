@@ -164,7 +164,13 @@ TEST_F(Editors, UndoIsLimitedToItsScopeAndGroupsQuickChanges) {
   EXPECT_TRUE(history.undo());
   EXPECT_EQ(body.string(), "<p>first</p><p>second</p>");
   EXPECT_EQ(page_["title"], "Plan");
-  EXPECT_EQ(reason([&] { UndoHistory{page_["title"]}; }), "schema");
+  page_["count"] = 1;
+  EXPECT_EQ(reason([&] { UndoHistory{page_["count"]}; }), "schema");
+  // A string may be a text that has not been edited yet.
+  const UndoHistory typing(page_["title"]);
+  page_["title"].text().insert(4, " B");
+  EXPECT_TRUE(typing.undo());
+  EXPECT_EQ(page_["title"], "Plan");
 }
 
 TEST_F(Editors, ARejectionClearsTheHistoryAndTellsObservers) {
