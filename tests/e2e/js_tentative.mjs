@@ -4,7 +4,7 @@ import { join } from "node:path";
 import test from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { toShared } from "@syncline/client";
+import { replace, toShared } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { offlineSyncer } from "./js_support.mjs";
@@ -140,6 +140,23 @@ for (const [name, [initial, first, second, expected]] of Object.entries(RACES)) 
     });
   }
 }
+
+test("a list that its creator has replaced leaves nothing in a rival", async () => {
+  // The client IDs decide which list stays.
+  for (let round = 0; round < 6; ++round) {
+    const { theirs, mine, alice } = await shared({});
+    alice.socket.pause();
+    theirs.value.tags = ["a"];
+    await theirs.flush();
+    mine.value.tags = ["old"];
+    await setTimeout(1);
+    replace(mine.value, "tags", ["new"]);
+    alice.socket.resume();
+    await mine.flush();
+    await theirs.flush();
+    assert.match(theirs.value.tags.join(), /^(a|new)$/);
+  }
+});
 
 test("a view stays valid and writable during a merge, and never loses its own content", async () => {
   const { theirs, mine } = await shared({});

@@ -34,7 +34,7 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
-  /** The edits that create another record than the hub has in that place. They are written over it. */
+  /** The edits whose creation does not merge into its rival: it is another record, or was deleted since. */
   private readonly overwriting = new Set<Edit>();
 
   /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
@@ -112,7 +112,8 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    const merges = mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+    const isGone = itemAt(this.before, creation)?.deleted === true;
+    const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       this.ids.give(ours, theirs);
       const content = theirs && itemAt(this.doc, theirs)!.content;
       if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
