@@ -70,27 +70,29 @@ const Item* rival_element(const StructStore& store, Ref replaced,
     return item.client() == end.client && item.clock() <= end.clock && end.clock < item.end();
   };
   std::size_t steps = 0;
-  bool is_past_end = false;
-  Unit place = store[replaced].last();
-  for (Ref ref = replaced; ref != kNone && ++steps < tuning::kRivalSearchItems;
-       ref = store[ref].right) {
-    const Item& item = store[ref];
-    if (holds_end(item)) {
-      is_past_end = true;
-      continue;
+  const auto behind = [&](Ref start, bool is_past_end) -> const Item* {
+    std::vector<Unit> places{store[start].last()};
+    for (Ref ref = start; ref != kNone && ++steps < tuning::kRivalSearchItems;
+         ref = store[ref].right) {
+      const Item& item = store[ref];
+      if (holds_end(item)) {
+        is_past_end = true;
+        continue;
+      }
+      // Yjs may order a rival behind an element that its writer had not seen.
+      const bool follows = std::ranges::find(places, item.origin()) != places.end();
+      if (follows && item.deleted) places.push_back(item.last());
+      if (item.visible() && (follows || !is_past_end) && counts(item)) return &item;
     }
-    // Yjs may order a rival behind an element that its writer had not seen.
-    const bool follows = item.origin() == place;
-    if (follows && item.deleted) place = item.last();
-    if (item.visible() && (follows || !is_past_end) && counts(item)) return &item;
-  }
-  // If `replaced` was a replacement that lost, the winner may stand on its left.
-  for (Ref ref = replaced; ref != kNone && ++steps < 2 * tuning::kRivalSearchItems;
-       ref = store[ref].left) {
-    const Item& item = store[ref];
-    if (item.right_origin() != end || item.origin() == kNowhere) return nullptr;
-    if (item.visible())
-      return counts(item) && store[store.find(item.origin())].deleted ? &item : nullptr;
+    return nullptr;
+  };
+  if (const Item* const rival = behind(replaced, false)) return rival;
+  // If `replaced` was a replacement that lost, the winner follows the element that it replaced.
+  steps = 0;
+  for (Ref ref = replaced; store[ref].origin() != kNowhere && steps < tuning::kRivalSearchItems;) {
+    ref = store.find(store[ref].origin());
+    if (!store[ref].deleted || store[ref].is_gc()) return nullptr;
+    if (const Item* const rival = behind(ref, true)) return rival;
   }
   return nullptr;
 }

@@ -149,6 +149,20 @@ TEST_P(TentativeTest, BothReplaceAnElementSeveralTimes) {
   EXPECT_EQ(race(R"({"cells": [0, 0, 0]})", write(10), write(20))["cells"].to_json(), "[0,12,0]");
 }
 
+TEST_P(TentativeTest, SeveralReplacementsYieldToOneAfterAppends) {
+  const auto merged = race(
+      R"({"cells": [0]})",
+      [](auto& board) {
+        board["cells"].push_back(1);
+        board["cells"].push_back(2);
+        board["cells"][0] = 10;
+      },
+      [](auto& board) {
+        for (int i = 0; i < 3; ++i) board["cells"][0] = 20 + i;
+      });
+  EXPECT_EQ(merged["cells"].to_json(), "[10,1,2]");
+}
+
 TEST_P(TentativeTest, AppendingBehindARemovedElementIsNoReplacement) {
   const auto rotate = [](const char* line) {
     return [line](auto& board) {
