@@ -84,7 +84,7 @@ int main(int count, char** values) try {
     for (std::size_t i = 2; i < arguments.size(); ++i)
       times.emplace_back(
           median_time(syncer, job, std::stoi(arguments[i]), std::stoi(arguments[1])));
-    figures[job.title] = times;
+    figures.set(job.title, times);
   }
   std::cout << figures.to_json() << '\n';
 } catch (const std::exception& error) {
