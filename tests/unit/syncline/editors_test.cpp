@@ -132,8 +132,8 @@ TEST_F(Editors, UndoRevertsOnlyOwnChangesAndIsShared) {
   const LiveText text = page_.root("quill").text();
   const UndoHistory history(page_, {.capture_timeout = 0ms});
   page_["title"] = "Plan";
-  text.erase(0, 4);
   copy.root("quill").text().insert(7, "!");
+  text.erase(0, 4);
   other.flush().get();
   alice_.catch_up(kBoard).get();
   Changes seen;
