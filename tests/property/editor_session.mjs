@@ -15,8 +15,28 @@ function read (update, roots = {}) {
   Y.applyUpdate(doc, bytes(update))
   return doc
 }
-/** A state as Yjs writes it again. Undo managers keep what they may need, so the bytes of those who have one differ. */
-const writtenAgain = update => base64(Y.encodeStateAsUpdate(read(update)))
+/**
+ * A state as Yjs writes it again. Undo managers keep what they may need, so the bytes of those who have one differ.
+ * Yjs does not always merge a run of tombstones, so that is done here.
+ */
+function writtenAgain (update) {
+  const { structs, ds } = Y.decodeUpdate(Y.encodeStateAsUpdate(read(update)))
+  const isTombstone = struct => struct?.content instanceof Y.ContentDeleted
+  const runs = []
+  for (const struct of structs) {
+    const last = runs.at(-1)
+    const continues = isTombstone(last) && isTombstone(struct) && struct.id.client === last.id.client &&
+      Y.compareIDs(struct.origin, last.lastId) && Y.compareIDs(struct.rightOrigin, last.rightOrigin)
+    if (continues) last.content = new Y.ContentDeleted(last.length += struct.length)
+    else runs.push(struct)
+  }
+  const encoder = new Y.UpdateEncoderV1()
+  for (const struct of runs) {
+    encoder.writeLeftID(struct.id)
+    struct.write(encoder, 0)
+  }
+  return base64(encoder.toUint8Array()) + JSON.stringify([...ds.clients])
+}
 
 /**
  * Yjs gives up halfway where the copy of something that undo looks for was collected, and an editor shows no more what the document holds where
