@@ -43,7 +43,7 @@ syncline_example(crdt_readme ${PROJECT_SOURCE_DIR}/src/crdt/README.md LINK syncl
 
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
 syncline_fuzz_replay(relative_position LABEL unit LINK syncline::crdt)
-foreach(target id_map snapshot state_vector stored_state update_v1 update_v2)
+foreach(target id_map snapshot state_vector stored_state tentative update_v1 update_v2)
   syncline_fuzz_replay(${target} LABEL unit LINK syncline::crdt)
 endforeach()
 syncline_fuzz_replay(engine_lines LABEL unit LINK syncline_json_lines)
