@@ -113,8 +113,8 @@ Result<ContentNode> read_content(const Element& element) {
 
 Value json_of(const ContentNode& node) {
   if (node.kind == ContentNode::Kind::kSubdoc) return Value::object();
+  if (node.kind == ContentNode::Kind::kCharacters) return node.text;
   if (node.kind != ContentNode::Kind::kType) return node.value;
-  if (!node.sources.empty()) return node.sources.front()->to_json();
   if (node.is(TypeKind::kArray)) {
     Value::Array items;
     for (const ContentNode& child : node.children) items.push_back(json_of(child));
@@ -127,7 +127,7 @@ Value json_of(const ContentNode& node) {
   }
   std::string characters;
   for (const ContentNode& child : node.children)
-    if (child.kind == ContentNode::Kind::kCharacters) characters += child.text;
+    if (const Value part = json_of(child); part.is_string()) characters += part.string();
   return characters;
 }
 

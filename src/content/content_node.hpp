@@ -57,7 +57,7 @@ struct ContentNode {
 Result<ContentNode> read_content(SharedType& type);
 Result<ContentNode> read_content(const Element& element);
 
-/// The JSON form of `node`.
+/// The value by which `node` is recognised in a list: its JSON, with only the characters of XML.
 Value json_of(const ContentNode& node);
 
 /// Whether the children are elements that a Yjs 13 list takes, without XML, text or formats.

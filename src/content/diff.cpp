@@ -33,12 +33,15 @@ bool differs_in(std::span<const std::string_view> names, SharedType& stored, Wan
 }
 
 /// Whether a member that holds `stored` gets `wanted` as one value.
-bool is_replaced_whole(const Element& stored, Wanted wanted, Likeness likeness) {
+bool is_replaced_whole(const Element& stored, Wanted wanted, Seen seen, const Writer& writer) {
   if (is_type(stored, TypeKind::kMap)) return differs_in(kKeyMembers, *type_in(stored), wanted);
-  if (!is_type(stored, TypeKind::kArray) || wanted.json == nullptr) return false;
-  return is_tuple(*wanted.json, *wanted.shape) &&
-         Array(*type_in(stored)).size() == wanted.json->items().size() &&
-         !shows(stored, *wanted.json, likeness);
+  if (!is_type(stored, TypeKind::kArray) || wanted.json == nullptr ||
+      !is_tuple(*wanted.json, *wanted.shape) ||
+      Array(*type_in(stored)).size() != wanted.json->items().size())
+    return false;
+  const Value now = to_json(stored);
+  return now != *wanted.json && is_other_tuple(seen.json != nullptr ? *seen.json : now,
+                                               *wanted.json, *wanted.shape, writer.replaces_once());
 }
 
 /// Whether the writer left a value as it read it.
@@ -152,7 +155,7 @@ Result<Diff::Insertion> Diff::replacement(const Element& stored, Wanted wanted,
 Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, Seen seen) {
   const std::optional<Element> stored = map.get(key);
   const Place place{map.type(), key};
-  const bool is_whole = stored && is_replaced_whole(*stored, wanted, likeness_);
+  const bool is_whole = stored && is_replaced_whole(*stored, wanted, seen, writer_);
   if (stored && !is_whole) {
     SYNCLINE_TRY_ASSIGN(stays, revise(*stored, wanted, seen, place));
     if (stays) return {};

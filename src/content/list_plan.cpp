@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "content/content_node.hpp"
 #include "content/record_match.hpp"
 #include "content/tuning.hpp"
 #include "crdt/inspect.hpp"
@@ -32,8 +33,7 @@ class ListPlanner {
       return std::move(plan_);
     }
     if (given_.grain != Grain::kFine) return std::move(plan_);
-    for (const Element& element : plan_.stored)
-      values_.push_back(project(to_json(element), given_.shape));
+    for (const Element& element : plan_.stored) values_.push_back(value_of(element));
     stored_ = listed(values_);
     for (std::size_t i = 0; i < stored_.size(); ++i)
       stored_[i].is_plain = std::holds_alternative<Value>(plan_.stored[i]);
@@ -76,6 +76,13 @@ class ListPlanner {
     plan_.first = first;
     wanted_ = middle(wanted_);
     if (has_read) read_ = middle(read_);
+  }
+
+  /// Returns a stored element in the form that the wanted ones have.
+  Value value_of(const Element& element) const {
+    if (given_.ids.empty()) return project(to_json(element), given_.shape);
+    const Result<ContentNode> node = read_content(element);
+    return node.ok() ? json_of(*node) : to_json(element);
   }
 
   void take(std::size_t index, ListPlan::Step step) {

@@ -14,7 +14,7 @@ namespace syncline::content {
 struct ListAssignment {
   SharedType& list;
   std::span<const Value> wanted;
-  /// Empty, or for each wanted element the ID of the one that it continues.
+  /// Empty for JSON. For content with its own kinds, the ID that each wanted element continues.
   std::span<const std::optional<ID>> ids;
   /// Of the elements.
   const Shape& shape;

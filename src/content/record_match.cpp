@@ -128,6 +128,8 @@ class RecordMatcher {
   }
 
  private:
+  using Hashes = std::unordered_set<std::uint64_t>;
+
   bool pair(std::size_t i, std::size_t j) {
     if (taken_[i] || partner_[j] != kUnpaired) return false;
     taken_[i] = true;
@@ -161,10 +163,21 @@ class RecordMatcher {
     if (from_.size() != to_.size() || std::ranges::any_of(from_, has_container) ||
         std::ranges::any_of(to_, has_container) || std::ranges::count(taken_, true) > 0)
       return false;
-    std::unordered_set<std::uint64_t> seen;
-    const auto repeats = [&](const Value* one) { return !seen.insert(hash_value(*one)).second; };
-    return from_.size() > 1 && (std::ranges::any_of(from_, repeats, &Listed::value) ||
-                                std::ranges::any_of(others_, repeats));
+    Hashes old;
+    for (const Listed& one : from_) old.insert(hash_value(*one.value));
+    for (const Value* other : others_) old.insert(hash_value(*other));
+    const bool repeats = old.size() < from_.size() + others_.size();
+    return from_.size() > 1 && repeats && !is_rolled(old);
+  }
+
+  /// Whether the old elements were shifted, as in a log, for values that are not among `old`.
+  bool is_rolled(const Hashes& old) const {
+    const auto is_old = [&](const Listed& one) { return old.contains(hash_value(*one.value)); };
+    const auto are_equal = [](const Listed& a, const Listed& b) { return *a.value == *b.value; };
+    const auto kept = static_cast<std::size_t>(std::ranges::count_if(to_, is_old));
+    return kept > 0 && kept < to_.size() &&
+           (std::ranges::equal(from_.last(kept), to_.first(kept), are_equal) ||
+            std::ranges::equal(from_.first(kept), to_.last(kept), are_equal));
   }
 
   using Keys = std::unordered_map<std::uint64_t, std::size_t>;
@@ -335,6 +348,16 @@ bool is_tuple(const Value& value, const detail::Shape& shape) {
   return shape.element().kind == detail::Shape::Kind::kEnum ||
          std::ranges::all_of(value.items(),
                              [](const Value& item) { return item.is_number() || item.is_bool(); });
+}
+
+bool is_other_tuple(const Value& before, const Value& after, const detail::Shape& shape,
+                    bool by_majority) {
+  if (!is_tuple(after, shape) || !before.is_array()) return false;
+  const std::size_t size = after.items().size();
+  if (before.items().size() != size) return false;
+  std::size_t different = 0;
+  for (std::size_t i = 0; i < size; ++i) different += before.items()[i] != after.items()[i];
+  return different > (by_majority ? size / 2 : 0);
 }
 
 std::size_t count_differences(const Value& a, const Value& b) {

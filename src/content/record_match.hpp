@@ -23,6 +23,10 @@ bool has_same_key(const Value& a, const Value& b);
 bool has_other_key(const Value& a, const Value& b);
 /// Whether `value` is a short list of numbers, booleans or enums, such as a position or a colour.
 bool is_tuple(const Value& value, const detail::Shape& shape = detail::Shape::value());
+/// Whether `after` takes the place of `before` as one value: it is a tuple of the same length, and
+/// most of its elements differ. Without `by_majority`, one difference is enough.
+bool is_other_tuple(const Value& before, const Value& after, const detail::Shape& shape,
+                    bool by_majority);
 
 struct Listed {
   const Value* value = nullptr;

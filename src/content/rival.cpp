@@ -105,7 +105,8 @@ class Yielding {
       initial.items().push_back(to_json(Array(ours).get(i)));
     }
     const Value theirs = rival.to_json();
-    if (is_tuple(initial) && is_tuple(theirs) && initial.items().size() == theirs.items().size()) {
+    const std::size_t size = initial.items().size();
+    if (size > 1 && is_tuple(initial) && is_tuple(theirs) && size == theirs.items().size()) {
       for (std::size_t n = 0; n < indexes.size(); ++n) unit(ids[indexes[n]], element_id(rival, n));
       return;
     }

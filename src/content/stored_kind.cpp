@@ -203,7 +203,9 @@ std::vector<Element> models_in(const Map& map, const std::string& key, const Val
     const auto* plain = std::get_if<Value>(&one);
     return plain != nullptr && (plain->is_object() || plain->is_array());
   };
-  if (members.empty() || !std::ranges::all_of(members, is_plain_container)) return {};
+  const auto is_map = [](const Element& one) { return is_type(one, TypeKind::kMap); };
+  if (std::ranges::all_of(members, is_map)) return members;
+  if (!std::ranges::all_of(members, is_plain_container)) return {};
   return {json.is_object() ? Value::object() : Value::array()};
 }
 

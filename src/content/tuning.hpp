@@ -15,12 +15,12 @@ inline constexpr std::size_t kNodeDepthMax = 200;
 /// grows with it. Past it, the sequences are compared in parts.
 inline constexpr std::ptrdiff_t kMatchEditsMax = 256;
 
-/// Up to so many numbers or booleans, such as a position or a colour, are one value. A longer list
-/// is compared element by element.
+/// Up to so many numbers or booleans, such as a position or a colour, can be one value. A longer
+/// list is compared element by element.
 inline constexpr std::size_t kTupleSizeMax = 16;
 /// Siblings that are searched for the stored kinds of a new value. Past it: the default kinds.
 inline constexpr std::size_t kModelsMax = 16;
-/// Members of a map that have to be plain containers for a new one to be plain too.
+/// Members of a map that have to be all maps, or all plain, for a new one to take their kinds.
 inline constexpr std::size_t kPlainSiblings = 4;
 /// Elements on each side that help to recognise a record that is assigned to an index.
 inline constexpr std::size_t kNeighboursMax = 8;

@@ -29,6 +29,8 @@ struct WriteLog {
   crdt::Tentative tentative;
   /// The members and elements that were removed. Nothing is noted while this is nullopt.
   std::optional<crdt::IdSet> removed;
+  /// False among peers, where nothing makes a tentative unit yield.
+  bool has_hub = true;
 };
 
 /// Cheap to copy. Each call is one transaction, or joins the open one.
@@ -47,6 +49,9 @@ class Writer {
 
   /// Makes the content of a list that was just created an ordinary write, and no longer tentative.
   void keep_content_of(SharedType& list) const;
+
+  /// Whether of two concurrent replacements of an element, only one stays.
+  bool replaces_once() const { return log_ == nullptr || log_->has_hub; }
 
   bool has_removed(const std::optional<ID>& unit) const {
     return unit && log_ != nullptr && log_->removed && log_->removed->contains(*unit);

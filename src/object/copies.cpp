@@ -116,9 +116,8 @@ Result<void> Copies::assign(content::Tree& tree, const std::string& root, const 
   if (copy == nullptr) return tree.set(path, value, options);
   copy->assigned_at = reads_;
   std::optional<Path> place = path;
-  const bool is_one_value = copy->baseline && content::is_tuple(value, *options.shape) &&
-                            copy->baseline->json.is_array() &&
-                            copy->baseline->json.items().size() == value.items().size();
+  const bool is_one_value = copy->baseline && content::is_other_tuple(copy->baseline->json, value,
+                                                                      *options.shape, log_.has_hub);
   if (copy->baseline && !is_one_value) {
     SYNCLINE_TRY_ASSIGN(now, path_now(tree, path, value, *copy->baseline));
     place = std::move(now);

@@ -40,6 +40,7 @@ LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<cr
       executor_(executor),
       events_(events),
       delivery_(this->url().empty() ? "a local object" : this->url()) {
+  log_.has_hub = !this->url().starts_with("peer://");
   adopt(std::move(doc));
   doc_->use_hot_keys();
 }

@@ -76,6 +76,29 @@ for (const [idiom, write, expected] of [
   });
 }
 
+const sorted = (list) => [...list].sort();
+for (const [name, list, ours, others, expected] of [
+  ["numbers that are mapped", [1, 2, 3], (old) => old.map((n) => n * 10), (old) => [...old, 4], [10, 20, 30, 4]],
+  ["boxes that are ticked", [false, false, false], () => [true, false, false], () => [false, false, true], [false, true, true]],
+  ["the last tag", ["x", "old"], (old) => [...old.filter((tag) => tag !== "old"), "a"], (old) => old.filter((tag) => tag !== "old").concat("b"), ["a", "b", "x"]],
+  ["numeric IDs", [11, 12, 13], (old) => [...old.filter((id) => id !== 11), 21], (old) => [...old.filter((id) => id !== 12), 22], [13, 21, 22]],
+  ["a window of numbers", [1, 2, 3], (old) => [...old.slice(1), 4], (old) => [...old.slice(1), 5], [2, 3, 4, 5]],
+  ["a log with repeated values", ["ok", "ok", "failed"], (old) => [...old.slice(1), "a"], (old) => [...old.slice(1), "b"], ["a", "b", "failed", "ok"]],
+]) {
+  pair(`both users' assignments stay in ${name}`, { list }, async ({ mine, theirs, shared }) => {
+    mine.list = ours(mine.list);
+    theirs.list = others(theirs.list);
+    await shared();
+    assert.deepEqual(sorted(mine.list), expected);
+  });
+}
+
+pair("a new record of a dictionary takes its siblings' kinds", { cards: { a: { notes: text("live") } } }, ({ alice, mine }) => {
+  mine.cards.b = { notes: "new", title: "plain" };
+  const added = alice.data.get("cards").get("b");
+  assert.deepEqual([added.get("notes") instanceof Y.Text, added.get("title")], [true, "plain"]);
+});
+
 pair("an edit does not land on another record", { list: CARDS, current: { id: 1, n: 0 }, node: { __type: "quote", n: 0 } }, async ({ mine, theirs, shared }) => {
   mine.list[1] = card("x");
   mine.current = { id: 2, n: 0 };

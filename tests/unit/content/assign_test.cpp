@@ -108,6 +108,25 @@ TEST(Assign, ANewElementIsStoredLikeItsSiblings) {
   EXPECT_EQ(document.kind("/cells/1/outputs/0"), "plain");
 }
 
+TEST(Assign, ANewRecordOfADictionaryIsStoredLikeItsSiblings) {
+  Document document(R"({"cards": {"a": {"notes": {"$type": "text", "text": "live"}}}})");
+  document.set("/cards/b", R"({"notes": "new", "title": "plain"})");
+  EXPECT_EQ(document.kind("/cards/b/notes"), "text");
+  EXPECT_EQ(document.kind("/cards/b/title"), "plain");
+}
+
+TEST(Assign, AmongPeersAnyChangeReplacesATuple) {
+  Document ann(R"({"position": [0, 0, 0]})", 1), bea("{}", 2);
+  bea.receive(ann);
+  WriteLog log{.has_hub = false};
+  for (const auto& [peer, x] : {std::pair{&ann, 1}, std::pair{&bea, 2}})
+    Tree(peer->root, nullptr, {}, Writer(&log))
+        .set({"position"}, Value::array({x, 0, 0}))
+        .or_throw();
+  ann.receive(bea);
+  EXPECT_EQ(ann.type("/position").to_json(), Value::array({2, 0, 0}));
+}
+
 TEST(Assign, AMovedElementKeepsItsKindsAndFormats) {
   Document document(kNotebook);
   document.set("/cells/0/source",

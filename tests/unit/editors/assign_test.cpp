@@ -84,13 +84,24 @@ TEST(Assign, ReachesAnyContentAlsoAfterConcurrentEdits) {
       };
       assign();
       ASSERT_EQ(shown(content_of(writer)), shown(wanted));
-      ASSERT_EQ(writer.bytes_written(assign), 0U);
+      ASSERT_EQ(writer.bytes_written(assign), 0U) << shown(wanted);
       if (!chance.one_in(3)) continue;
       ann.receive(bea);
       bea.receive(ann);
       ASSERT_EQ(shown(content_of(ann)), shown(content_of(bea)));
     }
   });
+}
+
+TEST(Assign, RecognisesAListElementThatHasMoreThanJson) {
+  Replica replica;
+  const auto store = [&] {
+    replica.store("doc",
+                  R"([{"insert": {"$type": "map", "entries": {"body": {"$type": "xml-fragment",
+        "children": [{"$type": "xml-element", "name": "p", "children": ["text"]}]}}}}])");
+  };
+  store();
+  EXPECT_EQ(replica.bytes_written(store), 0U);
 }
 
 TEST(Assign, RestoresAllRootsWithoutOpeningThem) {

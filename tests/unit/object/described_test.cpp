@@ -240,6 +240,11 @@ TEST_F(Described, OfTwoPositionsWrittenAtOnceOneStands) {
   EXPECT_EQ(both.names.size(), 4U) << "element by element";
 }
 
+TEST_F(Described, CellsOfAShortVectorMerge) {
+  const Pose both = written_at_once({{0, 0, 0, 0}}, {{1, 1, 0, 0}}, {{0, 0, 0, 2}});
+  EXPECT_EQ(both.position, (std::vector<double>{1, 1, 0, 2}));
+}
+
 TEST_F(Described, LongListsOfNumbersChangeElementByElement) {
   const std::vector<double> zeros(17, 0);
   std::vector<double> first = zeros;

@@ -9,6 +9,13 @@ export type Members = Record<string, unknown>;
 /** The members that can identify a record, in order of preference. */
 export const KEY_NAMES = ["id", "_id", "uuid", "guid", "key"];
 
+/** Up to this many numbers or booleans can be one value, such as a position or a colour. */
+const TUPLE_MAX = 16;
+
+export function isTuple(list: unknown): list is unknown[] {
+  return Array.isArray(list) && list.length <= TUPLE_MAX && Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean");
+}
+
 export function isScalar(value: unknown): boolean {
   return typeof value !== "object" || value === null;
 }

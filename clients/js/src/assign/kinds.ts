@@ -12,8 +12,8 @@ import type { TypedForm } from "./typed.js";
 /** How many siblings show the kinds of a new value. */
 export const SIBLINGS_MAX = 8;
 
-/** How many members of a map have to be plain containers for a new one to be plain too. */
-const PLAIN_MEMBERS_MAX = 4;
+/** How many members of a map have to be all maps, or all plain, for a new one to take their kinds. */
+const MEMBERS_MAX = 4;
 
 type Shared = Pick<Y.AbstractType<unknown>, "_item">;
 
@@ -45,12 +45,10 @@ export function modelsForElement(list: Shared): unknown[] {
 export function modelsForMember(map: Y.Map<unknown>, key: string, given: object): unknown[] {
   const cousins = membersOf(cousinsOf(map), key);
   if (cousins.length > 0 || !map._item) return cousins;
-  let count = 0;
-  for (const value of map.values()) {
-    if (!isContainer(value)) return [];
-    if (++count === PLAIN_MEMBERS_MAX) break;
-  }
-  return count > 0 ? [Array.isArray(given) ? [] : {}] : [];
+  const members = [];
+  for (const value of map.values()) if (members.push(value) === MEMBERS_MAX) break;
+  if (members.every((value) => value instanceof Y.Map)) return members;
+  return members.every(isContainer) ? [Array.isArray(given) ? [] : {}] : [];
 }
 
 /** Returns the JSON content of a view, a typed form or XML. Its parts may need opening again. */

@@ -60,7 +60,7 @@ class Matcher {
 
   run(known: Pairing): Pairing {
     const { before, after } = this;
-    if (before.length === after.length && before.every(isScalar) && after.every(isScalar) && new Set(before).size < before.length) {
+    if (areCells(before, after)) {
       return Int32Array.from(after, (value, at) => (Object.is(value, before[at]) ? at : -1));
     }
     known.forEach((from, to) => from >= 0 && this.pair(from, to));
@@ -153,6 +153,18 @@ class Matcher {
       }
     });
   }
+}
+
+/** Whether the lists are like a board's cells, of which only the position tells one from another. */
+function areCells(before: unknown[], after: unknown[]): boolean {
+  if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false;
+  const old = new Set(before);
+  const kept = after.filter((value) => old.has(value)).length;
+  const shift = after.length - kept;
+  const isShifted = (from: number, to: number): boolean => before.slice(from, from + kept).every((value, at) => Object.is(value, after[to + at]));
+  // A log is shifted to make room for new values.
+  const isRolled = kept > 0 && shift > 0 && (isShifted(shift, 0) || isShifted(0, shift));
+  return old.size < before.length && !isRolled;
 }
 
 /** Returns null if no record has the member `name`, or if a value repeats. */

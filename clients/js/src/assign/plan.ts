@@ -12,7 +12,7 @@ import { nodeOf } from "../view/node.js";
 import type { Container, ViewNode } from "../view/node.js";
 import { readings } from "../view/readings.js";
 import { rebased } from "./base.js";
-import { equal, isScalar, sameKey } from "./content.js";
+import { equal, isScalar, isTuple, sameKey } from "./content.js";
 import type { Members } from "./content.js";
 import { isTypedOver, isXml, modelsForMember, open } from "./kinds.js";
 import type { Kinds } from "./kinds.js";
@@ -22,9 +22,6 @@ import type { ListSplice } from "./list_plan.js";
 import { contentOfTyped, describes, fromTyped } from "./typed.js";
 import type { TypedForm } from "./typed.js";
 import { wordEdits } from "./words.js";
-
-/** A member with up to this many numbers or booleans is one value, such as a position or a colour. */
-const TUPLE_MAX = 16;
 
 /** The members that hold the kind of an editor's node. An open editor cannot follow a change of one. */
 const KIND_NAMES = ["__type", "cell_type", "output_type"];
@@ -80,7 +77,7 @@ export class Plan {
     if (this.explicit) shared = this.kinds.convert(given, at);
     else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(type, key, given) : []);
     else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
-    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(open(shown), open(given)))) shared = this.kinds.convertOver(given, at, stored);
+    else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
     else shared = this.value(stored, shown, given, at, base);
     if (had && Object.is(shared, stored)) return stored;
     const run = (): void => {
@@ -197,7 +194,8 @@ export class Plan {
     const base = view ? undefined : (readings.baseOf(given, node) ?? (Array.isArray(read) ? readings.baseOf(read, node) : undefined));
     const own = (view?.target as unknown[] | undefined) ?? given;
     const items = view && view.lastType !== node.type ? own.map((_, index) => this.kinds.part(given, index)) : own;
-    const splice = { index: 0, count: node.target.length, all: true, ...(base ? rebased(node, given, base) : { items: items.slice() }) };
+    const filtered = readings.partIn(own, node)?.filtered ?? false;
+    const splice = { index: 0, count: node.target.length, all: true, filtered, ...(base ? rebased(node, given, base) : { items: items.slice() }) };
     this.lists.set(node.type!, this.splice(node, splice, at));
   }
 
@@ -228,8 +226,10 @@ function targetOf(value: unknown): unknown {
   return nodeOf(value)?.target ?? value;
 }
 
-function isOtherTuple(old: unknown, given: unknown): boolean {
-  const isTuple = (list: unknown): list is unknown[] =>
-    Array.isArray(list) && list.length <= TUPLE_MAX && Array.from(list).every((item) => typeof item === "number" || typeof item === "boolean");
-  return isTuple(old) && isTuple(given) && old.length === given.length && !equal(old, given, open);
+/** Whether `given` takes the place of the list `shown` as one value. An array that was made from the list's elements does not. */
+function isOtherTuple(shown: unknown, given: unknown): boolean {
+  const [node, old, now] = [nodeOf(shown) as ListNode, open(shown), open(given)];
+  if (!isTuple(old) || !isTuple(now) || old.length !== now.length) return false;
+  const different = now.filter((item, at) => !Object.is(item, old[at])).length;
+  return 2 * different > now.length && !readings.baseOf(now, node) && !readings.partIn(now, node);
 }

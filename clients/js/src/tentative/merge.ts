@@ -1,7 +1,7 @@
 // Pairs the initial content of a container with the content of its rival.
 // docs/internals/decisions/0075-tentative-writes.md has the rules.
 import * as Y from "yjs";
-import { fingerprint, KEY_NAMES, keyOf, sameKey } from "../assign/content.js";
+import { fingerprint, isTuple, KEY_NAMES, keyOf, sameKey } from "../assign/content.js";
 import { commonSubsequence, pairInOrder } from "../assign/sequence.js";
 import { units } from "../difference.js";
 import { plain } from "../json.js";
@@ -9,9 +9,6 @@ import { updateOf } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
 import type { Creation } from "./marks.js";
 import { memberOf, sameKind } from "./rivals.js";
-
-/** A list of up to this many numbers or booleans is one value, such as a position. */
-const TUPLE_MAX = 16;
 
 type Type = Y.AbstractType<unknown>;
 
@@ -53,10 +50,7 @@ function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield): void {
 function mergeElements(ours: Y.Array<unknown>, theirs: Y.Array<unknown>, give: Yield): void {
   const [values, others] = [ours.toArray(), theirs.toArray()];
   const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
-  if (isTuple(values) && isTuple(others)) {
-    if (values.length === others.length) return ids.forEach((id, at) => give(id, otherIds[at]!));
-    for (const id of ids) give(id, null);
-  }
+  if (values.length > 1 && values.length === others.length && isTuple(values) && isTuple(others)) return ids.forEach((id, at) => give(id, otherIds[at]!));
   const identities = (list: unknown[]): string[] => list.map(plain).map(identityOf);
   pairInOrder(identities(others), identities(values)).forEach((other, at) => {
     if (other >= 0) pair(ids[at]!, values[at], otherIds[other]!, others[other], give);
@@ -93,10 +87,6 @@ function dropContent(type: Type, give: Yield): void {
     for (let at = 0; at < length; ++at) give(Y.createID(id.client, id.clock + at), null);
     if (content instanceof Y.ContentType) dropContent(content.type, give);
   }
-}
-
-function isTuple(values: unknown[]): boolean {
-  return values.length > 0 && values.length <= TUPLE_MAX && values.every((value) => typeof value === "number" || typeof value === "boolean");
 }
 
 /** Equal for equal elements, and for records with the same key. */

@@ -44,7 +44,7 @@ for (const name of ["filter", "map", "flatMap", "concat", "slice", "toSpliced", 
     const result = native.apply(node.object, args) as unknown[];
     reads.clear();
     const cheap = name !== "slice" || node.target.length <= Math.max(SLICED_MAX, 2 * result.length);
-    if (cheap && node.type && node.tree.reordering?.node !== node) readings.derived(node, result);
+    if (cheap && node.type && node.tree.reordering?.node !== node) readings.derived(node, result, name);
     return result;
   });
 }

@@ -1,6 +1,7 @@
 // Remembers which view a snapshot or a derived array was read from, and what the view held then.
 // When the program assigns it back, that reading is the base: other clients' later changes stay.
 import type * as Y from "yjs";
+import { isScalar } from "../assign/content.js";
 import type { ListNode } from "./list_node.js";
 import type { ViewNode } from "./node.js";
 
@@ -12,6 +13,14 @@ export interface ListReading {
   node: ListNode;
   ids: Y.ID[];
   values: readonly unknown[];
+  /** The last array that was derived from it, if that has only some of its scalars. */
+  part?: Part | null;
+}
+
+interface Part {
+  values: unknown[];
+  /** It is a result of `filter`, and not of `slice`. */
+  filtered: boolean;
 }
 
 class Readings {
@@ -31,9 +40,21 @@ class Readings {
     list.snapshots = [reading, ...(list.snapshots ?? []).slice(0, SNAPSHOTS_MAX - 1)];
   }
 
-  /** Notes that a method such as `filter` made `array` from the elements that `node` has now. */
-  derived(node: ListNode, array: object): void {
-    this.lists.set(array, (node.reading ??= { node, ids: node.ids.slice(), values: node.target.slice() }));
+  /** Notes that `method`, such as "filter", made `array` from the elements that `node` has now. */
+  derived(node: ListNode, array: unknown[], method: string): void {
+    const reading = (node.reading ??= { node, ids: node.ids.slice(), values: node.target.slice() });
+    const isPart = (method === "filter" || method === "slice") && array.length < reading.values.length && reading.values.every(isScalar);
+    reading.part = isPart ? { values: array.slice(), filtered: method === "filter" } : null;
+    this.lists.set(array, reading);
+  }
+
+  /** The part that was last derived from `node`, if `array` is that part with new values, as in `[...list.filter(keep), added]`. */
+  partIn(array: readonly unknown[], { reading, target }: ListNode): Part | undefined {
+    const part = reading?.part;
+    if (!part || (part.values.length === 0 && target.length > 1)) return undefined;
+    const old = new Set(target);
+    const kept = array.filter((value) => old.has(value));
+    return kept.length === part.values.length && kept.every((value, at) => Object.is(value, part.values[at])) ? part : undefined;
   }
 
   /** The node that `value` is a snapshot of. */
