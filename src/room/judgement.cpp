@@ -11,6 +11,7 @@
 #include "room/deletions.hpp"
 #include "room/placement.hpp"
 #include "room/subdocuments.hpp"
+#include "room/successors.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -449,6 +450,9 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
     if (reader.failed())
       return refused(Code::kMalformed, {}, "invalid tentative units: " + reader.error().message(),
                      {});
+    if (!writer.relayed && is_superseded(update, doc))
+      return refused(Code::kConflict, "depends_on_refused",
+                     "another tab has reapplied this client's edits to " + head.url, {});
     if (crdt::has_rival_creation(doc, update, tentative))
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
