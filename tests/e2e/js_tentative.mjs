@@ -59,6 +59,10 @@ const RACES = {
   "a converted string": [{ note: "one 😀 two three" }, (object) => edit(object, "note", "one", "first"), (object) => edit(object, "note", "two", "2"), { note: "first 😀 2 three" }],
   "an initial text": [{}, ({ data }) => data.set("note", new Y.Text("Title: a")), ({ data }) => data.set("note", new Y.Text("Title:")).insert(6, " b"), { note: "Title: a b" }],
   "a list that the second writer deletes again": [{}, ({ value }) => (value.tags = ["a"]), ({ data }) => (data.set("tags", Y.Array.from(["a"])), data.delete("tags")), { tags: ["a"] }],
+  "a list that both delete and create again": [{ tags: ["old"] }, ...["a", "b"].map((tag) => ({ value }) => (delete value.tags, (value.tags ??= []).push(tag))), { tags: ["a", "b"] }],
+  "a missing list of one number": [{}, ({ value }) => (value.ids = [1]), ({ value }) => (value.ids = [2]), { ids: [1, 2] }],
+  "missing lists of numbers with different lengths": [{}, ({ value }) => (value.ids = [1, 2]), ({ value }) => (value.ids = [3, 4, 5]), { ids: [1, 2, 3, 4, 5] }],
+  "one cell of a few numbers": [{ cells: [0, 0, 0] }, ({ value }) => (value.cells = [1, 0, 0]), ({ value }) => (value.cells = [2, 0, 0]), { cells: [1, 0, 0] }],
   "one cell": [{ cells: ["-", "-", "x"] }, ({ value }) => (value.cells[0] = "a"), ({ value }) => (value.cells[0] = "b"), { cells: ["a", "-", "x"] }],
   "one cell many times, and its neighbour": [
     { cells: ["-", "-", "x"] },
@@ -141,8 +145,16 @@ for (const [name, [initial, first, second, expected]] of Object.entries(RACES)) 
   }
 }
 
+test("a list that is deleted and created again in one turn is no rival of itself", async () => {
+  for (const compacts of [false, true]) {
+    const second = ({ value }) => (delete value.tags, (value.tags = ["new"]));
+    const object = await afterReload({ ...(await shared({ tags: ["old"] })), first() {}, second }, compacts);
+    assert.deepEqual([await owner.read(object.url), object.rejected], [{ tags: ["new"] }, []]);
+  }
+});
+
 test("a list that its creator has replaced leaves nothing in a rival", async () => {
-  // The client IDs decide which list stays.
+  // The order of the client IDs must not matter.
   for (let round = 0; round < 6; ++round) {
     const { theirs, mine, alice } = await shared({});
     alice.socket.pause();
@@ -153,8 +165,7 @@ test("a list that its creator has replaced leaves nothing in a rival", async () 
     replace(mine.value, "tags", ["new"]);
     alice.socket.resume();
     await mine.flush();
-    await theirs.flush();
-    assert.match(theirs.value.tags.join(), /^(a|new)$/);
+    assert.deepEqual(await owner.read(theirs.url), { tags: ["new"] });
   }
 });
 

@@ -1,6 +1,6 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import { lacking, merged, runsOf } from "./queue.js";
+import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { partsOf } from "./recovery/parts.js";
 import { joinWholes } from "./recovery/wholes.js";
@@ -9,7 +9,7 @@ import { squash } from "./squash.js";
 import { marksIn } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
 import { bringsRival } from "./tentative/rivals.js";
-import { deletionsFrom, pieces, updateOf } from "./updates.js";
+import { deletionsFrom, documentOf, pieces, updateOf } from "./updates.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -82,15 +82,27 @@ export class Outbox {
     this.prepend(update, { own, bytesMax });
   }
 
-  /** As `addMissing`, for a given update. */
+  /**
+   * Queues what the hub has lost of the `confirmed` state. Unlike `doc`, that still has the values which
+   * queued edits overwrite, and the hub may reject those edits.
+   */
+  addLost(doc: Y.Doc, confirmed: () => Uint8Array[], hubStateVector: Uint8Array, bytesMax: number): void {
+    if (this.items.length === 0 || !hasMore(doc, hubStateVector, this.items)) return;
+    const [base, restoring] = [documentOf(confirmed()), this.items.filter(({ restores }) => restores)];
+    if (hasMore(base, hubStateVector, restoring)) this.prepend(beyond(base, hubStateVector, restoring), { own: false, bytesMax });
+  }
+
+  /** As `addMissing`, for a given update. It follows the content that is already being restored. */
   prepend(whole: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
     const updates = whole.length > bytesMax ? pieces(whole, bytesMax) : [whole];
-    this.items = [...updates.map((update) => this.queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.items];
+    const restoring = this.take(({ restores }) => restores);
+    this.items = [...restoring, ...updates.map((update) => this.queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.items];
   }
 
   /** Replaces `item`, which `doc` has applied, by its single writes. Returns those, or null if it is one write. */
   split(item: Queued, doc: Y.Doc): Queued[] | null {
-    const parts = (item.viaView || item.relayed) && !item.single ? joinWholes(partsOf(item.update, doc, item.viaView), item.wholes ?? [], doc) : [];
+    if (item.single || !(item.viaView || item.relayed)) return null;
+    const parts = item.wholes ? joinWholes(partsOf(item.update, doc, null), item.wholes) : partsOf(item.update, doc, item.viaView);
     if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
     const items = parts.map(({ structs, deletes, hollow }) => {
       const update = updateOf(structs, deletionsFrom(deletes));
@@ -127,7 +139,7 @@ export class Outbox {
     const { backlog } = this;
     backlog.added += this.items.at(-1)!.update.length;
     if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
-    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ adopted, viaView }) => !adopted && (viaView || !schema));
+    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ writer, viaView }) => !writer && (viaView || !schema));
     this.items = runs.map((run) => {
       const item = merged(run, squash);
       if (run.length > 1) report(item);
@@ -152,7 +164,7 @@ export class Outbox {
   }
 
   /** An item for `edit`, which is not in the queue yet. */
-  queued({ update, marks, relayed, viaView, restores, hollow = false, wholes = [], places }: Edit, number: number): Queued {
+  queued({ update, marks, relayed, viaView, restores, hollow = false, wholes, places }: Edit, number: number): Queued {
     return { update, marks, relayed, viaView, restores, hollow, wholes, places, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
   }
 }

@@ -4,6 +4,7 @@ import type { SynclineError } from "./error.js";
 import { clocksOf, stateOf } from "./incarnation.js";
 import type { Places } from "./recovery/paths.js";
 import { mergeWholes } from "./recovery/wholes.js";
+import type { Whole } from "./recovery/wholes.js";
 import type { Write } from "./recovery/writes.js";
 import { mergeMarks } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
@@ -17,8 +18,8 @@ export interface Edit {
   relayed: boolean;
   /** It holds the writes that views made in one turn. The hub may accept some of them and reject others. */
   viaView: boolean;
-  /** The containers that its views assigned. The writes inside one of them are accepted or rejected together. */
-  wholes?: Y.ID[];
+  /** Recorded under a schema: its view writes that made several edits. */
+  wholes?: Whole[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
   /** It cannot be sent as it is; see `Part`. */
@@ -44,8 +45,8 @@ export interface Queued extends Edit {
   fixed: boolean;
   /** It is a single write of an edit that was divided. */
   single?: boolean;
-  /** It came from the storage. Another tab or an earlier session wrote it. */
-  adopted?: boolean;
+  /** If it came from the storage: the other tab or earlier session that wrote it. */
+  writer?: string;
   /** The keys of its records in the storage. */
   keys: string[];
   /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
@@ -67,7 +68,8 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
   let bytes = 0;
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
-    const joins = last && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
+    // Two tabs' edits may be concurrent, and the hub must see them one after the other.
+    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -85,7 +87,8 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   const update = merge(run.map(({ update }) => update));
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
   const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
-  return { ...run[0]!, update, marks, places, wholes: mergeWholes(run.map(({ wholes }) => wholes)), viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
+  const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
+  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

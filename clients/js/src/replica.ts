@@ -83,6 +83,8 @@ export class Replica {
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
   private whole = false;
+  /** The stored base, from the last read until the next subscription. */
+  private stored: (() => Uint8Array[]) | null = null;
   private applying = false;
   private retries = 0;
   private retry: ReturnType<typeof setTimeout> | undefined;
@@ -141,6 +143,7 @@ export class Replica {
   restore(copy: StoredCopy, all: boolean): void {
     const { host, outbox, pending } = this;
     host.seal();
+    if (all) this.stored = copy.confirmed;
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
       this.rights.learn(copy.metadata);
@@ -195,6 +198,7 @@ export class Replica {
     if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return;
     if (!whole) return this.reopen();
 
+    if (isKnown && !compaction) this.addLost(message);
     const { outbox, notices, url, compactions, bytesMax } = this;
     const isNew = this.position === null && !this.journal;
     const { origin, cause } = originOf({ url, doc, outbox, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
@@ -256,6 +260,7 @@ export class Replica {
       this.catchUp(message);
     }
     if (deletions) outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
+    this.addLost(message);
     const more = hasMore(doc, message.state_vector, outbox.items);
     if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.bytesMax });
     if (diverges) {
@@ -267,6 +272,11 @@ export class Replica {
     this.host.emit("access", null);
     this.reportRefusals();
     return true;
+  }
+
+  private addLost({ state_vector }: MessageOf<"subscribed">): void {
+    if (this.stored && this.mayWrite && !this.creation) this.outbox.addLost(this.doc, this.stored, state_vector, this.bytesMax);
+    this.stored = null;
   }
 
   /** Whether another tab or an earlier session has reapplied local edits under new IDs. */
@@ -291,7 +301,8 @@ export class Replica {
     const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
-    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes: takeWholes(this.doc), relayed, viaView, restores: false });
+    const wholes = viaView && this.rights.metadata.schema !== null ? takeWholes(this.doc) : undefined;
+    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false });
   }
 
   private enqueue(edit: Edit): void {
@@ -337,7 +348,8 @@ export class Replica {
 
   private transmit({ update, relayed, marks }: Edit, sequence: number): boolean {
     const fields = { request: 0, channel: this.channel, sequence, relayed, update };
-    const tentative = marks.length > 0 && this.wire.tentative ? encodeMarks(marks) : null;
+    // The hub also rejects a tentative update that another tab has reapplied meanwhile.
+    const tentative = (marks.length > 0 || this.journal) && this.wire.tentative ? encodeMarks(marks) : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
     if (this.channel === 0 || !this.wire.send(fits ? { type: "tentative_update", ...fields, tentative } : { type: "update", ...fields })) return false;
     this.trace("syncer", "bus", "post report change");

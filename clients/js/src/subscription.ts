@@ -164,8 +164,10 @@ export class Subscription {
     this.createSent ||= request.type === "create";
     const answered = (answer: Message, repeated: boolean): void => {
       this.attaching = false;
-      if (object.ended) session.requests.closeChannelOf(answer);
-      else if (answer.type === "created") object.replica.created(answer, repeated || createSent);
+      if (object.ended || (answer.type === "subscribed" && this.tabs?.isOvertaken)) {
+        session.requests.closeChannelOf(answer);
+        void this.attach();
+      } else if (answer.type === "created") object.replica.created(answer, repeated || createSent);
       else if (answer.type === "subscribed") object.replica.subscribed(answer, this.fallback);
       this.attached();
     };

@@ -22,6 +22,13 @@ export function itemAt(doc: Y.Doc, id: Y.ID): Y.Item | null {
   return struct instanceof Y.Item ? struct : null;
 }
 
+/** A new document with these updates. */
+export function documentOf(updates: Uint8Array[]): Y.Doc {
+  const doc = new Y.Doc();
+  doc.transact(() => updates.forEach((update) => Y.applyUpdate(doc, update)));
+  return doc;
+}
+
 /** `len` units of one client, from `clock` on. */
 export interface Units {
   client: number;

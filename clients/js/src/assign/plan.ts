@@ -50,11 +50,11 @@ export function editText(text: Y.Text, value: string): number {
 export class Plan {
   /** The lists that were assigned whole, with their elements afterwards. */
   readonly lists = new Map<object, ListPlan>();
+  /** Whether the program only adds elements to a list. Each of them is a write of its own. */
+  onlyInserts = false;
 
   private readonly token = Symbol("plan");
   private readonly steps: Step[] = [];
-  /** The number of edits to the list that the program has spliced. */
-  private listEdits = 0;
   private readonly orders: [Y.Map<unknown>, string[]][] = [];
 
   /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones. */
@@ -97,7 +97,7 @@ export class Plan {
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
     const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
-    if (!splice.all) this.listEdits += edits.length;
+    this.onlyInserts = !splice.all && splice.count === 0;
     this.steps.push({ type: node.type!, key: null, actions, overwrites, run: () => editList(node.type!, edits) });
     return list;
   }
@@ -137,13 +137,6 @@ export class Plan {
   isQuiet(top: Container): boolean {
     const isUnobserved = (type: Step["type"]): boolean => type === top || (type._eH.l.length + type._dEH.l.length === 0 && isUnobserved(type.parent as Container));
     return this.steps.length > 0 && this.steps.every(({ type, overwrites }) => overwrites && isUnobserved(type));
-  }
-
-  /** The types whose edits belong together: the values that were changed in `top`, or `top` itself if it was reordered. */
-  wholes(top: Container): Step["type"][] {
-    if (this.listEdits > 1) return [top];
-    const valueInTop = (type: Step["type"]): Step["type"] => (type.parent === top ? type : valueInTop(type.parent as Container));
-    return this.steps.flatMap(({ type }) => (type === top ? [] : [valueInTop(type)]));
   }
 
   /** Makes the edits, inside a write. */

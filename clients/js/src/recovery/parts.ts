@@ -20,8 +20,9 @@ export interface Part {
 /**
  * The writes of `update`, in order. `doc` has applied it. A view inserts behind the element that it
  * replaces, so with `viaView` a deletion belongs to the first of several new elements, not the last.
+ * With null, each deletion in a list or text is a part of its own.
  */
-export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean): Part[] {
+export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null): Part[] {
   const squashed = squash([update]);
   const { structs, ds } = Y.decodeUpdate(squashed);
   const places = new Map(insertionsOf(squashed, doc).map((insertion) => [idKey(insertion.struct.id), insertion]));
@@ -33,7 +34,7 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean): Part[
   for (const run of writes) {
     const place = run[0]!.head && places.get(idKey(run[0]!.head.id))!;
     if (place && place.key !== null) members.set(placeKey(place), run[0]!);
-    const item = place?.key === null && itemAt(doc, run[0]!.head!.id);
+    const item = viaView !== null && place?.key === null && itemAt(doc, run[0]!.head!.id);
     if (item) elements.set(item, run.at(viaView ? 0 : -1)!);
   }
   claimNeighbours(elements);

@@ -8,7 +8,8 @@ import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind } from "../tentative/rivals.js";
 import { deleteUnits, deletionsFrom, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
-import { idKey, isLive, placeIn } from "./insertions.js";
+import type { Run } from "./id_map.js";
+import { idKey, insertionsOf, isLive, placeIn } from "./insertions.js";
 import { partsOf } from "./parts.js";
 import { Paths } from "./paths.js";
 import { Targets } from "./targets.js";
@@ -22,6 +23,24 @@ export interface Reapplied {
   made: Pick<Edit, "update" | "marks" | "relayed"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
+}
+
+/** The units that one attempt has made under new IDs. */
+export class Made {
+  /** The first clock, by client. */
+  private readonly from = new Map<number, number>();
+
+  get isEmpty(): boolean {
+    return this.from.size === 0;
+  }
+
+  add({ client, clock }: Y.ID): void {
+    if (!this.from.has(client)) this.from.set(client, clock);
+  }
+
+  has({ client, clock }: Y.ID): boolean {
+    return clock >= (this.from.get(client) ?? Infinity);
+  }
 }
 
 export class Reapplier {
@@ -42,6 +61,7 @@ export class Reapplier {
     private readonly before: Y.Doc,
     private readonly doc: Y.Doc,
     readonly ids: Translation,
+    private readonly made: Made,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -57,7 +77,7 @@ export class Reapplier {
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
     const transaction = this.doc.transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      this.delete(complete ? unitsIn(ds) : this.noteAbsent(edit), transaction);
+      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...ownDeletions(edit.update)], transaction);
       return transaction;
     });
     const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
@@ -95,7 +115,7 @@ export class Reapplier {
     const structs = [...inOrder(decoded.structs)].filter((struct) => struct instanceof Y.Item);
     const creations = new Map(edit.marks.flatMap((mark) => (mark.kind === "creation" ? [[idKey(mark), mark] as const] : [])));
     const replacements = deletionsFrom(edit.marks.filter(({ kind }) => kind === "replacement"));
-    const tombstones = new Map(structs.filter(({ content }) => content instanceof Y.ContentDeleted).map((struct) => [idKey(struct.lastId), struct]));
+    const tombstones = new Map(structs.filter(({ lastId }) => Y.isDeleted(decoded.ds, lastId)).map((struct) => [idKey(struct.lastId), struct]));
     for (const struct of structs) {
       const { id, content } = struct;
       // The target of a struct that the old document lacks leads to those of later ones.
@@ -104,7 +124,7 @@ export class Reapplier {
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
-      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.hasSeen(id, target) ? undefined : memberOf(target.parent, target.key);
+      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.rivalOfMember(id, target, decoded.ds);
       if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
@@ -121,6 +141,13 @@ export class Reapplier {
     if (!merges) return void this.overwriting.add(edit);
     this.merged.push(creation);
     this.mergedEdits.add(edit);
+  }
+
+  /** The value that another client has given the member which `id` creates, or undefined. The edit has `deleted` what it had seen. */
+  private rivalOfMember(id: Y.ID, target: Target, deleted: Deletions): unknown {
+    const isLeft = ({ to, len }: Run): boolean => to.client === target.left?.client && to.clock <= target.left.clock && target.left.clock < to.clock + len;
+    const isSeen = itemAt(this.before, id) ? this.hasSeen(id, target) : unitsIn(deleted).some((units) => this.ids.runsIn(units).some(isLeft));
+    return isSeen ? undefined : memberOf(target.parent, target.key!);
   }
 
   /** The value that another client has put in the place of the element that `struct` replaces, or undefined. */
@@ -141,7 +168,17 @@ export class Reapplier {
     if (!old || targets.item(old)?.deleted === false) return undefined;
     const left = ids.find(old) ?? targets.nearest(old, "left", list);
     const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
-    return this.valueBetween(list, left, right);
+    // This client's own insertion may have come between the old element and its rival.
+    const between = this.valueBetween(list, left, right);
+    return between === undefined ? this.valueBehind(left, right) : between;
+  }
+
+  /** The first live value behind the unit `right` that has `origin` as its origin, or undefined. */
+  private valueBehind(origin: Y.ID | null, right: Y.ID | null): unknown {
+    for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
+      if (!item.deleted && Y.compareIDs(item.origin, origin) && !this.made.has(item.id)) return valueAt(this.doc, item.id) ?? null;
+    }
+    return undefined;
   }
 
   /** The first live value between two units of the new document, or undefined. Null stands for an end of `list`. */
@@ -168,11 +205,20 @@ export class Reapplier {
     if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
     const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
+    if (this.isOvertaken(edit)) return false;
     // The hub has GC structs in the place of what it rejected in part.
     const isIntact = (each: Units): boolean => structsIn(doc, each).every((struct) => struct instanceof Y.Item);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
+  }
+
+  /** Whether `edit` sets a member that an earlier edit has set again. As it is, it would be concurrent with that one. */
+  private isOvertaken({ update }: Edit): boolean {
+    return !this.made.isEmpty && insertionsOf(update, this.doc).some(({ struct, parent, key }) => {
+      const last = key === null ? undefined : this.targets.typeOf(parent)?._map.get(key);
+      return last !== undefined && this.made.has(last.lastId) && this.isAbsent(struct);
+    });
   }
 
   /** Returns whether the new document has all of the content of `struct` now. */
@@ -197,6 +243,7 @@ export class Reapplier {
       if (id.clock > state) new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
       const { parent, key, left } = target;
       const right = key !== null ? null : left ? this.targets.beside(left, "right") : (parent._start?.id ?? null);
+      this.made.add(id);
       const item = new Y.Item(id, null, left, null, right, parent, key, content);
       item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
       item.integrate(transaction, 0);
@@ -291,6 +338,15 @@ export class Reapplier {
   private targetOf(struct: Y.Item, id: Y.ID, { places }: Edit): Target | null {
     return this.targets.of(struct, id, places?.get(idKey(struct.id)));
   }
+}
+
+/** The units that `update` both inserts and deletes. */
+function ownDeletions(update: Uint8Array): Units[] {
+  const { from } = Y.parseUpdateMeta(update);
+  return unitsIn(Y.decodeUpdate(update).ds).flatMap(({ client, clock, len }) => {
+    const first = Math.max(clock, from.get(client) ?? Infinity);
+    return first < clock + len ? [{ client, clock: first, len: clock + len - first }] : [];
+  });
 }
 
 function valueAt(doc: Y.Doc, id: Y.ID): unknown {

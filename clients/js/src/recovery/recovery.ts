@@ -14,7 +14,7 @@ import { idsOf } from "../updates.js";
 import type { IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import { placesOf } from "./paths.js";
-import { Reapplier } from "./reapply.js";
+import { Made, Reapplier } from "./reapply.js";
 import { Translation } from "./translation.js";
 import type { Write } from "./writes.js";
 
@@ -49,6 +49,7 @@ class Attempt {
   batchMax = BATCH_FIRST;
   readonly rejected: [Queued, Write[]][] = [];
   private readonly reappliers = new Map<string, Reapplier>();
+  private readonly made = new Made();
 
   constructor(
     private readonly before: Y.Doc,
@@ -66,7 +67,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -177,7 +178,7 @@ export class Recovery {
     } else {
       const { made, lost } = reapplier.reapply(item);
       item.lost = lost;
-      const wholes = (item.wholes ?? []).flatMap((id) => reapplier.ids.find(id) ?? []);
+      const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
       return made && { wholes, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed };
     }
     return null;

@@ -1,54 +1,67 @@
-// Keeps the edits of one assignment together when an update is divided. If the hub accepted only some
+// Keeps the edits of one view write together when an update is divided. If the hub accepted only some
 // of them, a value would be half assigned, and a moved element could be removed but not inserted.
-import * as Y from "yjs";
-import { itemAt } from "../updates.js";
-import { idKey } from "./insertions.js";
+import type * as Y from "yjs";
+import { deletionsFrom, firstEndingAfter, unitsIn } from "../updates.js";
+import type { Units } from "../updates.js";
 import type { Part } from "./parts.js";
 
-const noted = new WeakMap<Y.Doc, Map<string, Y.ID>>();
+/** The units that one write has inserted and deleted. */
+export type Whole = Units[];
 
-/** Notes that a view has assigned the container or text `type` by several edits. */
-export function noteWhole({ doc, _item: item }: Pick<Y.AbstractType<unknown>, "doc" | "_item">): void {
-  noted.set(doc!, (noted.get(doc!) ?? new Map()).set(idKey(item!.id), item!.id));
+const noted = new WeakMap<Y.Doc, Whole[]>();
+
+export function noteWhole(doc: Y.Doc, whole: Whole): void {
+  (noted.get(doc) ?? noted.set(doc, []).get(doc)!).push(whole);
 }
 
-/** Removes and returns the IDs of the types that were noted so far. */
-export function takeWholes(doc: Y.Doc): Y.ID[] {
-  const ids = [...(noted.get(doc)?.values() ?? [])];
+/** Removes and returns the wholes that were noted so far. */
+export function takeWholes(doc: Y.Doc): Whole[] {
+  const wholes = noted.get(doc) ?? [];
   noted.delete(doc);
-  return ids;
+  return mergeWholes(wholes);
 }
 
-export function mergeWholes(lists: (Y.ID[] | undefined)[]): Y.ID[] {
-  return [...new Map(lists.flatMap((ids = []) => ids.map((id) => [idKey(id), id] as const))).values()];
+/** Joins each whole with those that delete its units, since an update has only their net change. */
+export function mergeWholes(wholes: Whole[]): Whole[] {
+  const labels = new Labels<number>();
+  for (const ranges of rangesOf(wholes).values()) {
+    let [end, current] = [0, 0];
+    for (const { clock, len, whole } of ranges) {
+      if (clock < end) labels.join(whole, current);
+      else current = whole;
+      end = Math.max(end, clock + len);
+    }
+  }
+  const groups = groupBy([...wholes.keys()], (at) => labels.resolve(at));
+  return [...groups.values()].map((indexes) => unitsIn(deletionsFrom(indexes.flatMap((at) => wholes[at]!))));
 }
 
-/** Joins the parts that write inside the same one of `wholes`. `doc` has applied them. */
-export function joinWholes(parts: Part[], wholes: Y.ID[], doc: Y.Doc): Part[] {
-  if (wholes.length === 0) return parts;
-  const keys = new Set(wholes.map(idKey));
-  const labels = parts.map((part): unknown => outermost(part, keys, doc) ?? part);
+/** Joins the parts that belong to the same one of `wholes`, which are disjoint. */
+export function joinWholes(single: Part[], wholes: Whole[]): Part[] {
+  if (wholes.length === 0) return single;
+  const ranges = rangesOf(wholes);
+  const labelled = single.flatMap((part) => label(part, ranges));
+  const [parts, labels] = [labelled.map(([part]) => part), labelled.map(([part, whole]): unknown => whole ?? part)];
   const byClient = groupBy([...parts.keys()], (at) => parts[at]!.head?.id.client);
   byClient.delete(undefined);
 
   // The clocks of a part have no gap, so it also takes the writes that its client made in between.
-  const aliases = new Map<unknown, unknown>();
-  const resolve = (label: unknown): unknown => (aliases.has(label) ? resolve(aliases.get(label)) : label);
+  const aliases = new Labels<unknown>();
   const positions = new Map<unknown, number>();
   for (const indexes of byClient.values()) {
     const last = new Map(indexes.map((at) => [labels[at], at]));
     let [end, current]: [number, unknown] = [-1, undefined];
     for (const at of indexes) {
-      if (at > end) current = resolve(labels[at]);
-      else if (resolve(labels[at]) !== current) aliases.set(resolve(labels[at]), current);
+      if (at > end) current = labels[at];
+      else aliases.join(labels[at], current);
       end = Math.max(end, last.get(labels[at])!);
     }
   }
   // A hot key has a client of its own and can go anywhere. The writes of other clients keep their order.
-  for (const indexes of [...byClient.values()].sort((a, b) => a.length - b.length)) for (const at of indexes) positions.set(resolve(labels[at]), at);
+  for (const indexes of [...byClient.values()].sort((a, b) => a.length - b.length)) for (const at of indexes) positions.set(aliases.resolve(labels[at]), at);
 
-  const groups = [...groupBy([...parts.keys()], (at) => resolve(labels[at]))];
-  const positionOf = ([label, indexes]: (typeof groups)[number]): number => positions.get(label) ?? indexes[0]!;
+  const groups = [...groupBy([...parts.keys()], (at) => aliases.resolve(labels[at]))];
+  const positionOf = ([name, indexes]: (typeof groups)[number]): number => positions.get(name) ?? indexes[0]!;
   return groups.sort((a, b) => positionOf(a) - positionOf(b)).map(([, indexes]) => joined(indexes.map((at) => parts[at]!)));
 }
 
@@ -61,14 +74,52 @@ function joined(parts: Part[]): Part {
   };
 }
 
-function outermost({ head, deletes: [deleted] }: Part, wholes: Set<string>, doc: Y.Doc): string | undefined {
-  const id = head?.id ?? deleted;
-  let found;
-  for (let item = id && itemAt(doc, id); item; ) {
-    item = (item.parent as Y.AbstractType<unknown>)._item;
-    if (item && wholes.has(idKey(item.id))) found = idKey(item.id);
+/** Sorted, by client. */
+type Ranges = Map<number, { clock: number; len: number; whole: number }[]>;
+
+function rangesOf(wholes: Whole[]): Ranges {
+  const ranges: Ranges = new Map();
+  wholes.forEach((units, whole) => {
+    for (const { client, clock, len } of units) (ranges.get(client) ?? ranges.set(client, []).get(client)!).push({ clock, len, whole });
+  });
+  for (const own of ranges.values()) own.sort((a, b) => a.clock - b.clock);
+  return ranges;
+}
+
+/** Returns `part` with the index of its whole. A deletion is cut where its units belong to different writes. */
+function label(part: Part, ranges: Ranges): [Part, number | undefined][] {
+  const runAt = ({ client, clock }: Pick<Units, "client" | "clock">): { end: number; whole?: number } => {
+    const own = ranges.get(client) ?? [];
+    const next = own[firstEndingAfter(own, clock)];
+    return next && next.clock <= clock ? { end: next.clock + next.len, whole: next.whole } : { end: next?.clock ?? Infinity };
+  };
+  if (part.structs.length > 0) return [[part, part.head ? runAt(part.head.id).whole : undefined]];
+  return part.deletes.flatMap(({ client, clock, len }) => {
+    const pieces: [Part, number | undefined][] = [];
+    for (const last = clock + len; clock < last; ) {
+      const { end, whole } = runAt({ client, clock });
+      pieces.push([{ ...part, deletes: [{ client, clock, len: Math.min(end, last) - clock }] }, whole]);
+      clock = end;
+    }
+    return pieces;
+  });
+}
+
+/** Disjoint sets of labels. */
+class Labels<T> {
+  private readonly parents = new Map<T, T>();
+
+  join(one: T, other: T): void {
+    const [from, to] = [this.resolve(one), this.resolve(other)];
+    if (from !== to) this.parents.set(from, to);
   }
-  return found;
+
+  resolve(one: T): T {
+    let root = one;
+    while (this.parents.has(root)) root = this.parents.get(root)!;
+    if (root !== one) this.parents.set(one, root);
+    return root;
+  }
 }
 
 function groupBy<K>(indexes: number[], keyOf: (at: number) => K): Map<K, number[]> {

@@ -1,5 +1,6 @@
 // The records that hold the hub's state of one object. Their number and size stay bounded.
 import * as Y from "yjs";
+import { documentOf } from "../updates.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { Store } from "./store.js";
 
@@ -17,7 +18,7 @@ const SLACK_BYTES = 128 * 1024;
 const CLOSING_RECORDS_MAX = 8;
 
 export class Base {
-  /** The sizes of the records that were read or written here, by key. */
+  /** The sizes of the records that were adopted or written here, by key. */
   private readonly sizes = new Map<string, number>();
   /** The small records that were written since the last merge. */
   private readonly recent = new Map<string, Uint8Array>();
@@ -32,11 +33,20 @@ export class Base {
     private readonly nextId: () => string,
   ) {}
 
-  /** The updates among `records` that were not read or written here before. */
-  read(records: Map<string, Uint8Array>): Uint8Array[] {
+  /** The updates among `records` that were neither adopted nor written here, by key. */
+  read(records: Map<string, Uint8Array>): Map<string, Uint8Array> {
     const keys = [...records.keys()].filter((key) => key.startsWith(this.prefix()) && !this.sizes.has(key)).sort();
-    for (const key of keys) this.sizes.set(key, records.get(key)!.length);
-    return keys.map((key) => decodeRecord(records.get(key)!));
+    return new Map(keys.map((key) => [key, decodeRecord(records.get(key)!)]));
+  }
+
+  /** All updates among `records`. */
+  all(records: Map<string, Uint8Array>): Uint8Array[] {
+    return [...records].filter(([key]) => key.startsWith(this.prefix())).map(([, bytes]) => decodeRecord(bytes));
+  }
+
+  /** Notes that the document has these updates. Only then may it replace them: a restored hub may lack them. */
+  adopt(updates: Map<string, Uint8Array>): void {
+    for (const [key, { length }] of updates) this.sizes.set(key, length);
   }
 
   add(update: Uint8Array): void {
@@ -76,10 +86,8 @@ export class Base {
       // Another tab may have compacted some of them already.
       const keys = known.filter((key) => this.sizes.has(key));
       const updates = keys.filter((key) => records.has(key) && key.startsWith(this.prefix())).map((key) => decodeRecord<Uint8Array>(records.get(key)!));
-      const doc = new Y.Doc();
-      doc.transact(() => updates.forEach((update) => Y.applyUpdate(doc, update)));
       this.delete(keys);
-      if (updates.length > 0) this.put(Y.encodeStateAsUpdate(doc));
+      if (updates.length > 0) this.put(Y.encodeStateAsUpdate(documentOf(updates)));
     }
     this.compacting = null;
   }

@@ -30,8 +30,12 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
   for (const item of touched) item.fixed = true;
   const moved = incarnation !== "" && copy.incarnation !== "" && copy.incarnation !== incarnation;
   const stale = moved || (copy.rebuilt !== null && touched.length > 0);
-  const diverges = stale || copy.base.some((update) => outbox.collides(update, doc));
-  if (!diverges) recipient.apply(copy.base, false);
+  const base = [...copy.base.values()];
+  const diverges = stale || base.some((update) => outbox.collides(update, doc));
+  if (!diverges) {
+    journal.applied(copy);
+    recipient.apply(base, false);
+  }
   const ended = touched.filter(({ keys }) => keys.every((key) => gone.has(key)));
   const rest = diverges ? copy.edits : applyEdits(copy.edits, recipient, ended);
   if (!all && (diverges || rest.length > 0)) return false;

@@ -2,14 +2,14 @@
 //
 //   object                 the metadata and incarnation, once the hub has confirmed the object
 //   creation               the request that will create the object, until then
-//   rebuilt                an ID that changes whenever a tab rebuilds the copy
+//   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
 //   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
 //
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
-// read or written, so no tab can drop another tab's edit unseen.
+// taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
 import type { Edit, Queued } from "../queue.js";
@@ -26,7 +26,7 @@ export const CREATION = "creation";
 export const EDIT = "edit/";
 const MERGED = "merged/";
 const OBJECT = "object";
-const REBUILT = "rebuilt";
+export const REBUILT = "rebuilt";
 
 /** The merged edits that are kept. A write into an older one is rejected. */
 const MERGED_MAX = 16;
@@ -46,7 +46,9 @@ export interface StoredCopy {
   /** Empty until the hub has confirmed the object. */
   incarnation: string;
   creation: Creation | null;
-  base: Uint8Array[];
+  base: Map<string, Uint8Array>;
+  /** Returns the whole base, also what the replica has seen. */
+  confirmed(): Uint8Array[];
   edits: StoredEdit[];
   merged: StoredEdit[];
   /** The keys of the known edits that another tab has deleted. */
@@ -97,6 +99,11 @@ export class Journal {
   /** Whether the storage still has one of these edits, and the replica has not queued it. */
   async hasAny(keys: Set<string>): Promise<boolean> {
     return (await this.store.keys()).some(([url, key]) => url === this.url && keys.has(key) && !this.edits.has(key));
+  }
+
+  /** Notes that the document has the base of `copy`. */
+  applied({ base }: StoredCopy): void {
+    this.base.adopt(base);
   }
 
   /** Notes that the replica has dropped the edits that are gone from `copy`. */
@@ -150,7 +157,7 @@ export class Journal {
 
   /** Notes the queue item of an edit that is already stored. */
   adopt(key: string, item: Queued): void {
-    Object.assign(item, { keys: [key], adopted: true });
+    Object.assign(item, { keys: [key], writer: writerOf(key) });
     this.edits.set(key, item.update);
   }
 
@@ -174,7 +181,7 @@ export class Journal {
   replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: Queued[], doc: Y.Doc): void {
     this.clear();
     this.described(metadata, incarnation);
-    this.put(REBUILT, (this.rebuilt = randomId()));
+    this.put(REBUILT, (this.rebuilt = `${randomId()} ${incarnation}`));
     this.received(state);
     for (const item of queue) this.queued(item, doc);
   }
@@ -190,19 +197,23 @@ export class Journal {
     const known = new Set(this.edits.keys());
     const records = await this.rejected.read(this.url);
     const optional = <T>(key: string): T | null => (records.has(key) ? decodeRecord<T>(records.get(key)!) : null);
-    const { metadata = null, incarnation = "" } = optional<{ metadata: Metadata; incarnation: string }>(OBJECT) ?? {};
+    const { metadata = null, incarnation: described = "" } = optional<{ metadata: Metadata; incarnation: string }>(OBJECT) ?? {};
+    const rebuilt = optional<string>(REBUILT);
+    // A tab that has missed a rebuild may store new metadata, with the incarnation of its own copy.
+    const rebuiltAt = rebuilt?.slice(rebuilt.indexOf(" ") + 1);
+    const incarnation = rebuiltAt && [...records.keys()].some((key) => key.startsWith(`${BASE}${rebuiltAt}/`)) ? rebuiltAt : described;
     prepare?.(records, incarnation);
     const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
     const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
     for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
     const merged = [...records.keys()].filter((key) => key.startsWith(MERGED)).sort();
     for (const key of merged.splice(0, merged.length - MERGED_MAX)) this.delete(key);
-    const rebuilt = optional<string>(REBUILT);
     return {
       metadata,
       incarnation,
       creation: metadata ? null : optional<Creation>(CREATION),
       base: this.base.read(records),
+      confirmed: () => this.base.all(records),
       edits,
       merged: edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),

@@ -1,7 +1,7 @@
 // Shares one object's stored edits with the other tabs that use the storage.
 import type { DataObject } from "../data_object.js";
 import { atMost } from "../requests.js";
-import { EDIT } from "./journal.js";
+import { EDIT, REBUILT } from "./journal.js";
 import type { Journal } from "./journal.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
@@ -15,6 +15,8 @@ export class Tabs {
   private hasTurn = false;
   /** Whether other tabs have written since the last read began. */
   private behind = false;
+  /** Whether a tab has rebuilt the copy since the last turn began. */
+  private rebuilt = false;
   private reading = false;
   /** The other tabs' edits that were written since the last search for orphans began. */
   private suspects = new Set<string>();
@@ -29,17 +31,22 @@ export class Tabs {
     object.on("ended", () => clearTimeout(this.search));
   }
 
+  /** Whether another tab may have taken this one's edits since it read the storage. */
+  get isOvertaken(): boolean {
+    return this.rebuilt && this.object.pending > 0;
+  }
+
   /** Whether the next subscription must take its turn. `reconnected`: it is the first on a connection. */
   needsTurn(reconnected: boolean): boolean {
     const { replica } = this.object;
-    return reconnected || this.hasOrphans || replica.compacted || (replica.rebuilding && (this.behind || !this.hasTurn));
+    return reconnected || this.hasOrphans || this.isOvertaken || replica.compacted || (replica.rebuilding && (this.behind || !this.hasTurn));
   }
 
   /** Waits until no other tab is sending the stored edits, and picks up those that are left. */
   async takeTurn(): Promise<void> {
     const { object, journal } = this;
     const release = this.hasTurn ? null : await journal.lock();
-    this.behind = this.hasOrphans = false;
+    this.behind = this.hasOrphans = this.rebuilt = false;
     const more = await journal.loadMore().catch(() => null);
     if (more && !object.ended) object.replica.restore(more, true);
     if (!release) return;
@@ -56,6 +63,7 @@ export class Tabs {
   changed(key: string): void {
     if (!this.journal.concerns(key)) return;
     this.behind = true;
+    this.rebuilt ||= key === REBUILT;
     this.catchUp();
     if (!key.startsWith(EDIT) || this.isOffline()) return;
     this.suspects.add(key);

@@ -19,13 +19,15 @@ export function memberOf(parent: Y.AbstractType<unknown>, key: string): unknown 
 
 /** Whether `update`, which `doc` has not applied, brings a rival of a creation among `marks`. */
 export function bringsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
-  const created = new Map<string, unknown>();
+  const created = new Map<string, Y.Item>();
   const slot = (place: Place, { origin }: Y.Item): string => placeKey(place) + (place.key === null && origin ? idKey(origin) : "");
   for (const mark of marks) {
     const item = mark.kind === "creation" ? itemAt(doc, mark) : null;
-    if (item?.deleted === false) created.set(slot(placeOf(item), item), item.content.getContent()[0]);
+    if (item && (!item.deleted || item.parentSub !== null)) created.set(slot(placeOf(item), item), item);
   }
-  return created.size > 0 && newContainers(update, doc).some(({ place, type }) => sameKind(type, created.get(slot(place, place.struct))));
+  // The tombstone of a creation could delete the rival too, and no longer has a kind.
+  const isRival = (type: unknown, item?: Y.Item): boolean => !!item && (item.deleted || sameKind(type, item.content.getContent()[0]));
+  return created.size > 0 && newContainers(update, doc).some(({ place, type }) => isRival(type, created.get(slot(place, place.struct))));
 }
 
 /** Whether `doc` may have a rival of a tentative write in `update`, which it has not applied. */
@@ -37,9 +39,11 @@ export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boole
   if (insertionsOf(update, doc).some(replacesDeleted)) return true;
   const created = new Set(marks.filter(({ kind }) => kind === "creation").map(idKey));
   if (created.size === 0) return false;
+  const { ds } = Y.decodeUpdate(update);
   return newContainers(update, doc).some(({ id, place: { parent, key }, type }) => {
     const holder: unknown = typeof parent === "string" ? doc.get(parent) : parent && itemAt(doc, parent)?.content.getContent()[0];
-    return created.has(idKey(id)) && key !== null && holder instanceof Y.AbstractType && sameKind(type, memberOf(holder, key));
+    if (!created.has(idKey(id)) || key === null || !(holder instanceof Y.AbstractType)) return false;
+    return sameKind(type, memberOf(holder, key)) && !Y.isDeleted(ds, holder._map.get(key)!.id);
   });
 }
 

@@ -11,7 +11,9 @@ import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
 import { isContainer } from "../json.js";
 import { noteWhole } from "../recovery/wholes.js";
-import { itemAt } from "../updates.js";
+import { clientsOf } from "../single_writes.js";
+import { itemAt, tailsSince, unitsIn } from "../updates.js";
+import type { Units } from "../updates.js";
 import { Remote } from "../wire.js";
 import { Assigned } from "./assigned.js";
 import { ListNode } from "./list_node.js";
@@ -95,11 +97,12 @@ export class ViewTree {
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
-  /** Makes a write: `change` in the document, then `commit` in the view. */
-  write(change: () => void, commit: () => void): void {
+  /** Makes a write: `change` in the document, then `commit` in the view. `compound`: its edits must not be divided. */
+  write(change: () => void, commit: () => void, compound = false): void {
     const alone = this.doc._transaction === null;
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
+      if (alone && compound && this.writer.mayDivide()) noteWhole(this.doc, unitsOf(transaction));
       this.finish(commit);
       if (!alone) this.caughtUp = progressOf(transaction);
     };
@@ -112,6 +115,12 @@ export class ViewTree {
     else this.write(change, commit);
   }
 
+  /** As `replace`, for a change that makes several edits. */
+  replaceTogether(type: Container, change: () => void, commit: () => void): void {
+    if (this.writer.mayDivide()) this.write(change, commit, true);
+    else this.replace(type, change, commit);
+  }
+
   /** Makes a live text read `value`. */
   writeText(text: Y.Text, value: string, commit: () => void): void {
     let edits = 0;
@@ -119,9 +128,9 @@ export class ViewTree {
       () => (edits = editText(text, value)),
       () => {
         if (edits > 1 && this.writer.reporting()) Assigned.of(this.doc._transaction!).add(text, []);
-        if (edits > 1 && this.writer.mayDivide()) noteWhole(text);
         commit();
       },
+      true,
     );
   }
 
@@ -143,12 +152,11 @@ export class ViewTree {
     const commit = (): void =>
       this.following(plan, () => {
         if (this.writer.reporting()) assignment.report(Assigned.of(this.doc._transaction!), planned);
-        if (this.writer.mayDivide()) plan.wholes(node.type!).forEach(noteWhole);
         plan.orderKeys();
         assignment.commit(planned);
       });
-    if (plan.isQuiet(node.type!)) this.replace(node.type!, change, commit);
-    else this.write(change, commit);
+    if (plan.isQuiet(node.type!)) this.replaceTogether(node.type!, change, commit);
+    else this.write(change, commit, !plan.onlyInserts);
   }
 
   /** Makes a write in `node`, which mirrors plain JSON, by storing the whole plain value again with `json` in it. */
@@ -163,7 +171,7 @@ export class ViewTree {
       for (const [each, content] of path) each.json = content;
       commit();
     };
-    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => node.parent!.storePlain(node, json), finish);
+    if (!equalityDeep(node.json, json)) return this.replaceTogether(node.parent!.type!, () => node.parent!.storePlain(node, json), finish);
     this.writer.requireWriter();
     this.finish(finish);
   }
@@ -377,6 +385,13 @@ function progressOf(transaction: Y.Transaction): Progress {
   const ranges = deleteSet.clients instanceof CountedRanges ? deleteSet.clients : new CountedRanges(deleteSet.clients);
   deleteSet.clients = ranges;
   return { transaction, changes: Y.getState(doc.store, doc.clientID) + HotKeys.of(doc).writes + ranges.lookups };
+}
+
+/** The units that an open transaction has inserted and deleted. */
+function unitsOf(transaction: Y.Transaction): Units[] {
+  const { doc, beforeState, deleteSet } = transaction;
+  const inserted = tailsSince(doc, beforeState, clientsOf(transaction)).map(({ client, clock }) => ({ client, clock, len: Y.getState(doc.store, client) - clock }));
+  return [...inserted, ...unitsIn(deleteSet)];
 }
 
 function bind(node: ViewNode, type: Container): void {
