@@ -6,12 +6,15 @@ add_test(NAME ledger.model COMMAND ${SYNCLINE_NODE} --test ${CMAKE_CURRENT_SOURC
 set_tests_properties(ledger.model PROPERTIES LABELS e2e TIMEOUT 120)
 
 # Fixed seeds, so that a rare fault does not fail an unrelated commit. `make soak` draws new ones.
-function(syncline_ledger profile)
-  add_test(NAME ledger.${profile}
-           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/ledger.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${profile} ${ARGN}
+function(syncline_ledger name scripts)
+  add_test(NAME ledger.${name}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/ledger.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${scripts}
+                   $<TARGET_FILE:ledger_writer>
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(ledger.${profile} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js
+  set_tests_properties(ledger.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js
                        ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 endfunction()
 
-syncline_ledger(writes $<TARGET_FILE:ledger_writer>)
+syncline_ledger(writes writes)
+syncline_ledger(recovery recovery)
+syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)

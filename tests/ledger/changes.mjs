@@ -126,7 +126,7 @@ export const CHANGES = {
   drop: {
     on: ({ layout, value }) => layout.optional && value !== undefined,
     special: true,
-    weight: 0.3,
+    weight: 0.6,
     plan: () => ({ destroys: true, next: undefined }),
   },
   overwrite: {

@@ -5,10 +5,13 @@ import { CHANGES } from "./changes.mjs";
 import { effectsOf } from "./effects.mjs";
 import { idiomsFor } from "./idioms/idiom.mjs";
 import { Fault } from "./model.mjs";
+import { clock } from "./world/clock.mjs";
 
 const LETTERS = "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 /** Edits in one run. Each needs a letter, and a bit of the counter. */
 export const EDITS_MAX = LETTERS.length - 1;
+/** The probability that a JavaScript writer makes a further edit in the same turn. */
+const SAME_TURN = 0.25;
 
 /** Returns `container` with `value` at `path`, or without that member if `value` is undefined. */
 function withValue(container, [step, ...rest], value) {
@@ -37,7 +40,7 @@ const allows = (idiom, edit) => idiom.condition?.(edit) ?? true;
 export async function chooseEdit(run, writer, chance, number) {
   const held = run.copies.get(writer);
   const fromCopy = Boolean(held) && chance.chance(0.7);
-  const copy = fromCopy ? held.copy : await writer.read();
+  const copy = fromCopy ? held.copy : await run.read(writer);
   if (!copy) return null;
   const nodes = nodesOf(copy).filter(({ path }) => run.setup.members.includes(path[0]));
   const options = Object.entries(CHANGES)
@@ -50,7 +53,7 @@ export async function chooseEdit(run, writer, chance, number) {
     const edit = plan(copy, step);
     const idioms = Object.entries(edit ? idiomsFor(writer.idioms, change) : {});
     const [idiom] = chance.pick(idioms.filter(([, each]) => Boolean(each.fromCopy) === fromCopy && allows(each, edit))) ?? [];
-    if (idiom) return { ...step, idiom };
+    if (idiom) return { ...step, idiom, ...(writer.disk && chance.chance(SAME_TURN) && { keepsTurn: true }) };
   }
   return null;
 }
@@ -69,9 +72,10 @@ export async function performEdit(run, writer, step) {
   if (!edit || !allows(idiom, edit)) return;
   run.copies.delete(writer);
   const { after } = edit;
+  const turn = writer.disk && clock.turns;
   try {
     // The idiom gets values of its own, since a client may keep or freeze them.
-    await writer.write(idiom, { ...edit, ...structuredClone({ after, next: edit.next, element: edit.element }) });
+    await writer.write(idiom, { ...edit, ...structuredClone({ after, next: edit.next, element: edit.element }) }, step);
   } catch (error) {
     if (isRefusal(error, idiom, edit, step)) return;
     throw new Fault("write failed", error.message);
@@ -79,7 +83,8 @@ export async function performEdit(run, writer, step) {
   const moved = edit.moves?.map((name) => `${edit.place}/#${name}`);
   const effects = effectsOf(before, after, { moved, destroyed: edit.destroys ? [edit.place] : [] });
   const replaces = edit.replaces && { token: edit.replaces, by: `t${step.number}`, inPlace: idiom.byIndex || !edit.layout.of.name };
-  Object.assign(run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent }), { moved, overwrote: edit.destroys && edit.place });
+  const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn });
+  Object.assign(recorded, { moved, overwrote: edit.destroys && edit.place });
 
   await writer.settle?.();
   const shown = await run.read(writer);

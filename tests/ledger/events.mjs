@@ -57,6 +57,14 @@ async function revert({ hub, ledger }, _writer, fraction) {
   ledger.synced("reverter");
 }
 
+/** A tab's edits cannot follow IDs that its other tab gave them in an incarnation which it never saw (decision 0032). */
+async function compact({ hub, ledger, writers }) {
+  await hub.ok("POST", "/compact");
+  const hasOtherTab = (name) => writers.some((writer) => writer.name === `${name}2` || `${writer.name}2` === name);
+  for (const edit of ledger.edits) edit.mayBeRejected ||= hasOtherTab(edit.writer) && edit.delivered === Infinity && edit.basis < ledger.compactedAt && ledger.compactedAt < edit.time;
+  ledger.compactedAt = ++ledger.time;
+}
+
 async function restart(run, writer, how) {
   await writer.close(how);
   run.copies.delete(writer);
@@ -92,7 +100,7 @@ export const EVENTS = {
   undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
   redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
-  compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
+  compact: { needs: "compaction", weight: 8, perform: compact },
 
   "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
   "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },

@@ -1,8 +1,9 @@
 // The ledger: a seeded test that no edit is lost to another write. README.md explains it.
 //
 //     node tests/ledger/ledger.mjs SYNCLINE PROFILE [CPP-WRITER]
+//     node tests/ledger/ledger.mjs SYNCLINE FILE.jsonl [CPP-WRITER]
 import "./world/clock.mjs"; // first: it replaces the timers
-import { existsSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { Fault } from "./model.mjs";
 import { PROFILES, setupOf } from "./profiles.mjs";
@@ -16,11 +17,11 @@ const ATTEMPTS = 3;
 
 const [profileName, cppProgram] = process.argv.slice(3);
 const profile = PROFILES[profileName];
-if (!profile) {
-  console.error(`usage: node ${process.argv[1]} SYNCLINE ${Object.keys(PROFILES).join("|")} [CPP-WRITER]`);
+if (!profile && !profileName?.endsWith(".jsonl")) {
+  console.error(`usage: node ${process.argv[1]} SYNCLINE ${Object.keys(PROFILES).join("|")}|FILE.jsonl [CPP-WRITER]`);
   process.exit(2);
 }
-const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 30, SYNCLINE_SHRINK_SECONDS = 30 } = process.env;
+const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 30, SYNCLINE_SHRINK_SECONDS = 30, SYNCLINE_LEDGER_KEEP } = process.env;
 const first = Number(SYNCLINE_SEED ?? SYNCLINE_FIRST_SEED);
 const count = SYNCLINE_SEED ? 1 : Number(SYNCLINE_SEEDS);
 
@@ -62,18 +63,22 @@ async function report(found) {
   }
   const { setup, script, fault } = found;
   console.log(`seed ${setup.seed}: ${fault.message}\n${describe(setup, script)}`);
-  console.log(`  repeat: SYNCLINE_SEED=${setup.seed} node ${process.argv.slice(1).join(" ")}\n`);
+  if (profile) console.log(`  repeat: SYNCLINE_SEED=${setup.seed} node ${process.argv.slice(1).join(" ")}\n`);
+  if (SYNCLINE_LEDGER_KEEP) appendFileSync(SYNCLINE_LEDGER_KEEP, `${JSON.stringify({ setup, script })}\n`);
 }
 
+const runs = profile
+  ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n) }))
+  : readFileSync(profileName, "utf8").trim().split("\n").map((line) => JSON.parse(line));
 const failed = [];
-for (let seed = first; seed < first + count; seed++) {
-  const setup = setupOf(profile, seed);
-  const found = await findFault(setup, SYNCLINE_SEED ? ATTEMPTS * 3 : 1);
+for (const { setup, script } of runs) {
+  const found = await findFault(setup, script ? ATTEMPTS : SYNCLINE_SEED ? ATTEMPTS * 3 : 1, script);
   if (!found) continue;
-  failed.push(seed);
+  failed.push(setup.seed);
   await report(found);
 }
-console.log(`${profileName}: ${count - failed.length} of ${count} seeds passed, from ${first}${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
+const passed = `${runs.length - failed.length} of ${runs.length} ${profile ? `seeds passed, from ${first}` : "scripts passed"}`;
+console.log(`${profileName}: ${passed}${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
 for (const each of processes.values()) each.stop();
 await hub.stop();
 process.exit(failed.length > 0 ? 1 : 0);

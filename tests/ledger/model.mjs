@@ -21,6 +21,7 @@ export class Ledger {
   edits = [];
   /** When the hub was last restored. A copy from before may hold content that the hub has lost. */
   restoredAt = 0;
+  compactedAt = 0;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -51,13 +52,14 @@ export class Ledger {
    * Adds an edit with the `effects` of effects.mjs. Events may later set two flags on it:
    * `mayBeLost` if the promise does not cover it, and `mayBeRejected` if a report excuses it.
    */
-  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent, isUndo } = {}) {
+  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent, isUndo, turn } = {}) {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
     const mayBeRejected =
       invalid || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
-    const edit = { ...effects, writer, basis, replaces, isUndo, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+    const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+    if (turn) this.#joinTurn(edit);
     for (const { token, place, register, count, copy } of effects.puts) {
       if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
       const { puts } = this.#entries.get(token);
@@ -72,6 +74,20 @@ export class Ledger {
     }
     this.edits.push(edit);
     return edit;
+  }
+
+  /** Only the net change of a turn is sent. So an edit shares its fate with those of its turn whose tokens it takes. */
+  #joinTurn(edit) {
+    edit.group = [edit];
+    for (const other of this.edits.filter(({ turn, puts }) => turn === edit.turn && puts.some(({ token }) => has(edit.takes, token)))) {
+      if (!edit.group.includes(other)) edit.group.push(...other.group);
+    }
+    const mayBeRejected = edit.group.some((each) => each.mayBeRejected);
+    for (const each of edit.group) {
+      each.group = edit.group;
+      each.mayBeRejected = mayBeRejected;
+      each.mayBeLost ||= mayBeRejected && each !== edit;
+    }
   }
 
   /** Notes a write that its author was told is rejected. */

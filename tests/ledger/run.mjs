@@ -80,10 +80,12 @@ export class Run {
   async #chooseStep(index) {
     const chance = new Chance(this.setup.seed * 1000 + index);
     const events = Object.entries(EVENTS).filter(([, { needs }]) => !needs || this.setup.features.includes(needs));
-    const event = chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
+    const last = this.script.at(-1);
+    const event = !last?.keepsTurn && chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
     if (!event) {
       const number = this.script.filter(({ change }) => change).length + 1;
-      return number <= EDITS_MAX && chooseEdit(this, chance.pick(this.writers), chance, number);
+      const writer = last?.keepsTurn ? this.writers.find(({ name }) => name === last.by) : chance.pick(this.writers);
+      return number <= EDITS_MAX && chooseEdit(this, writer, chance, number);
     }
     const { for: applies, choose } = EVENTS[event];
     const writer = applies && chance.pick(this.writers.filter(applies));
@@ -91,10 +93,13 @@ export class Run {
   }
 
   async #perform(step) {
+    if (!step.change || step.by !== this.script.at(-1)?.by) await clock.endTurn();
     this.script.push(step);
     const writer = this.writers.find(({ name }) => name === step.by);
     if (step.change) await performEdit(this, writer, step);
     else await EVENTS[step.event].perform(this, writer, step.argument);
+    if (step.keepsTurn) return;
+    await clock.endTurn();
     await clock.advance(0);
   }
 
@@ -139,6 +144,7 @@ export class Run {
 
   /** Lets a writer's traffic flow until it and the hub have the same content. */
   async sync(writer) {
+    await clock.endTurn();
     let own, stored;
     const difference = () => Object.keys({ ...own, ...stored }).filter((key) => !isDeepStrictEqual(own[key], stored[key]))
       .map((key) => `; it has ${key} = ${JSON.stringify(own[key])}, and the hub ${JSON.stringify(stored[key])}`);

@@ -32,9 +32,9 @@ export async function shrink(found, fails) {
   return found;
 }
 
-export function describeStep({ by = "", event, argument, change, place, target, index, number, idiom }) {
+export function describeStep({ by = "", event, argument, change, place, target, index, number, idiom, keepsTurn }) {
   const words = change
-    ? [change, place, target, index !== undefined && `at ${index}`, `(edit ${number}, ${idiom})`]
+    ? [change, place, target, index !== undefined && `at ${index}`, `(edit ${number}, ${idiom})`, keepsTurn && "and in the same turn:"]
     : [event, argument !== undefined && String(argument)];
   return `  ${by.padEnd(5)}${words.filter(Boolean).join(" ")}`;
 }

@@ -28,10 +28,34 @@ webcrypto.getRandomValues = (array) => {
 /** Resolves once every promise that can settle without time or I/O has settled. */
 export const turn = () => new Promise((resolve) => setImmediate(resolve));
 
+const { queueMicrotask } = globalThis;
+const postponed = [];
+
 export const clock = {
+  /** Names the current turn. */
+  turns: 1,
+
+  /** Runs `body` as if its turn went on until `endTurn`: the microtasks that it queues wait. */
+  keepTurn(body) {
+    globalThis.queueMicrotask = (task) => postponed.push(task);
+    try {
+      body();
+    } finally {
+      globalThis.queueMicrotask = queueMicrotask;
+    }
+  },
+
+  async endTurn() {
+    this.turns++;
+    if (postponed.length === 0) return;
+    for (const task of postponed.splice(0)) queueMicrotask(task);
+    await turn();
+  },
+
   /** Drops all timers, and draws random numbers from `source`. */
   reset(source) {
     timers.clear();
+    postponed.length = 0;
     now = Date.UTC(2030, 0, 1);
     chance = source;
   },

@@ -59,12 +59,13 @@ export class JavaScriptWriter {
     return this.object.toJSON();
   }
 
-  async write(idiom, edit) {
+  /** With `keepsTurn`, the next write belongs to the same turn. */
+  async write(idiom, edit, { keepsTurn }) {
     const board = this.object.value;
     const parent = edit.path.slice(0, -1).reduce((view, step) => view[step], board);
     const key = edit.path.at(-1);
-    idiom({ ...edit, object: this.object, board, parent, key, view: parent[key] });
-    await turn();
+    clock.keepTurn(() => idiom({ ...edit, object: this.object, board, parent, key, view: parent[key] }));
+    if (!keepsTurn) await clock.endTurn();
   }
 
   async undo(direction) {
