@@ -66,6 +66,24 @@ test("the edits that are made just before a reload survive without save()", asyn
   await page.close();
 });
 
+test("a hidden page rewrites a stored object that has grown", async () => {
+  const { url } = await create();
+  const page = await browser.tab();
+  await open(page, url, true);
+  const baseRecords = async (url) => (await globalThis.syncline.indexedDbStorage(url).keys()).filter(([, key]) => key.startsWith("base/")).length;
+  await page.evaluate(async () => {
+    for (let n = 0; n < 10; ++n) await ((globalThis.object.value.note = String(n).repeat(500)), globalThis.object.flush());
+    await globalThis.client.save();
+  });
+  assert.ok((await page.evaluate(baseRecords, url)) > 10);
+  await page.evaluate(() => Object.defineProperty(document, "hidden", { value: true }).dispatchEvent(new Event("visibilitychange", { bubbles: true })));
+  while ((await page.evaluate(baseRecords, url)) > 1) await page.waitForTimeout(20);
+  await page.reload();
+  await open(page, url, false);
+  assert.equal(await page.evaluate(() => globalThis.object.value.note), "9".repeat(500));
+  await page.close();
+});
+
 test("offline tabs see each other's edits, and each learns of a rejection", async () => {
   const { url } = await create();
   const tabs = [await offlineTab(url), await offlineTab(url)];

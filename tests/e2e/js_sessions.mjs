@@ -52,6 +52,22 @@ test("each identity and hub has its own part of a storage", async () => {
   assert.deepEqual(await bob.read(chat), { messages: ["unsent"] });
 });
 
+test("a second hub on the same host has its own part, and a hub that moves keeps its part", async (t) => {
+  const [storage, url, data] = [newStorage(), unique(), temporaryDirectory()];
+  const first = await startHub({ data });
+  const alice = track(offlineSyncer(first, "alice", storage));
+  await alice.goOnline();
+  const { value } = await alice.open(url, { initial: { list: ["first"] } });
+  await alice.goOffline();
+  value.list.push("unsent");
+  await Promise.all([alice.close(), first.stop()]);
+
+  const moved = await startHub({ data });
+  t.after(() => moved.stop());
+  const listAt = async (at) => (await start({ url: at.url, identity: alice.identity, storage }).open(url, { initial: { list: [] } })).toJSON().list;
+  assert.deepEqual([await listAt(hub), await listAt(moved)], [[], ["first", "unsent"]]);
+});
+
 test("a token names the user of a storage, also offline", async () => {
   const [storage, url] = [newStorage(), unique()];
   const alice = start({ storage, token: tokenOf("alice") });

@@ -76,10 +76,12 @@ export class Ledger {
     return edit;
   }
 
-  /** Only the net change of a turn is sent. So an edit shares its fate with those of its turn whose tokens it takes. */
+  /** Only the net change of a turn is sent. So an edit shares its fate with those of its turn whose values it changes. */
   #joinTurn(edit) {
     edit.group = [edit];
-    for (const other of this.edits.filter(({ turn, puts }) => turn === edit.turn && puts.some(({ token }) => has(edit.takes, token)))) {
+    const isContinued = ({ puts, created, destroyed }) =>
+      puts.some(({ token }) => has(edit.takes, token)) || [...created, ...destroyed].some((place) => edit.puts.some((put) => isWithin(put.place, place)));
+    for (const other of this.edits.filter((earlier) => earlier.turn === edit.turn && isContinued(earlier))) {
       if (!edit.group.includes(other)) edit.group.push(...other.group);
     }
     const mayBeRejected = edit.group.some((each) => each.mayBeRejected);

@@ -11,11 +11,11 @@ import type { Content, DataObject } from "./data_object.js";
 import type { Description } from "./description.js";
 import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
-import { stateOf } from "./incarnation.js";
+import { baseOf, stateOf } from "./incarnation.js";
 import { fill } from "./json.js";
 import { RejectedEdits } from "./recovery/rejected.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
-import { after, atMost, Requests } from "./requests.js";
+import { after, atMost, isTransient, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
 import type { Storage } from "./storage/storage.js";
 import { Store } from "./storage/store.js";
@@ -123,7 +123,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     const storageFailed = (error: SynclineError): unknown => this.emit("storageError", error) || logError(error);
     this.requests = new Requests(this.link, timeout);
     this.userStorage = storage === undefined ? null : this.partOf(storage, hub, token);
-    this.store = this.userStorage && new Store(this.userStorage, storageFailed);
+    this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
     this.wire = this.makeWire(trace);
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
@@ -403,6 +403,11 @@ export class Syncer extends Emitter<SyncerEvents> {
         return fetched;
       },
       answered: () => this.offline(this.once("state")),
+      has: async (url, incarnation) => {
+        let has: boolean | null = null;
+        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) ? null : false)));
+        return has;
+      },
     });
   }
 

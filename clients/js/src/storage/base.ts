@@ -16,6 +16,8 @@ const RECORDS_MAX = 1000;
 const SLACK_BYTES = 128 * 1024;
 /** When the syncer closes, the base is rewritten at this many records, or when it has grown by a quarter. */
 const CLOSING_RECORDS_MAX = 8;
+/** The same when the page is hidden, which may happen often. */
+const HIDDEN_RECORDS_MAX = 2 * RECENT_MAX;
 
 export class Base {
   /** The sizes of the records that were adopted or written here, by key. */
@@ -69,7 +71,16 @@ export class Base {
   /** Leaves a small base behind. */
   async close(): Promise<void> {
     await this.compacting;
-    if (this.sizes.size >= CLOSING_RECORDS_MAX || this.hasGrown(1.25, 1024)) await this.compact();
+    await this.tidy(CLOSING_RECORDS_MAX);
+  }
+
+  /** Rewrites the base early, while that keeps no user waiting. */
+  pageHidden(): void {
+    void this.tidy(HIDDEN_RECORDS_MAX);
+  }
+
+  private async tidy(recordsMax: number): Promise<void> {
+    if (this.sizes.size >= recordsMax || this.hasGrown(1.25, 1024)) await (this.compacting ??= this.compact());
   }
 
   /** Compares all records with the largest, which is usually the result of the last rewrite. */

@@ -25,7 +25,7 @@ import type { Store } from "./store.js";
 export const CREATION = "creation";
 export const EDIT = "edit/";
 const MERGED = "merged/";
-const OBJECT = "object";
+export const OBJECT = "object";
 export const REBUILT = "rebuilt";
 
 /** The merged edits that are kept. A write into an older one is rejected. */
@@ -123,6 +123,10 @@ export class Journal {
 
   close(): Promise<void> {
     return this.base.close();
+  }
+
+  pageHidden(): void {
+    this.base.pageHidden();
   }
 
   proposed(creation: Creation): void {

@@ -4,7 +4,7 @@ import type { RecordChange, Storage } from "./storage.js";
 
 /** Milliseconds until a failed write is tried again. */
 const RETRY_PAUSE = 5000;
-const PAGE_EVENTS = ["pagehide", "pageshow"];
+const PAGE_EVENTS = ["pagehide", "pageshow", "visibilitychange"];
 
 export class Store {
   /** The changes that are not being written yet, by URL and key. */
@@ -19,10 +19,11 @@ export class Store {
   private rescuing = false;
   private unwatch: (() => void) | undefined;
 
-  /** `failed` receives the error of each write that fails. */
+  /** `failed` receives the error of each write that fails. `backgrounded` is called when the user turns to another page. */
   constructor(
     private readonly storage: Storage,
     private readonly failed: (error: SynclineError) => void,
+    private readonly backgrounded: () => void,
   ) {
     for (const name of PAGE_EVENTS) globalThis.addEventListener?.(name, this.pageChanged);
   }
@@ -73,6 +74,7 @@ export class Store {
   }
 
   private readonly pageChanged = ({ type }: Event): void => {
+    if (type === "visibilitychange") return void (document.hidden && !this.hidden && this.backgrounded());
     this.hidden = type === "pagehide";
     this.rescueSoon();
   };

@@ -3,11 +3,14 @@
 // The records under the URL "" list the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
 import { randomId } from "../random.js";
+import { OBJECT } from "./journal.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
 const LIST = "";
 const FIRST = "first";
+/** How many stored objects a hub at a new port is asked for. */
+const PROBES_MAX = 4;
 
 interface User {
   hub: string;
@@ -29,6 +32,8 @@ export interface Login {
   token(): Promise<string | null>;
   /** Resolves when the hub has confirmed the identity, or cannot be reached. */
   answered(): Promise<void>;
+  /** Whether the hub has this object. Resolves to null if it cannot be reached. */
+  has(url: string, incarnation: string): Promise<boolean | null>;
 }
 
 export class UserStorage implements Storage {
@@ -105,19 +110,38 @@ export class UserStorage implements Storage {
     const subject = token === null ? null : subjectOf(token);
     const isKnown = subject && (await this.users()).some(([, user]) => user.subject === subject);
     if (!login.identity() && !isKnown) await login.answered();
+    const moved = await this.movedUser(subject);
     const release = await this.storage.lock(LIST);
     try {
       const users = await this.users();
       const [hub, identity] = [hubOf(login.hub), login.identity()];
       const here = users.filter(([, user]) => user.hub === hub);
-      const [id, stored] = find(here, identity, subject) ?? [users.length === 0 ? FIRST : randomId(), null];
+      const [id, stored] = find(here, identity, subject) ?? moved ?? [users.length === 0 ? FIRST : randomId(), null];
       const user = { hub, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now() };
-      this.chosen = { id, user, prefix: id === FIRST ? "" : `${id} ` };
+      this.chosen = { id, user, prefix: prefixOf(id) };
       if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject) await this.store(id, user);
       return this.chosen.prefix;
     } finally {
       release();
     }
+  }
+
+  /** The user at another port of the hub's host, unless the hub answers and lacks that user's objects. */
+  private async movedUser(subject: string | null): Promise<[string, User] | undefined> {
+    const hub = hubOf(this.login.hub);
+    const users = (await this.users()).filter((user) => withoutPort(user[1].hub) === withoutPort(hub) && find([user], this.login.identity(), subject));
+    if (users.some(([, user]) => user.hub === hub)) return undefined;
+    for (const user of users) if (await this.mayBeAtHub(prefixOf(user[0]))) return user;
+    return undefined;
+  }
+
+  private async mayBeAtHub(prefix: string): Promise<boolean> {
+    const urls = (await this.storage.keys()).flatMap(([url, key]) => (key === OBJECT && url.slice(0, url.indexOf(" ") + 1) === prefix ? [url] : []));
+    for (const url of urls.slice(0, PROBES_MAX)) {
+      const record = (await this.storage.read(url)).get(OBJECT);
+      if (record && (await this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation)) !== false) return true;
+    }
+    return false;
   }
 
   /** By ID, the most recent first. */
@@ -138,10 +162,17 @@ function find(users: [string, User][], identity: string, subject: string | null)
   return bySubject[0] ?? users.find(([, user]) => user.identity !== "" && subject?.endsWith(` ${user.identity}`));
 }
 
-/** As with cookies, the port does not count, so a hub may move to another. */
 function hubOf(url: string): string {
-  const { hostname, pathname } = new URL(url);
-  return hostname + pathname.replace(/\/(sync)?$/, "");
+  const { host, pathname } = new URL(url);
+  return host + pathname.replace(/\/(sync)?$/, "");
+}
+
+function withoutPort(hub: string): string {
+  return hub.replace(/:\d+(?=\/|$)/, "");
+}
+
+function prefixOf(id: string): string {
+  return id === FIRST ? "" : `${id} `;
 }
 
 function subjectOf(token: string): string {
