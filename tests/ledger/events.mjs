@@ -7,7 +7,7 @@
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
 import { isWithin, kindOf } from "./board.mjs";
-import { effectsOf, movedBetween } from "./effects.mjs";
+import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { clock } from "./world/clock.mjs";
 
@@ -37,7 +37,9 @@ async function undo(run, writer, direction) {
     if (!isOwn(token) && !isContained && !isKept) throw new Fault("undid another's edit", `${writer.name} removed ${token} at ${place}`);
   }
   run.copies.delete(writer);
-  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true });
+  // YKeyValue removes one of two records with the same key.
+  const doublesShape = run.setup.writers.yjs && effects.puts.some(({ place, count }) => isWithin(place, "shapes") && count > 1);
+  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true }).mayBeLost = doublesShape;
 }
 
 async function revert({ hub, ledger }, _writer, fraction) {
@@ -66,9 +68,13 @@ async function compact({ hub, ledger, writers }) {
 }
 
 async function restart(run, writer, how) {
+  const before = countTokens(await run.read(writer));
   await writer.close(how);
   run.copies.delete(writer);
   await run.open(writer);
+  // An edit on a copy that another tab has replaced shows only after the next connection (decision 0032).
+  const after = countTokens(await run.read(writer));
+  for (const edit of run.ledger.editsOf(writer.name)) edit.isHidden ||= edit.delivered === Infinity && edit.puts.some(({ token }) => before.has(token) && !after.has(token));
 }
 
 export const EVENTS = {

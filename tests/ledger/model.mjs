@@ -177,6 +177,7 @@ export class Ledger {
 
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
   #mayRemove(other, edit, { token, place, register }) {
+    if (other !== edit && other.isHidden && other.destroyed.some((container) => isWithin(place, container))) return true;
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     if (other.invalid && !edit.mayBeRejected) return false;

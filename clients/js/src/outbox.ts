@@ -2,6 +2,7 @@
 import * as Y from "yjs";
 import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
+import { idKey } from "./recovery/insertions.js";
 import { partsOf } from "./recovery/parts.js";
 import { joinWholes } from "./recovery/wholes.js";
 import { isReapplied } from "./recovery/translation.js";
@@ -104,6 +105,11 @@ export class Outbox {
     if (item.single || !(item.viaView || item.relayed)) return null;
     const parts = item.wholes ? joinWholes(partsOf(item.update, doc, null), item.wholes) : partsOf(item.update, doc, item.viaView);
     if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
+    // The elements of one struct have one recorded place.
+    for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
+      const place = origin && item.places?.get(idKey(origin));
+      if (place && !item.places!.has(idKey(id))) item.places!.set(idKey(id), place);
+    }
     const items = parts.map(({ structs, deletes, hollow }) => {
       const update = updateOf(structs, deletionsFrom(deletes));
       const edit = { ...item, update, marks: marksIn(update, item.marks), hollow: hollow && !item.restores };

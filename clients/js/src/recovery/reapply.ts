@@ -77,7 +77,7 @@ export class Reapplier {
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
     const transaction = this.doc.transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...ownDeletions(edit.update)], transaction);
+      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds)], transaction);
       return transaction;
     });
     const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
@@ -278,6 +278,21 @@ export class Reapplier {
     });
   }
 
+  /** The deletions that stand even if a value is not made: of the update's own units, and in containers that later edits delete. */
+  private outlivedDeletions(update: Uint8Array, deleted: Deletions): Units[] {
+    const { from } = Y.parseUpdateMeta(update);
+    const isInDeleted = (struct: Y.Item | Y.GC): boolean => {
+      const holder = struct instanceof Y.Item ? (struct.parent as Type)._item : null;
+      return holder !== null && holder.deleted && !Y.isDeleted(deleted, holder.id);
+    };
+    return unitsIn(deleted).flatMap((units) => {
+      const [end, first] = [units.clock + units.len, Math.max(units.clock, from.get(units.client) ?? Infinity)];
+      const structs = structsIn(this.before, units);
+      if (structs.length > 0 && structs.every(isInDeleted)) return [units];
+      return first < end ? [{ ...units, clock: first, len: end - first }] : [];
+    });
+  }
+
   private originalsOf({ client, clock, len }: Units): Units[] {
     return [...(this.replaced.get(client) ?? [])].flatMap(([at, originals]) => (at >= clock && at < clock + len ? originals : []));
   }
@@ -338,15 +353,6 @@ export class Reapplier {
   private targetOf(struct: Y.Item, id: Y.ID, { places }: Edit): Target | null {
     return this.targets.of(struct, id, places?.get(idKey(struct.id)));
   }
-}
-
-/** The units that `update` both inserts and deletes. */
-function ownDeletions(update: Uint8Array): Units[] {
-  const { from } = Y.parseUpdateMeta(update);
-  return unitsIn(Y.decodeUpdate(update).ds).flatMap(({ client, clock, len }) => {
-    const first = Math.max(clock, from.get(client) ?? Infinity);
-    return first < clock + len ? [{ client, clock: first, len: clock + len - first }] : [];
-  });
 }
 
 function valueAt(doc: Y.Doc, id: Y.ID): unknown {
