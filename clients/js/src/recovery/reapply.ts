@@ -261,7 +261,9 @@ export class Reapplier {
     const holder = old?.parent as Y.AbstractType<unknown> | undefined;
     if (!holder || holder._item?.deleted) return true;
     const last = holder._map.get(target.key!)!;
-    if (this.ids.find(last.lastId) || this.ids.isDropped(last.lastId)) return false;
+    // A concurrent value that has won stays, unless it is another tab's and may still be rejected.
+    const winner = this.ids.find(last.lastId);
+    if (winner ? !this.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
     // A value that a later edit deletes must not take another client's value along.
     return !last.deleted || memberOf(target.parent, target.key!) === undefined || this.hasSeen(struct.id, target);
   }
