@@ -6,7 +6,7 @@
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
-import { isWithin, kindOf } from "./board.mjs";
+import { isWithin, kindOf, nodesOf } from "./board.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { clock } from "./world/clock.mjs";
@@ -42,6 +42,14 @@ async function undo(run, writer, direction) {
   run.ledger.record(writer.name, effects, { isUndo: true, dependent: true }).mayBeLost = doublesShape;
 }
 
+/** Whether two strings have a letter in common between their common start and end. */
+function rewritesLetters(old, now) {
+  const [a, b] = [[...old], [...now]];
+  while (a.length > 0 && a[0] === b[0]) [a, b].forEach((letters) => letters.shift());
+  while (a.length > 0 && a.at(-1) === b.at(-1)) [a, b].forEach((letters) => letters.pop());
+  return a.some((letter) => b.includes(letter));
+}
+
 async function revert({ hub, ledger }, _writer, fraction) {
   const { last } = await hub.json("/history?limit=1");
   const at = 2 + Math.floor(fraction * (last - 1));
@@ -53,6 +61,9 @@ async function revert({ hub, ledger }, _writer, fraction) {
   const moved = movedBetween(old, now);
   // A plain string is one value, and so is each writer's part of a counter.
   if (kindOf(after.get("summary")) === "plain" && after.get("summary") !== before.get("summary")) moved.push("summary");
+  // A revert compares texts by words, and each of these texts is one word.
+  const texts = new Map(nodesOf(old).filter(({ layout, value }) => value && ["text", "string"].includes(layout.type)).map(({ place, value }) => [place, value]));
+  for (const { place, value } of nodesOf(now)) if (texts.has(place) && value && rewritesLetters(texts.get(place), value)) moved.push(place);
   const destroyed = ["votes", "likes"].filter((counter) => old[counter] && !isDeepStrictEqual(old[counter], now[counter]));
   ledger.synced("reverter");
   ledger.record("reverter", effectsOf(old, now, { moved, destroyed })).onlyOnHub = true;

@@ -115,6 +115,12 @@ TEST(Assign, ANewRecordOfADictionaryIsStoredLikeItsSiblings) {
   EXPECT_EQ(document.kind("/cards/b/title"), "plain");
 }
 
+TEST(Assign, TwoEditsOfOneWordMerge) {
+  EXPECT_EQ(merge_strings("12D3", "123", "2D"), "2");
+  EXPECT_EQ(merge_strings("plan", "pan", "(plané)"), "(pané)");
+  EXPECT_EQ(merge_strings("a cat", "a dog", "the cat"), "the dog");
+}
+
 TEST(Assign, AmongPeersAnyChangeReplacesATuple) {
   Document ann(R"({"position": [0, 0, 0]})", 1), bea("{}", 2);
   bea.receive(ann);

@@ -69,6 +69,13 @@ TEST(Remake, SetsAndRemovesMembers) {
             Value::object({{"a", 2}, {"c", 3}, {"d", 4}}));
 }
 
+TEST(Remake, MergesANewListButNotANewPosition) {
+  const auto parse = [](std::string_view json) { return Value::parse(json); };
+  EXPECT_EQ(remade(Value::object(), parse(R"({"at": [9, 9], "ids": [9]})"),
+                   parse(R"({"at": [7, 7], "ids": [7]})")),
+            parse(R"({"at": [9, 9], "ids": [7, 9]})"));
+}
+
 TEST(Remake, ASpliceFollowsWhatItRemoves) {
   EXPECT_EQ(remade({{"l", Value::array({1, 2, 3})}}, {{"l", Value::array({1, 9, 3})}},
                    {{"l", Value::array({0, 0, 1, 2, 3})}}),
