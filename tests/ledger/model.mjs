@@ -182,6 +182,9 @@ export class Ledger {
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     if (other.invalid && !edit.mayBeRejected) return false;
     if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
+    // An undo restores a replaced element by replacing it in turn.
+    const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
+    if (edit.isUndo && edit.takes.some(isRestoredOver)) return true;
     if (has(other.puts, token)) return false;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
     const wasSeen = (rival) => has(edit.takes, rival.token) && this.#entries.get(rival.token).puts[0].edit === other;
