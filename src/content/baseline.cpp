@@ -1,7 +1,6 @@
 #include "content/baseline.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "content/record_match.hpp"
 #include "content/text_difference.hpp"
@@ -66,53 +65,11 @@ Seen SeenMembers::operator[](std::string_view name) const {
   return found != members_.end() ? found->second : absent_;
 }
 
-namespace {
-
-/// Returns the removals and insertions that `change` consists of, if it has only one of the two.
-/// Otherwise returns `change`.
-std::vector<TextDifference> by_characters(TextDifference change) {
-  const bool removes = change.removed.size() > change.inserted.size();
-  std::string_view longer = removes ? change.removed : change.inserted;
-  std::string_view shorter = removes ? change.inserted : change.removed;
-  std::vector<TextDifference> parts;
-  std::size_t index = change.index;
-  bool is_open = false;
-  while (!longer.empty()) {
-    const std::string_view letter = longer.substr(0, encoding::decode_at(longer, 0).bytes);
-    longer.remove_prefix(letter.size());
-    const bool stays = shorter.starts_with(letter);
-    if (stays) {
-      shorter.remove_prefix(letter.size());
-    } else {
-      if (!is_open) parts.push_back({.index = index, .removed = {}, .inserted = {}});
-      (removes ? parts.back().removed : parts.back().inserted) += letter;
-    }
-    is_open = !stays;
-    if (stays || removes) index += encoding::utf16_length(letter);
-  }
-  if (shorter.empty()) return parts;
-  return {std::move(change)};
-}
-
-/// As word_differences(), but a word that only lost or gained characters keeps the others.
-std::vector<TextDifference> changes_between(std::string_view from, std::string_view to) {
-  std::vector<TextDifference> changes;
-  for (TextDifference& change : word_differences(from, to)) {
-    if (change.removed.empty() || change.inserted.empty()) {
-      changes.push_back(std::move(change));
-    } else {
-      std::ranges::move(by_characters(std::move(change)), std::back_inserter(changes));
-    }
-  }
-  return changes;
-}
-
-}  // namespace
-
 std::string merge_strings(std::string_view base, std::string_view ours, std::string_view theirs) {
-  std::vector<TextDifference> changes = changes_between(base, theirs);
+  std::vector<TextDifference> changes = character_differences(base, theirs);
   const std::size_t theirs_end = changes.size();
-  for (TextDifference& change : changes_between(base, ours)) changes.push_back(std::move(change));
+  for (TextDifference& change : character_differences(base, ours))
+    changes.push_back(std::move(change));
   std::ranges::inplace_merge(changes, changes.begin() + static_cast<std::ptrdiff_t>(theirs_end), {},
                              &TextDifference::index);
   changes.erase(std::unique(changes.begin(), changes.end()), changes.end());

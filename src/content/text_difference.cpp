@@ -47,6 +47,13 @@ Words split_words(std::string_view text) {
   return words;
 }
 
+Words split_characters(std::string_view text) {
+  Words characters;
+  for (std::size_t at = 0; at < text.size(); at += characters.back().size())
+    characters.push_back(text.substr(at, encoding::decode_at(text, at).bytes));
+  return characters;
+}
+
 /// A shortest edit script, by the greedy algorithm of Myers, "An O(ND) Difference Algorithm and Its
 /// Variations" (1986).
 class EditScript {
@@ -103,22 +110,12 @@ class EditScript {
   std::vector<int> reached_;
 };
 
-}  // namespace
-
-TextDifference difference(std::string_view from, std::string_view to) {
-  const std::size_t prefix = common_prefix(from, to);
-  const std::size_t suffix = common_suffix(from.substr(prefix), to.substr(prefix));
-  return {encoding::utf16_length(from.substr(0, prefix)),
-          std::string(from.substr(prefix, from.size() - prefix - suffix)),
-          std::string(to.substr(prefix, to.size() - prefix - suffix))};
-}
-
-std::vector<TextDifference> word_differences(std::string_view from, std::string_view to) {
-  const TextDifference whole = difference(from, to);
+/// Returns the parts of `whole` between the tokens that it both removes and inserts.
+std::vector<TextDifference> refine(const TextDifference& whole, Words (*split)(std::string_view)) {
   if (whole.empty()) return {};
   if (whole.removed.empty() || whole.inserted.empty()) return {whole};
-  const Words before = split_words(whole.removed);
-  const Words after = split_words(whole.inserted);
+  const Words before = split(whole.removed);
+  const Words after = split(whole.inserted);
   std::vector<bool> removed(before.size());
   std::vector<bool> inserted(after.size());
   if (!EditScript(before, after).find(removed, inserted)) return {whole};
@@ -137,6 +134,27 @@ std::vector<TextDifference> word_differences(std::string_view from, std::string_
     index += encoding::utf16_length(old_words);
     if (i < before.size()) index += encoding::utf16_length(before[i]);
   }
+  return found;
+}
+
+}  // namespace
+
+TextDifference difference(std::string_view from, std::string_view to) {
+  const std::size_t prefix = common_prefix(from, to);
+  const std::size_t suffix = common_suffix(from.substr(prefix), to.substr(prefix));
+  return {encoding::utf16_length(from.substr(0, prefix)),
+          std::string(from.substr(prefix, from.size() - prefix - suffix)),
+          std::string(to.substr(prefix, to.size() - prefix - suffix))};
+}
+
+std::vector<TextDifference> word_differences(std::string_view from, std::string_view to) {
+  return refine(difference(from, to), split_words);
+}
+
+std::vector<TextDifference> character_differences(std::string_view from, std::string_view to) {
+  std::vector<TextDifference> found;
+  for (const TextDifference& words : word_differences(from, to))
+    for (TextDifference& part : refine(words, split_characters)) found.push_back(std::move(part));
   return found;
 }
 

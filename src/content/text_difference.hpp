@@ -25,5 +25,7 @@ TextDifference difference(std::string_view from, std::string_view to);
 /// Also keeps the common words in between. The results ascend, and their indexes refer to `from`.
 /// Texts that differ in more than tuning::kWordEditsMax words give one result.
 std::vector<TextDifference> word_differences(std::string_view from, std::string_view to);
+/// Also keeps the common characters of the words that differ.
+std::vector<TextDifference> character_differences(std::string_view from, std::string_view to);
 
 }  // namespace syncline::content

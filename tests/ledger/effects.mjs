@@ -29,7 +29,9 @@ export function effectsOf(before, after, { moved = [], destroyed = [] } = {}) {
   const common = commonNodes(before, after);
   const remaining = new Set(common.map(([node]) => node.place));
   const removed = nodesOf(before).filter(({ place, value }) => value !== undefined && !remaining.has(place));
+  const isDoubled = ({ place }) => common.filter(([node]) => node.place === place).length > 1;
   const rewritten = common
+    .filter(([node]) => !isDoubled(node))
     .filter(([a, b]) => (a.plain || a.layout.type === "counter") && !isDeepStrictEqual(a.value, b.value))
     .map(([node]) => node.place);
   const within = (places, { place }) => places.some((container) => isWithin(place, container));

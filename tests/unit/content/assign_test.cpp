@@ -117,6 +117,7 @@ TEST(Assign, ANewRecordOfADictionaryIsStoredLikeItsSiblings) {
 
 TEST(Assign, TwoEditsOfOneWordMerge) {
   EXPECT_EQ(merge_strings("12D3", "123", "2D"), "2");
+  EXPECT_EQ(merge_strings("12D3", "123", "B2D3A"), "B23A");
   EXPECT_EQ(merge_strings("plan", "pan", "(plané)"), "(pané)");
   EXPECT_EQ(merge_strings("a cat", "a dog", "the cat"), "the dog");
 }
