@@ -62,8 +62,8 @@ export function losingReplacements(update: Uint8Array, doc: Y.Doc, marks: Mark[]
       // A live item has no deleted unit, so only its first one can be a replacement.
       if (!(item instanceof Y.Item) || item.deleted || item.parentSub !== null || item.id.clock < mark.clock) continue;
       const old = replacedBy(doc, item.origin, markedFrom);
-      const hasRival = old && liveBetween(itemAt(doc, old)!, item.rightOrigin).some(({ id: { client } }) => !clients.has(client) && !isOurs(client));
-      if (hasRival && Y.isDeleted((theirs ??= Y.decodeUpdate(update).ds), old)) losers.push({ ...item.id, len: 1 });
+      if (!old || !Y.isDeleted((theirs ??= Y.decodeUpdate(update).ds), old)) continue;
+      if (liveInPlace(doc, old, item.rightOrigin).some(({ id: { client } }) => !clients.has(client) && !isOurs(client))) losers.push({ ...item.id, len: 1 });
     }
   }
   return losers;
@@ -83,9 +83,13 @@ export function replacedBy(doc: Y.Doc, origin: Y.ID | null, localFrom: (id: Y.ID
   return null;
 }
 
-function liveBetween(left: Y.Item, right: Y.ID | null): Y.Item[] {
+/** The live items between `old` and `right`, and those behind `right` that have `old` as their origin. */
+function liveInPlace(doc: Y.Doc, old: Y.ID, right: Y.ID | null): Y.Item[] {
   const live = [];
-  for (let item = left.right; item && !Y.compareIDs(item.id, right); item = item.right) if (!item.deleted) live.push(item);
+  for (let [item, isBetween] = [itemAt(doc, old)!.right, true]; item; item = item.right) {
+    if (Y.compareIDs(item.id, right)) isBetween = false;
+    else if (!item.deleted && (isBetween || Y.compareIDs(item.origin, old))) live.push(item);
+  }
   return live;
 }
 
