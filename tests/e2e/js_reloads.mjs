@@ -101,6 +101,23 @@ test("offline tabs see each other's edits, and each learns of a rejection", asyn
   assert.deepEqual(await owner.read(url, "/list"), ["one", "two"]);
 });
 
+test("tabs without the Web Locks API reapply their edits once after a compaction", async () => {
+  const { url } = await create();
+  const tabs = [await offlineTab(url), await offlineTab(url)];
+  for (const page of tabs) await page.evaluate(() => delete Navigator.prototype.locks);
+  const words = ["one", "too long", "two"];
+  for (const [at, word] of words.entries()) {
+    await tabs[at % 2].evaluate((word) => globalThis.object.value.list.push(word), word);
+    await shows(tabs[(at + 1) % 2], words.slice(0, at + 1));
+  }
+  await owner.compact(url);
+  await Promise.all(tabs.map((page) => page.evaluate(() => ((globalThis.online = true), globalThis.client.reconnect(), globalThis.object.flush()))));
+  for (const page of tabs) await shows(page, ["one", "two"]);
+  const rejected = await tabs[0].evaluate(async () => (await globalThis.client.rejected()).map(({ writes }) => writes[0].inserted));
+  assert.deepEqual([await owner.read(url, "/list"), rejected], [["one", "two"], [["too long"]]]);
+  for (const page of tabs) await page.close();
+});
+
 test("a connected tab sends the edit of a tab that was closed with a dead socket", async () => {
   const theirs = await create();
   const [living, dying] = [await browser.tab(), await browser.tab()];

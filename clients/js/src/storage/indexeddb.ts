@@ -1,6 +1,7 @@
 // The Storage for browsers: one IndexedDB database, which the tabs of an origin may share.
 import { SynclineError } from "../error.js";
-import { Locks } from "./locks.js";
+import { acquireLease } from "./lease.js";
+import type { LeaseUpdate } from "./lease.js";
 import { Rescued } from "./rescue.js";
 import type { RecordChange, Storage } from "./storage.js";
 
@@ -22,8 +23,6 @@ export function indexedDbStorage(name = "syncline"): Storage {
 
 class IndexedDbStorage implements Storage {
   private database: Promise<IDBDatabase> | null = null;
-  /** For pages without the Web Locks API, which needs a secure context. */
-  private readonly locks = new Locks();
   private sender: BroadcastChannel | null = null;
   private readonly rescued: Rescued;
   private recovering: Promise<void> | null = null;
@@ -34,7 +33,7 @@ class IndexedDbStorage implements Storage {
 
   async keys(): Promise<[string, string][]> {
     await this.writeRescued();
-    return (await result((await this.records("readonly")).getAllKeys())) as [string, string][];
+    return (await result((await this.records("readonly")).getAllKeys())).filter(Array.isArray) as [string, string][];
   }
 
   async read(url: string): Promise<Map<string, Uint8Array>> {
@@ -73,7 +72,7 @@ class IndexedDbStorage implements Storage {
 
   lock(url: string): Promise<() => void> {
     const locks = globalThis.navigator?.locks;
-    if (!locks) return this.locks.acquire(url);
+    if (!locks) return acquireLease(this.leaseOf(url), LOCK_WAIT_MAX);
     return new Promise((resolve) => {
       const hold = (): Promise<void> => new Promise((release) => resolve(release));
       locks.request(`syncline ${this.name} ${url}`, { signal: AbortSignal.timeout(LOCK_WAIT_MAX) }, hold).catch(() => resolve(() => {}));
@@ -88,6 +87,17 @@ class IndexedDbStorage implements Storage {
     (await database?.catch(() => null))?.close();
   }
 
+  /** A lease has a string as its key, and a record an array. */
+  private leaseOf(url: string): LeaseUpdate {
+    return async (change) => {
+      const records = await this.records("readwrite", "relaxed");
+      const old = await result(records.get(`lock ${url}`));
+      const lease = change(old);
+      if (lease !== old) await (lease ? result(records.put(lease, `lock ${url}`)) : result(records.delete(`lock ${url}`)));
+      return lease;
+    };
+  }
+
   private writeRescued(): Promise<void> | null {
     const left = this.recovering ? null : this.rescued.find();
     if (left) this.recovering = this.write(left.changes).then(left.remove).finally(() => (this.recovering = null));
@@ -98,9 +108,9 @@ class IndexedDbStorage implements Storage {
     return globalThis.BroadcastChannel ? new BroadcastChannel(`syncline ${this.name}`) : null;
   }
 
-  private async records(mode: IDBTransactionMode): Promise<IDBObjectStore> {
+  private async records(mode: IDBTransactionMode, durability: IDBTransactionDurability = "strict"): Promise<IDBObjectStore> {
     const database = await (this.database ??= this.open());
-    return database.transaction(RECORDS, mode, { durability: "strict" }).objectStore(RECORDS);
+    return database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
   }
 
   private async open(): Promise<IDBDatabase> {
