@@ -200,6 +200,42 @@ test("a write into a deleted value, or against the schema, is kept as rejected, 
   ]);
 });
 
+test("of elements that were appended in one turn, only the invalid one is reported", async () => {
+  const { theirs, alice, mine } = await shared({ list: [] }, { schema: { properties: { list: { items: { type: "string" } } } } });
+  await alice.goOffline();
+  for (const element of ["x", 7, "y"]) mine.value.list.push(element);
+  await compact(theirs);
+  await alice.goOnline();
+  await assertContent(mine, { list: ["x", "y"] });
+  assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes.map(({ inserted }) => inserted)), [[7]]);
+});
+
+test("a rejection whose answer was lost is reported after a compaction", async () => {
+  // The client cannot foresee a rule with a condition.
+  const rules = [
+    { effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "*" },
+    { effect: "deny", actions: "write", who: "*", path: "/locked", when: { time: { between: ["00:00", "12:00"] } } },
+    { effect: "deny", actions: "write", who: "*", path: "/locked", when: { time: { between: ["12:00", "00:00"] } } },
+  ];
+  const { theirs, alice, mine } = await shared({ list: [], locked: {} }, { access: { rules } });
+  alice.socket.removeAllListeners("message");
+  mine.value.locked.note = "denied";
+  mine.value.list.push("allowed");
+  await holds(theirs, ({ list }) => list.length === 1, "the edit");
+  await alice.goOffline();
+  // The next connection brings the hub's deletion of the denied value, but no answer.
+  const online = alice.goOnline().catch(() => {});
+  const { socket } = alice;
+  const emit = socket.emit.bind(socket);
+  socket.emit = (event, ...rest) => (event === "message" && !("note" in mine.value.locked)) || emit(event, ...rest);
+  await holds(mine, ({ locked }) => !locked.note, "the deletion");
+  await alice.goOffline();
+  await compact(theirs);
+  await Promise.all([alice.goOnline(), online]);
+  await assertContent(mine, { list: ["allowed"], locked: {} });
+  assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes), [{ type: "set", root: "data", path: ["locked", "note"], value: "denied" }]);
+});
+
 test("edits are kept as rejected if the hub has forgotten their copy", async () => {
   const { theirs, alice, mine, refusals } = await shared({ list: ["old"] });
   const { list } = mine.value;

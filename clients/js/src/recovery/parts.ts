@@ -91,7 +91,7 @@ function valuesOf(structs: Struct[], places: Map<string, Place>): Part[][] {
 }
 
 /** Yjs makes one struct of elements that were appended one by one. A string stays whole. */
-function elementsOf(struct: Y.Item): Y.Item[] {
+export function elementsOf(struct: Y.Item): Y.Item[] {
   const { id, origin, rightOrigin, parent, content } = struct;
   if (!(content instanceof Y.ContentAny)) return [struct];
   const idAt = (at: number): Y.ID => Y.createID(id.client, id.clock + at);

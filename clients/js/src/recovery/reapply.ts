@@ -62,6 +62,7 @@ export class Reapplier {
     private readonly doc: Y.Doc,
     readonly ids: Translation,
     private readonly made: Made,
+    private readonly isDeletedByQueue: (id: Y.ID) => boolean,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -332,8 +333,10 @@ export class Reapplier {
 
   private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
     const { before } = this;
+    // The hub also deletes what it rejects in part, and a compaction makes it forget that.
+    const mayBeRejected = ({ client, clock }: Units): boolean => this.ids.isDropped(Y.createID(client, clock)) && !this.isDeletedByQueue(Y.createID(client, clock));
     const isShown = (units: Units): boolean =>
-      units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted);
+      units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.
     const isLost = (id: Y.ID, len: number): boolean => this.undone.has(idKey(id)) || this.ids.absent({ ...id, len }).some(isShown);
     // Describing writes is costly, and usually none is lost.

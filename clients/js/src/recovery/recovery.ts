@@ -50,11 +50,15 @@ class Attempt {
   readonly rejected: [Queued, Write[]][] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
+  private deletions: ReturnType<typeof Y.mergeDeleteSets> | undefined;
+  private readonly isDeletedByQueue = (id: Y.ID): boolean =>
+    Y.isDeleted((this.deletions ??= Y.mergeDeleteSets(this.outbox.items.map(({ update }) => Y.decodeUpdate(update).ds))), id);
 
   constructor(
     private readonly before: Y.Doc,
     base: Uint8Array[],
     readonly origin: Origin,
+    private readonly outbox: Outbox,
   ) {
     const { gc, gcFilter, guid, meta } = before;
     this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
@@ -67,7 +71,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.isDeletedByQueue)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -113,7 +117,7 @@ export class Recovery {
     this.base = complete && this.position ? [...this.base, ...missing] : missing;
     this.position = position;
     this.active = true;
-    const { doc } = (this.attempt = new Attempt(before, this.base, origin));
+    const { doc } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));

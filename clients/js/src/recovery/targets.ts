@@ -47,7 +47,7 @@ export class Targets {
       const right = rights.next().value;
       if (right) return { parent, key, left: this.beside(right, "left") };
     }
-    return { parent, key, left: this.rivals.has(parent) && !struct.rightOrigin ? lastOf(parent) : null };
+    return { parent, key, left: struct.rightOrigin ? null : lastOf(parent) };
   }
 
   /** The new ID of the nearest unit on one side of the old unit `id` that `parent` has. */

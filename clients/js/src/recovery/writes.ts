@@ -4,6 +4,7 @@ import type { Path } from "../changes.js";
 import { contains, idsOf, itemAt } from "../updates.js";
 import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "./insertions.js";
 import type { Insertion, Place } from "./insertions.js";
+import { elementsOf } from "./parts.js";
 import { Paths } from "./paths.js";
 import type { Location } from "./paths.js";
 
@@ -30,7 +31,10 @@ export type Locator = (struct: Y.Item) => (Location & Pick<Place, "key">) | unde
 
 /** The writes of `update`, which `doc` has applied. */
 export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere?: Locator): Write[] {
-  const insertions = insertionsOf(update, doc).filter(hasContent);
+  // Only some of the elements that were appended together may be selected.
+  const isMixed = ({ struct, key }: Insertion): boolean =>
+    key === null && filter !== ALL && struct.content instanceof Y.ContentAny && new Set(unitsOf(struct).map((id) => filter.inserted(id, 1))).size > 1;
+  const insertions = insertionsOf(update, doc).filter(hasContent).flatMap((each) => (isMixed(each) ? elementsOf(each.struct).map((struct) => ({ ...each, struct })) : [each]));
   const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
   const children = new Map<string, Insertion[]>();
   const outermost: Insertion[] = [];
