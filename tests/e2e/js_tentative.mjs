@@ -63,6 +63,7 @@ const RACES = {
   "a missing list of one number": [{}, ({ value }) => (value.ids = [1]), ({ value }) => (value.ids = [2]), { ids: [1, 2] }],
   "missing lists of numbers with different lengths": [{}, ({ value }) => (value.ids = [1, 2]), ({ value }) => (value.ids = [3, 4, 5]), { ids: [1, 2, 3, 4, 5] }],
   "one cell of a few numbers": [{ cells: [0, 0, 0] }, ({ value }) => (value.cells = [1, 0, 0]), ({ value }) => (value.cells = [2, 0, 0]), { cells: [1, 0, 0] }],
+  "numbers that both map": [{ cells: [1, 2, 3] }, ...[1, 2].map((step) => ({ value }) => (value.cells = value.cells.map((n) => n + step))), { cells: [2, 3, 4] }],
   "one cell": [{ cells: ["-", "-", "x"] }, ({ value }) => (value.cells[0] = "a"), ({ value }) => (value.cells[0] = "b"), { cells: ["a", "-", "x"] }],
   "one cell many times, and its neighbour": [
     { cells: ["-", "-", "x"] },

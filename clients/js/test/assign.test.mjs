@@ -82,6 +82,7 @@ for (const [name, list, ours, others, expected] of [
   ["boxes that are ticked", [false, false, false], () => [true, false, false], () => [false, false, true], [false, true, true]],
   ["the last tag", ["x", "old"], (old) => [...old.filter((tag) => tag !== "old"), "a"], (old) => old.filter((tag) => tag !== "old").concat("b"), ["a", "b", "x"]],
   ["numeric IDs", [11, 12, 13], (old) => [...old.filter((id) => id !== 11), 21], (old) => [...old.filter((id) => id !== 12), 22], [13, 21, 22]],
+  ["equal values", ["a", "a", "a"], (old) => old.filter((_tag, at) => at !== 0), (old) => old.filter((_tag, at) => at !== 2), ["a"]],
   ["a window of numbers", [1, 2, 3], (old) => [...old.slice(1), 4], (old) => [...old.slice(1), 5], [2, 3, 4, 5]],
   ["a log with repeated values", ["ok", "ok", "failed"], (old) => [...old.slice(1), "a"], (old) => [...old.slice(1), "b"], ["a", "b", "failed", "ok"]],
 ]) {

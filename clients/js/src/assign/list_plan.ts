@@ -11,7 +11,7 @@ import { isXml, modelsForElement, open, SIBLINGS_MAX } from "./kinds.js";
 import type { ListEdit } from "./list_edits.js";
 import { matchLists } from "./match.js";
 import type { Plan } from "./plan.js";
-import { commonSubsequence, forEachGap, longestChain, unpaired } from "./sequence.js";
+import { forEachGap, longestChain, unpaired } from "./sequence.js";
 import type { Pairing } from "./sequence.js";
 
 /** How many elements on each side of a range count when keys and distinctive values are determined. */
@@ -29,8 +29,8 @@ export interface ListSplice extends Splice {
   moves?: boolean;
   /** The splice stands for an assignment of the whole list. */
   all?: boolean;
-  /** The program has removed elements with `filter` and added others. None replaces another. */
-  filtered?: boolean;
+  /** `known` has all pairs. After a filter, no new element replaces an old one. */
+  exact?: "filtered" | "mapped";
 }
 
 export class ListPlan {
@@ -71,9 +71,8 @@ export class ListPlan {
     const { node } = this;
     const { index, count, items } = this.splice;
     const old = node.target.slice(index, index + count);
-    if (this.splice.filtered) return commonSubsequence(old, items);
     const known = this.splice.known ?? pairByIdentity(old, items);
-    if (known.every((from) => from >= 0)) return known;
+    if (this.splice.exact || known.every((from) => from >= 0)) return known;
     const reach = items.every(isScalar) ? 0 : NEIGHBOURS_MAX;
     const [left, right] = [node.target.slice(Math.max(0, index - reach), index), node.target.slice(index + count, index + count + reach)];
     const [before, after] = [left.concat(old, right), left.concat(items, right)];
@@ -105,8 +104,8 @@ export class ListPlan {
 
   /** Whether the items of a gap that keeps its length replace the old elements one by one. */
   private isExchanged(to: number, end: number): boolean {
-    const { moves, filtered, items } = this.splice;
-    return !moves && !filtered && (end - to <= EXCHANGED_MAX || items.slice(to, end).some((item) => typeof item !== "number"));
+    const { moves, exact, items } = this.splice;
+    return !moves && exact !== "filtered" && (end - to <= EXCHANGED_MAX || items.slice(to, end).some((item) => typeof item !== "number"));
   }
 
   /** Changes an element that stays. */

@@ -187,8 +187,8 @@ export class Plan {
     const base = view ? undefined : (readings.baseOf(given, node) ?? (Array.isArray(read) ? readings.baseOf(read, node) : undefined));
     const own = (view?.target as unknown[] | undefined) ?? given;
     const items = view && view.lastType !== node.type ? own.map((_, index) => this.kinds.part(given, index)) : own;
-    const filtered = readings.partIn(own, node)?.filtered ?? false;
-    const splice = { index: 0, count: node.target.length, all: true, filtered, ...(base ? rebased(node, given, base) : { items: items.slice() }) };
+    const known = !base || base === node.reading ? scalarSources(own, node) : null;
+    const splice = { index: 0, count: node.target.length, all: true, ...(base && !known ? rebased(node, given, base) : { items: items.slice(), ...known }) };
     this.lists.set(node.type!, this.splice(node, splice, at));
   }
 
@@ -209,6 +209,18 @@ export class Plan {
     else if (content !== shown) this.text(stored, content as string);
     return stored;
   }
+}
+
+/** The pairs of scalars, if the method that made `given` from the current elements of `node` shows them. */
+function scalarSources(given: unknown[], node: ListNode): Pick<ListSplice, "known" | "exact"> | null {
+  const { target } = node;
+  const sources = readings.partIn(given, node)?.sources;
+  if (sources) {
+    const [old, next] = [new Set(target), sources.values()];
+    return { known: Int32Array.from(given, (value) => (old.has(value) ? next.next().value! : -1)), exact: "filtered" };
+  }
+  const isAligned = readings.aligned.has(given) && readings.baseOf(given, node) && given.length === target.length && given.every(isScalar) && target.every(isScalar);
+  return isAligned ? { known: Int32Array.from(given, (value, at) => (Object.is(value, target[at]) ? at : -1)), exact: "mapped" } : null;
 }
 
 function changesKind(old: Members, given: Members): boolean {

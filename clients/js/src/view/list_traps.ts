@@ -41,12 +41,20 @@ for (const name of ["sort", "reverse", "fill", "copyWithin"]) {
 
 for (const name of ["filter", "map", "flatMap", "concat", "slice", "toSpliced", "toSorted", "toReversed", "with"]) {
   defineMethod(name, (node, args, native) => {
-    const result = native.apply(node.object, args) as unknown[];
+    const sources = name === "filter" && typeof args[0] === "function" ? [] : null;
+    const result = native.apply(node.object, sources ? [noting(args[0] as Method, sources), ...args.slice(1)] : args) as unknown[];
     reads.clear();
     const cheap = name !== "slice" || node.target.length <= Math.max(SLICED_MAX, 2 * result.length);
-    if (cheap && node.type && node.tree.reordering?.node !== node) readings.derived(node, result, name);
+    if (cheap && node.type && node.tree.reordering?.node !== node) readings.derived(node, result, name, sources);
     return result;
   });
+}
+
+/** Wraps the callback of a filter, so that it adds each index that it keeps to `kept`. */
+function noting(keeps: Method, kept: number[]): Method {
+  return function (...args) {
+    return keeps.apply(this, args) && kept.push(args[1] as number);
+  };
 }
 
 export const LIST_TRAPS: ProxyHandler<unknown[]> & ThisType<Traps<ListNode>> = {

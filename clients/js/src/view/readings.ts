@@ -13,14 +13,14 @@ export interface ListReading {
   node: ListNode;
   ids: Y.ID[];
   values: readonly unknown[];
-  /** The last array that was derived from it, if that has only some of its scalars. */
+  /** The last array that `filter` or `slice` made from it, if that has only some of its scalars. */
   part?: Part | null;
 }
 
 interface Part {
   values: unknown[];
-  /** It is a result of `filter`, and not of `slice`. */
-  filtered: boolean;
+  /** For a result of `filter`: the index of each value. */
+  sources: number[] | null;
 }
 
 class Readings {
@@ -30,6 +30,8 @@ class Readings {
 
   private readonly sources = new WeakMap<object, ViewNode>();
   private readonly lists = new WeakMap<object, ListReading>();
+  /** The results of `map` and `with`, whose elements stand for those at the same index. */
+  readonly aligned = new WeakSet<object>();
 
   snapshotTaken(node: ViewNode, snapshot: object): void {
     this.sources.set(snapshot, node);
@@ -40,11 +42,12 @@ class Readings {
     list.snapshots = [reading, ...(list.snapshots ?? []).slice(0, SNAPSHOTS_MAX - 1)];
   }
 
-  /** Notes that `method`, such as "filter", made `array` from the elements that `node` has now. */
-  derived(node: ListNode, array: unknown[], method: string): void {
+  /** Notes that `method` made `array` from the elements that `node` has now. `sources`: the indexes that a filter kept. */
+  derived(node: ListNode, array: unknown[], method: string, sources: number[] | null): void {
     const reading = (node.reading ??= { node, ids: node.ids.slice(), values: node.target.slice() });
     const isPart = (method === "filter" || method === "slice") && array.length < reading.values.length && reading.values.every(isScalar);
-    reading.part = isPart ? { values: array.slice(), filtered: method === "filter" } : null;
+    reading.part = isPart ? { values: array.slice(), sources } : null;
+    if (method === "map" || method === "with") this.aligned.add(array);
     this.lists.set(array, reading);
   }
 
