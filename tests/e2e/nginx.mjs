@@ -1,4 +1,4 @@
-// The hub behind Debian's nginx below a path prefix, configured as in the operations guide.
+// The hub behind Debian's nginx below a path prefix, configured as in the security guide.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -47,7 +47,7 @@ std::span<const Job> table_jobs();
 std::span<const Job> access_jobs();
 std::span<const Job> crdt_benchmarks();
 
-/// All of them, in the order of docs/reference/cli.md.
+/// All of them, in the order of docs/internals/benchmarks.md.
 const std::vector<Job>& jobs();
 /// nullptr where there is none of that name.
 const Job* find_job(std::string_view name);
