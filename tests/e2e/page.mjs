@@ -81,6 +81,31 @@ test("the demo's hub has the inspector beside the page", async () => {
   assert.match(await (await fetch(`http://127.0.0.1:${demo.port}/inspector`)).text(), /<title>Syncline inspector/);
 });
 
+test("the board comes first, and its title and steps fit the first screen of a phone", async () => {
+  const page = await tab();
+  await page.locator("#machine .tile").first().waitFor();
+  await page.locator("#board .steps li").first().waitFor();
+  const boxes = (...selectors) => Promise.all(selectors.map((selector) => page.locator(selector).boundingBox()));
+  const [left, right] = await boxes("#board", "#machine");
+  assert.ok(left.x < right.x && left.y === right.y, "the board is left of the machine");
+  await page.setViewportSize({ width: 360, height: 640 });
+  const [board, machine, list] = await boxes("#board", "#machine", "#board .steps");
+  assert.ok(board.y < machine.y, "the board is above the machine");
+  assert.ok(list.y + list.height <= 640, `the steps end at ${list.y + list.height} pixels`);
+  await page.close();
+});
+
+test("the page defines a hyperty, and links to the board in the inspector", async () => {
+  for (const path of ["/", "/demo.html"]) {
+    const page = await tab(demo, path);
+    assert.ok(await page.getByText("A hyperty is a participant").isVisible());
+    await page.getByRole("link", { name: "Open the inspector" }).click();
+    await page.getByRole("treeitem").filter({ hasText: "steps" }).first().waitFor();
+    assert.equal(await page.title(), "comm://local/board · Syncline");
+    await page.close();
+  }
+});
+
 test("the title typed in one tab appears in the other", async () => {
   await title(a).fill("From tab A");
   await valueIs(title(b), "From tab A");
