@@ -8,6 +8,8 @@ import { createServer } from "node:https";
 import { connect } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
+import { OrderedList, Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { rest, startBrowser, who } from "./inspector_support.mjs";
 import { tokenIssuer, until, yWebsocket } from "./providers.mjs";
@@ -147,6 +149,44 @@ test("an editor's roots are shown live with their authors, and can be edited", a
   await view.tab("Subscribers");
   await view.page.getByRole("row", { name: /example.org\/bob Yjs provider everything .*Bob B\./ }).waitFor();
   await view.page.getByRole("row", { name: /example.org\/alice this page/ }).waitFor();
+});
+
+test("an ordered list is shown in its order, follows moves, and is edited by ID", async (t) => {
+  // The order of the IDs is the reverse of the list's.
+  const cards = {
+    a: { position: "X1", value: "paint" },
+    b: { position: "W1", value: "<b>nail</b>" },
+    c: { position: "V1", value: "saw" },
+  };
+  const staff = { ann: { position: "tester", value: 1, desk: 4 }, bob: { position: "author", value: 2, desk: 5 } };
+  await alice.create("ordered", { cards, staff });
+  const syncer = new Syncer({ url: hub.url, token: tokenOf("bob"), WebSocket });
+  t.after(() => syncer.close());
+  const list = new OrderedList((await syncer.subscribe("yjs://local/ordered")).value.cards);
+  const view = await openAs(t, "alice", { object: "ordered" });
+  const rows = view.page.locator('[role="treeitem"][aria-level="3"]');
+  const shows = (...values) => {
+    const expected = [...values.map((value, index) => `${index}"${value}"`), "ann", "bob"];
+    const shown = async () => (await rows.allTextContents()).map((text) => text.replace(/ID .*|\{.*/, ""));
+    return until(async () => String(await shown()) === String(expected), `the rows ${expected}`);
+  };
+  await shows("saw", "<b>nail</b>", "paint");
+  assert.match(await view.row("staff").textContent(), /map, 2 keys$/);
+
+  list.move("a", 0);
+  list.insert(2, "sand");
+  await shows("paint", "saw", "sand", "<b>nail</b>");
+  await view.row('1"saw"').click();
+  await view.press("Delete", "Tab", "Enter");
+  await view.saved();
+  await view.row('0"paint"').click();
+  await view.press("ArrowRight");
+  await view.edit(/^value"paint"/, '"oil"');
+  await view.saved();
+  await until(() => String(list.values()) === "oil,sand,<b>nail</b>", "the edits");
+
+  await view.row("cards").locator(".twisty").click();
+  assert.equal(await view.row("cards").textContent(), 'cards["oil", "sand", "<b>nail</b>"]ordered list, 3 items');
 });
 
 test("looking neither creates nor writes, even where Yjs would tidy up formats", async (t) => {

@@ -1,5 +1,7 @@
 // A Yjs document as a tree of nodes. It reads Yjs's items directly: an update does not say of which
 // type a root is, and opening a root as the wrong type would hide its content.
+import { OrderedList } from "@syncline/client";
+import type { OrderedEntries } from "@syncline/client";
 import * as Y from "yjs";
 
 export type Shared = Y.AbstractType<unknown>;
@@ -28,6 +30,8 @@ export interface TreeNode {
   readonly value: unknown;
   /** Of a run that starts one of several lines, from 1. */
   readonly line?: number;
+  /** Of an element of an ordered list: its index, and its value without the position. */
+  readonly ordered?: { index: number; value: unknown };
 }
 
 export type SharedKind = "map" | "list" | "text" | "xml" | "element" | "empty";
@@ -92,6 +96,41 @@ export function hasChildren(value: unknown): boolean {
   if (!liveEntries(value).next().done) return true;
   const text = plainText(value, RUN_LENGTH);
   return text === null ? value._length > 0 : text.includes("\n");
+}
+
+/** The members of a Yjs map or a JSON object; null for other values. */
+function membersOf(value: unknown): Iterable<[string, unknown]> | null {
+  if (isShared(value)) return kindOf(value) === "map" ? liveEntries(value) : null;
+  return isPlainContainer(value) && !Array.isArray(value) ? Object.entries(value) : null;
+}
+
+export interface OrderedElement {
+  id: string;
+  /** The map that holds the position and the value. */
+  entry: unknown;
+  value: unknown;
+}
+
+/**
+ * The elements of an OrderedList in its order; null for other values. Nothing in a document marks
+ * such a list, so it is any map whose members all have a `value`, at most a `position` beside it,
+ * and at least one position among them.
+ */
+export function orderedElements(list: unknown): OrderedElement[] | null {
+  const entries: OrderedEntries<OrderedElement> = Object.create(null);
+  let hasPosition = false;
+  for (const [id, entry] of membersOf(list) ?? []) {
+    const fields = new Map<string, unknown>();
+    for (const [key, value] of membersOf(entry) ?? []) {
+      if (key !== "position" && key !== "value") return null;
+      fields.set(key, value);
+    }
+    const position = fields.get("position") ?? "";
+    if (!fields.has("value") || typeof position !== "string") return null;
+    hasPosition ||= position !== "";
+    entries[id] = { position, value: { id, entry, value: fields.get("value") } };
+  }
+  return hasPosition ? new OrderedList(entries).values() : null;
 }
 
 export function rootsOf(doc: Y.Doc): TreeNode[] {
@@ -168,9 +207,12 @@ function addSequence(parent: TreeNode, type: Shared, nodes: TreeNode[]): void {
   addRuns();
 }
 
-/** The keys or attributes of a node in sorted order, then its sequence. */
+/** The keys or attributes of a node in sorted order, then its sequence. An ordered list has its own order. */
 export function childrenOf(node: TreeNode): TreeNode[] {
   const { value } = node;
+  const elements = orderedElements(value);
+  if (elements)
+    return elements.map(({ id, entry, value }, index) => ({ ...member(node, id, entry), ordered: { index, value } }));
   if (Array.isArray(value)) return value.map((element, index) => member(node, index, element));
   if (isPlainContainer(value)) return Object.entries(value).map(([key, element]) => member(node, key, element));
   if (!isShared(value)) return [];

@@ -1,8 +1,9 @@
-// Values in one line. The cost depends on the length of the line, not on the size of the value.
+// Values in one line. The cost depends on the length of the line, not on the size of the value,
+// except that an ordered list must be sorted.
 import * as Y from "yjs";
 import { bytes } from "../../format";
 import { clip, count } from "../text";
-import { isPlainContainer, isShared, kindOf, liveEntries, liveItems, Run } from "./nodes";
+import { isPlainContainer, isShared, kindOf, liveEntries, liveItems, orderedElements, Run } from "./nodes";
 import type { Shared } from "./nodes";
 
 const LINE = 240;
@@ -55,6 +56,8 @@ export function preview(value: unknown, room = LINE): string {
   room = Math.max(room, 0);
   if (typeof value === "string") return quoted(value, Math.max(room, 12));
   if (value instanceof Run) return clip(value.text.replace(/\r?\n$/, ""), 4 * room);
+  const ordered = orderedElements(value);
+  if (ordered) return `[${joined(ordered, room, (element, rest) => preview(element.value, rest))}]`;
   if (isShared(value)) return previewShared(value, room);
   if (Array.isArray(value)) return `[${joined(value, room, preview)}]`;
   if (isPlainContainer(value)) return `{${joined(Object.entries(value), room, printEntry)}}`;
@@ -75,6 +78,8 @@ export function typeLabel(value: unknown): string {
     );
   if (value instanceof Y.Doc) return "subdocument";
   if (value instanceof Uint8Array) return `binary, ${bytes(value.length)}`;
+  const ordered = orderedElements(value);
+  if (ordered) return `ordered list, ${count(ordered.length, "item")}`;
   if (isPlainContainer(value)) return "JSON";
   if (!isShared(value)) return "";
   const kind = kindOf(value);

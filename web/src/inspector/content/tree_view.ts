@@ -50,7 +50,8 @@ function matches({ key, value }: TreeNode, filter: string): boolean {
   return own.toLowerCase().includes(filter);
 }
 
-function keyLabel({ key, value, line, parent }: TreeNode): string {
+function keyLabel({ key, value, line, parent, ordered }: TreeNode): string {
+  if (ordered) return String(ordered.index);
   if (value instanceof Run) return line === undefined ? "" : String(line);
   const isAttribute = typeof key === "string" && isShared(parent?.value) && kindOf(parent.value) !== "map";
   return (isAttribute ? "@" : "") + (key === "" ? '""' : clip(String(key), 200));
@@ -147,8 +148,9 @@ export class TreeView {
   }
 
   private render({ node, level, position, siblings, open }: Row, active: boolean): HTMLElement {
-    const { value } = node;
-    const text = preview(value);
+    const { value, ordered } = node;
+    const shown = ordered ? ordered.value : value;
+    const text = preview(shown);
     const tag = tagOf(value);
     return h(
       "div",
@@ -163,14 +165,14 @@ export class TreeView {
         style: `--level: ${level - 1}`,
       },
       h("span", { class: "twisty", "aria-hidden": "true" }),
-      h("span", { class: typeof node.key === "number" ? "index" : "key" }, keyLabel(node)),
+      h("span", { class: ordered || typeof node.key === "number" ? "index" : "key" }, keyLabel(node)),
       tag && h("span", { class: "element" }, tag),
       h(
         "span",
-        { class: `value ${valueClass(value)}` },
+        { class: `value ${valueClass(shown)}` },
         open && (level === 1 || !(value instanceof Y.XmlText)) ? "" : text,
       ),
-      h("span", { class: "type" }, tag ? "" : typeLabel(value)),
+      h("span", { class: "type" }, ordered ? `ID ${clip(String(node.key), 6)}` : tag ? "" : typeLabel(value)),
     );
   }
 
