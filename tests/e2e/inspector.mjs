@@ -189,6 +189,26 @@ test("an ordered list is shown in its order, follows moves, and is edited by ID"
   assert.equal(await view.row("cards").textContent(), 'cards["oil", "sand", "<b>nail</b>"]ordered list, 3 items');
 });
 
+test("the size follows an object beyond a megabyte and back, also without a subscription", async (t) => {
+  const rules = [
+    { effect: "allow", actions: "read", who: "*" },
+    { effect: "allow", actions: ["subscribe", "presence", "write", "administer"], who: who("alice") },
+  ];
+  await alice.create("growing", {}, { rules });
+  const views = [await openAs(t, "alice", { object: "growing" }), await openAs(t, "bob", { object: "growing" })];
+  await views[1].sees("You may not subscribe");
+  const showSize = (size) => Promise.all(views.map(({ page }) => page.locator(".facts").getByText(size).waitFor()));
+  await showSize(/^\d+ B$/);
+  for (const [kilobytes, size] of [
+    [1536, /^1\.5 MB$/],
+    [2048, /^2 MB$/],
+    [20, /^20 KB$/],
+  ]) {
+    await alice.ok("PUT", "growing", "data/filler", "x".repeat(kilobytes * 1024));
+    await showSize(size);
+  }
+});
+
 test("looking neither creates nor writes, even where Yjs would tidy up formats", async (t) => {
   const [left, right] = [new Y.Doc(), new Y.Doc()];
   const textOf = (doc) => doc.getMap("data").get("text");

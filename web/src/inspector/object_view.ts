@@ -12,7 +12,7 @@ import { historyPanel } from "./panels/history";
 import type { Description, Panel } from "./panels/panel";
 import { subscribersPanel } from "./panels/subscribers";
 import { link, remember, route } from "./route";
-import { throttled } from "./schedule";
+import { paced, poll } from "./schedule";
 import { dateAndTime, identityName, objectName } from "./text";
 import { failure, loading } from "./widgets/notice";
 import { Tabs } from "./widgets/tabs";
@@ -25,9 +25,8 @@ const PANELS: Record<string, [label: string, Panel]> = {
   connect: ["Connect", connectPanel],
 };
 
-/** The hub encodes an object to measure it, so the size of a larger one is not kept current. */
-const MEASURED_BYTES_MAX = 1 << 20;
-const MEASURE_MS = 3000;
+/** Without a subscription, no change is announced, so the page asks for the size this often. */
+const MEASURE_POLL_MS = 3000;
 
 export class ObjectView {
   readonly element: HTMLElement;
@@ -84,6 +83,7 @@ export class ObjectView {
       const live = await this.subscribe(about.url, signal);
       if (signal.aborted) return;
       this.live = live;
+      this.keepSizeCurrent(live, signal);
       this.body.replaceChildren(this.tabs.element);
       this.follow();
     } catch (error) {
@@ -97,8 +97,6 @@ export class ObjectView {
       const object = await this.hub.syncer.subscribe(url);
       signal.throwIfAborted();
       const live = new LiveContent(object, this.hub.syncer.identity, signal);
-      const measure = throttled(() => signal.aborted || void this.describeAgain(), MEASURE_MS);
-      live.onChange(() => this.about!.bytes < MEASURED_BYTES_MAX && measure(), signal);
       live.on("access", () => void this.describeAgain(), signal);
       live.on("ended", (error) => (this.fail(error), this.onGone()), signal);
       return live;
@@ -106,6 +104,16 @@ export class ObjectView {
       if (error instanceof SynclineError && error.code === 403) return error;
       throw error;
     }
+  }
+
+  private keepSizeCurrent(live: LiveContent | SynclineError, signal: AbortSignal): void {
+    // The hub encodes an object to measure it, which is costly for a large one.
+    const measure = paced(() => this.describeAgain(), signal);
+    if (!(live instanceof LiveContent)) return void poll(async () => measure(), MEASURE_POLL_MS, signal);
+    live.onChange(measure, signal);
+    this.hub.onReconnect(measure, signal);
+    // The object may have changed while it was loading.
+    measure();
   }
 
   private async describeAgain(): Promise<void> {

@@ -32,6 +32,22 @@ export function serialized(work: () => Promise<void>): () => void {
   return start;
 }
 
+const PACE = { factor: 20, pauseMsMin: 500, pauseMsMax: 30_000 };
+
+/**
+ * Like serialized(), for a request that keeps the hub busy: the pause after it grows with the time
+ * that it took. No request starts once `signal` has aborted.
+ */
+export function paced(request: () => Promise<void>, signal: AbortSignal): () => void {
+  return serialized(async () => {
+    if (signal.aborted) return;
+    const start = performance.now();
+    await request();
+    const pauseMs = Math.min(PACE.pauseMsMax, Math.max(PACE.pauseMsMin, PACE.factor * (performance.now() - start)));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  });
+}
+
 /** Runs `work` now, and again after each pause while the tab is visible, until `signal` aborts. */
 export async function poll(work: () => Promise<void>, pauseMs: number, signal?: AbortSignal): Promise<void> {
   for (let first = true; !signal?.aborted; first = false) {
