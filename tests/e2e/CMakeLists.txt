@@ -27,7 +27,8 @@ function(syncline_e2e name)
   add_test(NAME e2e.${name}
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${ARG_ARGS}
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT ${ARG_TIMEOUT} FIXTURES_REQUIRED client_js)
+  set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT ${ARG_TIMEOUT} FIXTURES_REQUIRED client_js
+                       ENVIRONMENT SYNCLINE_E2E_TIMEOUT=${ARG_TIMEOUT})
 endfunction()
 
 
@@ -35,6 +36,7 @@ include(cli.cmake)
 
 include(cluster.cmake)
 
+syncline_e2e(harness)
 syncline_e2e(history)
 syncline_e2e(hocuspocus)
 syncline_e2e(hostile)
@@ -55,7 +57,7 @@ syncline_e2e(y_websocket)
 syncline_e2e(editors)
 syncline_e2e(editor_formats)
 syncline_e2e(open_editors TIMEOUT 300)
-set_tests_properties(e2e.open_editors PROPERTIES ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+set_property(TEST e2e.open_editors APPEND PROPERTY ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 add_executable(cpp_editor cpp_editor.cpp)
 target_link_libraries(cpp_editor PRIVATE syncline_flags syncline::syncline)
 syncline_e2e(cpp_editors ARGS $<TARGET_FILE:cpp_editor>)

@@ -11,5 +11,5 @@ add_test(NAME e2e.cluster_storage
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 foreach(name IN LISTS cluster_tests ITEMS cluster_storage)
   set_tests_properties(e2e.${name} PROPERTIES LABELS e2e TIMEOUT 400 FIXTURES_REQUIRED "client_js;nats_server"
-                       SKIP_RETURN_CODE 77)
+                       SKIP_RETURN_CODE 77 ENVIRONMENT SYNCLINE_E2E_TIMEOUT=400)
 endforeach()

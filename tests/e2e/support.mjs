@@ -9,6 +9,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { WebSocket } from "ws";
 import { Syncer } from "@syncline/client";
+import { startWatchdog } from "./watchdog.mjs";
 
 /** Milliseconds; generous, since a test that passes never waits for it. */
 export const DEADLINE = 30_000;
@@ -19,12 +20,22 @@ if (!command) {
   process.exit(2);
 }
 
-const children = new Set();
+/** The Running of each live child process. */
+const children = new Map();
+const waits = new Set();
 const directories = new Set();
 process.on("exit", () => {
-  for (const child of children) child.kill("SIGKILL");
+  for (const child of children.keys()) child.kill("SIGKILL");
   for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 });
+
+// ctest sets this to the test's timeout in seconds.
+if (process.env.SYNCLINE_E2E_TIMEOUT) {
+  startWatchdog(Number(process.env.SYNCLINE_E2E_TIMEOUT), () => [
+    ...[...waits].map(({ what }) => `waiting for: ${what}`),
+    ...[...children.values()].map(({ name, stderr }) => `running: ${name}\n${stderr.slice(-1000).trimEnd()}`),
+  ]);
+}
 
 export function temporaryDirectory() {
   const made = mkdtempSync(join(tmpdir(), "syncline-e2e-"));
@@ -38,7 +49,12 @@ export function within(promise, what, ms = DEADLINE) {
   const late = new Promise((_, reject) => {
     timer = setTimeout(() => reject(new Error(`after ${ms} ms still no ${what}`)), ms);
   });
-  return Promise.race([promise, late]).finally(() => clearTimeout(timer));
+  const wait = { what };
+  waits.add(wait);
+  return Promise.race([promise, late]).finally(() => {
+    clearTimeout(timer);
+    waits.delete(wait);
+  });
 }
 
 /** Resolves when `condition` holds: asked now, and whenever `subscribe` calls back. */
@@ -75,7 +91,7 @@ export class Running {
     const [program, ...words] = [...through, command, ...args];
     this.child = spawn(program, words, { env: { ...process.env, ...env }, stdio: [stdin, "pipe", "pipe"] });
     if (input !== undefined) this.child.stdin.end(input);
-    children.add(this.child);
+    children.set(this.child, this);
     let rest = "";
     this.child.stdout.setEncoding("utf8").on("data", (text) => {
       const lines = (rest + text).split("\n");
