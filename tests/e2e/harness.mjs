@@ -52,3 +52,14 @@ test("the watchdog does not keep a finished script alive", async (t) => {
   assert.deepEqual(await within(script.closed, "end of the script"), [0, null]);
   assert.doesNotMatch(script.output, /watchdog/);
 });
+
+test("a new key can be exported as a JWK while garbage is collected", async (t) => {
+  const body = `const { makeKey } = await import("${new URL("identity_provider.mjs", import.meta.url)}");
+    for (let keys = 0; keys < 300; keys++) {
+      const { publicKey } = makeKey();
+      for (let exports = 0; exports < 100; exports++) publicKey.export({ format: "jwk" });
+    }`;
+  // A small young generation makes collections frequent.
+  const script = startScript(t, body, { timeoutSeconds: 600, flags: ["--max-semi-space-size=1"] });
+  assert.deepEqual(await within(script.closed, "end of the script"), [0, null], script.output);
+});

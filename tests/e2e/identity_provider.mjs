@@ -1,12 +1,13 @@
 // An identity provider on loopback, certificates, and hubs that use them.
 import { execFileSync } from "node:child_process";
-import { generateKeyPairSync, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
 import { join } from "node:path";
 import { SignJWT } from "jose";
+import { makeKeyPair } from "./key_pair.mjs";
 import { temporaryDirectory } from "./support.mjs";
 
 const KEY_TYPES = {
@@ -18,7 +19,7 @@ const KEY_TYPES = {
 
 /** Returns `{ alg, kid, privateKey, publicKey, jwk }`, where `jwk` is the public key. */
 export function makeKey(alg = "ES256", kid = randomUUID()) {
-  const { privateKey, publicKey } = generateKeyPairSync(...KEY_TYPES[alg]);
+  const { privateKey, publicKey } = makeKeyPair(...KEY_TYPES[alg]);
   return { alg, kid, privateKey, publicKey, jwk: { ...publicKey.export({ format: "jwk" }), kid, alg, use: "sig" } };
 }
 

@@ -1,5 +1,6 @@
 // Makes the JWTs of a NATS operator with one account and one user, as the `nsc` tool would.
-import { generateKeyPairSync, sign } from "node:crypto";
+import { sign } from "node:crypto";
+import { makeKeyPair } from "./key_pair.mjs";
 
 const PREFIX = { operator: 14 << 3, account: 0, user: 20 << 3, seed: 18 << 3 };
 
@@ -15,7 +16,7 @@ function nkey(bytes) {
 }
 
 function keyPair(type) {
-  const { privateKey } = generateKeyPairSync("ed25519");
+  const { privateKey } = makeKeyPair("ed25519");
   const { x, d } = privateKey.export({ format: "jwk" });
   const prefix = PREFIX[type];
   return {

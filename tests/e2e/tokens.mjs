@@ -1,6 +1,6 @@
 // A hub that asks for tokens (`hub --auth`), with tokens that Node signed: the command, @syncline/client and y-websocket.
 import assert from "node:assert/strict";
-import { createHmac, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import { createHmac, createPublicKey, randomBytes, sign } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { join } from "node:path";
@@ -9,6 +9,7 @@ import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
+import { makeKeyPair } from "./key_pair.mjs";
 import { holds, run, Running, startHub, temporaryDirectory, unique, when, within } from "./support.mjs";
 
 process.setMaxListeners(50);
@@ -22,9 +23,9 @@ function file(name, content) {
 
 // One key of each kind; the hub has the public parts.
 const pairs = {
-  ES256: generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey,
-  EdDSA: generateKeyPairSync("ed25519").privateKey,
-  RS256: generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey,
+  ES256: makeKeyPair("ec", { namedCurve: "P-256" }).privateKey,
+  EdDSA: makeKeyPair("ed25519").privateKey,
+  RS256: makeKeyPair("rsa", { modulusLength: 2048 }).privateKey,
 };
 const secret = randomBytes(32);
 const secretKey = { kty: "oct", kid: "HS256", k: secret.toString("base64url") };
