@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # tools/run_tests.sh BUILD_DIR [CTEST ARGUMENT…]: runs ctest and ends in the line `N passed, N failed`.
-# A run that executed no test fails.
+# Skipped tests are named, and add `, N skipped`. A run that executed no test fails. So does one that skipped
+# a test outside SYNCLINE_MAY_SKIP, if that is set: a list of names, separated by spaces.
 set -u
 build=$(realpath "$1"); shift
 report=$build/test-report.xml
@@ -15,6 +16,13 @@ if [ "$passed" -eq 0 ] && [ "$failed" -eq 0 ]; then
   printf 'no test was run\n' >&2
   status=1
 fi
+while IFS= read -r name; do
+  printf 'skipped: %s\n' "$name"
+  if [ -v SYNCLINE_MAY_SKIP ] && [[ " $SYNCLINE_MAY_SKIP " != *" $name "* ]]; then
+    printf '%s was skipped, but is not in SYNCLINE_MAY_SKIP: install what it needs, or list it in .ci/run\n' "$name" >&2
+    status=1
+  fi
+done < <(sed -n 's/^[[:space:]]*<testcase name="\([^"]*\)".* status="notrun".*/\1/p' "$report" 2>/dev/null)
 printf '%d passed, %d failed' "$passed" "$failed"
 [ "$skipped" -eq 0 ] || printf ', %d skipped' "$skipped"
 printf '\n'
