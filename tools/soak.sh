@@ -61,8 +61,9 @@ printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
-printf 'SimulationOfPeers build/optimised/tests/sim/sim_peers\n' >>"$plan"
-printf 'Simulation build/optimised/tests/sim/sim_convergence\n' >>"$plan"
+# These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
+printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_peers\n' >>"$plan"
+printf 'Simulation env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
   mv "$plan.chosen" "$plan"

@@ -250,7 +250,8 @@ class CompactionStorm : public CompactionSim {
 };
 
 TEST(CompactionSimulation, NoEditIsLostOrRepeatedThroughPartitionsAndCrashes) {
-  test::for_each_sim_seed(8, [](std::uint64_t seed) { CompactionStorm(seed).TestBody(); });
+  test::for_each_sim_seed({.seconds = 8, .cost = 3},
+                          [](std::uint64_t seed) { CompactionStorm(seed).TestBody(); });
 }
 
 }  // namespace

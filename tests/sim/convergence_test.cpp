@@ -14,13 +14,14 @@ namespace {
 /// Of real time, where the environment does not say.
 constexpr double kSeconds = 10;
 
-void play_many(ScenarioOptions options) {
+/// `cost` is that of test::SimBudget.
+void play_many(ScenarioOptions options, std::uint64_t cost) {
   if (std::getenv("SYNCLINE_SIM_SEED") != nullptr) options.trace = &std::cout;
   std::uint64_t messages = 0;
   std::uint64_t crashes = 0;
   std::uint64_t refusals = 0;
   std::uint64_t promises = 0;
-  test::for_each_sim_seed(kSeconds, [&](std::uint64_t seed) {
+  test::for_each_sim_seed({.seconds = kSeconds, .cost = cost}, [&](std::uint64_t seed) {
     Scenario scenario(seed, options);
     scenario.run();
     messages += scenario.messages();
@@ -32,18 +33,18 @@ void play_many(ScenarioOptions options) {
             << promises << " promises kept\n";
 }
 
-TEST(Simulation, CopiesConvergeAndPromisesAreKept) { play_many({}); }
+TEST(Simulation, CopiesConvergeAndPromisesAreKept) { play_many({}, 5); }
 
-TEST(Simulation, AlsoWhereLinksRepeatAndReorderMessages) { play_many({.disorderly = true}); }
+TEST(Simulation, AlsoWhereLinksRepeatAndReorderMessages) { play_many({.disorderly = true}, 6); }
 
-TEST(Simulation, ObjectsAndPeopleComeAndGo) { play_many({.lives = true}); }
+TEST(Simulation, ObjectsAndPeopleComeAndGo) { play_many({.lives = true}, 6); }
 
 TEST(Simulation, TheyDoSoWhereLinksRepeatAndReorderMessages) {
-  play_many({.disorderly = true, .lives = true});
+  play_many({.disorderly = true, .lives = true}, 10);
 }
 
 TEST(Simulation, ProcessesThatLastHoldNoMoreInTheEnd) {
-  play_many({.lives = true, .lasting = true});
+  play_many({.lives = true, .lasting = true}, 30);
 }
 
 // A mark was neither at the hub nor parked: an old backup had lost it, and a queued update that

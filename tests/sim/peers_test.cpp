@@ -284,11 +284,13 @@ class PeerScenario {
 };
 
 TEST(PeerSimulation, ThreeToSevenPeersConverge) {
-  test::for_each_sim_seed(10, [](std::uint64_t seed) { PeerScenario(seed, 3, 7).run(); });
+  test::for_each_sim_seed({.seconds = 10, .cost = 6},
+                          [](std::uint64_t seed) { PeerScenario(seed, 3, 7).run(); });
 }
 
 TEST(PeerSimulation, EightToTwentyPeersConverge) {
-  test::for_each_sim_seed(5, [](std::uint64_t seed) { PeerScenario(seed, 8, 20).run(); });
+  test::for_each_sim_seed({.seconds = 5, .cost = 30},
+                          [](std::uint64_t seed) { PeerScenario(seed, 8, 20).run(); });
 }
 
 }  // namespace

@@ -197,7 +197,8 @@ class ChangingRulesTest : public OfflineTest {
 };
 
 TEST(ChangingRules, EveryNameThatWasWrittenIsInTheObjectOrParked) {
-  test::for_each_sim_seed(5, [](std::uint64_t seed) { ChangingRulesTest(seed).TestBody(); });
+  test::for_each_sim_seed({.seconds = 5, .cost = 5},
+                          [](std::uint64_t seed) { ChangingRulesTest(seed).TestBody(); });
 }
 
 }  // namespace

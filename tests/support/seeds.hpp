@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
@@ -30,16 +31,22 @@ namespace seeds_detail {
 struct Limits {
   const char* seed;     ///< the variable that names one seed
   const char* seconds;  ///< the variable that names the time
-  const char* count;    ///< how many; nullptr: as many as the time allows
+  std::uint64_t cost;   ///< how many of SYNCLINE_SEEDS one seed counts for
 };
+
+/// Returns 0 if SYNCLINE_SEEDS gives no number.
+inline std::uint64_t seeds_wanted(std::uint64_t cost) {
+  const char* given = std::getenv("SYNCLINE_SEEDS");
+  const std::uint64_t count = given != nullptr ? std::strtoull(given, nullptr, 10) : 0;
+  return count == 0 ? 0 : std::max<std::uint64_t>(1, count / cost);
+}
 
 inline void run(const Limits& limits, double seconds,
                 const std::function<void(std::uint64_t seed)>& program) {
   if (const char* budget = std::getenv(limits.seconds)) seconds = std::strtod(budget, nullptr);
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(seconds);
   const bool single = std::getenv(limits.seed) != nullptr;
-  const std::uint64_t wanted =
-      limits.count != nullptr ? std::strtoull(limits.count, nullptr, 10) : 0;
+  const std::uint64_t wanted = seeds_wanted(limits.cost);
   const std::uint64_t first = seed_from(limits.seed);
   std::uint64_t done = 0;
   do {
@@ -59,14 +66,23 @@ inline void run(const Limits& limits, double seconds,
 /// set), or `seconds` of real time have passed (SYNCLINE_PROPERTY_SECONDS instead, if set), or one
 /// fails; prints how many it did. With SYNCLINE_SEED: that seed only.
 inline void for_each_seed(double seconds, const std::function<void(std::uint64_t seed)>& program) {
-  seeds_detail::run({"SYNCLINE_SEED", "SYNCLINE_PROPERTY_SECONDS", std::getenv("SYNCLINE_SEEDS")},
-                    seconds, program);
+  seeds_detail::run({"SYNCLINE_SEED", "SYNCLINE_PROPERTY_SECONDS", 1}, seconds, program);
 }
 
+/// How much a simulation runs.
+struct SimBudget {
+  /// Real time, if SYNCLINE_SEEDS is not set.
+  double seconds;
+  /// It runs SYNCLINE_SEEDS / cost seeds, and at least one. Choose the cost so that CI's 30 take
+  /// about `seconds`. REQUIRES: at least 1.
+  std::uint64_t cost;
+};
+
 /// The same for simulated scenarios; the time is SYNCLINE_SIM_SECONDS, the seed SYNCLINE_SIM_SEED.
-inline void for_each_sim_seed(double seconds,
+inline void for_each_sim_seed(SimBudget budget,
                               const std::function<void(std::uint64_t seed)>& scenario) {
-  seeds_detail::run({"SYNCLINE_SIM_SEED", "SYNCLINE_SIM_SECONDS", nullptr}, seconds, scenario);
+  seeds_detail::run({"SYNCLINE_SIM_SEED", "SYNCLINE_SIM_SECONDS", budget.cost}, budget.seconds,
+                    scenario);
 }
 
 }  // namespace syncline::test
