@@ -422,10 +422,7 @@ void run_random_faults(std::uint64_t seed) {
 }
 
 TEST(ClusterFaults, NoAcknowledgedWriteIsLostOrAppliedTwice) {
-  // A run is slow, so each fourth seed makes one.
-  test::for_each_seed(10, [](std::uint64_t seed) {
-    if (seed % 4 == 0) run_random_faults(seed);
-  });
+  test::for_each_sim_seed({.seconds = 10, .cost = 4}, run_random_faults);
 }
 
 }  // namespace
