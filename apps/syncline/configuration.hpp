@@ -10,7 +10,7 @@
 #include "adapters/openssl/token_verifier.hpp"
 #include "host/quota_settings.hpp"
 #include "hub/limits.hpp"
-#include "room/history_settings.hpp"
+#include "room/history/settings.hpp"
 #include "webhook/receiver.hpp"
 
 namespace syncline::command {

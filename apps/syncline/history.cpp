@@ -8,7 +8,7 @@
 #include "connection.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
-#include "room/history_query.hpp"
+#include "room/history/query.hpp"
 #include "room/tuning.hpp"
 #include "terminal.hpp"
 

@@ -13,7 +13,7 @@
 #include "commands.hpp"
 #include "peer/entry_store.hpp"
 #include "peer/settings.hpp"
-#include "room/history_check.hpp"
+#include "room/history/check.hpp"
 #include "room/object_state.hpp"
 #include "storage/history_keys.hpp"
 #include "sync/kept.hpp"

@@ -16,7 +16,7 @@
 #include "bus/message.hpp"
 #include "crdt/id.hpp"
 #include "room/event_outbox.hpp"
-#include "room/history_mark.hpp"
+#include "room/history/mark.hpp"
 #include "room/holders.hpp"
 #include "syncline/value.hpp"
 

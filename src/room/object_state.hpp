@@ -11,7 +11,7 @@
 #include "object/schema_guard.hpp"
 #include "room/compaction_history.hpp"
 #include "room/head.hpp"
-#include "room/history_changes.hpp"
+#include "room/history/changes.hpp"
 #include "room/tail.hpp"
 #include "storage/storage.hpp"
 

@@ -8,7 +8,7 @@
 #include "bus/address.hpp"
 #include "crdt/rewrite.hpp"
 #include "room/edits.hpp"
-#include "room/history.hpp"
+#include "room/history/history.hpp"
 #include "room/precondition.hpp"
 #include "room/subdocuments.hpp"
 #include "room/tuning.hpp"

@@ -5,7 +5,7 @@
 #include "crdt/inspect.hpp"
 #include "object/client_id.hpp"
 #include "room/drawn_random.hpp"
-#include "room/history.hpp"
+#include "room/history/history.hpp"
 #include "room/precondition.hpp"
 #include "room/room.hpp"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/log.hpp"
-#include "room/history_archive.hpp"
+#include "room/history/archive.hpp"
 #include "room/replication.hpp"
 #include "room/tuning.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "room/history.hpp"
+#include "room/history/history.hpp"
 #include "room/room.hpp"
 #include "room/tuning.hpp"
 

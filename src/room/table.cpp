@@ -10,7 +10,7 @@
 #include "room/directory.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
-#include "room/history_archive.hpp"
+#include "room/history/archive.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
 

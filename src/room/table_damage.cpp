@@ -5,7 +5,7 @@
 #include "access/decide.hpp"
 #include "base/log.hpp"
 #include "room/creation.hpp"
-#include "room/history_archive.hpp"
+#include "room/history/archive.hpp"
 #include "room/table.hpp"
 
 namespace syncline::room {

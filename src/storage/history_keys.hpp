@@ -1,4 +1,4 @@
-// The keys under which rooms store the history of objects (room/history_archive.hpp).
+// The keys under which rooms store the history of objects (room/history/archive.hpp).
 #pragma once
 
 #include <string_view>

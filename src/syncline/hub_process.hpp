@@ -12,7 +12,7 @@
 #include "adapters/asio/worker_pool.hpp"
 #include "adapters/openssl/tls_server.hpp"
 #include "hub/hub.hpp"
-#include "room/history_settings.hpp"
+#include "room/history/settings.hpp"
 #include "syncline/hub_keys.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/runtime.hpp"

@@ -1,8 +1,8 @@
 // The history of an object: its versions, names, retention, rights and storage.
 #include "base/iso_time.hpp"
 #include "history_support.hpp"
-#include "room/history_check.hpp"
-#include "room/history_query.hpp"
+#include "room/history/check.hpp"
+#include "room/history/query.hpp"
 
 namespace syncline::room::testing {
 namespace {

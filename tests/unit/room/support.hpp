@@ -15,7 +15,7 @@
 
 #include "bus/address.hpp"
 #include "room/directory.hpp"
-#include "room/history_settings.hpp"
+#include "room/history/settings.hpp"
 #include "room/table.hpp"
 #include "simulation/random.hpp"
 #include "storage/contents.hpp"

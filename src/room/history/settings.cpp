@@ -1,4 +1,4 @@
-#include "room/history_settings.hpp"
+#include "room/history/settings.hpp"
 
 #include <cmath>
 

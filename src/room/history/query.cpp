@@ -1,4 +1,4 @@
-#include "room/history_query.hpp"
+#include "room/history/query.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,4 +1,4 @@
-#include "room/history_changes.hpp"
+#include "room/history/changes.hpp"
 
 #include <algorithm>
 #include <vector>

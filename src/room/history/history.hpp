@@ -10,11 +10,11 @@
 #include <memory>
 #include <optional>
 
-#include "room/history_archive.hpp"
-#include "room/history_changes.hpp"
-#include "room/history_query.hpp"
-#include "room/history_replay.hpp"
-#include "room/history_settings.hpp"
+#include "room/history/archive.hpp"
+#include "room/history/changes.hpp"
+#include "room/history/query.hpp"
+#include "room/history/replay.hpp"
+#include "room/history/settings.hpp"
 #include "room/ports.hpp"
 
 namespace syncline::room {

@@ -8,7 +8,7 @@
 #include "access/identity_table.hpp"
 #include "base/function_ref.hpp"
 #include "base/result.hpp"
-#include "room/history_mark.hpp"
+#include "room/history/mark.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::room {

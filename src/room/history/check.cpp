@@ -1,6 +1,6 @@
-#include "room/history_check.hpp"
+#include "room/history/check.hpp"
 
-#include "room/history_changes.hpp"
+#include "room/history/changes.hpp"
 #include "room/object_state.hpp"
 #include "storage/history_keys.hpp"
 

@@ -1,7 +1,7 @@
-#include "room/history_replay.hpp"
+#include "room/history/replay.hpp"
 
 #include "crdt/inspect.hpp"
-#include "room/history_changes.hpp"
+#include "room/history/changes.hpp"
 #include "room/object_state.hpp"
 #include "room/tuning.hpp"
 

@@ -1,4 +1,4 @@
-#include "room/history.hpp"
+#include "room/history/history.hpp"
 
 #include <algorithm>
 #include <utility>

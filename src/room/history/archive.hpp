@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "room/head.hpp"
-#include "room/history_index.hpp"
+#include "room/history/index.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::room {

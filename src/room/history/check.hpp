@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "room/history_archive.hpp"
+#include "room/history/archive.hpp"
 
 namespace syncline::room {
 

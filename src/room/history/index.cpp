@@ -1,4 +1,4 @@
-#include "room/history_index.hpp"
+#include "room/history/index.hpp"
 
 #include <algorithm>
 

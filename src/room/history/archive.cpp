@@ -1,4 +1,4 @@
-#include "room/history_archive.hpp"
+#include "room/history/archive.hpp"
 
 #include <algorithm>
 #include <limits>
