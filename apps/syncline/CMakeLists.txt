@@ -17,18 +17,16 @@ target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 
 add_executable(syncline_command
-  main.cpp arguments.cpp arguments_objects.cpp arguments_people.cpp arguments_programs.cpp bench.cpp bench_hub.cpp
-  command_line.cpp configuration.cpp connection.cpp demo.cpp demo_headless.cpp demo_parts.cpp engine.cpp forms.cpp hub.cpp
-  kept.cpp machine.cpp maintenance.cpp objects.cpp page_table.cpp pages.cpp people.cpp policy.cpp story.cpp temporary_directory.cpp
-  history.cpp bench_history.cpp
-  terminal.cpp token.cpp transfer.cpp watch.cpp
-  arguments_peers.cpp bench_peers.cpp demo_peers.cpp peers.cpp temporary_peer.cpp
-  bulk_import.cpp document_upload.cpp import_sources.cpp progress_bar.cpp
-  auth_section.cpp hub_settings.cpp
-  cluster.cpp cluster_backup.cpp demo_cluster.cpp)
+  auth_section.cpp bulk_import.cpp cluster.cpp cluster_backup.cpp command_line.cpp configuration.cpp connection.cpp
+  document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp hub_settings.cpp import_sources.cpp kept.cpp main.cpp
+  maintenance.cpp objects.cpp page_table.cpp pages.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
+  temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp
+  arguments/arguments.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp
+  bench/engine_command.cpp bench/history_command.cpp bench/hub_command.cpp bench/peers_command.cpp
+  demo/cluster.cpp demo/demo.cpp demo/headless.cpp demo/machine.cpp demo/parts.cpp demo/peers.cpp demo/story.cpp)
 syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
 set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-set_source_files_properties(arguments.cpp PROPERTIES
+set_source_files_properties(arguments/arguments.cpp PROPERTIES
   COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(syncline_command PRIVATE
   syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_curl syncline::adapters_nats syncline::bus syncline_syncline CLI11::CLI11)

@@ -1,4 +1,4 @@
-#include "machine.hpp"
+#include "demo/machine.hpp"
 
 #include <unistd.h>
 

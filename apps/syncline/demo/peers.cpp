@@ -4,7 +4,7 @@
 #include <mutex>
 
 #include "base/log.hpp"
-#include "demo_parts.hpp"
+#include "demo/parts.hpp"
 #include "peer/links.hpp"
 #include "peer/peer.hpp"
 #include "temporary_peer.hpp"

@@ -11,9 +11,9 @@
 #include "base/log.hpp"
 #include "cluster.hpp"
 #include "commands.hpp"
-#include "demo_parts.hpp"
+#include "demo/machine.hpp"
+#include "demo/parts.hpp"
 #include "encoding/utf16.hpp"
-#include "machine.hpp"
 #include "syncline/syncline.hpp"
 #include "terminal.hpp"
 

@@ -1,4 +1,4 @@
-#include "demo_parts.hpp"
+#include "demo/parts.hpp"
 
 #include <filesystem>
 

@@ -16,9 +16,9 @@
 #include <future>
 #include <thread>
 
-#include "demo_parts.hpp"
+#include "demo/parts.hpp"
+#include "demo/story.hpp"
 #include "encoding/json.hpp"
-#include "story.hpp"
 #include "syncline/message_trace.hpp"
 #include "syncline/syncline.hpp"
 #include "terminal.hpp"

@@ -1,4 +1,4 @@
-#include "story.hpp"
+#include "demo/story.hpp"
 
 #include <algorithm>
 #include <utility>
