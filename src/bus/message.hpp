@@ -108,6 +108,8 @@ struct Event {
   std::string name;
   Value value;
   std::string by;  ///< set by the room
+  /// Bus only: the sender is not subscribed, but needs the right to.
+  bool standalone = false;
 };
 struct Read {
   RequestId request = 0;
@@ -135,6 +137,9 @@ struct Edit {
   std::string root = "data";
   std::string kind = "map";
   std::vector<EditOp> ops;
+  /// Bus only: an update (v1) to merge instead. The reply is then a ValueReply, which is true if
+  /// pending structs were left out.
+  SharedBytes import = nullptr;
 };
 /// Ends a subscription. A session that ends sends one to every room it is in, with request 0.
 struct Unsubscribe {

@@ -220,6 +220,19 @@ bus::Body substitute_for(ByteView frame, const bus::Address& to, const Error& er
                       .rule = {}};
 }
 
+// An appendix holds bus-only fields that a hub of an earlier version ignores.
+
+void write_appendix(FieldWriter& out, const bus::Body& body) {
+  if (const auto* edit = std::get_if<bus::Edit>(&body); edit && edit->import) out(*edit->import);
+  if (const auto* event = std::get_if<bus::Event>(&body); event && event->standalone) out(true);
+}
+
+void read_appendix(FieldReader& in, bus::Body& body) {
+  if (auto* update = std::get_if<bus::Update>(&body)) update->tentative = share(in.next<Bytes>());
+  if (auto* edit = std::get_if<bus::Edit>(&body)) edit->import = share(in.next<Bytes>());
+  if (auto* event = std::get_if<bus::Event>(&body)) in(event->standalone);
+}
+
 bus::Body read_body(FieldReader& in, const bus::Address& to) {
   switch (in.next<BodyKind>()) {
     case BodyKind::kFlow:
@@ -238,8 +251,7 @@ bus::Body read_body(FieldReader& in, const bus::Address& to) {
       Result<bus::Body> body = bus::decode(frame);
       if (!body.ok()) return substitute_for(frame, to, body.error());
       bus_only_fields(in, *body);
-      if (auto* update = std::get_if<bus::Update>(&*body); update && !in.reader.at_end())
-        update->tentative = share(in.next<Bytes>());
+      if (!in.reader.at_end()) read_appendix(in, *body);
       return *std::move(body);
     }
   }
@@ -270,6 +282,7 @@ Bytes encode_envelope(const bus::Message& message) {
   } else {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);
+    write_appendix(out, body);
   }
   return out.writer.take();
 }

@@ -48,4 +48,12 @@ void drop_pending(Update& update, const Doc& doc) {
   update.deletes = std::move(deletes);
 }
 
+Result<void> trim_import(Update& update, const Doc& doc) {
+  drop_pending(update, doc);
+  if (!update.structs.empty() && doc.unmet(update).empty()) return {};
+  return Error(Code::kConflict, "gap",
+               "the update depends on changes that are neither in it nor in the object: import the "
+               "whole document");
+}
+
 }  // namespace syncline::crdt

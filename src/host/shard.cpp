@@ -30,6 +30,7 @@ std::size_t bytes_in(const bus::Body& body) {
   if (const auto* event = std::get_if<bus::Event>(&body)) return bytes_in(event->value);
   if (const auto* execute = std::get_if<bus::Execute>(&body)) return bytes_in(execute->parameters);
   if (const auto* answer = std::get_if<bus::Answer>(&body)) return bytes_in(answer->value);
+  if (const auto* edit = std::get_if<bus::Edit>(&body)) return bytes_in(edit->import);
   if (const auto* create = std::get_if<bus::Create>(&body)) return create->state.size();
   std::size_t bytes = 0;
   if (const auto* updated = std::get_if<bus::Updated>(&body))

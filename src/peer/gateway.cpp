@@ -28,6 +28,8 @@ Result<void> check_supported(const bus::Body& body) {
   if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
   if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))
     return unsupported("transfers", "its URL names its owner; export it and import it elsewhere");
+  if (const auto* edit = std::get_if<bus::Edit>(&body); edit != nullptr && edit->import)
+    return check_update_size(edit->import->size());
   const auto* const update = std::get_if<bus::Update>(&body);
   return check_update_size(update != nullptr && update->update ? update->update->size() : 0);
 }
