@@ -84,7 +84,7 @@ syncline_optimize_sources(hot syncline_content
                           "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
 syncline_optimize_sources(warm syncline_content "assign|assignment_records|baseline|cursor|rich_values|rival|tree_xml|typed_form")
 syncline_optimize_sources(warm syncline_room
-                          "compaction_.*|creation|edits|history/(archive|check|history|index|query|settings)|invitations|room_(history|people|questions|rights)|subdocuments|table_.*")
+                          "calls|compaction_.*|creation|edits|history/(archive|check|history|index|query|settings)|invitations|people|room_rights|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync
                           "conflict_resolver|kept|rebase|replica_(compaction|kept|rebuild)|requests|syncer_.*|talk")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")

@@ -85,9 +85,9 @@ void Ephemeral::receive(const PublicKey& neighbour, const Presence& presence) {
       known.remote.emplace(state.client, neighbour);
     }
   }
-  context_.rooms->with_room(object->url(),
-                            [identity = identity_of(neighbour), changed = std::move(*states)](
-                                room::Room& room) { room.add_remote_presence(identity, changed); });
+  context_.rooms->with_room(
+      object->url(), [identity = identity_of(neighbour), changed = std::move(*states)](
+                         room::Room& room) { room.presence().add_remote(identity, changed); });
 }
 
 void Ephemeral::receive(const PublicKey& neighbour, const Event& event) {
@@ -95,7 +95,7 @@ void Ephemeral::receive(const PublicKey& neighbour, const Event& event) {
   if (object == nullptr || !shares(neighbour, *object)) return;
   const bus::Event local{.name = event.name, .value = event.value, .by = identity_of(neighbour)};
   context_.rooms->with_room(object->url(),
-                            [local](room::Room& room) { room.relay_remote_event(local); });
+                            [local](room::Room& room) { room.presence().relay_remote(local); });
 }
 
 void Ephemeral::on_closed(const PublicKey& neighbour) {
@@ -106,7 +106,7 @@ void Ephemeral::on_closed(const PublicKey& neighbour) {
   for (const ObjectId& id : affected)
     context_.rooms->with_room(objects_.find(id)->url(),
                               [identity = identity_of(neighbour)](room::Room& room) {
-                                room.remove_remote_presence(identity);
+                                room.presence().remove_remote(identity);
                               });
 }
 

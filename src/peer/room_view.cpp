@@ -111,7 +111,7 @@ void RoomView::deliver(Delivery delivery) {
     if (news.rights) room.replace_rights(*news.rights);
     if (news.updates.empty()) return;
     std::ranges::move(std::exchange(waiting_, {}), std::back_inserter(news.updates));
-    room.apply_remote(std::move(news.updates), [this, alive](room::Unmerged left) {
+    room.writes().apply_remote(std::move(news.updates), [this, alive](room::Unmerged left) {
       if (alive.expired()) return;
       waiting_ = std::move(left.waiting);
       for (const std::string& author : left.malformed) report_malformed(author);

@@ -1,10 +1,10 @@
 syncline_layer(room SOURCES
-  creation.cpp deletions.cpp edits.cpp gate.cpp head.cpp invitations.cpp judgement.cpp placement.cpp successors.cpp object_state.cpp presence.cpp room.cpp
-  room_outputs.cpp room_people.cpp room_questions.cpp room_rights.cpp room_writes.cpp subdocuments.cpp table.cpp table_damage.cpp directory.cpp families.cpp table_subdocuments.cpp tail.cpp
-  history/history.cpp history/archive.cpp history/changes.cpp history/check.cpp history/index.cpp history/query.cpp history/replay.cpp
-  history/settings.cpp room_history.cpp
-  precondition.cpp capacity.cpp room_log.cpp subscribers.cpp
-  event_outbox.cpp table_outbox.cpp
-  encoded_state.cpp job_queue.cpp room_jobs.cpp state_chunks.cpp
-  inspection.cpp room_inspect.cpp
-  compaction_history.cpp room_compaction.cpp replication.cpp room_replication.cpp)
+  room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp
+  calls.cpp people.cpp presence_relay.cpp reads.cpp services.cpp write.cpp writes.cpp
+  capacity.cpp creation.cpp deletions.cpp edits.cpp judgement.cpp placement.cpp precondition.cpp successors.cpp
+  compaction_history.cpp encoded_state.cpp event_outbox.cpp gate.cpp head.cpp inspection.cpp invitations.cpp
+  job_queue.cpp object_state.cpp presence.cpp replication.cpp room_log.cpp state_chunks.cpp subdocuments.cpp
+  subscribers.cpp tail.cpp
+  directory.cpp families.cpp table.cpp table_damage.cpp table_outbox.cpp table_subdocuments.cpp
+  history/archive.cpp history/changes.cpp history/check.cpp history/history.cpp history/index.cpp history/query.cpp
+  history/recorder.cpp history/replay.cpp history/settings.cpp)

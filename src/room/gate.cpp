@@ -63,9 +63,24 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
       message.body);
 }
 
+access::Circumstances RoomGate::circumstances() const {
+  return head_.circumstances(clock_.wall_ms(), policy_);
+}
+
+access::WriteVerdict RoomGate::write_verdict(const std::string& identity,
+                                             const access::Token* token) const {
+  return access::decide_writes(head_.rules, head_.subject(identity, token), circumstances());
+}
+
+bool RoomGate::may(access::Action action, const std::string& identity,
+                   const access::Token* token) const {
+  return access::decide(head_.rules, head_.subject(identity, token), action, {}, circumstances())
+      .allow;
+}
+
 access::Decision RoomGate::decide(const bus::Message& message, const Question& asked) const {
   const access::Subject subject = head_.subject(message.identity, message.token.get());
-  const access::Circumstances now = head_.circumstances(clock_.wall_ms(), policy_);
+  const access::Circumstances now = circumstances();
   if (asked.offered) {
     // Again by the owner: the answer to the first time was lost.
     const bool to_them = head_.is_on_offer(now.now_ms) && head_.offered->to == subject.identity;
@@ -97,9 +112,7 @@ bool RoomGate::knocks(const bus::Message& message) const {
     return false;
   access::Subject guest = head_.subject(message.identity, message.token.get());
   guest.invited = true;
-  return access::decide(head_.rules, guest, access::Action::kSubscribe, {},
-                        head_.circumstances(clock_.wall_ms(), policy_))
-      .allow;
+  return access::decide(head_.rules, guest, access::Action::kSubscribe, {}, circumstances()).allow;
 }
 
 Result<void> RoomGate::judge(const bus::Message& message) const {
@@ -108,6 +121,10 @@ Result<void> RoomGate::judge(const bus::Message& message) const {
 
 Result<void> RoomGate::judge_as_write(const bus::Message& message) const {
   return judge(message, {.write = true, .action = access::Action::kChange});
+}
+
+Result<void> RoomGate::judge_as_subscriber(const bus::Message& message) const {
+  return judge(message, {.action = access::Action::kSubscribe});
 }
 
 Result<void> RoomGate::judge(const bus::Message& message, const Question& asked) const {

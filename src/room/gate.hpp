@@ -36,7 +36,13 @@ class RoomGate final : public bus::Gate {
   Result<void> judge(const bus::Message& message) const;
   /// The same for a request that also changes the object, such as a revert.
   Result<void> judge_as_write(const bus::Message& message) const;
+  /// Whether the sender of `message`, which is another request, may subscribe.
+  Result<void> judge_as_subscriber(const bus::Message& message) const;
   std::string rule(const bus::Message& message) const override;
+
+  access::Circumstances circumstances() const;
+  access::WriteVerdict write_verdict(const std::string& identity, const access::Token* token) const;
+  bool may(access::Action action, const std::string& identity, const access::Token* token) const;
 
  private:
   struct Question {

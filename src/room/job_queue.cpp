@@ -1,22 +1,51 @@
 #include "room/job_queue.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.hpp"
+#include "crdt/inspect.hpp"
 
 namespace syncline::room {
+
+JobQueue::JobQueue(const Ports& ports, const ObjectState& state, Turns& turns)
+    : ports_(ports), state_(state), turns_(turns) {
+  if (state.snapshot_bytes == 0) return;
+  const crdt::StateVector stored = state.doc->state_vector();
+  for (const auto& [client, clock] : stored.clocks())
+    unread_units_ = std::min<std::uint64_t>(unread_units_ + clock, encoding::kMaxSafeInteger);
+}
 
 JobQueue::~JobQueue() {
   job_.reset();
   while (!deferred_.empty()) ports_.backlog->remove(deferred_.pop_front().bytes);
 }
 
+bool JobQueue::is_large() {
+  // It stays large: a snapshot may compress the content to a misleading size.
+  if (large_) return true;
+  const std::uint64_t structs = is_unread() ? unread_units_ : crdt::items_in(*state_.doc);
+  return large_ = state_.snapshot_bytes + state_.unfolded_bytes + structs * kStructBytes >=
+                  ports_.offload_bytes;
+}
+
+std::function<void()> JobQueue::bind_free(std::function<void()> task) {
+  return turns_.bind_turn([this, task = std::move(task)] { free() ? task() : defer(task, 0); });
+}
+
+void JobQueue::when_free(std::function<void()> task) { bind_free(std::move(task))(); }
+
+Handle JobQueue::after(Duration delay, std::function<void()> task) {
+  return ports_.executor.after(delay, bind_free(std::move(task)));
+}
+
 void JobQueue::start(std::function<void()> job, std::function<void()> done) {
   SYNCLINE_CHECK(!running(), "a room runs one job at a time");
-  job_ = run_job(ports_.workers, ports_.executor, std::move(job), [this, done = std::move(done)] {
-    job_.reset();
-    done();
-  });
+  job_ = run_job(ports_.workers, ports_.executor, std::move(job),
+                 [this, done = turns_.bind_turn(std::move(done))] {
+                   job_.reset();
+                   done();
+                 });
 }
 
 void JobQueue::defer(std::function<void()> task, std::size_t bytes) {

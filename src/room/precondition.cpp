@@ -17,12 +17,11 @@ struct ConditionTarget {
 
 Result<ConditionTarget> condition_target(const bus::Message& message, const ObjectState& state) {
   const std::string& url = state.head.url;
+  const auto* const edit = std::get_if<bus::Edit>(&message.body);
   // A Yjs provider creates an empty room by connecting, usually before the application seeds it.
   if (std::holds_alternative<bus::Update>(message.body) ||
-      std::holds_alternative<bus::Create>(message.body) ||
-      std::holds_alternative<bus::Subscribe>(message.body))
+      std::holds_alternative<bus::Create>(message.body) || (edit != nullptr && edit->import))
     return ConditionTarget{.name = url, .written = !state.doc->state_vector().clocks().empty()};
-  const auto* const edit = std::get_if<bus::Edit>(&message.body);
   if (edit == nullptr || edit->ops.empty()) return ConditionTarget{.name = url};
   const std::string& pointer = edit->ops.front().pointer;
   if (pointer.empty()) {

@@ -1,7 +1,7 @@
 // The interface between rooms and a replicator, which shares their objects with other hosts.
 //
 // The replicator is the storage of such a room, so it sees every local update. It passes the
-// updates of other hosts to Room::apply_remote().
+// updates of other hosts to Writes::apply_remote().
 #pragma once
 
 #include <span>

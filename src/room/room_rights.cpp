@@ -1,62 +1,56 @@
-// Who may write: verdicts of members, and what happens when rules, owner or the hour change them.
-#include <algorithm>
+// What a room does when rules, people or the time change the rights of its members and
+// subdocuments.
+#include <set>
+#include <utility>
 
-#include "access/warnings.hpp"
-#include "room/creation.hpp"
 #include "room/room.hpp"
 
 namespace syncline::room {
 
-access::Circumstances Room::circumstances() const {
-  return state_.head.circumstances(ports_.clock.wall_ms(), ports_.policy);
+void Room::finish_change(const bus::Message& message, const Result<PeopleChange>& change) {
+  if (!change.ok()) return services_.refuse(message, change.error());
+  if (change->changed) services_.log_head(message.identity);
+  for (const PeopleChange::Announcement& announcement : change->notices) announce(announcement);
+  if (change->rights == PeopleChange::Rights::kBeforeReply) rights_changed(message);
+  services_.send(message.from, bus::Done{.request = bus::request_of(message.body)});
+  if (change->rights == PeopleChange::Rights::kAfterReply) rights_changed(message);
 }
 
-access::WriteVerdict Room::write_verdict(const std::string& identity,
-                                         const access::Token* token) const {
-  return access::decide_writes(state_.head.rules, state_.head.subject(identity, token),
-                               circumstances());
+void Room::announce(PeopleChange::Announcement announcement) {
+  services_.when_durable([this, told = std::move(announcement)] {
+    told.is_over ? events_.on_notice_over(told.identity, told.notice)
+                 : events_.on_notice(told.identity, told.notice);
+  });
 }
 
-bool Room::may(access::Action action, const std::string& identity,
-               const access::Token* token) const {
-  const Head& head = state_.head;
-  return access::decide(head.rules, head.subject(identity, token), action, {}, circumstances())
-      .allow;
-}
-
-void Room::renew_verdict(Member& member) {
-  if (ports_.clock.wall_ms() >= member.verdict.valid_until_ms)
-    member.verdict = write_verdict(member.identity, member.token.get());
-}
-
-Result<void> Room::expect_epoch(std::uint64_t epoch) const {
-  if (epoch == 0 || epoch == state_.head.epoch) return {};
-  return Error(
-      Code::kConflict, "epoch",
-      url() + " has epoch " + std::to_string(state_.head.epoch) + ", not " + std::to_string(epoch));
-}
-
-void Room::set_access(const bus::Message& message, const bus::SetAccess& request) {
-  Head& head = state_.head;
-  if (const Result<void> expected = expect_epoch(request.if_epoch); !expected.ok())
-    return refuse(message, expected.error());
-  Result<access::Rules> rules = rules_for(request.access, head.owner);
-  if (!rules.ok()) return refuse(message, rules.error());
-  head.leave_parent();
-  head.rules = *std::move(rules);
-  access::log_warnings(url(), head.rules, ports_.policy);
-  ++head.epoch;
-  // Whoever offered it may have had the right to from the old rules alone.
-  const bool offers_anyway =
-      !head.offered || head.offered->from == head.owner || head.offered->from == message.identity;
-  offers_anyway ? log_head(message.identity) : replace_offer(std::nullopt, message.identity);
-  say(message.from, bus::Done{.request = request.request});
+void Room::admit(const bus::Message& message) {
+  // The sender may have been kicked, or denied by new rules, while the owner decided.
+  if (const Result<void> asks = gate_.ask(message); !asks.ok())
+    return services_.refuse(message, asks.error(), gate_.rule(message));
+  // An invitation makes the permission last.
+  const Result<void> listed =
+      add_invited(state_.head, {message.identity, state_.head.owner, false});
+  if (!listed.ok()) return services_.refuse(message, listed.error());
+  services_.log_head(state_.head.owner);
   rights_changed(message);
+  subscribe(message, std::get<bus::Subscribe>(message.body));
+}
+
+void Room::replace_rights(const Heritage& rights) {
+  Head& head = state_.head;
+  const bool same = rights == Heritage{head.owner, head.rules, head.invited, head.kicked};
+  if (life_ != Life::kOpen || same) return;
+  head.rules = rights.rules;
+  head.invited = rights.invited;
+  head.kicked = rights.kicked;
+  ++head.epoch;
+  services_.log_head(head.owner);
+  renew_rights();
 }
 
 void Room::policy_changed() {
   when_free([this] {
-    history_switched_ = false;
+    history_.reconfigure();
     if (life_ == Life::kOpen) renew_rights();
   });
 }
@@ -81,30 +75,25 @@ void Room::renew_rights() {
   const Head& head = state_.head;
   for (auto& [session, member] : subscribers_) {
     const access::Verdict before = member.verdict.verdict;
-    member.verdict = write_verdict(member.identity, member.token.get());
+    member.verdict = gate_.write_verdict(member.identity, member.token.get());
     const access::Verdict now = member.verdict.verdict;
-    if (!may(access::Action::kSubscribe, member.identity, member.token.get())) {
+    if (!gate_.may(access::Action::kSubscribe, member.identity, member.token.get())) {
       shut_out(member);
       continue;
     }
     if (now != before || member.epoch != head.epoch)
-      say(session, bus::Changed{.epoch = head.epoch,
-                                .owner = head.owner,
-                                .access = head.rules.print(),
-                                .may_write = std::string(access::name(now))});
+      services_.send(session, bus::Changed{.epoch = head.epoch,
+                                           .owner = head.owner,
+                                           .access = head.rules.print(),
+                                           .may_write = std::string(access::name(now))});
     // What it typed before is judged by the rules now in force: it is asked for it.
     const bool wider =
         now != access::Verdict::kNone && (now != before || now == access::Verdict::kByPath);
     if (member.plain && wider && (now != before || member.epoch != head.epoch))
-      say(session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
+      services_.send(session, bus::Lacks{.state_vector = state_.doc->state_vector().encode()});
     member.epoch = head.epoch;
   }
-  // What an old owner was asked is not theirs to answer any more.
-  for (const MemberId handler : handlers_) {
-    const Member& member = *subscribers_.find(handler);
-    if (!head.subject(member.identity, member.token.get()).acts_as_owner())
-      give_up_questions(handler);
-  }
+  calls_.drop_former_owners();
   watch_the_clock();
 }
 
@@ -129,10 +118,67 @@ void Room::watch_the_clock() {
   if (!timed || subscribers_.empty()) return clock_watch_.reset();
   if (clock_watch_) return;
   const std::int64_t now = ports_.clock.wall_ms();
-  clock_watch_ = after(std::chrono::milliseconds(access::next_minute(now) - now), [this] {
+  clock_watch_ = jobs_.after(std::chrono::milliseconds(access::next_minute(now) - now), [this] {
     clock_watch_.reset();
     if (life_ == Life::kOpen) renew_rights();
   });
+}
+
+// ---- subdocuments -------------------------------------------------------------------------------
+
+void Room::share_rights(const std::vector<std::string>& urls, const Namer& by) {
+  if (!state_.head.is_public() && !log_.replicated()) events_.on_subdocuments(*this, urls, by);
+}
+
+void Room::share_rights_with_all(const std::shared_ptr<const access::Token>& token) {
+  std::set<std::string> named;
+  for (const crdt::Subdoc& one : state_.doc->subdocs()) {
+    const auto author = state_.authorship.author_of(one.id);
+    const auto url = room_of_subdocument(one.guid, this->url(), token.get());
+    if (url && named.insert(*url).second)
+      events_.on_subdocuments(*this, {*url}, {std::string(author.value_or("")), token});
+  }
+}
+
+std::shared_ptr<const Heritage> Room::heritage() const {
+  if (!heritage_) heritage_ = state_.head.for_subdocuments();
+  return heritage_;
+}
+
+bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by) {
+  SYNCLINE_CHECK(turns_ > 0 && !jobs_.running(), "follow() is called inside when_free()");
+  // Nobody gave it rights, and nobody else's work is in it. Clients connect with the outer and the
+  // inner document at once, and the inner one may be faster.
+  if (life_ != Life::kOpen || !state_.head.is_public() || !state_.authorship.is_all_of(by.identity))
+    return false;
+  state_.head.parent = parent;
+  public_ = false;
+  take_rights(std::move(rights));
+  // In a turn of its own: what they name follows next, and chains are as long as somebody made
+  // them.
+  jobs_.post([this, token = by.token] {
+    when_free([this, token] {
+      if (life_ == Life::kOpen) share_rights_with_all(token);
+    });
+  });
+  return true;
+}
+
+void Room::inherit(const Origin& parent, std::shared_ptr<const Heritage> rights) {
+  when_free([this, parent, rights = std::move(rights)] {
+    Head& head = state_.head;
+    if (life_ != Life::kOpen || head.parent != parent) return;
+    const bool same = head.heritage && *head.heritage == *rights;
+    same ? head.inherit(rights) : take_rights(rights);
+  });
+}
+
+void Room::take_rights(std::shared_ptr<const Heritage> rights) {
+  heritage_.reset();
+  state_.head.inherit(std::move(rights));
+  ++state_.head.epoch;
+  services_.log_head(state_.head.owner);
+  renew_rights();
 }
 
 }  // namespace syncline::room

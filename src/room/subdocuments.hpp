@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,10 @@ struct Namer {
 /// client would make by opening them, and whose names `token` (null: everybody may) allows to take.
 std::vector<std::string> rooms_of_subdocuments(const crdt::Update& update,
                                                const std::string& object,
+                                               const access::Token* token);
+
+/// The same for one subdocument.
+std::optional<std::string> room_of_subdocument(const std::string& guid, const std::string& object,
                                                const access::Token* token);
 
 /// kTooLarge: it brings more than a hub makes rooms for at once.

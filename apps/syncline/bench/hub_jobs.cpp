@@ -31,7 +31,7 @@ std::vector<Bytes> keystrokes(const Bytes& state, std::size_t count, std::string
 }
 
 /// What a room does for an update of somebody who may write everything: decode, judge, integrate,
-/// record whose it is, and encode it again for the log and the others (src/room/room_writes.cpp).
+/// record whose it is, and encode it again for the log and the others (src/room/writes.cpp).
 void hub_update(RecordedRun& run) {
   constexpr std::size_t kUpdates = 10'000;
   std::string text;

@@ -1,11 +1,7 @@
-// What leaves a room: in order, when the log is durable up to where it depends on, and never from
-// inside the room's own loops.
-#include <algorithm>
+// A room's turns, the release of its outputs, its folds, and its end.
 #include <utility>
 
-#include "room/history/history.hpp"
 #include "room/room.hpp"
-#include "room/tuning.hpp"
 
 namespace syncline::room {
 
@@ -18,13 +14,22 @@ Room::Turn::~Turn() {
   --room_->turns_;
 }
 
+std::function<void()> Room::bind_turn(std::function<void()> task) {
+  return [weak = weak_from_this(), task = std::move(task)] {
+    const auto self = weak.lock();
+    if (!self) return;
+    const Turn turn(*self);
+    task();
+  };
+}
+
 void Room::finish_turn() {
   // A recipient may answer at once. The answer joins this turn, and its outputs come behind.
   for (bool more = true; more;) {
     jobs_.run_deferred();
     flush();
-    if (life_ == Life::kOpen && jobs_.free() && std::exchange(written_, false)) {
-      watch_growth();
+    if (life_ == Life::kOpen && jobs_.free() && writes_.is_compaction_due()) {
+      start_compaction(state_.head.owner, nullptr);
       flush();
     }
     if (life_ == Life::kOpen && jobs_.free() && log_.fold_due()) {
@@ -40,31 +45,10 @@ void Room::finish_turn() {
 
 // ---- output commit ------------------------------------------------------------------------------
 
-void Room::say(const bus::Address& to, bus::Body body) {
-  log_.outputs().push(bus::Message{.from = url(), .to = to, .body = std::move(body)});
-}
-
-void Room::refuse(const bus::Message& message, const Error& error, std::string rule) {
-  if (const bus::Update* update = std::get_if<bus::Update>(&message.body)) {
-    say(message.from, bus::UpdateRefused{.sequence = update->sequence,
-                                         .code = error.code(),
-                                         .reason = std::string(error.reason()),
-                                         .message = error.message(),
-                                         .rule = std::move(rule),
-                                         .epoch = state_.head.epoch});
-  } else {
-    say(message.from, bus::Refused{.request = bus::request_of(message.body),
-                                   .code = error.code(),
-                                   .reason = std::string(error.reason()),
-                                   .message = error.message(),
-                                   .rule = std::move(rule)});
-  }
-}
-
 void Room::edit_outbox(const OutboxEdit& edit, std::function<void()> done) {
   // A room that is ending drops `done` only after its last append.
   if (life_ != Life::kOpen) return log_.outputs().push(ActionOutput{[unused = std::move(done)] {}});
-  if (edit(state_.head.outbox)) log_head({});
+  if (edit(state_.head.outbox)) services_.log_head({});
   log_.outputs().push(ActionOutput{std::move(done)});
 }
 
@@ -98,42 +82,60 @@ void Room::flush() {
   subscribers_.deliver();
 }
 
-void Room::activate(MemberId id) {
-  log_.outputs().push(ActionOutput{[this, id, position = state_.seq] {
-    Member* const member = subscribers_.find(id);
-    if (member == nullptr) return;
-    Subscribers::activate(*member, position);
-    send_presence(*member);
+// ---- the end ------------------------------------------------------------------------------------
+
+void Room::remove(const bus::Message& message, const bus::Delete& request) {
+  life_ = Life::kDeleted;
+  state_.head.deleted_ms = ports_.clock.wall_ms();
+  state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
+  if (state_.stored) log_.record_event(EventKind::kDeleted, message.identity);
+  services_.log_head(message.identity);
+  services_.send(message.from, bus::Done{.request = request.request});
+  log_.outputs().push(ActionOutput{[this] {
+    end_members(bus::Deleted{.url = url()});
+    if (state_.head.durable) log_.drop_content();
+    events_.on_deleted(*this);
   }});
 }
 
-void Room::send_presence(const Member& member) {
-  const std::vector<crdt::PresenceState> states = presence_->states(ports_.clock.now());
-  if (!states.empty())
-    subscribers_.send(member.session,
-                      bus::Presence{.awareness = share(crdt::encode_presence(states))});
+void Room::end_replica(ReplicaEnd reason) {
+  if (life_ != Life::kOpen) return;
+  life_ = Life::kClosing;
+  log_.outputs().push(ActionOutput{[this, reason] {
+    if (reason == ReplicaEnd::kRebuild) {
+      // A Yjs client cannot drop content, so it must not come back with its copy. Other clients
+      // notice the new incarnation and rebuild theirs.
+      for (const auto& [session, member] : subscribers_)
+        if (member.plain)
+          subscribers_.send(session, bus::Unsubscribed{.code = Code::kConflict,
+                                                       .reason = "changes were undone: reload"});
+    }
+    if (reason == ReplicaEnd::kDeleted) {
+      end_members(bus::Deleted{.url = url()});
+    } else {
+      end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "reloading"});
+    }
+    life_ = Life::kReplaced;
+    events_.on_replaced(*this);
+  }});
 }
 
-// ---- slow members -------------------------------------------------------------------------------
-
-void Room::catch_up(Member& member) {
-  if (subscribers_.catch_up(member)) return send_presence(member);
-  // The tail no longer reaches back to it: it gets everything, as of now, once that is durable.
-  member.catching_up = true;
-  with_document(
-      !encoded_.is_current(state_) && is_large(), [this] { return encoded_.get(state_); },
-      [this, id = member.id](const SharedBytes& state) {
-        keep_encoded_state();
-        log_.outputs().push(ActionOutput{[this, id, seq = state_.seq, state] {
-          Member* const slow = subscribers_.find(id);
-          if (slow == nullptr || !std::exchange(slow->catching_up, false)) return;
-          subscribers_.catch_up(*slow, seq, state);
-          send_presence(*slow);
-        }});
-      });
+bool Room::idle() const {
+  return subscribers_.empty() && log_.outputs().settled() && !log_.folding() && jobs_.free() &&
+         life_ == Life::kOpen && history_.idle();
 }
 
-// ---- the log failed -----------------------------------------------------------------------------
+void Room::close(std::function<void()> done) {
+  when_free([this, done = std::move(done)] {
+    SYNCLINE_CHECK(!on_closed_, "a room is closed once");
+    if (life_ == Life::kOpen) life_ = Life::kClosing;
+    on_closed_ = done;
+    log_.outputs().push(ActionOutput{[this] {
+      end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "shutdown"});
+      if (auto closed = std::exchange(on_closed_, nullptr)) closed();
+    }});
+  });
+}
 
 void Room::fail(const Error& error) {
   life_ = Life::kFailed;
@@ -180,18 +182,9 @@ void Room::fail(const Error& error) {
 }
 
 void Room::end_members(const bus::Body& farewell) {
-  parked_ = 0;
-  handlers_.clear();
-  const auto questions = std::exchange(questions_, {});
-  for (const auto& [id, question] : questions)
-    subscribers_.send(
-        question.request.from,
-        bus::Refused{
-            .request = bus::request_of(question.request.body),
-            .code = Code::kUnavailable,
-            .reason = "handler_gone",
-            .message = url() + ": the session that was handling the request has unsubscribed"});
-  if (history_) history_->abort_queries(ended());
+  for (auto& [session, member] : subscribers_) writes_.drop_pending(member);
+  calls_.abort();
+  history_.abort();
   subscribers_.remove_all(farewell);
 }
 
@@ -207,12 +200,9 @@ void Room::fold(std::function<void()> done) {
 
 void Room::start_fold() {
   log_.begin_fold();
-  with_document(
-      is_large(), [this] { return encode_snapshot(state_); },
-      [this](Bytes snapshot) {
-        if (state_.head.history) return archive_history(std::move(snapshot));
-        log_.store_snapshot(std::move(snapshot));
-      });
+  jobs_.run(
+      jobs_.is_large(), [this] { return encode_snapshot(state_); },
+      [this](Bytes snapshot) { history_.store_snapshot(std::move(snapshot)); });
 }
 
 void Room::on_snapshot_stored(const Result<void>& result) {

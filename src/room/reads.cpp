@@ -1,0 +1,145 @@
+#include "room/reads.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "access/warnings.hpp"
+#include "crdt/rewrite.hpp"
+#include "room/edits.hpp"
+#include "room/inspection.hpp"
+#include "room/precondition.hpp"
+
+namespace syncline::room {
+namespace {
+
+struct Extent {
+  std::size_t bytes = 0;
+  std::size_t content_bytes = 0;
+  Value roots;
+};
+
+/// Describes the object as `identity` sees it.
+Value description_of(const RoomServices& room, const std::string& identity, Extent extent,
+                     bool has_history) {
+  const Head& head = room.state.head;
+  Value::Object clocks;
+  const crdt::StateVector state_vector = room.state.doc->state_vector();
+  for (const auto& [client, clock] : state_vector.clocks())
+    clocks.emplace_back(std::to_string(client), clock);
+  Value::Array invited;
+  for (const Invited& one : head.all_invited()) invited.emplace_back(one.identity);
+  Value::Array declined;
+  for (const Declined& one : head.declined)
+    if (one.to == identity)
+      declined.push_back(
+          Value::object({{"by", one.by}, {"what", one.what}, {"reason", one.reason}}));
+  const bool offered = head.is_on_offer(room.ports.clock.wall_ms());
+  Value out = Value::object({{"url", head.url},
+                             {"owner", head.owner},
+                             {"access", head.rules.print()},
+                             {"parent", head.parent ? Value(head.parent->url) : Value()},
+                             {"epoch", head.epoch},
+                             {"incarnation", head.incarnation},
+                             {"seq", room.state.seq},
+                             {"durable", head.durable},
+                             {"schema", head.schema},
+                             {"created_ms", head.created_ms},
+                             {"invited", std::move(invited)},
+                             {"offered_to", offered ? Value(head.offered->to) : Value()},
+                             {"declined", std::move(declined)},
+                             {"subscribers", room.subscribers.size()},
+                             {"bytes", extent.bytes},
+                             {"content_bytes", std::min(extent.content_bytes, extent.bytes)},
+                             {"auto_compact", head.auto_compact},
+                             {"history", has_history},
+                             {"state_vector", std::move(clocks)},
+                             {"roots", std::move(extent.roots)}});
+  const access::Warnings warnings = access::warnings_of(head.rules, room.ports.policy);
+  if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
+  return out;
+}
+
+}  // namespace
+
+void Reads::reply(const bus::Message& request, Result<Value> value, std::string version) const {
+  if (!value.ok()) return room_.refuse(request, value.error());
+  room_.send(request.from, bus::ValueReply{.request = bus::request_of(request.body),
+                                           .value = *std::move(value),
+                                           .version = std::move(version)});
+}
+
+void Reads::read(const bus::Message& message) {
+  room_.jobs.run(
+      room_.jobs.is_large(), message,
+      [this](const bus::Message& request) {
+        return read_reply(*room_.state.doc, std::get<bus::Read>(request.body));
+      },
+      [this](const bus::Message& request, Result<Value> value) {
+        reply(request, std::move(value), version_of(room_.state));
+      });
+}
+
+void Reads::describe(const bus::Message& message, bool has_history) {
+  room_.jobs.run(
+      room_.jobs.is_large(), message,
+      [this](const bus::Message&) {
+        return Extent{.bytes = whole_state()->size(),
+                      .content_bytes = crdt::usage_of(*room_.state.doc).content_bytes,
+                      .roots = describe_roots(*room_.state.doc)};
+      },
+      [this, has_history](const bus::Message& request, Extent extent) {
+        keep_whole_state();
+        reply(request, description_of(room_, request.identity, std::move(extent), has_history),
+              version_of(room_.state));
+      });
+}
+
+void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request) {
+  room_.jobs.run(
+      room_.jobs.is_large(), message,
+      [&state = room_.state, from = request.incarnation](const bus::Message&) {
+        return state.compactions.id_map_reply(from, state.head.incarnation);
+      },
+      [this](const bus::Message& asked, Value map) { reply(asked, std::move(map)); });
+}
+
+void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
+                    const Presence& presence) {
+  const Result<Inspection> asked = Inspection::parse(request);
+  if (!asked.ok()) return reply(message, asked.error());
+  if (asked->topic == Inspection::Topic::kRules)
+    return reply(message, room_.state.head.rules.expand());
+  const std::string& caller = message.identity;
+  const bool administers = room_.gate.may(access::Action::kAdminister, caller, message.token.get());
+  if (asked->topic == Inspection::Topic::kSubscribers)
+    return reply(message, list_subscribers(room_.subscribers, &presence, caller, administers));
+  if (!administers && asked->is_hypothetical(caller))
+    return reply(message, Error(Code::kDenied, "denied",
+                                caller + " may check only its own rights on " + room_.url() +
+                                    ": another identity or token needs the right to administer"));
+  room_.jobs.run(
+      room_.jobs.is_large(), message,
+      [this, root = asked->root, path = asked->path](const bus::Message&) {
+        return access::Target::find(*room_.state.doc, root, path);
+      },
+      [this, check = *asked](const bus::Message& to, const Result<access::Target>& target) {
+        if (!target.ok()) return reply(to, target.error());
+        reply(to, check_access(room_.state, room_.gate.circumstances(), to, check, *target));
+      });
+}
+
+std::vector<bus::Part> Reads::missing(const crdt::StateVector& theirs,
+                                      std::optional<std::uint64_t> after) {
+  const ObjectState& state = room_.state;
+  if (!after && theirs.empty()) return {{{}, whole_state()}};
+  if (!after) return {{{}, share(state.doc->encode_state_as_update_v1(theirs))}};
+  std::vector<bus::Part> parts = state.tail.parts(*after, state.seq);
+  for (bus::Part& part : parts) part.update = without_deleted(std::move(part.update), *state.doc);
+  return parts;
+}
+
+void Reads::keep_whole_state() {
+  if (!encoded_.empty()) timer_ = room_.jobs.after(kKeptStateFor, [this] { drop_whole_state(); });
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,48 @@
+// Reads: answers the requests that change nothing, and keeps the encoded state that joiners share.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "room/encoded_state.hpp"
+#include "room/presence.hpp"
+#include "room/services.hpp"
+
+namespace syncline::room {
+
+/// Identity. Thread: the room's executor, except where noted.
+class Reads {
+ public:
+  /// `room` must outlive it.
+  explicit Reads(const RoomServices& room) : room_(room) {}
+
+  void read(const bus::Message& message);
+  void describe(const bus::Message& message, bool has_history);
+  void id_map(const bus::Message& message, const bus::IdMapRequest& request);
+  /// The gate has checked `read`. Facts about other identities need `administer`.
+  void inspect(const bus::Message& message, const bus::Inspect& request, const Presence& presence);
+
+  /// Whether whole_state() is a job for a worker.
+  bool is_whole_state_costly() {
+    return !encoded_.is_current(room_.state) && room_.jobs.is_large();
+  }
+  /// Safe on a worker. Call keep_whole_state() afterwards.
+  SharedBytes whole_state() { return encoded_.get(room_.state); }
+  /// What a subscriber lacks that has `theirs`, or the log up to `after`. As whole_state().
+  std::vector<bus::Part> missing(const crdt::StateVector& theirs,
+                                 std::optional<std::uint64_t> after);
+  /// Keeps the encoded state for another kKeptStateFor.
+  void keep_whole_state();
+  /// Safe on a worker.
+  void drop_whole_state() { encoded_ = {}; }
+
+ private:
+  void reply(const bus::Message& request, Result<Value> value, std::string version = {}) const;
+
+  const RoomServices& room_;
+  EncodedState encoded_;
+  Handle timer_;
+};
+
+}  // namespace syncline::room

@@ -1,0 +1,45 @@
+// RoomServices: what all parts of one room work with.
+#pragma once
+
+#include <string>
+
+#include "room/gate.hpp"
+#include "room/job_queue.hpp"
+#include "room/room_log.hpp"
+#include "room/subscribers.hpp"
+
+namespace syncline::room {
+
+enum class Life { kOpen, kClosing, kDeleted, kReplaced, kFailed };
+
+/// The error for a session that must be subscribed for its request.
+Error unsubscribed(const std::string& url);
+/// The error for a state or an update from before a compaction.
+Error outdated_copy(const std::string& url, Code code);
+
+/// Refers to fields of the room. Thread: the room's executor.
+struct RoomServices {
+  const Ports& ports;
+  const Life& life;
+  ObjectState& state;
+  RoomLog& log;
+  Subscribers& subscribers;
+  const RoomGate& gate;
+  JobQueue& jobs;
+
+  const std::string& url() const { return state.head.url; }
+  /// Why a room that is not open rejects requests.
+  Error ended() const;
+
+  /// Appends the head to the log.
+  void log_head(const std::string& author) const;
+
+  // Each of these takes effect once everything that was decided so far is durable.
+  void send(const bus::Address& to, bus::Body body) const;
+  void refuse(const bus::Message& request, const Error& error, std::string rule = {}) const;
+  void when_durable(std::function<void()> action) const {
+    log.outputs().push(ActionOutput{std::move(action)});
+  }
+};
+
+}  // namespace syncline::room
