@@ -1,5 +1,5 @@
 // The command line: help, what there is, and what is wrong with what was written. Each command is
-// in the arguments_*.cpp of its kind.
+// in the file of its kind.
 #include <algorithm>
 #include <iterator>
 #include <numeric>
