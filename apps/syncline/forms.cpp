@@ -43,9 +43,9 @@ std::string object_url(const std::string& text) {
   return must_mean([&] { return bus::named_object(text).take_or_throw(); });
 }
 
-sync::Place place_of(const Location& location) {
-  sync::Place place =
-      must_mean([&] { return sync::read_place(location.root, location.pointer).take_or_throw(); });
+bus::Place place_of(const Location& location) {
+  bus::Place place =
+      must_mean([&] { return bus::read_place(location.root, location.pointer).take_or_throw(); });
   if (location.as.empty()) return place;
   const std::optional<editors::Format> format = editors::format_named(location.as);
   if (!format)

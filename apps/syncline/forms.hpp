@@ -33,7 +33,7 @@ std::string object_url(const std::string& text);
 std::string object_glob(const std::string& text);
 
 /// Root, kind and pointer.
-sync::Place place_of(const Location& location);
+bus::Place place_of(const Location& location);
 
 /// The value to write there: XML with `--as xml`, else JSON. "-" reads standard input.
 Value content_of(const std::string& text, const Location& location);

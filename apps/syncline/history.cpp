@@ -66,7 +66,7 @@ void check_at(const std::optional<std::string>& at) {
                 "\": expected a version number, a time such as 2026-03-01T09:30Z, or a name"};
 }
 
-Value read_at(Client& hub, const std::string& url, const sync::Place& place,
+Value read_at(Client& hub, const std::string& url, const bus::Place& place,
               const std::optional<std::string>& at) {
   if (!at) return hub.read(url, place);
   return hub.history(

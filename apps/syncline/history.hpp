@@ -12,7 +12,7 @@ namespace syncline::command {
 void check_at(const std::optional<std::string>& at);
 
 /// Client::read() and Client::fetch(), at a past version if `at` is given.
-Value read_at(Client& hub, const std::string& url, const sync::Place& place,
+Value read_at(Client& hub, const std::string& url, const bus::Place& place,
               const std::optional<std::string>& at);
 Bytes fetch_at(Client& hub, const std::string& url, const std::optional<std::string>& at);
 

@@ -60,7 +60,7 @@ void only_data_root(const Location& location) {
 
 void edit(const Caller& caller, const Location& location, const char* op, Value value) {
   const std::string url = object_url(location.object);
-  const sync::Place place = place_of(location);
+  const bus::Place place = place_of(location);
   if (place.kind == "xml")
     throw Usage{"editing XML is not supported without --as prosemirror, delta or xml"};
   ask_hub(caller, [&](Client& hub) {
@@ -95,7 +95,7 @@ int run(const Create& arguments) {
 
 int run(const Get& arguments) {
   const std::string url = object_url(arguments.location.object);
-  const sync::Place place = place_of(arguments.location);
+  const bus::Place place = place_of(arguments.location);
   check_at(arguments.at);
   if (is_kept(arguments.caller)) {
     if (arguments.at) throw Usage{"--at needs the hub's history: omit --data"};
@@ -164,7 +164,7 @@ int run(const List& arguments) {
     std::string lines;
     std::vector<std::vector<std::string>> rows{{"URL", "OWNER", "ACCESS"}};
     for (const bus::Entry& entry : entries) {
-      lines += encoding::write_json(sync::listed(entry)) + "\n";
+      lines += encoding::write_json(bus::listed(entry)) + "\n";
       rows.push_back(
           {entry.url, cell(entry.about.find("owner")), access_name(entry.about.find("access"))});
     }

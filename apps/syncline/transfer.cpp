@@ -71,7 +71,7 @@ Bytes update_of(const std::string& path, const Bytes& content, Format format) {
 int run(const Export& arguments) {
   const std::string url = object_url(arguments.object);
   const Location location{arguments.object, "", arguments.root, arguments.as};
-  const sync::Place place = place_of(location);
+  const bus::Place place = place_of(location);
   const Format format = arguments.format.empty()
                             ? format_of_file(arguments.output).value_or(Format::kJson)
                             : format_of(arguments.format);

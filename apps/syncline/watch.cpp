@@ -32,7 +32,7 @@ std::function<bool(const Change&)> at(const std::vector<std::string>& pointer) {
   };
 }
 
-crdt::TypeKind kind_of(object::LiveObject& live, const sync::Place& place) {
+crdt::TypeKind kind_of(object::LiveObject& live, const bus::Place& place) {
   if (place.kind == "map") return crdt::TypeKind::kMap;
   if (place.kind == "array") return crdt::TypeKind::kArray;
   if (place.kind == "text") return crdt::TypeKind::kText;
@@ -105,7 +105,7 @@ struct End {
 
 int run(const Watch& arguments) {
   const std::string url = object_url(arguments.location.object);
-  const sync::Place place = place_of(arguments.location);
+  const bus::Place place = place_of(arguments.location);
   if (place.kind == "xml") throw Usage{kNoXml};
   const auto end = std::make_shared<End>();
   // Under the client's executor, like everything that touches `end`.

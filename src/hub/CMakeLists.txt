@@ -14,6 +14,8 @@ syncline_layer(hub SOURCES
   rest_inspect.cpp
   rest_history.cpp
   rest_request.cpp
-  rest_routes.cpp rest_warnings.cpp
+  rest_routes.cpp
+  rest_updates.cpp
+  rest_warnings.cpp
   room_client.cpp
   turns.cpp)

@@ -28,12 +28,7 @@ Response queue_full() {
 
 Rest::Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
            log::Throttle& rejections)
-    : executor_(executor),
-      clock_(clock),
-      random_(random),
-      host_(host),
-      rejections_(rejections),
-      connector_(executor, host) {}
+    : executor_(executor), clock_(clock), random_(random), host_(host), rejections_(rejections) {}
 
 Rest::~Rest() {
   // An answer may let the next request in.
@@ -93,7 +88,7 @@ void Rest::handle(Request request, access::Claim claim,
   if (!parsed.ok()) return answer(error_response(parsed.error()));
   auto route = find_route(*parsed);
   if (auto* const rejection = std::get_if<Response>(&route)) return answer(std::move(*rejection));
-  const Result<access::Verified> who = authenticate(parsed->http, claim);
+  const Result<access::Verified> who = authenticate(parsed->http, std::move(claim));
   if (!who.ok()) return answer(error_response(who.error()));
   Settle settle;
   if (host::Quotas* const quotas = host_.quotas(); quotas != nullptr && quotas->enabled()) {
@@ -105,7 +100,7 @@ void Rest::handle(Request request, access::Claim claim,
   const std::uint64_t id = ++last_call_;
   const std::size_t bytes = tuning::kWaitingBytes + parsed->http.body.size();
   if (!alive_ || !turns_.wait(who->identity, id, bytes)) return answer(queue_full());
-  // It cannot end from inside its own syncer's call.
+  // A call cannot be destroyed from inside its own answer.
   const auto end = [this, id, identity = who->identity, alive = std::weak_ptr(alive_), answer,
                     settle](Response response) {
     if (settle) response = settle(std::move(response));
@@ -122,9 +117,8 @@ void Rest::handle(Request request, access::Claim claim,
     });
   };
   calls_[id] =
-      std::make_unique<RestCall>(RestCall::Ports{executor_, clock_, random_, host_, connector_}, id,
-                                 RestCall::Caller{std::move(claim), *who}, *std::move(parsed),
-                                 std::get<RestCall::Handler>(route), end);
+      std::make_unique<RestCall>(RestCall::Ports{executor_, random_, host_}, id, *who,
+                                 *std::move(parsed), std::get<RestCall::Handler>(route), end);
   start_next();
 }
 

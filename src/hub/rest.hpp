@@ -1,8 +1,8 @@
 // Rest: objects over plain HTTP, below /api/v1: the verbs of the command, a request each
 // (docs/reference/rest.md).
 //
-// Each request reaches the room directly or through a short-lived syncer, so it passes the same
-// gate as any other client's.
+// Each request reaches its room through a RoomClient, so it passes the same gate as any other
+// client's, and the object is never copied.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@
 
 #include "base/executor.hpp"
 #include "base/log_throttle.hpp"
-#include "host/loopback_connector.hpp"
+#include "host/host.hpp"
 #include "hub/turns.hpp"
 #include "transport/server.hpp"
 
@@ -47,7 +47,6 @@ class Rest {
   Random& random_;
   host::Host& host_;
   log::Throttle& rejections_;
-  host::LoopbackConnector connector_;
   Turns turns_;
   /// Requests on their way, those that wait among them.
   std::unordered_map<std::uint64_t, std::unique_ptr<class RestCall>> calls_;

@@ -5,7 +5,7 @@
 
 namespace syncline::hub {
 
-RestCall::RestCall(Ports ports, std::uint64_t id, Caller caller, RestRequest request,
+RestCall::RestCall(Ports ports, std::uint64_t id, access::Verified caller, RestRequest request,
                    Handler handler, transport::RequestHandler::Respond respond)
     : ports_(ports),
       id_(id),
@@ -32,27 +32,15 @@ void RestCall::start() {
   if (!begun.ok()) fail(begun.error());
 }
 
-sync::Syncer& RestCall::syncer() {
-  if (syncer_) return *syncer_;
-  const auto on_refused = [this](const std::string&, const Error& error) { rejected_ = error; };
-  const auto on_warning = [this](const std::string& warning) {
-    warnings_ = RestWarnings(request_.url);
-    warnings_.add(warning);
-  };
-  return syncer_.emplace(
-      ports_.executor, ports_.clock, ports_.random, ports_.connector,
-      sync::Syncer::Options{
-          .link = {.url = {}, .identity = caller().identity, .token = caller_.claim.token},
-          .wait_for_host = false,
-          .hooks = {.on_refused = on_refused, .on_warning = on_warning}});
-}
-
 void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
                     RoomClient::OnReply next) {
   if (!room_)
     room_.emplace(ports_.executor, ports_.host.bus(), ports_.host.bus().local_address("rest", id_),
-                  caller(), request_.url);
-  room_->send(std::move(message), std::move(precondition), std::move(next));
+                  caller_, to_);
+  room_->send(std::move(message), std::move(precondition),
+              [this, next = std::move(next)](Result<bus::Body> reply) {
+                if (!answered()) next(std::move(reply));
+              });
 }
 
 void RestCall::answer(transport::Response response) {
@@ -63,13 +51,6 @@ void RestCall::answer(transport::Response response) {
 
 void RestCall::fail(const Error& error) {
   if (!answered()) answer(error_response(error));
-}
-
-sync::Done<void> RestCall::finish() {
-  return [this](const Result<void>& result) {
-    const std::optional<Error> error = failure(result);
-    error ? fail(*error) : answer(no_content());
-  };
 }
 
 }  // namespace syncline::hub

@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
+#include "bus/requests.hpp"
 #include "host/host.hpp"
 #include "hub/rest_request.hpp"
 #include "hub/rest_warnings.hpp"
 #include "hub/room_client.hpp"
-#include "sync/syncer.hpp"
 #include "transport/server.hpp"
 
 namespace syncline::hub {
@@ -25,19 +25,13 @@ class RestCall {
   /// All must outlive the call.
   struct Ports {
     Executor& executor;
-    Clock& clock;
     Random& random;
     host::Host& host;
-    transport::Connector& connector;
-  };
-  struct Caller {
-    access::Claim claim;
-    access::Verified verified;
   };
 
   /// `id` is unique in the hub.
-  RestCall(Ports ports, std::uint64_t id, Caller caller, RestRequest request, Handler handler,
-           transport::RequestHandler::Respond respond);
+  RestCall(Ports ports, std::uint64_t id, access::Verified caller, RestRequest request,
+           Handler handler, transport::RequestHandler::Respond respond);
   /// Answers 503 unless the call was answered.
   ~RestCall();
   RestCall(const RestCall&) = delete;
@@ -46,16 +40,15 @@ class RestCall {
   void start();
   bool started() const { return started_; }
   bool answered() const { return !respond_; }
-  const access::Verified& caller() const { return caller_.verified; }
+  const access::Verified& caller() const { return caller_; }
+  Random& random() const { return ports_.random; }
 
-  /// A syncer with the caller's identity, created on first use. REQUIRES: not answered(); the
-  /// syncer fails its pending callbacks while the call is being destroyed.
-  sync::Syncer& syncer();
-
-  /// Sends `message` to the room of the request's object, then calls `next` with the reply.
-  /// `precondition` may be null.
+  /// Sends `message` to the room of the request's object, then calls `next` with the reply, unless
+  /// the call was answered meanwhile. `precondition` may be null.
   void send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
             RoomClient::OnReply next);
+  /// Makes send() address another object, or the directory. REQUIRES: nothing was sent yet.
+  void redirect(bus::Address to) { to_ = std::move(to); }
 
   /// The hub's groups and roles; may be null.
   const access::Policy* policy() const { return ports_.host.rooms().policy(); }
@@ -66,31 +59,26 @@ class RestCall {
   void answer(transport::Response response);
   void fail(const Error& error);
 
-  /// A callback that passes a step's value to `next`, or fails the call with the step's error.
-  template <typename T, typename Next>
-  sync::Done<T> then(Next next) {
-    return [this, next = std::move(next)](Result<T> result) {
-      result.ok() ? next(*std::move(result)) : fail(result.error());
+  /// A callback that passes a reply of type `Reply` to `next`, and fails the call otherwise.
+  template <typename Reply, typename Next>
+  RoomClient::OnReply on(Next next) {
+    return [this, next = std::move(next)](Result<bus::Body> body) {
+      if (!body.ok()) return fail(body.error());
+      Reply* const reply = std::get_if<Reply>(&*body);
+      reply != nullptr ? next(std::move(*reply)) : fail(bus::unexpected(*body));
     };
-  }
-  /// A callback for the syncer's last step: answers 204 or failure().
-  sync::Done<void> finish();
-  /// The error of the syncer's last step, or of a write that the room rejected before it.
-  std::optional<Error> failure(const Result<void>& result) const {
-    return result.ok() ? rejected_ : std::optional(result.error());
   }
 
  private:
   const Ports ports_;
   const std::uint64_t id_;
-  const Caller caller_;
+  const access::Verified caller_;
   RestRequest request_;
+  bus::Address to_ = request_.url;
   const Handler handler_;
   transport::RequestHandler::Respond respond_;
   bool started_ = false;
   RestWarnings warnings_;
-  std::optional<Error> rejected_;
-  std::optional<sync::Syncer> syncer_;
   std::optional<RoomClient> room_;
   Handle timeout_;
 };

@@ -13,10 +13,10 @@ bool is_xml_request(const RestRequest& request) {
 
 }  // namespace
 
-Result<sync::Place> place_of(const RestRequest& request) {
+Result<bus::Place> place_of(const RestRequest& request) {
   const std::string root = request.query("root");
   const std::string as = request.query("as", "set");
-  SYNCLINE_TRY_ASSIGN(place, sync::read_place(root, request.suffix));
+  SYNCLINE_TRY_ASSIGN(place, bus::read_place(root, request.suffix));
   if (const auto format = editors::format_named(as)) {
     if (root.empty()) place.root.clear();
     place.kind = editors::kind_of(*format);

@@ -1,14 +1,13 @@
 // What the parameters `root` and `as` mean for a request to OBJECT/data.
 #pragma once
 
-#include "bus/message.hpp"
+#include "bus/requests.hpp"
 #include "hub/rest_request.hpp"
-#include "sync/syncer.hpp"
 
 namespace syncline::hub {
 
 /// The root, kind and pointer to read or edit. Errors: kMalformed.
-Result<sync::Place> place_of(const RestRequest& request);
+Result<bus::Place> place_of(const RestRequest& request);
 
 /// The response to a read whose value has the JSON text `json`.
 transport::Response content_response(const RestRequest& request, std::string_view json);

@@ -21,10 +21,8 @@ Result<void> send_history(RestCall& call, const RestRequest& request, std::strin
                          .op = std::move(op),
                          .arguments = std::move(arguments)},
             is_revert ? request.precondition : nullptr,
-            call.then<bus::Body>([&call, respond = std::move(respond)](bus::Body body) {
-              auto* const reply = std::get_if<bus::ValueReply>(&body);
-              reply != nullptr ? call.answer(respond(std::move(*reply)))
-                               : call.fail(sync::unexpected(body));
+            call.on<bus::ValueReply>([&call, respond = std::move(respond)](bus::ValueReply reply) {
+              call.answer(respond(std::move(reply)));
             }));
   return {};
 }
@@ -75,7 +73,7 @@ Result<void> revert_object(RestCall& call, const RestRequest& request) {
   return send_history(call, request, "revert", std::move(fields), history_response);
 }
 
-Result<void> read_version(RestCall& call, const RestRequest& request, const sync::Place& place) {
+Result<void> read_version(RestCall& call, const RestRequest& request, const bus::Place& place) {
   return send_history(call, request, "read",
                       Value::object({{"at", request.query("at")},
                                      {"root", place.root},

@@ -14,7 +14,7 @@ Result<void> unname_version(RestCall& call, const RestRequest& request);
 /// POST OBJECT/revert
 Result<void> revert_object(RestCall& call, const RestRequest& request);
 /// GET OBJECT/data?at=
-Result<void> read_version(RestCall& call, const RestRequest& request, const sync::Place& place);
+Result<void> read_version(RestCall& call, const RestRequest& request, const bus::Place& place);
 /// GET OBJECT/update?at=
 Result<void> export_version(RestCall& call, const RestRequest& request, crdt::UpdateFormat format);
 

@@ -13,10 +13,8 @@ Result<void> send_inspect(RestCall& call, const RestRequest& request, std::strin
                          .url = request.url,
                          .op = std::move(op),
                          .arguments = std::move(arguments)},
-            nullptr, call.then<bus::Body>([&call](const bus::Body& body) {
-              const auto* const reply = std::get_if<bus::ValueReply>(&body);
-              if (reply == nullptr) return call.fail(sync::unexpected(body));
-              call.answer(transport::Response::json(200, encoding::write_json(reply->value)));
+            nullptr, call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
+              call.answer(transport::Response::json(200, encoding::write_json(reply.value)));
             }));
   return {};
 }

@@ -7,20 +7,20 @@
 #include <vector>
 
 #include "bus/address.hpp"
-#include "crdt/inspect.hpp"
-#include "crdt/update.hpp"
 #include "encoding/json.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_content.hpp"
 #include "hub/rest_history.hpp"
 #include "hub/rest_inspect.hpp"
+#include "hub/rest_updates.hpp"
+#include "object/client_id.hpp"
+#include "object/initial.hpp"
 
 namespace syncline::hub {
 namespace {
 
 using transport::Response;
-using Object = sync::Syncer::Object;
 
 constexpr std::uint64_t kListPage = 1000;
 constexpr bus::RequestId kRequest = RoomClient::kRequest;
@@ -41,46 +41,33 @@ Response json_response(const Value& value) {
   return Response::json(200, value.is_undefined() ? "null" : encoding::write_json(value));
 }
 
-/// A callback that passes a room's reply of type `Reply` to `next`, and fails the call otherwise.
-template <typename Reply, typename Next>
-RoomClient::OnReply on(RestCall& call, Next next) {
-  return call.then<bus::Body>([&call, next = std::move(next)](const bus::Body& body) {
-    const Reply* const reply = std::get_if<Reply>(&body);
-    reply != nullptr ? next(*reply) : call.fail(sync::unexpected(body));
-  });
-}
-
 /// Has the room check the request's precondition and apply `message`; answers 204.
 Result<void> write(RestCall& call, const RestRequest& request, bus::Body message) {
   call.send(std::move(message), request.precondition,
-            on<bus::Done>(call, [&call](const bus::Done& done) {
+            call.on<bus::Done>([&call](const bus::Done& done) {
               call.answer(with_etag(no_content(), done.version));
             }));
   return {};
-}
-
-Response created(const RestRequest& request, const std::string& url) {
-  Response response = Response::json(201, encoding::write_json(Value::object({{"url", url}})));
-  response.headers.add("Location", request.location_of(url));
-  return response;
 }
 
 // ---- objects ------------------------------------------------------------------------------------
 
 Result<void> list(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(glob, bus::named_glob(request.query("glob")));
-  call.syncer().list(
-      glob, request.query("after"), kListPage,
-      call.then<std::vector<bus::Entry>>([&call](const std::vector<bus::Entry>& entries) {
+  call.redirect(bus::Address(bus::kRooms));
+  call.send(
+      bus::List{
+          .request = kRequest, .glob = glob, .after = request.query("after"), .limit = kListPage},
+      nullptr, call.on<bus::Entries>([&call](const bus::Entries& page) {
         Value::Array objects;
-        for (const bus::Entry& entry : entries) objects.push_back(sync::listed(entry));
+        for (const bus::Entry& entry : page.entries) objects.push_back(bus::listed(entry));
         call.answer(json_response(Value::object({{"objects", std::move(objects)}})));
       }));
   return {};
 }
 
-Result<sync::CreateRequest> creation_options(const Value& fields) {
-  sync::CreateRequest options;
+Result<bus::Create> creation_options(const std::string& url, const Value& fields) {
+  bus::Create options{.request = kRequest, .url = url};
   if (const Value* const access = fields.find("access")) options.access = *access;
   if (const Value* const schema = fields.find("schema")) options.schema = *schema;
   SYNCLINE_TRY_ASSIGN(durable, field<bool>(fields, "durable", true));
@@ -104,30 +91,34 @@ Result<void> create(RestCall& call, const RestRequest& request) {
                  R"(missing field "url": send a body such as {"url":"comm://example.org/board"})");
   SYNCLINE_TRY_ASSIGN(name, field<std::string>(fields, "url", ""));
   SYNCLINE_TRY_ASSIGN(url, bus::named_object(name));
-  SYNCLINE_TRY_ASSIGN(options, creation_options(fields));
+  SYNCLINE_TRY_ASSIGN(options, creation_options(url, fields));
   SYNCLINE_TRY_ASSIGN(data, field<Value>(fields, "data", Value::object()));
   RestWarnings warnings(url);
   warnings.check_rules(options.access, text_of(request.http.body), "access", call.policy());
   warnings.check_schema(options.schema);
   call.warn(std::move(warnings));
-  const auto on_created = [&call, &request, url](const Result<Object>& object) {
-    if (object.ok()) return call.answer(created(request, url));
-    const Error& error = object.error();
+  crdt::Doc doc({.client = object::draw_client_id(call.random()), .cleanup = false});
+  SYNCLINE_TRY(object::fill_initial(doc, data));
+  options.state = doc.encode_state_as_update_v1();
+  const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
+    if (reply.ok()) return call.answer(created(request, url));
+    const Error& error = reply.error();
     if (!request.precondition || error.reason() != "exists") return call.fail(error);
     call.fail({Code::kConflict, bus::kPreconditionFailed,
                "If-None-Match: * failed: " + url + " already exists"});
   };
+  call.redirect(url);
   if (!request.precondition) {
-    call.syncer().create(url, data, std::move(options), on_created);
+    call.send(std::move(options), nullptr, on_created);
     return {};
   }
   // Creating replaces a damaged object, which the condition forbids.
-  call.syncer().describe(url, [&call, url, data = std::move(data), options = std::move(options),
-                               on_created](const Result<Value>& about) {
-    if (call.answered()) return;
-    if (!about.ok() && about.error().reason() == "storage") return call.fail(about.error());
-    call.syncer().create(url, data, options, on_created);
-  });
+  call.send(bus::Describe{.request = kRequest, .url = url}, nullptr,
+            [&call, options = std::move(options), on_created](const Result<bus::Body>& about) {
+              if (!about.ok() && about.error().reason() == "storage")
+                return call.fail(about.error());
+              call.send(options, nullptr, on_created);
+            });
   return {};
 }
 
@@ -136,7 +127,7 @@ Result<void> describe(RestCall& call, const RestRequest& request) {
   const bus::Precondition if_match{.if_match = request.precondition ? request.precondition->if_match
                                                                     : std::nullopt};
   call.send(bus::Describe{.request = kRequest, .url = request.url}, nullptr,
-            on<bus::ValueReply>(call, [&call, if_match](const bus::ValueReply& reply) {
+            call.on<bus::ValueReply>([&call, if_match](const bus::ValueReply& reply) {
               call.answer(conditional_get(json_response(reply.value), reply.version, &if_match));
             }));
   return {};
@@ -155,7 +146,7 @@ Result<void> compact(RestCall& call, const RestRequest& request) {
     return write(call, request, std::move(message));
   }
   call.send(std::move(message), request.precondition,
-            on<bus::ValueReply>(call, [&call](const bus::ValueReply& reply) {
+            call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
               call.answer(json_response(reply.value));
             }));
   return {};
@@ -172,7 +163,7 @@ Result<void> read(RestCall& call, const RestRequest& request) {
                       .kind = place.kind,
                       .pointer = place.pointer,
                       .as_json_text = true},
-            nullptr, on<bus::ValueReply>(call, [&call, &request](const bus::ValueReply& reply) {
+            nullptr, call.on<bus::ValueReply>([&call, &request](const bus::ValueReply& reply) {
               call.answer(conditional_get(content_response(request, reply.value.string()),
                                           reply.version, request.precondition.get()));
             }));
@@ -196,124 +187,6 @@ Result<void> unset(RestCall& call, const RestRequest& request) {
   return edit(call, request, "delete", nullptr);
 }
 
-// ---- content as Yjs updates ---------------------------------------------------------------------
-
-Result<bool> wants_v2(const RestRequest& request) {
-  const std::string format = request.query("format", "yjs-v1");
-  if (format == "yjs-v1" || format == "yjs-v2") return format == "yjs-v2";
-  return Error(Code::kMalformed,
-               "invalid ?format= " + quote(format) + ": expected yjs-v1 or yjs-v2");
-}
-
-bus::Subscribe subscription(const RestRequest& request, bool live) {
-  return {.request = kRequest,
-          .url = request.url,
-          .state_vector = crdt::StateVector().encode(),
-          .live = live};
-}
-
-/// The whole object, as one update.
-Result<Bytes> state_of(const bus::Subscribed& subscribed) {
-  if (subscribed.missing.size() == 1) return *subscribed.missing.front().update;
-  std::vector<Bytes> parts;
-  for (const bus::Part& part : subscribed.missing) parts.push_back(*part.update);
-  return crdt::merge_updates_v1(parts);
-}
-
-Result<void> fetch(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(v2, wants_v2(request));
-  if (request.http.query_value("at"))
-    return export_version(call, request, v2 ? crdt::UpdateFormat::kV2 : crdt::UpdateFormat::kV1);
-  call.send(subscription(request, false), nullptr,
-            on<bus::Subscribed>(call, [&call, &request, v2](const bus::Subscribed& subscribed) {
-              Result<Bytes> state = state_of(subscribed);
-              if (state.ok() && v2) state = crdt::convert_update_v1_to_v2(*state);
-              if (!state.ok())
-                return call.fail({Code::kInternal,
-                                  "cannot export " + request.url + ": " + state.error().message()});
-              call.answer(conditional_get(
-                  Response::of(200, "application/octet-stream", share(*std::move(state))),
-                  bus::object_version(subscribed.position, subscribed.epoch),
-                  request.precondition.get()));
-            }));
-  return {};
-}
-
-Result<void> check_merge(const bus::Subscribed& subscribed, ByteView update) {
-  crdt::Doc doc({.client = 0, .cleanup = false});
-  for (const bus::Part& part : subscribed.missing) SYNCLINE_TRY(doc.apply_update_v1(*part.update));
-  return crdt::check_root_kinds(doc, update);
-}
-
-/// Merges `update` into an existing object if the request's precondition holds. The room's check of
-/// the update decides; its check of the subscription only avoids encoding the object in vain.
-void merge_if(RestCall& call, const RestRequest& request, const SharedBytes& update) {
-  const auto merge = on<bus::Subscribed>(call, [&call, &request,
-                                                update](const bus::Subscribed& subscribed) {
-    if (const Result<void> fits = check_merge(subscribed, *update); !fits.ok())
-      return call.fail(fits.error());
-    call.send(bus::Update{.sequence = 1, .update = update, .relayed = true}, request.precondition,
-              on<bus::Ack>(call, [&call](const bus::Ack&) { call.answer(no_content()); }));
-  });
-  call.send(subscription(request, true), request.precondition,
-            [&call, &request, merge](Result<bus::Body> reply) {
-              const bool missing = !reply.ok() && (reply.error().code() == Code::kNotFound ||
-                                                   reply.error().code() == Code::kGone);
-              if (!missing || !request.precondition->if_match) return merge(std::move(reply));
-              call.fail({Code::kConflict, bus::kPreconditionFailed,
-                         "If-Match failed: " + reply.error().message()});
-            });
-}
-
-/// Sends the update in one message, so that it is applied whole or not at all.
-void import_if(RestCall& call, const RestRequest& request, const SharedBytes& update) {
-  if (request.precondition->if_match) return merge_if(call, request, update);
-  call.send(bus::Create{.request = kRequest,
-                        .url = request.url,
-                        .access = request.query("access", "owner"),
-                        .state = *update},
-            request.precondition, [&call, &request, update](const Result<bus::Body>& reply) {
-              if (reply.ok()) return call.answer(created(request, request.url));
-              if (reply.error().reason() != "exists") return call.fail(reply.error());
-              merge_if(call, request, update);
-            });
-}
-
-/// Creates an object from an update, or merges the update into it.
-Result<void> import(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(v2, wants_v2(request));
-  Bytes update = request.http.body;
-  if (v2) {
-    // A few bytes of format 2 can expand to millions of structs, so check the token first.
-    if (access::role_on(call.caller().token.get(), request.url) < access::Role::kWriter)
-      return Error(Code::kDenied, "denied",
-                   call.caller().identity + " may not write to " + request.url +
-                       ": its token does not grant the writer role");
-    SYNCLINE_TRY_ASSIGN(v1, crdt::convert_update_v2_to_v1(update));
-    update = std::move(v1);
-  }
-  if (request.precondition) {
-    // To a room, an empty state means an empty object.
-    if (update.empty()) return Error(Code::kMalformed, "empty body: expected a Yjs update");
-    import_if(call, request, share(std::move(update)));
-    return {};
-  }
-  call.syncer().create_from(request.url, update, {.access = request.query("access", "owner")},
-                            [&call, &request, update](const Result<Object>& object) {
-                              if (call.answered()) return;
-                              if (object.ok()) return call.answer(created(request, request.url));
-                              call.syncer().subscribe_existing(
-                                  request.url, object.error(),
-                                  call.then<Object>([&call, &request, update](const Object&) {
-                                    const Result<void> merged =
-                                        call.syncer().import(request.url, update);
-                                    if (!merged.ok()) return call.fail(merged.error());
-                                    call.syncer().flush(call.finish());
-                                  }));
-                            });
-  return {};
-}
-
 // ---- access and ownership -----------------------------------------------------------------------
 
 Result<void> set_access(RestCall& call, const RestRequest& request) {
@@ -328,16 +201,17 @@ Result<void> set_access(RestCall& call, const RestRequest& request) {
 Result<void> invite(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"identity"}));
   SYNCLINE_TRY_ASSIGN(identity, field<std::string>(fields, "identity", ""));
-  call.syncer().invite(request.url, identity, call.finish());
-  return {};
+  return write(call, request,
+               bus::Invite{.request = kRequest, .url = request.url, .identity = identity});
 }
 
 Result<void> kick(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"identity", "reason"}));
   SYNCLINE_TRY_ASSIGN(identity, field<std::string>(fields, "identity", ""));
   SYNCLINE_TRY_ASSIGN(reason, field<std::string>(fields, "reason", ""));
-  call.syncer().kick(request.url, identity, reason, call.finish());
-  return {};
+  return write(
+      call, request,
+      bus::Kick{.request = kRequest, .url = request.url, .identity = identity, .reason = reason});
 }
 
 Result<void> transfer(RestCall& call, const RestRequest& request) {
@@ -348,28 +222,37 @@ Result<void> transfer(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(to, field<std::string>(fields, "to", ""));
   SYNCLINE_TRY_ASSIGN(at_once, field<bool>(fields, "at_once", false));
   SYNCLINE_TRY_ASSIGN(leave, field<bool>(fields, "leave", false));
-  call.syncer().transfer(request.url, to, {.at_once = at_once, .leave = leave}, call.finish());
-  return {};
+  return write(
+      call, request,
+      bus::Transfer{
+          .request = kRequest, .url = request.url, .to = to, .at_once = at_once, .leave = leave});
 }
 
 Result<void> accept(RestCall& call, const RestRequest& request) {
-  call.syncer().take_over(request.url, [&call, &request](const Result<void>& taken) {
-    if (taken.ok() || taken.error().code() != Code::kDenied) return call.finish()(taken);
-    // There is no offer of ownership. Subscribing accepts an invitation.
-    call.syncer().subscribe(request.url,
-                            call.then<Object>([&call](const Object&) { call.finish()({}); }));
-  });
+  call.send(bus::TakeOver{.request = kRequest, .url = request.url}, nullptr,
+            [&call, &request](const Result<bus::Body>& taken) {
+              if (taken.ok()) return call.answer(no_content());
+              if (taken.error().code() != Code::kDenied) return call.fail(taken.error());
+              // There is no offer of ownership. Subscribing accepts an invitation.
+              call.send(bus::Subscribe{.request = kRequest, .url = request.url}, nullptr,
+                        call.on<bus::Subscribed>(
+                            [&call](const bus::Subscribed&) { call.answer(no_content()); }));
+            });
   return {};
 }
 
 Result<void> decline(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(fields, request.fields({"reason"}));
   SYNCLINE_TRY_ASSIGN(reason, field<std::string>(fields, "reason", ""));
-  call.syncer().decline(
-      request.url, bus::kOwnership, reason, [&call, &request, reason](const Result<void>& done) {
-        if (!done.ok()) return call.fail(done.error());
-        call.syncer().decline(request.url, bus::kInvitation, reason, call.finish());
-      });
+  const auto declining = [&request, reason](std::string_view what) {
+    return bus::Decline{
+        .request = kRequest, .url = request.url, .what = std::string(what), .reason = reason};
+  };
+  call.send(
+      declining(bus::kOwnership), nullptr, call.on<bus::Done>([&call, declining](const bus::Done&) {
+        call.send(declining(bus::kInvitation), nullptr,
+                  call.on<bus::Done>([&call](const bus::Done&) { call.answer(no_content()); }));
+      }));
   return {};
 }
 
@@ -388,20 +271,22 @@ Result<Value> optional_json(const RestRequest& request) {
 Result<void> execute(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(method, name_in_path(request));
   SYNCLINE_TRY_ASSIGN(parameters, optional_json(request));
-  call.syncer().execute(
-      request.url, method, parameters,
-      call.then<Value>([&call](const Value& result) { call.answer(json_response(result)); }));
+  call.send(bus::Execute{.request = kRequest,
+                         .url = request.url,
+                         .method = method,
+                         .parameters = std::move(parameters)},
+            nullptr, call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
+              call.answer(json_response(reply.value));
+            }));
   return {};
 }
 
 Result<void> event(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(name, name_in_path(request));
   SYNCLINE_TRY_ASSIGN(value, optional_json(request));
-  call.syncer().subscribe(request.url,
-                          call.then<Object>([&call, &request, name, value](const Object&) {
-                            call.syncer().send_event(request.url, name, value, call.finish());
-                          }));
-  return {};
+  return write(
+      call, request,
+      bus::Event{.request = kRequest, .name = name, .value = std::move(value), .standalone = true});
 }
 
 // ---- the table ----------------------------------------------------------------------------------
@@ -429,8 +314,8 @@ constexpr std::array kRoutes = {
     Route{"GET", "data", read, Conditions::kAll},
     Route{"PUT", "data", set, Conditions::kAll},
     Route{"DELETE", "data", unset, Conditions::kAll},
-    Route{"GET", "update", fetch, Conditions::kAll},
-    Route{"POST", "update", import, Conditions::kAll},
+    Route{"GET", "update", export_update, Conditions::kAll},
+    Route{"POST", "update", import_update, Conditions::kAll},
     Route{"PUT", "access", set_access, Conditions::kAll},
     Route{"POST", "compact", compact, Conditions::kAll},
     Route{"GET", "subscribers", get_subscribers},

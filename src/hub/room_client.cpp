@@ -43,15 +43,13 @@ void RoomClient::receive(bus::Body body) {
     subscribed_ = false;
     return finish(Error(refused->code, refused->reason, refused->message));
   }
-  if (const auto* refused = std::get_if<bus::UpdateRefused>(&body))
-    return finish(Error(refused->code, refused->reason, refused->message));
   if (const auto* ended = std::get_if<bus::Unsubscribed>(&body))
     return finish(Error(ended->code, ended->reason,
                         "the request to " + url_ + " was interrupted: " + ended->reason));
   if (std::holds_alternative<bus::Deleted>(body))
     return finish(Error(Code::kGone, url_ + " was deleted"));
-  const bool reply = bus::request_of(body) != 0 && !std::holds_alternative<bus::Provisional>(body);
-  if (reply || std::holds_alternative<bus::Ack>(body)) finish(std::move(body));
+  if (bus::request_of(body) != 0 && !std::holds_alternative<bus::Provisional>(body))
+    finish(std::move(body));
 }
 
 void RoomClient::finish(Result<bus::Body> reply) {

@@ -1,7 +1,7 @@
 // Sends requests to one room directly over the bus, without a session or a replica.
 //
-// Preconditions and object versions exist only on the bus, so the REST routes that support ETags
-// use this instead of a syncer. Messages pass the room's gate as a session's do.
+// Messages pass the room's gate as a session's do. Preconditions and object versions exist only on
+// this way.
 #pragma once
 
 #include <functional>
@@ -23,7 +23,8 @@ class RoomClient {
   /// The request id that callers put into their messages.
   static constexpr bus::RequestId kRequest = 1;
 
-  /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical.
+  /// `executor` and `bus` must outlive it. REQUIRES: `address` is free; `url` is canonical, or
+  /// bus::kRooms.
   RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, access::Verified caller,
              std::string url);
   /// Ends any subscription. A pending reply is dropped.

@@ -6,7 +6,7 @@ syncline_layer(object SOURCES
   data_object.cpp
   delivery.cpp
   difference.cpp
-  live_object.cpp
+  initial.cpp live_object.cpp
   live_text.cpp
   live_xml.cpp
   net_changes.cpp

@@ -27,11 +27,6 @@ Result<Answer> result_of(bus::Body body, bool repeated) {
 
 }  // namespace
 
-Error unexpected(const bus::Body& body) {
-  return {Code::kInternal, "the hub answered with \"" + std::string(bus::name_of(body)) +
-                               "\", which is not a valid reply to this request"};
-}
-
 void Requests::add(bus::Body body, Repeat repeat, Done done) {
   const bus::RequestId id = ++last_id_;
   set_request(body, id);

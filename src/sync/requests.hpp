@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/executor.hpp"
-#include "bus/message.hpp"
+#include "bus/requests.hpp"
 
 namespace syncline::sync {
 
@@ -25,15 +25,12 @@ struct Answer {
   bool repeated = false;
 };
 
-/// An answer that is none to what was asked.
-Error unexpected(const bus::Body& body);
-
 /// The answer as the message it must be.
 template <typename M>
 Result<M> expect(Result<Answer> answer) {
   if (!answer.ok()) return answer.error();
   if (M* message = std::get_if<M>(&answer->body)) return std::move(*message);
-  return unexpected(answer->body);
+  return bus::unexpected(answer->body);
 }
 
 /// Thread: its executor.

@@ -45,21 +45,6 @@ struct TransferRequest {
   std::uint64_t if_epoch = 0;
 };
 
-/// Where in an object `read` and `edit` look (docs/reference/protocol.md).
-struct Place {
-  std::string root = "data";
-  /// "map", "array", "text" or "xml"; empty: as it is.
-  std::string kind;
-  /// A JSON pointer, for read.
-  std::string pointer;
-};
-/// A place as people write it: `root` is NAME or NAME:KIND, empty for the object's own tree.
-/// kMalformed.
-Result<Place> read_place(const std::string& root, std::string pointer);
-
-/// An object of a list() as people read it: its URL, then what is known of it.
-Value listed(const bus::Entry& entry);
-
 struct SyncerHooks {
   std::function<void(const bus::Invitation&)> on_invitation;
   /// Somebody would like this identity to own an object.
@@ -183,11 +168,12 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void history(const std::string& url, std::string op, Value arguments, Done<Value> done);
 
   /// Without a copy: the room answers.
-  void read(const std::string& url, Place place, Done<Value> done);
+  void read(const std::string& url, bus::Place place, Done<Value> done);
   void describe(const std::string& url, Done<Value> done);
   void list(const std::string& glob, const std::string& after, std::uint64_t limit,
             Done<std::vector<bus::Entry>> done);
-  void edit(const std::string& url, Place place, std::vector<bus::EditOp> ops, Done<void> done);
+  void edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
+            Done<void> done);
   /// The whole object as update v1.
   void fetch(const std::string& url, Done<Bytes> done);
 

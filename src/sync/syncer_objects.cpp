@@ -8,12 +8,11 @@
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
-#include "encoding/utf16.hpp"
 #include "object/client_id.hpp"
+#include "object/initial.hpp"
 #include "sync/own_url.hpp"
 #include "sync/syncer.hpp"
 #include "sync/tuning.hpp"
-#include "syncline/path.hpp"
 
 namespace syncline::sync {
 namespace {
@@ -43,15 +42,9 @@ Result<void> check_schema(const Value& schema, crdt::Doc& doc, const std::string
   return object::check(compiled, root->to_json(), url);
 }
 
-/// Returns `update` without the changes that would stay pending in `doc`. Error: kConflict "gap" if
-/// no content remains, which means that it is a difference to another document.
 Result<Bytes> without_pending(const Bytes& update, const crdt::Doc& doc) {
   SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(update));
-  crdt::drop_pending(decoded, doc);
-  if (decoded.structs.empty() || !doc.unmet(decoded).empty())
-    return Error(Code::kConflict, "gap",
-                 "the update depends on changes that are neither in it nor in the object: import "
-                 "the whole document");
+  SYNCLINE_TRY(crdt::trim_import(decoded, doc));
   return crdt::encode_update_v1(decoded);
 }
 
@@ -62,51 +55,12 @@ bool awaited(const Replica& replica, std::uint64_t made) {
 
 }  // namespace
 
-Result<Place> read_place(const std::string& root, std::string pointer) {
-  try {
-    (void)parse_pointer(pointer);
-  } catch (const Error& error) {
-    return error;
-  }
-  if (!encoding::is_utf8(pointer) || !encoding::is_utf8(root))
-    return Error(Code::kMalformed, "the place in the object is not UTF-8");
-  Place place{.pointer = std::move(pointer)};
-  if (root.empty()) return place;
-  const std::size_t colon = root.rfind(':');
-  place.root = root.substr(0, colon);
-  if (colon == std::string::npos) return place;
-  place.kind = root.substr(colon + 1);
-  if (place.kind != "map" && place.kind != "array" && place.kind != "text" && place.kind != "xml")
-    return Error(Code::kMalformed,
-                 root + ": the kind of a root is map, array, text or xml, not " + place.kind);
-  return place;
-}
-
-Value listed(const bus::Entry& entry) {
-  Value out = Value::object({{"url", entry.url}});
-  if (entry.about.is_object())
-    for (const auto& [name, value] : entry.about.members()) out.set(name, value);
-  return out;
-}
-
 // ---- beginning and ending -----------------------------------------------------------------------
 
 void Syncer::create(const std::string& url, const Value& initial, CreateRequest request,
                     Done<Object> done) {
-  if (!initial.is_object()) {
-    later([done] {
-      done(Error(Code::kMalformed, "a data object begins as a JSON object, {\"name\": value, …}"));
-    });
-    return;
-  }
   auto doc = make_doc(random_);
-  Result<void> filled;
-  doc->transact([&](crdt::Transaction& transaction) {
-    Result<crdt::SharedType*> root =
-        transaction.doc().root(object::kDataRoot, crdt::TypeKind::kMap);
-    SYNCLINE_CHECK(root.ok(), "a new document has a root of another kind");
-    filled = content::fill_map(crdt::Map(**root), initial);
-  });
+  const Result<void> filled = object::fill_initial(*doc, initial);
   if (!filled.ok()) return later([done, filled] { done(filled.error()); });
   Bytes state = doc->encode_state_as_update_v1();
   create_with(url, std::move(doc), std::move(state), std::move(request), std::move(done));
@@ -337,7 +291,7 @@ void Syncer::history(const std::string& url, std::string op, Value arguments, Do
   });
 }
 
-void Syncer::read(const std::string& url, Place place, Done<Value> done) {
+void Syncer::read(const std::string& url, bus::Place place, Done<Value> done) {
   request_value(bus::Read{.url = url,
                           .root = std::move(place.root),
                           .kind = std::move(place.kind),
@@ -359,7 +313,7 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
           });
 }
 
-void Syncer::edit(const std::string& url, Place place, std::vector<bus::EditOp> ops,
+void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
                   Done<void> done) {
   request_done(bus::Edit{.url = url,
                          .root = std::move(place.root),
@@ -407,10 +361,7 @@ Result<void> Syncer::import(const std::string& url, Bytes update) {
 }
 
 void Syncer::warn_of_pending() {
-  if (!options_.hooks.on_warning) return;
-  options_.hooks.on_warning(
-      "the document has pending changes that depend on an update it never received; they were left "
-      "out, and Yjs does not show them either");
+  if (options_.hooks.on_warning) options_.hooks.on_warning(crdt::kTrimmedWarning);
 }
 
 void Syncer::flush(Done<void> done) {

@@ -142,7 +142,7 @@ Value Client::execute(const std::string& url, const std::string& method, const V
       .get(kAnyTime);
 }
 
-Value Client::read(const std::string& url, const sync::Place& place) {
+Value Client::read(const std::string& url, const bus::Place& place) {
   return ask<Value>(runtime_, [&](auto done) { syncer_->read(url, place, std::move(done)); })
       .get(kAnyTime);
 }
@@ -175,7 +175,7 @@ std::vector<bus::Entry> Client::list(const std::string& glob) {
   }
 }
 
-void Client::edit(const std::string& url, const sync::Place& place, std::vector<bus::EditOp> ops) {
+void Client::edit(const std::string& url, const bus::Place& place, std::vector<bus::EditOp> ops) {
   ask<Unit>(runtime_, [&](auto done) {
     syncer_->edit(url, place, std::move(ops), unit(std::move(done)));
   }).get(kAnyTime);

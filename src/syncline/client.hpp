@@ -43,7 +43,7 @@ class Client {
   void request(const std::function<void(sync::Syncer&, sync::Done<void>)>& start);
   Value execute(const std::string& url, const std::string& method, const Value& parameters);
 
-  Value read(const std::string& url, const sync::Place& place = {});
+  Value read(const std::string& url, const bus::Place& place = {});
   Value describe(const std::string& url);
   /// Returns `bytes_before` and `bytes_after`.
   Value compact(const std::string& url);
@@ -51,7 +51,7 @@ class Client {
   Value history(const std::string& url, const std::string& op, const Value& arguments);
   /// All objects that match, however many answers that takes.
   std::vector<bus::Entry> list(const std::string& glob);
-  void edit(const std::string& url, const sync::Place& place, std::vector<bus::EditOp> ops);
+  void edit(const std::string& url, const bus::Place& place, std::vector<bus::EditOp> ops);
   /// The whole object as update v1.
   Bytes fetch(const std::string& url);
   /// Creates an object from a document (update v1), or merges it into the one that is there;
