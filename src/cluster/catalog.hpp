@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/callback_scope.hpp"
+#include "base/callback_scope.hpp"
 #include "cluster/streams.hpp"
 
 namespace syncline::cluster {

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
+#include "base/callback_scope.hpp"
 #include "cluster/broker.hpp"
-#include "cluster/callback_scope.hpp"
 #include "cluster/tuning.hpp"
 
 namespace syncline::cluster {

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "cluster/broker.hpp"
-#include "cluster/callback_scope.hpp"
 #include "cluster/records.hpp"
 
 namespace syncline::cluster {

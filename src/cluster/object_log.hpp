@@ -14,7 +14,7 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/callback_scope.hpp"
+#include "base/callback_scope.hpp"
 #include "cluster/log_reader.hpp"
 #include "cluster/streams.hpp"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "cluster/broker.hpp"
-#include "cluster/callback_scope.hpp"
 #include "cluster/calls.hpp"
 #include "cluster/endpoint.hpp"
 #include "cluster/link.hpp"

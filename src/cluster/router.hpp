@@ -11,8 +11,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "bus/gateway.hpp"
-#include "cluster/callback_scope.hpp"
 #include "cluster/cluster_storage.hpp"
 #include "cluster/peers.hpp"
 #include "room/table.hpp"

@@ -221,8 +221,7 @@ void Host::shutdown(std::function<void()> done) {
 }
 
 void Host::close_rooms() {
-  rooms_.close([this, alive = std::weak_ptr(alive_)] {
-    if (alive.expired()) return;
+  rooms_.close(scope_.bind([this] {
     // The rooms of other shards may still owe these sessions acknowledgements.
     shard_.barrier([this] {
       rooms_closed_ = true;
@@ -236,7 +235,7 @@ void Host::close_rooms() {
         finish_if_down();
       });
     });
-  });
+  }));
   bus_.release_object_messages();
 }
 
@@ -250,9 +249,7 @@ void Host::finish() {
 }
 
 void Host::later(std::function<void()> task) {
-  executor_.post([alive = std::weak_ptr(alive_), task = std::move(task)] {
-    if (!alive.expired()) task();
-  });
+  executor_.post(scope_.bind([task = std::move(task)] { task(); }));
 }
 
 }  // namespace syncline::host

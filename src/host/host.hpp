@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/cluster_member.hpp"
@@ -182,7 +183,7 @@ class Host {
   Handle in_cluster_;
   bool leaving_cluster_ = false;
   Handle timeout_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::host

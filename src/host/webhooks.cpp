@@ -18,7 +18,7 @@ void Webhooks::configure(const std::vector<webhook::Receiver>& receivers,
 
 void Webhooks::edit(const std::string& url, const room::OutboxEdit& change,
                     const std::function<void(Result<void>)>& done) {
-  const auto on_edited = [this, alive = std::weak_ptr(alive_), url, change,
+  const auto on_edited = [this, alive = scope_.watch(), url, change,
                           done](const Result<void>& edited) {
     // A stopping hub leaves its events to the next process.
     if (alive.expired() || (!edited.ok() && edited.error().reason() == "shutdown")) return;
@@ -51,14 +51,13 @@ void Webhooks::recover_after(Duration delay) {
 void Webhooks::scan(const std::string& after) {
   host_.rooms().ports().storage.list(
       {}, after, room::kListEntries,
-      [this, alive = std::weak_ptr(alive_)](const Result<std::vector<storage::ListEntry>>& page) {
-        if (alive.expired()) return;
+      scope_.bind([this](const Result<std::vector<storage::ListEntry>>& page) {
         if (!page.ok()) return end_scan(page.error());
         distribute(*page);
         const bool more =
             page->size() == room::kListEntries && !storage::is_history_key(page->back().object);
         more ? scan(page->back().object) : end_scan({});
-      });
+      }));
 }
 
 void Webhooks::end_scan(const Result<void>& result) {
@@ -93,13 +92,11 @@ void Webhooks::adopt(const Found& found) {
       continue;
     }
     // Every hub finds the object, and its owner delivers.
-    host_.cluster()->claim(object.first, [this, alive = std::weak_ptr(alive_),
-                                          object](const Result<bool>& owned) {
-      if (alive.expired()) return;
+    host_.cluster()->claim(object.first, scope_.bind([this, object](const Result<bool>& owned) {
       if (owned.ok() && *owned) dispatcher_.adopt(object.first, object.second);
       if (owned.ok()) return;
       host_.post(0, [](Host& first) { first.webhooks().recover_after(tuning::kWebhookScanRetry); });
-    });
+    }));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "storage/storage.hpp"
 #include "webhook/dispatcher.hpp"
 
@@ -50,7 +51,7 @@ class Webhooks final : private webhook::Outboxes {
   /// The scan in progress may miss something, so another one follows soon.
   bool scan_again_ = false;
   Handle timer_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::host

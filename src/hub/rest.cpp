@@ -32,7 +32,7 @@ Rest::Rest(Executor& executor, Clock& clock, Random& random, host::Host& host,
 
 Rest::~Rest() {
   // An answer may let the next request in.
-  alive_.reset();
+  scope_.close();
 }
 
 Result<access::Verified> Rest::authenticate(const Request& request, access::Claim claim) {
@@ -49,9 +49,7 @@ std::optional<Response> Rest::refuse_body(const Request& head, const access::Cla
   if (!caller.ok()) return error_response(caller.error());
   const std::string& identity = caller->identity;
   if (!turns_.expect(identity, bytes)) return queue_full();
-  coming = Handle([this, identity, bytes, alive = std::weak_ptr(alive_)] {
-    if (!alive.expired()) turns_.came(identity, bytes);
-  });
+  coming = Handle(scope_.bind([this, identity, bytes] { turns_.came(identity, bytes); }));
   return std::nullopt;
 }
 
@@ -64,7 +62,7 @@ void Rest::count_unread(const std::string& identity, SharedBytes& body) {
   turns_.answer(identity, size);
   const auto answer = std::make_shared<Answer>();
   answer->bytes = std::move(body);
-  answer->unread = Handle([this, identity, size, alive = std::weak_ptr(alive_)] {
+  answer->unread = Handle([this, identity, size, alive = scope_.watch()] {
     if (alive.expired()) return;
     // Whoever lets it go is in the middle of something.
     executor_.post([this, identity, size, alive] {
@@ -99,9 +97,9 @@ void Rest::handle(Request request, access::Claim claim,
 
   const std::uint64_t id = ++last_call_;
   const std::size_t bytes = tuning::kWaitingBytes + parsed->http.body.size();
-  if (!alive_ || !turns_.wait(who->identity, id, bytes)) return answer(queue_full());
+  if (scope_.is_closed() || !turns_.wait(who->identity, id, bytes)) return answer(queue_full());
   // A call cannot be destroyed from inside its own answer.
-  const auto end = [this, id, identity = who->identity, alive = std::weak_ptr(alive_), answer,
+  const auto end = [this, id, identity = who->identity, alive = scope_.watch(), answer,
                     settle](Response response) {
     if (settle) response = settle(std::move(response));
     if (!alive.expired() && response.body) count_unread(identity, response.body);

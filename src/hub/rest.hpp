@@ -9,6 +9,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "base/callback_scope.hpp"
 #include "base/executor.hpp"
 #include "base/log_throttle.hpp"
 #include "host/host.hpp"
@@ -51,8 +52,8 @@ class Rest {
   /// Requests on their way, those that wait among them.
   std::unordered_map<std::uint64_t, std::unique_ptr<class RestCall>> calls_;
   std::uint64_t last_call_ = 0;
-  /// Null once this ends, so that posted tasks and late requests know.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  /// Closed once this ends, so that posted tasks and late requests know.
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::hub

@@ -55,10 +55,8 @@ void RoomClient::receive(bus::Body body) {
 void RoomClient::finish(Result<bus::Body> reply) {
   if (!on_reply_) return;
   // The room is still in its turn.
-  executor_.post([alive = std::weak_ptr(alive_), on_reply = std::exchange(on_reply_, nullptr),
-                  reply = std::move(reply)]() mutable {
-    if (!alive.expired()) on_reply(std::move(reply));
-  });
+  executor_.post(scope_.bind([on_reply = std::exchange(on_reply_, nullptr),
+                              reply = std::move(reply)]() mutable { on_reply(std::move(reply)); }));
 }
 
 }  // namespace syncline::hub

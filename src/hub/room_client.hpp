@@ -9,6 +9,7 @@
 #include <string>
 
 #include "access/verifier.hpp"
+#include "base/callback_scope.hpp"
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/session.hpp"
@@ -51,7 +52,7 @@ class RoomClient {
   Handle attached_;
   OnReply on_reply_;
   bool subscribed_ = false;  ///< or about to be
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::hub

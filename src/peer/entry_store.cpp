@@ -20,14 +20,14 @@ Result<StoredObject> decode_stored(const ssb::Crypto& crypto, const storage::Sto
 }
 
 void EntryStore::load(std::function<void(Result<StoredObject>)> done) {
-  storage_.load(url_, [this, alive = std::weak_ptr(alive_),
-                       done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
-    if (alive.expired()) return;
-    if (!stored.ok()) return done(stored.error());
-    if (!*stored) return done(StoredObject());
-    seq_ = std::max(seq_, room::last_seq(**stored));
-    done(decode_stored(crypto_, **stored));
-  });
+  storage_.load(
+      url_,
+      scope_.bind([this, done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
+        if (!stored.ok()) return done(stored.error());
+        if (!*stored) return done(StoredObject());
+        seq_ = std::max(seq_, room::last_seq(**stored));
+        done(decode_stored(crypto_, **stored));
+      }));
 }
 
 void EntryStore::append(std::span<const SharedBytes> entries, const room::Head* head,
@@ -58,10 +58,10 @@ void EntryStore::discard(std::function<void(Result<void>)> done) {
 
 void EntryStore::write(std::vector<storage::Record> records,
                        std::function<void(Result<void>)> done) {
-  storage_.append(std::move(records), [alive = std::weak_ptr(alive_), done = std::move(done)](
-                                          const Result<storage::Ticket>& ticket) {
-    if (!alive.expired()) done(ticket.ok() ? Result<void>() : ticket.error());
-  });
+  storage_.append(std::move(records),
+                  scope_.bind([done = std::move(done)](const Result<storage::Ticket>& ticket) {
+                    done(ticket.ok() ? Result<void>() : ticket.error());
+                  }));
 }
 
 }  // namespace syncline::peer

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "peer/entry.hpp"
 #include "room/head.hpp"
 #include "storage/storage.hpp"
@@ -48,7 +49,7 @@ class EntryStore {
   const ssb::Crypto& crypto_;
   const std::string url_;
   std::uint64_t seq_ = 0;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::peer

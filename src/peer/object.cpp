@@ -57,7 +57,7 @@ void Object::mark_damaged(const Error& error) {
 }
 
 void Object::abort(const Error& error) {
-  alive_ = std::make_shared<bool>();
+  scope_.cancel();
   commit_posted_ = conflict_ = rewrite_due_ = evicted_ = false;
   payload_waiters_.clear();
   Change change{.reloaded = true};
@@ -79,15 +79,14 @@ void Object::with_payloads(std::function<void()> task) {
   if (!evicted_) return task();
   payload_waiters_.push_back(std::move(task));
   if (payload_waiters_.size() > 1) return;
-  store_.load([this, alive = std::weak_ptr(alive_)](const Result<StoredObject>& stored) {
-    if (alive.expired()) return;
+  store_.load(scope_.bind([this](const Result<StoredObject>& stored) {
     if (!stored.ok()) return mark_damaged(stored.error());
     for (const Entry& entry : stored->entries) ledger_.restore_payload(entry);
     if (!std::ranges::all_of(ledger_.entries(), &Entry::has_payload))
       return mark_damaged({Code::kInternal, "the store has lost an entry"});
     evicted_ = false;
     for (const auto& waiter : std::exchange(payload_waiters_, {})) waiter();
-  });
+  }));
 }
 
 bool Object::need_payloads() {
@@ -188,9 +187,7 @@ Result<void> Object::set_role(const PublicKey& member, Role role) {
 
 void Object::schedule_commit() {
   if (committing_ || loading_ || std::exchange(commit_posted_, true)) return;
-  context_.executor.post([this, alive = std::weak_ptr(alive_)] {
-    if (!alive.expired()) commit();
-  });
+  context_.executor.post(scope_.bind([this] { commit(); }));
 }
 
 void Object::commit() {
@@ -222,8 +219,7 @@ void Object::commit() {
   if (head_changed) stored_head_ = view_.head();
   if (writes) {
     store_.append(batch.entries, head_changed ? &*stored_head_ : nullptr,
-                  [this, alive = std::weak_ptr(alive_)](const Result<void>& stored) {
-                    if (alive.expired()) return;
+                  scope_.bind([this](const Result<void>& stored) {
                     write_failed_ = !stored.ok();
                     if (stored.ok()) return finish_commit();
                     context_.rejections.warning(
@@ -232,7 +228,7 @@ void Object::commit() {
                     reload_ =
                         context_.executor.after(tuning::kReloadDelay, [this] { load([] {}); });
                     abort(stored.error());
-                  });
+                  }));
   }
   rewrite_due_ = ledger_.take_pruned() || rewrite_due_;
   if (rewrite_due_ && need_payloads()) {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "peer/entry_store.hpp"
 #include "peer/intake.hpp"
 #include "peer/room_view.hpp"
@@ -146,7 +147,7 @@ class Object {
   Duration last_used_{};
   Handle eviction_;
   /// Replaced by abort(), which cancels the callbacks that hold it.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::peer

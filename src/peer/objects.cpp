@@ -12,18 +12,17 @@ constexpr std::size_t kLoadPage = 32;
 }  // namespace
 
 void Objects::load_after(const std::string& after, Done<> done) {
-  const auto on_page = [this, alive = std::weak_ptr(alive_), done = std::move(done)](
-                           const Result<std::vector<storage::ListEntry>>& page) {
-    if (alive.expired()) return;
-    if (!page.ok()) return done(page.error());
-    if (page->empty()) return done({});
-    const auto left = std::make_shared<std::size_t>(page->size());
-    const auto loaded = [this, left, last = page->back().object, done] {
-      if (--*left == 0) load_after(last, done);
-    };
-    for (const storage::ListEntry& entry : *page)
-      owner_of(entry.object).ok() ? open(entry.object).load(loaded) : loaded();
-  };
+  const auto on_page = scope_.bind(
+      [this, done = std::move(done)](const Result<std::vector<storage::ListEntry>>& page) {
+        if (!page.ok()) return done(page.error());
+        if (page->empty()) return done({});
+        const auto left = std::make_shared<std::size_t>(page->size());
+        const auto loaded = [this, left, last = page->back().object, done] {
+          if (--*left == 0) load_after(last, done);
+        };
+        for (const storage::ListEntry& entry : *page)
+          owner_of(entry.object).ok() ? open(entry.object).load(loaded) : loaded();
+      });
   context_.storage.list(std::string(kScheme) + "**", after, kLoadPage, on_page);
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "peer/object.hpp"
 
 namespace syncline::peer {
@@ -63,7 +64,7 @@ class Objects {
   std::vector<Object::Observer> observers_;
   std::uint64_t received_ = 0;
   std::uint64_t rejected_ = 0;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::peer

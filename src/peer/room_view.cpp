@@ -104,7 +104,7 @@ storage::Stored RoomView::build(const Ledger& ledger) {
 
 void RoomView::deliver(Delivery delivery) {
   if (delivery.updates.empty() && !delivery.rights && !delivery.end) return;
-  context_.rooms->with_room(head_.url, [this, alive = std::weak_ptr(alive_),
+  context_.rooms->with_room(head_.url, [this, alive = scope_.watch(),
                                         news = std::move(delivery)](room::Room& room) mutable {
     if (alive.expired()) return;
     if (news.end) return room.end_replica(*news.end);

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "peer/author.hpp"
 #include "peer/context.hpp"
 #include "room/head.hpp"
@@ -60,7 +61,7 @@ class RoomView {
   room::Head head_;
   /// Updates that depend on content which their entries did not name.
   std::vector<bus::Part> waiting_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::peer

@@ -38,12 +38,12 @@ ssb::Address read_address(encoding::Reader& in) {
 }  // namespace
 
 void Settings::load(Done<> done) {
-  storage_.load(kSettingsRecord, [this, alive = std::weak_ptr(alive_), done = std::move(done)](
-                                     const Result<std::optional<storage::Stored>>& stored) {
-    if (alive.expired()) return;
-    if (!stored.ok()) return done(stored.error());
-    done(stored->has_value() ? decode((*stored)->head) : Result<void>());
-  });
+  storage_.load(kSettingsRecord,
+                scope_.bind([this, done = std::move(done)](
+                                const Result<std::optional<storage::Stored>>& stored) {
+                  if (!stored.ok()) return done(stored.error());
+                  done(stored->has_value() ? decode((*stored)->head) : Result<void>());
+                }));
 }
 
 Result<void> Settings::decode(ByteView bytes) {
@@ -66,9 +66,9 @@ void Settings::save(Done<> done) {
   write_list(out, pubs, write_address);
   storage_.append(
       {{.object = kSettingsRecord, .kind = storage::RecordKind::kHead, .bytes = out.take()}},
-      [alive = std::weak_ptr(alive_), done = std::move(done)](const Result<storage::Ticket>& at) {
-        if (!alive.expired()) done(at.ok() ? Result<void>() : at.error());
-      });
+      scope_.bind([done = std::move(done)](const Result<storage::Ticket>& at) {
+        done(at.ok() ? Result<void>() : at.error());
+      }));
 }
 
 }  // namespace syncline::peer

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "base/callback_scope.hpp"
 #include "peer/context.hpp"
 #include "peer/entry.hpp"
 #include "ssb/address.hpp"
@@ -43,7 +44,7 @@ class Settings {
   Result<void> decode(ByteView bytes);
 
   storage::Storage& storage_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::peer

@@ -108,20 +108,19 @@ void Directory::add_volatile(const VolatileListed& listed) {
 void Directory::read_page(std::uint64_t id) {
   Listing& listing = listings_.at(id);
   const std::size_t page = std::max(listing.limit, kListPage);
-  const auto on_page = [this, weak = std::weak_ptr(alive_), &listing, id,
-                        page](const Result<std::vector<storage::ListEntry>>& entries) {
-    if (weak.expired()) return;
-    if (!entries.ok()) return fail_list(id, entries.error());
-    for (const storage::ListEntry& entry : *entries) {
-      if (storage::is_history_key(entry.object)) return finish_list(id);
-      listing.after = entry.object;
-      if (const Result<Head> head = Head::decode(entry.head); head.ok())
-        add_entry(*head, listing.request.identity, listing.request.token.get(), ports_,
-                  listing.stored);
-      if (listing.stored.size() == listing.limit) return finish_list(id);
-    }
-    entries->size() == page ? read_page(id) : finish_list(id);
-  };
+  const auto on_page = scope_.bind(
+      [this, &listing, id, page](const Result<std::vector<storage::ListEntry>>& entries) {
+        if (!entries.ok()) return fail_list(id, entries.error());
+        for (const storage::ListEntry& entry : *entries) {
+          if (storage::is_history_key(entry.object)) return finish_list(id);
+          listing.after = entry.object;
+          if (const Result<Head> head = Head::decode(entry.head); head.ok())
+            add_entry(*head, listing.request.identity, listing.request.token.get(), ports_,
+                      listing.stored);
+          if (listing.stored.size() == listing.limit) return finish_list(id);
+        }
+        entries->size() == page ? read_page(id) : finish_list(id);
+      });
   ports_.storage.list(listing.glob, listing.after, page, on_page);
 }
 
@@ -180,8 +179,7 @@ void Directory::index_head(const Head& head) {
 void Directory::index_invitations(const std::string& after) {
   ports_.storage.list(
       {}, after, kListEntries,
-      [this, weak = std::weak_ptr(alive_)](const Result<std::vector<storage::ListEntry>>& page) {
-        if (weak.expired()) return;
+      scope_.bind([this](const Result<std::vector<storage::ListEntry>>& page) {
         if (page.ok()) {
           for (const storage::ListEntry& entry : *page) {
             if (storage::is_history_key(entry.object)) break;
@@ -197,7 +195,7 @@ void Directory::index_invitations(const std::string& after) {
         // They wait for refresh(), which a cluster calls when it is available again.
         if (!page.ok() && page.error().reason() == storage::kClusterFault) return;
         for (const bus::Message& hello : std::exchange(greeted_, {})) send_notices(hello);
-      });
+      }));
 }
 
 }  // namespace syncline::room

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "room/internal.hpp"
 #include "room/ports.hpp"
 
@@ -68,7 +69,7 @@ class Directory final : private bus::Gate {
   std::vector<bus::Message> greeted_;
   Handle attached_;
   /// Storage callbacks hold a weak one.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::room

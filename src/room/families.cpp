@@ -108,15 +108,13 @@ void Families::answer_watch(const bus::Address& table, const Origin& parent) {
   if (const auto room = find_(parent.url))
     return send_internal(ports_.bus, table, ParentRights{parent, rights_in(*room, parent)});
   // A list reads heads alone, and a URL is a glob that matches itself.
-  ports_.storage.list(parent.url, {}, 1,
-                      [this, weak = std::weak_ptr(alive_), table,
-                       parent](const Result<std::vector<storage::ListEntry>>& entries) {
-                        if (weak.expired()) return;
-                        // A room that was loaded meanwhile has the newer rights.
-                        if (find_(parent.url)) return answer_watch(table, parent);
-                        send_internal(ports_.bus, table,
-                                      ParentRights{parent, stored_rights(entries, parent)});
-                      });
+  ports_.storage.list(
+      parent.url, {}, 1,
+      scope_.bind([this, table, parent](const Result<std::vector<storage::ListEntry>>& entries) {
+        // A room that was loaded meanwhile has the newer rights.
+        if (find_(parent.url)) return answer_watch(table, parent);
+        send_internal(ports_.bus, table, ParentRights{parent, stored_rights(entries, parent)});
+      }));
 }
 
 void Families::publish(const Room& room) {

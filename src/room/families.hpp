@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "room/internal.hpp"
 #include "room/room.hpp"
 
@@ -65,7 +66,7 @@ class Families {
   /// The tables that watch an object of this one.
   std::map<Origin, std::set<bus::Address>> watchers_;
   /// Storage callbacks hold a weak one.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::room

@@ -138,10 +138,9 @@ void RoomTable::resolve(bus::Message message) {
 
 void RoomTable::start_load(const std::string& url) {
   loading_.at(url).outdated = false;
-  ports_.storage.load(url, [this, weak = std::weak_ptr(alive_),
-                            url](Result<std::optional<storage::Stored>> stored) {
-    if (!weak.expired()) loaded(url, std::move(stored));
-  });
+  ports_.storage.load(url, scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
+    loaded(url, std::move(stored));
+  }));
 }
 
 void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
@@ -332,9 +331,7 @@ void RoomTable::look_idle(const std::string& url) {
   if (found == rooms_.end() || !found->second.room->idle()) return;
   // Folded first, so that the next load is short.
   const std::shared_ptr<Room> room = found->second.room;
-  room->fold([this, weak = std::weak_ptr(alive_), url] {
-    if (!weak.expired()) forget_if_idle(url);
-  });
+  room->fold(scope_.bind([this, url] { forget_if_idle(url); }));
 }
 
 void RoomTable::forget_if_idle(const std::string& url) {

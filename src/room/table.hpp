@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "room/creation.hpp"
 #include "room/families.hpp"
 #include "room/internal.hpp"
@@ -168,7 +169,7 @@ class RoomTable final : private RoomEvents {
   Duration tell_failure_at_{};
   Handle attached_;
   /// Storage callbacks hold a weak one.
-  std::shared_ptr<RoomTable*> alive_ = std::make_shared<RoomTable*>(this);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::room

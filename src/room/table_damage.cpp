@@ -51,21 +51,18 @@ void RoomTable::load_damaged(const std::string& url, const Error& damage) {
     return give_up_load(url, damaged_object(url));
   }
   // A list reads the head without the content.
-  ports_.storage.list(url, {}, 1,
-                      [this, weak = std::weak_ptr(alive_), url,
-                       damage](const Result<std::vector<storage::ListEntry>>& entries) {
-                        if (weak.expired()) return;
-                        if (!entries.ok()) return fail_load(url, entries.error());
-                        Result<Head> head =
-                            Head::decode(entries->empty() ? Bytes() : entries->front().head);
-                        if (!head.ok() && head.error().code() == Code::kUnavailable)
-                          return fail_load(url, head.error());
-                        if (head.ok() && head->url == url)
-                          return discard_if_asked(*std::move(head), damage);
-                        Head unknown;
-                        unknown.rules = access::Rules::closed();
-                        discard_if_asked(new_head(std::move(unknown), url, 0), damage);
-                      });
+  ports_.storage.list(
+      url, {}, 1,
+      scope_.bind([this, url, damage](const Result<std::vector<storage::ListEntry>>& entries) {
+        if (!entries.ok()) return fail_load(url, entries.error());
+        Result<Head> head = Head::decode(entries->empty() ? Bytes() : entries->front().head);
+        if (!head.ok() && head.error().code() == Code::kUnavailable)
+          return fail_load(url, head.error());
+        if (head.ok() && head->url == url) return discard_if_asked(*std::move(head), damage);
+        Head unknown;
+        unknown.rules = access::Rules::closed();
+        discard_if_asked(new_head(std::move(unknown), url, 0), damage);
+      }));
 }
 
 void RoomTable::discard_if_asked(Head head, const Error& damage) {
@@ -107,9 +104,8 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
                          .time_ms = ports_.clock.wall_ms(),
                          .bytes = tombstone.encode()};
   ports_.storage.append(
-      {std::move(record)}, [this, weak = std::weak_ptr(alive_), tombstone,
-                            request = std::move(request)](const Result<storage::Ticket>& stored) {
-        if (weak.expired()) return;
+      {std::move(record)}, scope_.bind([this, tombstone, request = std::move(request)](
+                                           const Result<storage::Ticket>& stored) {
         const std::string& url = tombstone.url;
         if (!stored.ok()) {
           if (request) loading_.at(url).waiting.push_front(*request);
@@ -122,7 +118,7 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
                            .to = request->from,
                            .body = bus::Done{.request = bus::request_of(request->body)}});
         loading_.at(url).waiting.empty() ? void(loading_.erase(url)) : start_load(url);
-      });
+      }));
 }
 
 }  // namespace syncline::room

@@ -17,11 +17,9 @@ void RoomTable::edit_outbox(const std::string& url, const OutboxEdit& edit, cons
         [done] { done(Error(Code::kUnavailable, "shutdown", "the hub is shutting down")); });
   if (!is_open(url)) return edit_stored_outbox(url, edit, done);
   // A load that fails or a room that ends drops the task. The call then starts over.
-  const auto again =
-      std::make_shared<Handle>([&executor, weak = std::weak_ptr(alive_), url, edit, done] {
-        executor.post([weak, url, edit, done] {
-          if (const auto alive = weak.lock()) (*alive)->edit_outbox(url, edit, done);
-        });
+  const auto again = std::make_shared<Handle>(
+      [&executor, retry = scope_.bind([this, url, edit, done] { edit_outbox(url, edit, done); })] {
+        executor.post(retry);
       });
   with_room(url, [&executor, again, edit, done](Room& room) {
     room.edit_outbox(edit, [&executor, again, done] {
@@ -35,31 +33,32 @@ void RoomTable::edit_stored_outbox(const std::string& url, const OutboxEdit& edi
                                    const Edited& done) {
   // Requests wait as they do during a load, so no room can write the metadata meanwhile.
   loading_.try_emplace(url);
-  const auto finish = [this, weak = std::weak_ptr(alive_), url, done](const Result<void>& result) {
-    if (weak.expired()) return;
-    const Loading& loading = loading_.at(url);
-    loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url)) : start_load(url);
-    done(result);
-  };
-  ports_.storage.load(url, [this, weak = std::weak_ptr(alive_), url, edit,
-                            finish](const Result<std::optional<storage::Stored>>& loaded) {
-    if (weak.expired()) return;
-    if (!loaded.ok()) return finish(loaded.error());
-    const std::optional<storage::Stored>& stored = *loaded;
-    Result<Head> head = stored ? Head::decode(stored->head) : Result<Head>(Head());
-    if (!head.ok()) return finish(head.error());
-    if (stored && !stored->tail.empty()) head->outbox.extend_to(stored->tail.back().time_ms);
-    if (!edit(head->outbox) || !stored) return finish({});
-    ports_.storage.append({{.object = url,
-                            .seq = last_seq(*stored),
-                            .kind = storage::RecordKind::kHead,
-                            .author = {},
-                            .time_ms = ports_.clock.wall_ms(),
-                            .bytes = head->encode()}},
-                          [finish](const Result<storage::Ticket>& appended) {
-                            finish(appended.ok() ? Result<void>() : appended.error());
-                          });
-  });
+  const std::function<void(const Result<void>&)> finish =
+      scope_.bind([this, url, done](const Result<void>& result) {
+        const Loading& loading = loading_.at(url);
+        loading.waiting.empty() && loading.named.empty() ? void(loading_.erase(url))
+                                                         : start_load(url);
+        done(result);
+      });
+  ports_.storage.load(
+      url,
+      scope_.bind([this, url, edit, finish](const Result<std::optional<storage::Stored>>& loaded) {
+        if (!loaded.ok()) return finish(loaded.error());
+        const std::optional<storage::Stored>& stored = *loaded;
+        Result<Head> head = stored ? Head::decode(stored->head) : Result<Head>(Head());
+        if (!head.ok()) return finish(head.error());
+        if (stored && !stored->tail.empty()) head->outbox.extend_to(stored->tail.back().time_ms);
+        if (!edit(head->outbox) || !stored) return finish({});
+        ports_.storage.append({{.object = url,
+                                .seq = last_seq(*stored),
+                                .kind = storage::RecordKind::kHead,
+                                .author = {},
+                                .time_ms = ports_.clock.wall_ms(),
+                                .bytes = head->encode()}},
+                              [finish](const Result<storage::Ticket>& appended) {
+                                finish(appended.ok() ? Result<void>() : appended.error());
+                              });
+      }));
 }
 
 }  // namespace syncline::room

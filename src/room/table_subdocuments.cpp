@@ -55,12 +55,11 @@ void RoomTable::store_subdocument(const std::string& url, const Naming& named) {
                          .author = named.by.identity,
                          .time_ms = ports_.clock.wall_ms(),
                          .bytes = head.encode()};
-  ports_.storage.append({std::move(record)}, [this, weak = std::weak_ptr(alive_),
-                                              url](const Result<storage::Ticket>& stored) {
-    if (weak.expired()) return;
-    if (!stored.ok()) return fail_load(url, stored.error());
-    loading_.at(url).waiting.empty() ? void(loading_.erase(url)) : start_load(url);
-  });
+  ports_.storage.append(
+      {std::move(record)}, scope_.bind([this, url](const Result<storage::Ticket>& stored) {
+        if (!stored.ok()) return fail_load(url, stored.error());
+        loading_.at(url).waiting.empty() ? void(loading_.erase(url)) : start_load(url);
+      }));
 }
 
 void RoomTable::join_family(Room& room, const Naming& named) {

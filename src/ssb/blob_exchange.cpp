@@ -40,7 +40,7 @@ void BlobExchange::add(Bytes bytes, std::function<void(Result<Hash>)> done) {
                       "invalid blob of " + std::to_string(bytes.size()) + " bytes: expected 1 to " +
                           std::to_string(tuning::kBlobBytesMax));
     return node_.environment().executor.post(
-        lifetime_.guard([done = std::move(done), error] { done(error); }));
+        scope_.bind([done = std::move(done), error] { done(error); }));
   }
   const Hash hash = node_.environment().crypto.sha256(bytes);
   store_.put(hash, std::move(bytes), true,

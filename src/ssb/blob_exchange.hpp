@@ -71,7 +71,7 @@ class BlobExchange final : public Blobs {
   /// The blobs that are being downloaded or stored.
   std::set<Hash> arriving_;
   std::vector<Handle> registrations_;
-  Lifetime lifetime_;
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::ssb

@@ -21,8 +21,8 @@ Bytes encode_blob_head(const BlobStore::Entry& entry) {
 
 void BlobStore::load(Done done) {
   list_stored(storage_, kBlobPrefix,
-              lifetime_.guard([this, done = std::move(done)](
-                                  const Result<std::vector<storage::ListEntry>>& listed) {
+              scope_.bind([this, done = std::move(done)](
+                              const Result<std::vector<storage::ListEntry>>& listed) {
                 done(listed.ok() ? restore(*listed) : listed.error());
               }));
 }
@@ -55,8 +55,8 @@ void BlobStore::put(const Hash& hash, Bytes bytes, bool own, Done done) {
                      .seq = 1,
                      .kind = storage::RecordKind::kHead,
                      .bytes = encode_blob_head(entry)});
-  storage_.append(std::move(records), lifetime_.guard([this, hash, entry, done = std::move(done)](
-                                                          const Result<storage::Ticket>& stored) {
+  storage_.append(std::move(records), scope_.bind([this, hash, entry, done = std::move(done)](
+                                                      const Result<storage::Ticket>& stored) {
     if (stored.ok()) index_[hash] = entry;
     const auto waiting = writing_.extract(hash);
     for (const auto& retry : waiting.mapped()) retry();
@@ -66,8 +66,8 @@ void BlobStore::put(const Hash& hash, Bytes bytes, bool own, Done done) {
 
 void BlobStore::read(const Hash& hash, std::function<void(Result<Bytes>)> done) {
   const std::string name = stored_name(kBlobPrefix, hash);
-  storage_.load(name, lifetime_.guard([this, hash, name, done = std::move(done)](
-                                          Result<std::optional<storage::Stored>> stored) {
+  storage_.load(name, scope_.bind([this, hash, name, done = std::move(done)](
+                                      Result<std::optional<storage::Stored>> stored) {
     if (!stored.ok()) return done(stored.error());
     if (!*stored || (*stored)->tail.empty() || crypto_.sha256((*stored)->tail[0].bytes) != hash)
       return done(damaged_object(name));

@@ -5,8 +5,8 @@
 #include <map>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "ssb/crypto.hpp"
-#include "ssb/lifetime.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::ssb {
@@ -39,7 +39,7 @@ class BlobStore {
   std::map<Hash, Entry> index_;
   /// For each blob that is being written, the further puts that wait for it.
   std::map<Hash, std::vector<std::function<void()>>> writing_;
-  Lifetime lifetime_;
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::ssb

@@ -106,7 +106,7 @@ void BlobUploads::advance() {
 
 void BlobUploads::start(Upload& upload) {
   upload.started = true;
-  store_.read(upload.hash, lifetime_.guard([this, &upload](Result<Bytes> bytes) {
+  store_.read(upload.hash, scope_.bind([this, &upload](Result<Bytes> bytes) {
     // The storage's own message may name a path.
     if (!bytes.ok()) upload.channel->fail(Error(Code::kInternal, "cannot read the blob"));
     upload.bytes = bytes.ok() ? std::move(*bytes) : Bytes();

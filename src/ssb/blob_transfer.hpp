@@ -58,7 +58,7 @@ class BlobUploads {
 
   BlobStore& store_;
   Uploads uploads_;
-  Lifetime lifetime_;
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::ssb

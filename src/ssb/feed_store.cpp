@@ -15,7 +15,7 @@ constexpr std::uint8_t kFeedFormat = 1;
 void FeedStore::load(std::function<void(Result<void>)> done) {
   using Entries = std::vector<storage::ListEntry>;
   list_stored(storage_, kFeedPrefix,
-              lifetime_.guard([this, done = std::move(done)](Result<Entries> listed) {
+              scope_.bind([this, done = std::move(done)](Result<Entries> listed) {
                 if (!listed.ok()) return done(listed.error());
                 load_next(std::make_shared<Entries>(std::move(*listed)), done);
               }));
@@ -26,8 +26,8 @@ void FeedStore::load_next(std::shared_ptr<std::vector<storage::ListEntry>> rest,
   if (rest->empty()) return done({});
   const std::string name = std::move(rest->back().object);
   rest->pop_back();
-  storage_.load(name, lifetime_.guard([this, name, rest, done = std::move(done)](
-                                          const Result<std::optional<storage::Stored>>& stored) {
+  storage_.load(name, scope_.bind([this, name, rest, done = std::move(done)](
+                                      const Result<std::optional<storage::Stored>>& stored) {
     if (!stored.ok()) return done(stored.error());
     const Result<void> restored = *stored ? restore(name, **stored) : damaged_object(name);
     restored.ok() ? load_next(rest, done) : done(restored);
@@ -61,7 +61,7 @@ void FeedStore::publish(Value content, std::function<void(Result<Message>)> done
   if (!signed_message.ok() && !done) return;
   if (!signed_message.ok())
     return environment.executor.post(
-        lifetime_.guard([done = std::move(done), error = signed_message.error()] { done(error); }));
+        scope_.bind([done = std::move(done), error = signed_message.error()] { done(error); }));
   follow(keys.public_key);
   add(log, *signed_message);
   publications_.push_back({std::move(*signed_message), std::move(done)});
@@ -154,7 +154,7 @@ void FeedStore::add(const LogId& log, const Message& added) {
 
 void FeedStore::schedule_write() {
   if (unwritten_.empty() || std::exchange(writing_, true)) return;
-  node_.environment().executor.post(lifetime_.guard([this] { write(); }));
+  node_.environment().executor.post(scope_.bind([this] { write(); }));
 }
 
 void FeedStore::write() {
@@ -175,7 +175,7 @@ void FeedStore::write() {
   unwritten_bytes_ = 0;
   pauses_.clear();
   storage_.append(std::move(records),
-                  lifetime_.guard([this, lengths](const Result<storage::Ticket>& stored) {
+                  scope_.bind([this, lengths](const Result<storage::Ticket>& stored) {
                     writing_ = false;
                     stored.ok() ? commit(lengths) : roll_back(stored.error());
                   }));

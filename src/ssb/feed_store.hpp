@@ -5,8 +5,8 @@
 #include <map>
 #include <set>
 
+#include "base/callback_scope.hpp"
 #include "ssb/feeds.hpp"
-#include "ssb/lifetime.hpp"
 #include "ssb/node.hpp"
 #include "ssb/registry.hpp"
 #include "storage/storage.hpp"
@@ -87,7 +87,7 @@ class FeedStore final : public Feeds, public Logs {
   std::deque<Publication> publications_;
   std::vector<Handle> pauses_;
   Handle resting_;
-  Lifetime lifetime_;
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::ssb

@@ -70,9 +70,8 @@ void read_identity(storage::Storage& storage,
 void ReplicaStore::open(std::string identity, std::function<void(Result<Objects>)> done) {
   auto opening = std::make_shared<Opening>();
   opening->done = std::move(done);
-  read_identity(ports_.storage, [this, weak = std::weak_ptr(alive_), identity,
-                                 opening](Result<std::optional<std::string>> found) {
-    if (weak.expired()) return;
+  read_identity(ports_.storage, scope_.bind([this, identity,
+                                             opening](Result<std::optional<std::string>> found) {
     if (!found.ok()) return opening->done(found.error());
     if (!*found) return claim(identity, opening);
     if (**found != identity)
@@ -80,7 +79,7 @@ void ReplicaStore::open(std::string identity, std::function<void(Result<Objects>
                                  "the data file belongs to " + **found + ", not to " + identity +
                                      ": use that identity, or choose another file"));
     list_next(opening);
-  });
+  }));
 }
 
 void ReplicaStore::claim(const std::string& identity, std::shared_ptr<Opening> opening) {
@@ -90,27 +89,25 @@ void ReplicaStore::claim(const std::string& identity, std::shared_ptr<Opening> o
                         .author = {},
                         .time_ms = ports_.clock.wall_ms(),
                         .bytes = encode_owner(identity)};
-  ports_.storage.append({std::move(owner)}, [weak = std::weak_ptr(alive_),
-                                             opening](const Result<storage::Ticket>& claimed) {
-    if (weak.expired()) return;
-    if (!claimed.ok()) return opening->done(claimed.error());
-    opening->done(Objects());
-  });
+  ports_.storage.append({std::move(owner)},
+                        scope_.bind([opening](const Result<storage::Ticket>& claimed) {
+                          if (!claimed.ok()) return opening->done(claimed.error());
+                          opening->done(Objects());
+                        }));
 }
 
 void ReplicaStore::list_next(std::shared_ptr<Opening> opening) {
-  ports_.storage.list("", opening->after, tuning::kStoredListed,
-                      [this, weak = std::weak_ptr(alive_),
-                       opening](const Result<std::vector<storage::ListEntry>>& entries) {
-                        if (weak.expired()) return;
-                        if (!entries.ok()) return opening->done(entries.error());
-                        if (entries->empty()) return opening->done(std::move(opening->objects));
-                        std::vector<std::string> urls;
-                        for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry)
-                          if (entry->object != kOwnerRecord) urls.push_back(entry->object);
-                        opening->after = entries->back().object;
-                        load_next(opening, std::move(urls));
-                      });
+  ports_.storage.list(
+      "", opening->after, tuning::kStoredListed,
+      scope_.bind([this, opening](const Result<std::vector<storage::ListEntry>>& entries) {
+        if (!entries.ok()) return opening->done(entries.error());
+        if (entries->empty()) return opening->done(std::move(opening->objects));
+        std::vector<std::string> urls;
+        for (auto entry = entries->rbegin(); entry != entries->rend(); ++entry)
+          if (entry->object != kOwnerRecord) urls.push_back(entry->object);
+        opening->after = entries->back().object;
+        load_next(opening, std::move(urls));
+      }));
 }
 
 /// Loads the last of `urls`, then the rest.
@@ -118,26 +115,25 @@ void ReplicaStore::load_next(std::shared_ptr<Opening> opening, std::vector<std::
   if (urls.empty()) return list_next(opening);
   std::string url = std::move(urls.back());
   urls.pop_back();
-  ports_.storage.load(url, [this, weak = std::weak_ptr(alive_), opening, url,
-                            urls](Result<std::optional<storage::Stored>> stored) {
-    if (weak.expired()) return;
-    if (stored.ok() && !stored->has_value())
-      stored = storage::storage_error(
-          "the data file lists this object but cannot find it; run `syncline check FILE`");
-    Result<Kept> kept = stored.ok() ? read_kept(**stored) : load_error(stored.error());
-    if (!kept.ok()) {
-      const Error error(kept.error().code(), std::string(kept.error().reason()),
-                        url + ": " + kept.error().message());
-      // A newer version wrote it: that one has to read all of it.
-      if (error.code() == Code::kUnavailable) return opening->done(error);
-      log::error("sync", error.message());
-      damaged_.emplace(url, error);
-      return load_next(opening, urls);
-    }
-    journals_[url] = std::make_shared<Journal>(ports_, url, *kept, bytes_of(**stored));
-    opening->objects.emplace_back(url, std::move(*kept));
-    load_next(opening, urls);
-  });
+  ports_.storage.load(
+      url, scope_.bind([this, opening, url, urls](Result<std::optional<storage::Stored>> stored) {
+        if (stored.ok() && !stored->has_value())
+          stored = storage::storage_error(
+              "the data file lists this object but cannot find it; run `syncline check FILE`");
+        Result<Kept> kept = stored.ok() ? read_kept(**stored) : load_error(stored.error());
+        if (!kept.ok()) {
+          const Error error(kept.error().code(), std::string(kept.error().reason()),
+                            url + ": " + kept.error().message());
+          // A newer version wrote it: that one has to read all of it.
+          if (error.code() == Code::kUnavailable) return opening->done(error);
+          log::error("sync", error.message());
+          damaged_.emplace(url, error);
+          return load_next(opening, urls);
+        }
+        journals_[url] = std::make_shared<Journal>(ports_, url, *kept, bytes_of(**stored));
+        opening->objects.emplace_back(url, std::move(*kept));
+        load_next(opening, urls);
+      }));
 }
 
 const Error* ReplicaStore::damaged(const std::string& url) const {
@@ -155,8 +151,8 @@ void ReplicaStore::saved(std::function<void(Result<void>)> done) {
   // Counts the journals that are not done; the last one to go calls back.
   const auto failure = std::make_shared<std::optional<Error>>();
   const std::shared_ptr<void> barrier(
-      nullptr, [failure, done = std::move(done), weak = std::weak_ptr(alive_),
-                &executor = ports_.executor](void*) {
+      nullptr,
+      [failure, done = std::move(done), weak = scope_.watch(), &executor = ports_.executor](void*) {
         executor.post([failure, done, weak] {
           if (!weak.expired()) done(*failure ? Result<void>(**failure) : Result<void>());
         });

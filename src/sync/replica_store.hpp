@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "sync/journal.hpp"
 
 namespace syncline::sync {
@@ -55,7 +56,7 @@ class ReplicaStore {
   std::map<std::string, std::shared_ptr<Journal>> journals_;
   std::map<std::string, Error> damaged_;
   /// Storage callbacks hold a weak one.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::sync

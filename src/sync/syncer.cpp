@@ -54,7 +54,7 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
 }
 
 Syncer::~Syncer() {
-  alive_.reset();
+  scope_.close();
   link_.stop();
   for (const auto& [url, replica] : replicas_) replica->detach();
   for (const auto& replica : ended_) replica->detach();
@@ -308,9 +308,7 @@ void Syncer::on_ended(Replica& replica) {
 }
 
 void Syncer::later(std::function<void()> task) {
-  executor_.post([alive = std::weak_ptr(alive_), task = std::move(task)] {
-    if (!alive.expired()) task();
-  });
+  executor_.post(scope_.bind([task = std::move(task)] { task(); }));
 }
 
 std::shared_ptr<Replica> Syncer::replica(const std::string& url) const {

@@ -14,6 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "sync/link.hpp"
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
@@ -353,7 +354,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool finish_posted_ = false;
   MessageTrace message_trace_;
   /// Expires with the syncer, so that posted tasks know.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::sync

@@ -13,7 +13,7 @@ namespace syncline::sync {
 void Syncer::open_store() {
   store_ = std::make_unique<ReplicaStore>(
       JournalPorts{.executor = executor_, .clock = clock_, .storage = *options_.storage});
-  store_->open(identity_, [this, alive = std::weak_ptr(alive_)](auto objects) {
+  store_->open(identity_, [this, alive = scope_.watch()](auto objects) {
     if (!alive.expired()) opened(std::move(objects));
   });
 }

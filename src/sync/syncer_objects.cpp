@@ -237,7 +237,7 @@ void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void>
   replica->end(
       {Code::kUnavailable, "unsubscribed", replica->url() + " is not subscribed any more"});
   // The next run is to find it ended, and parked what the host lacks.
-  const auto store = [this, alive = std::weak_ptr(alive_), done](const Result<void>&) {
+  const auto store = [this, alive = scope_.watch(), done](const Result<void>&) {
     if (alive.expired()) return done(Error(Code::kUnavailable, "the syncer ended"));
     save(done);
   };

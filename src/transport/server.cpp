@@ -324,9 +324,7 @@ Server::Server(Executor& executor, RequestHandler& handler, ServerOptions option
           WebSocketGroup::Timing{.ping_interval = options.ping_interval,
                                  .close_timeout = options.close_timeout},
           tuning::kBegunBytesMax, options.totals)) {
-  websockets_->set_on_empty([this, alive = std::weak_ptr(alive_)] {
-    if (!alive.expired()) check_idle();
-  });
+  websockets_->set_on_empty(scope_.bind([this] { check_idle(); }));
 }
 
 Server::~Server() {
@@ -367,14 +365,13 @@ void Server::serve(std::unique_ptr<Stream> stream) {
 }
 
 void Server::adopt(std::unique_ptr<Stream> stream, Request request, Bytes input) {
-  executor_.post([this, alive = std::weak_ptr(alive_),
-                  moved = std::make_shared<std::unique_ptr<Stream>>(std::move(stream)),
-                  request = std::move(request), input = std::move(input)] {
-    if (alive.expired()) return;
-    const auto exchange = std::make_shared<Exchange>(*this, std::move(*moved));
-    exchanges_.emplace(exchange.get(), exchange);
-    exchange->resume_upgrade(request, input);
-  });
+  executor_.post(
+      scope_.bind([this, moved = std::make_shared<std::unique_ptr<Stream>>(std::move(stream)),
+                   request = std::move(request), input = std::move(input)] {
+        const auto exchange = std::make_shared<Exchange>(*this, std::move(*moved));
+        exchanges_.emplace(exchange.get(), exchange);
+        exchange->resume_upgrade(request, input);
+      }));
 }
 
 std::size_t Server::stream_count() const { return exchanges_.size() + websockets_->size(); }

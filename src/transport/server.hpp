@@ -9,6 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "base/executor.hpp"
 #include "transport/connection.hpp"
 #include "transport/http.hpp"
@@ -133,7 +134,7 @@ class Server {
   std::function<void()> on_shut_down_;
   Handle shutdown_timer_;
   /// Expires with the server, so that posted tasks know.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::transport

@@ -67,7 +67,7 @@ void Sender::start_due() {
 }
 
 void Sender::edit_outbox(const std::string& url, const room::OutboxEdit& edit, Step next) {
-  const std::weak_ptr alive(alive_);
+  const auto alive = scope_.watch();
   ports_.outboxes.edit(
       url, [alive, edit](room::EventOutbox& outbox) { return !alive.expired() && edit(outbox); },
       [this, alive, url, next](const Result<void>& stored) {

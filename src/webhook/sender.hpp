@@ -9,6 +9,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "base/callback_scope.hpp"
 #include "base/log_throttle.hpp"
 #include "webhook/ports.hpp"
 #include "webhook/request.hpp"
@@ -81,7 +82,7 @@ class Sender {
   Duration timer_at_{0};
   std::uint64_t deliveries_ = 0;
   std::uint64_t failures_ = 0;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::webhook

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "cluster/callback_scope.hpp"
+#include "base/callback_scope.hpp"
 #include "cluster/records.hpp"
 #include "storage/contents.hpp"
 
@@ -122,7 +122,7 @@ class Nats::Client final : public cluster::Broker {
   simulation::Node& node_;
   const std::string inbox_;
   std::function<void(ByteView)> receiver_;
-  cluster::CallbackScope scope_;
+  CallbackScope scope_;
 };
 
 std::unique_ptr<cluster::Broker> Nats::connect(simulation::Node& node, const std::string& inbox) {

@@ -12,8 +12,8 @@
 
 #include "adapters/nats/connection.hpp"
 #include "adapters/nats/jetstream_api.hpp"
+#include "base/callback_scope.hpp"
 #include "cluster/broker.hpp"
-#include "cluster/callback_scope.hpp"
 
 namespace syncline::adapters {
 
@@ -77,7 +77,7 @@ class NatsBroker final : public cluster::Broker {
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_request_ = 0;
   Handle deadline_timer_;
-  cluster::CallbackScope scope_;
+  CallbackScope scope_;
   NatsConnection connection_;
 };
 

@@ -67,14 +67,13 @@ Error HistoryArchive::failure(const Error& cause) const {
 }
 
 void HistoryArchive::load(HistorySlot slot, Done<std::optional<HistoryPart>> done) {
-  storage_.load(history_key(object_.incarnation, slot),
-                [this, weak = std::weak_ptr(alive_),
-                 done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
-                  if (weak.expired()) return;
-                  if (!stored.ok()) return done(failure(stored.error()));
-                  auto part = HistoryPart::decode(std::move(*stored).value_or(storage::Stored()));
-                  part.ok() ? done(std::move(part)) : done(failure(part.error()));
-                });
+  storage_.load(
+      history_key(object_.incarnation, slot),
+      scope_.bind([this, done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
+        if (!stored.ok()) return done(failure(stored.error()));
+        auto part = HistoryPart::decode(std::move(*stored).value_or(storage::Stored()));
+        part.ok() ? done(std::move(part)) : done(failure(part.error()));
+      }));
 }
 
 void HistoryArchive::read_index(Done<std::optional<HistoryIndex>> done) {
@@ -118,15 +117,14 @@ void HistoryArchive::append(std::vector<storage::Record> records, Done<void> don
   std::set<std::string> keys;
   for (const storage::Record& record : records) keys.insert(record.object);
   storage_.append(std::move(records),
-                  [this, weak = std::weak_ptr(alive_), keys = std::move(keys),
-                   done = std::move(done)](const Result<storage::Ticket>& stored) {
-                    if (weak.expired()) return;
+                  scope_.bind([this, keys = std::move(keys),
+                               done = std::move(done)](const Result<storage::Ticket>& stored) {
                     if (stored.ok()) return done({});
                     // A cluster takes no further append to a key until it is loaded again.
                     if (stored.error().reason() == storage::kClusterFault)
                       for (const std::string& key : keys) storage_.load(key, [](const auto&) {});
                     done(failure(stored.error()));
-                  });
+                  }));
 }
 
 void HistoryArchive::erase(storage::Storage& storage, const Head& tombstone) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/callback_scope.hpp"
 #include "room/head.hpp"
 #include "room/history/index.hpp"
 #include "storage/storage.hpp"
@@ -87,7 +88,7 @@ class HistoryArchive {
 
   storage::Storage& storage_;
   const Origin object_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
 };
 
 }  // namespace syncline::room

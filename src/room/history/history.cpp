@@ -60,9 +60,7 @@ void History::enqueue(Operation operation) {
 }
 
 void History::schedule() {
-  ports_.executor.post([this, weak = std::weak_ptr(alive_)] {
-    if (!weak.expired()) start();
-  });
+  ports_.executor.post(scope_.bind([this] { start(); }));
 }
 
 void History::start() {

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/callback_scope.hpp"
 #include "room/history/archive.hpp"
 #include "room/history/changes.hpp"
 #include "room/history/query.hpp"
@@ -118,7 +119,7 @@ class History {
   std::optional<HistoryIndex> index_;
   /// The first is running.
   std::deque<Operation> queue_;
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  CallbackScope scope_;
   /// Set while a split is planned or running. After a failed one it stays set.
   Handle split_timer_;
   Handle job_;

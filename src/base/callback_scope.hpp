@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-namespace syncline::cluster {
+namespace syncline {
 
 /// Thread: bind() on any; the callbacks, cancel() and the destructor on one executor.
 class CallbackScope {
@@ -20,9 +20,12 @@ class CallbackScope {
   std::weak_ptr<const void> watch() const { return alive_; }
   /// Cancels the callbacks that were bound so far.
   void cancel() { alive_ = std::make_shared<bool>(); }
+  /// Cancels those too that are bound later.
+  void close() { alive_.reset(); }
+  bool is_closed() const { return !alive_; }
 
  private:
   std::shared_ptr<const void> alive_ = std::make_shared<bool>();
 };
 
-}  // namespace syncline::cluster
+}  // namespace syncline
