@@ -40,7 +40,7 @@ void Search::hurry(const Object& object) {
   if (object.ledger().missing().empty()) return;
   State& state = state_of(object);
   state.missing_at = {};
-  state.pause = tuning::kSearchPeriod;
+  state.pause.reset();
 }
 
 void Search::follow_up(const PublicKey& neighbour, const Object& object) {
@@ -74,8 +74,7 @@ bool Search::continue_search(const Object& object, State& state) {
   if (const Duration now = context_.clock.now(); lacks && now >= state.missing_at) {
     for (const PublicKey& neighbour : links_.neighbours())
       if (links_.may_hold(neighbour, object)) ask_for_missing(neighbour, object);
-    state.missing_at = now + state.pause;
-    state.pause = std::min(2 * state.pause, tuning::kSearchPauseMax);
+    state.missing_at = now + state.pause.next();
   }
   return lacks || !state.leads.empty();
 }

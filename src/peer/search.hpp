@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "base/backoff.hpp"
 #include "peer/links.hpp"
 
 namespace syncline::peer {
@@ -36,7 +37,7 @@ class Search {
     bool progressed = false;
     int busy_periods = 0;
     Duration missing_at{};
-    Duration pause = tuning::kSearchPeriod;
+    Backoff pause{tuning::kSearchPeriod, tuning::kSearchPauseMax};
   };
 
   State& state_of(const Object& object);

@@ -15,15 +15,15 @@ Dialer::Dialer(const Environment& environment, const NodeOptions& options, Addre
       timer_(environment.executor.after(Duration(0), [this] { attempt(); })) {}
 
 void Dialer::redial(Duration age) {
-  if (age >= tuning::kRedialMax) delay_ = tuning::kRedialMin;
+  if (age >= tuning::kRedialMax) backoff_.reset();
   if (!connecting_ && !pending_) schedule();
 }
 
 void Dialer::schedule() {
   // Half of the delay is random, so that peers do not all return at the same moment.
   const int jitter = environment_.crypto.random<std::array<std::uint8_t, 1>>()[0];
-  timer_ = environment_.executor.after(delay_ / 2 + delay_ * jitter / 512, [this] { attempt(); });
-  delay_ = std::min(delay_ * 2, tuning::kRedialMax);
+  const Duration delay = backoff_.next();
+  timer_ = environment_.executor.after(delay / 2 + delay * jitter / 512, [this] { attempt(); });
 }
 
 void Dialer::attempt() {

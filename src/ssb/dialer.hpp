@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 
+#include "base/backoff.hpp"
 #include "ssb/node.hpp"
 #include "ssb/pending_connection.hpp"
 
@@ -37,7 +38,7 @@ class Dialer {
   const NodeOptions& options_;
   const Address address_;
   const Events events_;
-  Duration delay_ = tuning::kRedialMin;
+  Backoff backoff_{tuning::kRedialMin, tuning::kRedialMax};
   /// The wait before an attempt, or the timeout of `connecting_`.
   Handle timer_;
   Handle connecting_;

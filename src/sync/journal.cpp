@@ -125,7 +125,7 @@ void Journal::appended(std::size_t records, const Result<storage::Ticket>& resul
     appended_ -= records;
     durable_ += records;
     failing_ = false;
-    retry_delay_ = Duration{0};
+    backoff_.reset();
     finish_saved();
     append();  // What was written while the storage failed.
     return;
@@ -136,8 +136,7 @@ void Journal::appended(std::size_t records, const Result<storage::Ticket>& resul
   if (failing_ && retry_) return;
   if (!std::exchange(failing_, true))
     log::error("sync", url_ + " cannot be stored now: " + result.error().message());
-  retry_delay_ = std::clamp<Duration>(retry_delay_ * 2, tuning::kRetryFirst, tuning::kRetryMost);
-  retry_ = ports_.executor.after(retry_delay_, [this] { try_again(); });
+  retry_ = ports_.executor.after(backoff_.next(), [this] { try_again(); });
 }
 
 void Journal::try_again() {

@@ -11,9 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/backoff.hpp"
 #include "base/executor.hpp"
 #include "storage/storage.hpp"
 #include "sync/kept.hpp"
+#include "sync/tuning.hpp"
 
 namespace syncline::sync {
 
@@ -110,7 +112,7 @@ class Journal : public std::enable_shared_from_this<Journal> {
   int recalls_before_all_ = 0;
   std::vector<std::function<void(Result<void>)>> saved_after_;
   bool failing_ = false;
-  Duration retry_delay_{0};
+  Backoff backoff_{tuning::kRetryFirst, tuning::kRetryMost};
   Handle retry_;
   std::uint64_t written_ = 0;  ///< records ever written
   std::uint64_t durable_ = 0;  ///< of those, durable

@@ -187,7 +187,7 @@ void Link::greeted(bus::Body body) {
   upload_bytes_max_ = uploads ? limit_of(*welcome, "upload_bytes", 0) : 0;
   takes_tentative_ =
       std::ranges::find(welcome->features, bus::kTentative) != welcome->features.end();
-  delay_ = Duration{0};
+  backoff_.reset();
   watch();
   watch_token(*welcome);
   events_.on_up(*welcome);
@@ -266,11 +266,10 @@ void Link::down(const Error& why, bool final) {
 }
 
 Duration Link::next_delay() {
-  delay_ =
-      std::clamp(delay_ * 2, Duration{tuning::kReconnectFirst}, Duration{tuning::kReconnectMost});
+  const Duration delay = backoff_.next();
   // Between half of it and all of it.
-  return delay_ / 2 + Duration{static_cast<std::int64_t>(
-                          random_.next() % static_cast<std::uint64_t>(delay_.count() / 2 + 1))};
+  return delay / 2 + Duration{static_cast<std::int64_t>(
+                         random_.next() % static_cast<std::uint64_t>(delay.count() / 2 + 1))};
 }
 
 }  // namespace syncline::sync

@@ -8,8 +8,10 @@
 #include <string>
 
 #include "access/identity.hpp"
+#include "base/backoff.hpp"
 #include "base/executor.hpp"
 #include "bus/message.hpp"
+#include "sync/tuning.hpp"
 #include "transport/connection.hpp"
 
 namespace syncline::sync {
@@ -104,7 +106,7 @@ class Link final : public transport::ConnectionEvents {
   /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
   std::size_t upload_bytes_max_ = 0;
   bool takes_tentative_ = false;
-  Duration delay_{0};
+  Backoff backoff_{tuning::kReconnectFirst, tuning::kReconnectMost};
   Duration heard_{0};
   int pings_ = 0;                ///< since something was heard
   std::uint64_t last_ping_ = 0;  ///< its nonce

@@ -14,7 +14,7 @@ namespace syncline::sync {
 namespace {
 
 /// Attempts to close a gap before the replica is made anew.
-constexpr int kGapAttempts = 8;
+constexpr unsigned kGapAttempts = 8;
 
 /// Whether the same update may be accepted at another time.
 bool is_passing(const bus::UpdateRefused& refused) {
@@ -219,10 +219,7 @@ void Replica::subscribe_later(Want want) {
   want_ = std::max(want_, want);
   if (phase_ == Phase::kEnded || phase_ == Phase::kWaiting || !context_->up()) return;
   phase_ = Phase::kWaiting;
-  const Duration delay =
-      std::min<Duration>(tuning::kRetryFirst * (1 << std::min(failures_, 16)), tuning::kRetryMost);
-  ++failures_;
-  retry_ = context_->executor().after(delay, [this] {
+  retry_ = context_->executor().after(backoff_.next(), [this] {
     phase_ = Phase::kDown;
     seek();
   });
@@ -433,12 +430,12 @@ void Replica::on_ack(const bus::Ack& ack) {
   if (lacks_no_more) settle();
   if (settled() == before) return;
   keep({Settled{settled(), safe_position()}});
-  failures_ = 0;
+  backoff_.reset();
   settle();
 }
 
 void Replica::all_acknowledged() {
-  failures_ = 0;
+  backoff_.reset();
   remade_ = false;
   if (!std::exchange(room_went_back_, false)) return;
   keep({Settled{settled(), position_->seq}});
@@ -461,7 +458,7 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
     subscribe(Want::kResume);
   } else if (is_passing(refused)) {
     subscribe_later(Want::kResume);
-  } else if (why.reason() == "gap" && failures_ < kGapAttempts) {
+  } else if (why.reason() == "gap" && backoff_.failures() < kGapAttempts) {
     subscribe_later(Want::kDiff);
   } else if (refused.code == Code::kGone) {
     end(why);

@@ -18,6 +18,7 @@
 
 #include "access/authorship.hpp"
 #include "access/foresight.hpp"
+#include "base/backoff.hpp"
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
@@ -342,7 +343,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Of what it lacks, what it took the ids of and nothing else, when it refused to have it back.
   std::optional<crdt::IdSet> not_taken_back_;
   /// Attempts in a row that did not bring the two into step.
-  int failures_ = 0;
+  Backoff backoff_{tuning::kRetryFirst, tuning::kRetryMost};
   Handle retry_;
   Handle ack_timer_;
   bool heard_acks_ = false;  // since the timer began

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/backoff.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::webhook {
@@ -154,7 +155,7 @@ void Sender::slow_down(const std::string& url, const Result<transport::Response>
 }
 
 Duration Sender::back_off(unsigned failures, Duration most) {
-  const Duration half = std::min(kRetryFirst * (1 << std::min(failures, 16U)), most) / 2;
+  const Duration half = backoff_delay(failures, kRetryFirst, most) / 2;
   const std::uint64_t jitter = ports_.random.next() % static_cast<std::uint64_t>(half.count());
   return half + Duration(static_cast<Duration::rep>(jitter));
 }

@@ -117,7 +117,7 @@ Duration JwksCache::accept(KeySet keys, const transport::Headers& headers) {
       log::warning("auth", without_query(url_) + ": " + line);
   fetched_ = {.keys = std::move(keys), .current = true};
   failure_.clear();
-  retry_ = Duration{0};
+  backoff_.reset();
   return freshness(headers);
 }
 
@@ -126,8 +126,7 @@ Duration JwksCache::fail(const std::string& why) {
     log::warning("auth", "cannot fetch keys from " + without_query(url_) + ": " + why +
                              (fetched_.keys.empty() ? "; retrying" : "; keeping the cached keys"));
   fetched_.current = false;
-  retry_ = std::clamp<Duration>(2 * retry_, tuning::kFetchSpacing, tuning::kFetchRetryMax);
-  return retry_;
+  return backoff_.next();
 }
 
 void JwksCache::answer_waiters() {

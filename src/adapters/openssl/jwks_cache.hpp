@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "adapters/openssl/key_set.hpp"
+#include "adapters/openssl/tuning.hpp"
+#include "base/backoff.hpp"
 #include "transport/http_client.hpp"
 
 namespace syncline::adapters {
@@ -64,7 +66,7 @@ class JwksCache {
   FetchedKeys fetched_;
   /// The cause of the last failure that was logged.
   std::string failure_;
-  Duration retry_{0};
+  Backoff backoff_{tuning::kFetchSpacing, tuning::kFetchRetryMax};
 
   Handle request_;
   Handle timer_;
