@@ -93,7 +93,7 @@ void store_object(storage::Storage& target, const std::string& url, storage::Sto
                 [&target, url, done, upto = stored.upto, snapshot = std::move(stored.snapshot)](
                     const Result<storage::Ticket>& appended) mutable {
                   if (!appended.ok()) return done(appended.error());
-                  upto == 0 ? done({}) : target.fold(url, upto, std::move(snapshot), 0, true, done);
+                  upto == 0 ? done({}) : target.fold(url, upto, std::move(snapshot), 0, done);
                 });
 }
 

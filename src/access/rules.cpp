@@ -355,12 +355,6 @@ bool Rules::needs_paths() const {
   });
 }
 
-bool Rules::asks_creators() const {
-  return std::ranges::any_of(*rules_, [](const Rule& rule) {
-    return !(rule.actions & kWrite).empty() && rule.asks(Who::Kind::kCreator);
-  });
-}
-
 bool Rules::depends_on_time() const {
   return std::ranges::any_of(
       *rules_, [](const Rule& rule) { return rule.when && rule.when->depends_on_time(); });

@@ -138,8 +138,6 @@ class Rules {
   /// Whether deciding on writes takes more than "all or none": rules with paths or a root, rules
   /// about creators, and rules that tell add, change and remove apart.
   bool needs_paths() const;
-  /// Whether a decision about writes may depend on who made a node.
-  bool asks_creators() const;
   /// Whether decisions may change with time alone.
   bool depends_on_time() const;
 

@@ -79,7 +79,6 @@ storage::Ticket ClusterStorage::append(std::vector<storage::Record> records,
                             if (--appending_[url] == 0) appending_.erase(url);
                             if (!stored.ok()) open->outcome = stored.error();
                             if (--open->objects_left > 0) return;
-                            if (open->outcome.ok()) durable_ = std::max(durable_, *open->outcome);
                             open->on_durable(open->outcome);
                           });
   }
@@ -92,10 +91,9 @@ void ClusterStorage::load(const std::string& object,
 }
 
 void ClusterStorage::fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
-                          std::uint64_t keep_from, bool keep_history,
-                          std::function<void(Result<void>)> done) {
-  log_of(object).fold({.upto = upto, .drop_upto = keep_history ? 0 : std::min(upto, keep_from)},
-                      std::move(snapshot), std::move(done));
+                          std::uint64_t keep_from, std::function<void(Result<void>)> done) {
+  log_of(object).fold({.upto = upto, .drop_upto = std::min(upto, keep_from)}, std::move(snapshot),
+                      std::move(done));
 }
 
 void ClusterStorage::list(const std::string& glob, const std::string& after, std::size_t limit,

@@ -47,10 +47,9 @@ class ClusterStorage final : public storage::Storage {
   void load(const std::string& object,
             std::function<void(Result<std::optional<storage::Stored>>)> done) override;
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, std::function<void(Result<void>)> done) override;
+            std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
-  storage::Ticket durable() const override { return durable_; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
 
  private:
@@ -70,7 +69,6 @@ class ClusterStorage final : public storage::Storage {
   std::unordered_map<std::string, std::size_t> appending_;
   Catalog catalog_;
   storage::Ticket last_ticket_ = 0;
-  storage::Ticket durable_ = 0;
   CallbackScope scope_;
 };
 

@@ -126,7 +126,6 @@ class UndoManager {
 
   /// REQUIRES: of the same document.
   void add_to_scope(SharedType& type);
-  void add_doc_to_scope() { whole_doc_ = true; }
   void add_tracked_origin(Origin origin);
   void remove_tracked_origin(const Origin& origin);
 

@@ -43,11 +43,9 @@ void EntryStore::append(std::span<const SharedBytes> entries, const room::Head* 
 }
 
 void EntryStore::rewrite(std::span<const SharedBytes> entries) {
-  storage_.fold(url_, seq_, pack_entries(entries), seq_, false,
-                [url = url_](const Result<void>& stored) {
-                  if (!stored.ok())
-                    log::warning("peer", url + ": cannot prune: " + stored.error().message());
-                });
+  storage_.fold(url_, seq_, pack_entries(entries), seq_, [url = url_](const Result<void>& stored) {
+    if (!stored.ok()) log::warning("peer", url + ": cannot prune: " + stored.error().message());
+  });
 }
 
 void EntryStore::discard(std::function<void(Result<void>)> done) {

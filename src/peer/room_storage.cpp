@@ -50,11 +50,11 @@ void RoomStorage::load(const std::string& url, Done<std::optional<storage::Store
 }
 
 void RoomStorage::fold(const std::string& url, std::uint64_t upto, Bytes snapshot,
-                       std::uint64_t keep_from, bool keep_history, Done<> done) {
+                       std::uint64_t keep_from, Done<> done) {
   // Checkpoints take the place of a room's snapshots.
   if (url.starts_with(kScheme))
     return context_.executor.post([done = std::move(done)] { done({}); });
-  context_.storage.fold(url, upto, std::move(snapshot), keep_from, keep_history, std::move(done));
+  context_.storage.fold(url, upto, std::move(snapshot), keep_from, std::move(done));
 }
 
 }  // namespace syncline::peer

@@ -20,12 +20,11 @@ class RoomStorage final : public storage::Storage {
                          Done<storage::Ticket> on_durable) override;
   void load(const std::string& url, Done<std::optional<storage::Stored>> done) override;
   void fold(const std::string& url, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, Done<> done) override;
+            Done<> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             Done<std::vector<storage::ListEntry>> done) override {
     context_.storage.list(glob, after, limit, std::move(done));
   }
-  storage::Ticket durable() const override { return context_.storage.durable(); }
   Result<void> writable() const override { return context_.storage.writable(); }
 
  private:

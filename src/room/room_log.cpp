@@ -239,7 +239,7 @@ void RoomLog::store_snapshot(Bytes snapshot) {
   outputs_.push(ActionOutput{[this, bytes = std::move(snapshot)]() mutable {
     std::uint64_t keep_from = state_.tail.after();
     if (state_.head.history) keep_from = std::min(keep_from, state_.head.history->keep_from());
-    ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), keep_from, false,
+    ports_.storage.fold(state_.head.url, fold_.upto, std::move(bytes), keep_from,
                         [weak = std::weak_ptr(alive_)](const Result<void>& result) {
                           if (const auto alive = weak.lock())
                             (*alive)->events_.on_snapshot_stored(result);
@@ -274,7 +274,7 @@ void RoomLog::drop_content() {
   // back: the next incarnation ignores older records (Head::base_seq).
   const std::string& url = state_.head.url;
   HistoryArchive::erase(ports_.storage, state_.head);
-  ports_.storage.fold(url, state_.seq, {}, state_.seq, false, [url](const Result<void>& done) {
+  ports_.storage.fold(url, state_.seq, {}, state_.seq, [url](const Result<void>& done) {
     if (!done.ok())
       log::warning("room", url + ": cannot remove the content of the deleted object: " +
                                done.error().message());

@@ -42,8 +42,8 @@ class Disk::DiskStorage final : public storage::Storage {
   }
 
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, std::function<void(Result<void>)> done) override {
-    call(Fold{pending_->generation(), object, upto, std::move(snapshot), keep_from, keep_history,
+            std::function<void(Result<void>)> done) override {
+    call(Fold{pending_->generation(), object, upto, std::move(snapshot), keep_from,
               std::move(done)});
   }
 
@@ -53,8 +53,6 @@ class Disk::DiskStorage final : public storage::Storage {
       return Result<std::vector<ListEntry>>(contents.list(glob, after, limit));
     });
   }
-
-  Ticket durable() const override { return pending_->durable(); }
 
   /// Runs `outcome` on the node, unless the storage is gone by then.
   void report(std::function<void(PendingAppends&)> outcome) {
@@ -158,8 +156,7 @@ void Disk::carry_out(Fold& fold) {
   else if (full_)
     result = storage::storage_error("storage: the simulated disk is full");
   else
-    result = durable_.fold(fold.object, fold.upto, std::move(fold.snapshot), fold.keep_from,
-                           fold.keep_history);
+    result = durable_.fold(fold.object, fold.upto, std::move(fold.snapshot), fold.keep_from);
   open_->report([done = std::move(fold.done), result](PendingAppends&) { done(result); });
 }
 

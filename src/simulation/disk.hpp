@@ -64,7 +64,6 @@ class Disk {
     std::uint64_t upto;
     Bytes snapshot;
     std::uint64_t keep_from;
-    bool keep_history;
     std::function<void(Result<void>)> done;
   };
   /// A load or a list: answers from what is stored.

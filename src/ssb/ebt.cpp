@@ -252,8 +252,6 @@ void Ebt::start(Connection& connection, std::function<void(const Error&)> on_fai
   impl_->start(connection, std::move(on_failure));
 }
 
-bool Ebt::replicating(const PublicKey& peer) const { return impl_->find(peer) != nullptr; }
-
 void Ebt::advance(const LogId& log, Sequence sequence) { impl_->advance(log, sequence); }
 
 void Ebt::reset(const LogId& log, Sequence sequence) { impl_->reset(log, sequence); }

@@ -39,7 +39,6 @@ class Ebt {
   /// it, normally the dialer; if both do, the dialer's stream is used. `on_failure` runs if that
   /// stream ends with an error, such as {kNotFound, "unknown_method"} or a closed connection.
   void start(Connection& connection, std::function<void(const Error&)> on_failure = {});
-  bool replicating(const PublicKey& peer) const;
 
   /// Declares that entries 1 to `sequence` can be read and passed on. Call it for each stored log
   /// at start-up, and whenever local or received entries have become durable. It may jump past

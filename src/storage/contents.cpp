@@ -18,16 +18,15 @@ void Contents::append(std::span<const Record> records) {
 }
 
 Result<void> Contents::fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
-                            std::uint64_t keep_from, bool keep_history) {
+                            std::uint64_t keep_from) {
   const auto found = objects_.find(object);
   if (found == objects_.end()) return no_such_object(object);
   Stored& stored = found->second;
   if (upto < stored.upto) return stale_fold(object, upto, stored.upto);
   stored.snapshot = std::move(snapshot);
   stored.upto = upto;
-  if (!keep_history)
-    std::erase_if(stored.tail,
-                  [&](const Record& record) { return record.seq <= std::min(upto, keep_from); });
+  std::erase_if(stored.tail,
+                [&](const Record& record) { return record.seq <= std::min(upto, keep_from); });
   return {};
 }
 

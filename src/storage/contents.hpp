@@ -20,7 +20,7 @@ class Contents {
 
   /// Errors as Storage::fold.
   Result<void> fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
-                    std::uint64_t keep_from, bool keep_history);
+                    std::uint64_t keep_from);
 
   std::optional<Stored> load(const std::string& object) const;
   std::vector<ListEntry> list(std::string_view glob, const std::string& after,

@@ -24,10 +24,9 @@ class MemoryStorage : public Storage {
   void load(const std::string& object,
             std::function<void(Result<std::optional<Stored>>)> done) override;
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, std::function<void(Result<void>)> done) override;
+            std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<ListEntry>>)> done) override;
-  Ticket durable() const override { return pending_->durable(); }
 
   /// For tests of what stands above: with an error every append fails with it, until called with
   /// none.

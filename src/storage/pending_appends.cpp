@@ -12,7 +12,6 @@ Ticket PendingAppends::add(Callback on_durable) {
 
 void PendingAppends::durable_upto(Ticket ticket) {
   // All of them survive power loss by now, so durable() says so to the first callback already.
-  if (!closed_) durable_ = std::max(durable_, ticket);
   while (!closed_ && !open_.empty() && open_.front().ticket <= ticket) {
     Open append = std::move(open_.front());
     open_.pop_front();

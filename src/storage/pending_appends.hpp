@@ -23,7 +23,6 @@ class PendingAppends {
 
   /// The generation that an append made now belongs to.
   std::uint64_t generation() const { return generation_; }
-  Ticket durable() const { return durable_; }
 
   /// Reports every open append up to `ticket` as durable.
   void durable_upto(Ticket ticket);
@@ -44,7 +43,6 @@ class PendingAppends {
   std::deque<Open> open_;
   std::uint64_t generation_ = 1;
   Ticket last_ = 0;
-  Ticket durable_ = 0;
   bool closed_ = false;
 };
 

@@ -95,22 +95,18 @@ class Storage {
                     std::function<void(Result<std::optional<Stored>>)> done) = 0;
 
   /// Stores `snapshot` as the object's state up to and including `upto`; then drops the updates it
-  /// covers, but for those with seq > `keep_from` (the tail kept for resuming clients) or all of
-  /// them with `keep_history`. Durable when `done` reports success; otherwise nothing changed. A
-  /// fold made after an append that failed, and before that was reported, fails too: its snapshot
-  /// may hold what was not stored. Errors: kNotFound (no such object), kConflict (a later fold is
-  /// stored), {kInternal, "storage"}.
+  /// covers, but for those with seq > `keep_from` (the tail kept for resuming clients). Durable
+  /// when `done` reports success; otherwise nothing changed. A fold made after an append that
+  /// failed, and before that was reported, fails too: its snapshot may hold what was not stored.
+  /// Errors: kNotFound (no such object), kConflict (a later fold is stored), {kInternal,
+  /// "storage"}.
   virtual void fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
-                    std::uint64_t keep_from, bool keep_history,
-                    std::function<void(Result<void>)> done) = 0;
+                    std::uint64_t keep_from, std::function<void(Result<void>)> done) = 0;
 
   /// Objects in byte order of their URL, those after `after`, at most `limit`, whose URL matches
   /// `glob` (base/glob.hpp; empty: all). Sees every append made before the call.
   virtual void list(const std::string& glob, const std::string& after, std::size_t limit,
                     std::function<void(Result<std::vector<ListEntry>>)> done) = 0;
-
-  /// The newest ticket known to be durable; 0 at first.
-  virtual Ticket durable() const = 0;
 
   /// Fails while the store is known to reject writes, for example on a full disk. Does not wait for
   /// the writes in progress. The message names no path, so it may be shown to clients.

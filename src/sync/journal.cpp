@@ -225,7 +225,7 @@ void Journal::fold(Result<Kept> kept, std::size_t covered) {
   Bytes snapshot = kept->encode_snapshot();
   const std::size_t bytes = snapshot.size();
   ports_.storage.fold(
-      url_, kept->seq, std::move(snapshot), kept->seq, false,
+      url_, kept->seq, std::move(snapshot), kept->seq,
       [weak = weak_from_this(), covered, bytes, resets = resets_](const Result<void>& folded) {
         const auto self = weak.lock();
         if (!self) return;

@@ -36,7 +36,6 @@ class ReplicaStore {
 
   /// The object's journal, begun where there is none. REQUIRES: !damaged().
   std::shared_ptr<Journal> journal(const std::string& url);
-  const std::map<std::string, std::shared_ptr<Journal>>& journals() const { return journals_; }
 
   /// Calls `done` once everything written so far, for any object, would survive power loss; or with
   /// the error that keeps it from being stored now.

@@ -41,7 +41,6 @@ struct FoldCall {
   std::uint64_t upto;
   Bytes snapshot;
   std::uint64_t keep_from;
-  bool keep_history;
 };
 
 /// From the reader, which met a damaged page.

@@ -111,8 +111,7 @@ void SqliteStorage::load(const std::string& object,
 }
 
 void SqliteStorage::fold(const std::string& object, std::uint64_t upto, Bytes snapshot,
-                         std::uint64_t keep_from, bool keep_history,
-                         std::function<void(Result<void>)> done) {
+                         std::uint64_t keep_from, std::function<void(Result<void>)> done) {
   callbacks_->folds.add(++calls_, std::move(done));
   ++threads_->writes;
   threads_->writer->push(FoldCall{.caller = caller_,
@@ -121,8 +120,7 @@ void SqliteStorage::fold(const std::string& object, std::uint64_t upto, Bytes sn
                                   .object = object,
                                   .upto = upto,
                                   .snapshot = std::move(snapshot),
-                                  .keep_from = keep_from,
-                                  .keep_history = keep_history});
+                                  .keep_from = keep_from});
 }
 
 void SqliteStorage::list(const std::string& glob, const std::string& after, std::size_t limit,
@@ -130,8 +128,6 @@ void SqliteStorage::list(const std::string& glob, const std::string& after, std:
   callbacks_->lists.add(++calls_, std::move(done));
   threads_->reader->push(ListCall{caller_, calls_, threads_->writes, glob, after, limit});
 }
-
-Ticket SqliteStorage::durable() const { return callbacks_->appends.durable(); }
 
 Result<void> SqliteStorage::writable() const {
   const WriteState state = threads_->writer->state();

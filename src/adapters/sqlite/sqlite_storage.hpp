@@ -55,10 +55,9 @@ class SqliteStorage : public storage::Storage {
   void load(const std::string& object,
             std::function<void(Result<std::optional<storage::Stored>>)> done) override;
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, std::function<void(Result<void>)> done) override;
+            std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
-  storage::Ticket durable() const override;
   Result<void> writable() const override;
 
  private:

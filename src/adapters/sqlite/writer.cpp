@@ -316,11 +316,9 @@ Result<void> Writer::fold(const FoldCall& call, Dropped& fresh_dropped) {
     if (call.upto < stored_upto) return storage::stale_fold(call.object, call.upto, stored_upto);
   }
   // Dropped first: on a full disk that may be what makes room for the snapshot.
-  if (!call.keep_history) {
-    SYNCLINE_TRY_ASSIGN(dropped, drop_rows(*object, std::min(call.upto, call.keep_from)));
-    // An earlier fold's are counted again.
-    if (dropped > 0) fresh_dropped[*object] = std::max(fresh_dropped[*object], dropped);
-  }
+  SYNCLINE_TRY_ASSIGN(dropped, drop_rows(*object, std::min(call.upto, call.keep_from)));
+  // An earlier fold's are counted again.
+  if (dropped > 0) fresh_dropped[*object] = std::max(fresh_dropped[*object], dropped);
   return snapshots_.write({*object, call.object}, call.upto, call.snapshot);
 }
 

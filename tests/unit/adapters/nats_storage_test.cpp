@@ -169,8 +169,7 @@ TEST(NatsStorage, ANewOwnerLoadsLargeRecordsAndFencesTheFormerOne) {
   ASSERT_TRUE(append({update(url, 1), head(url, 1, std::string(700'000, 'h'))}).ok());
   ASSERT_TRUE(append(expected.tail).ok());
   ASSERT_TRUE(
-      first.await<void>([&](auto done) { former->fold(url, 1, expected.snapshot, 1, false, done); })
-          .ok());
+      first.await<void>([&](auto done) { former->fold(url, 1, expected.snapshot, 1, done); }).ok());
 
   const auto load = [&](auto done) { next->load(url, done); };
   EXPECT_TRUE(second.await<std::optional<Stored>>(load).take_or_throw() == expected);

@@ -52,7 +52,7 @@ class SqliteDamageTest : public SqliteStorageTest {
     }
     for (std::size_t i = 0; i < kStoredObjects; ++i) {
       const std::string snapshot(i % 6 == 0 ? 3 * kPageBytes : 1000, static_cast<char>('A' + i));
-      ASSERT_TRUE(model_.fold(url_of(i), 1, {snapshot.begin(), snapshot.end()}, 1, false).ok());
+      ASSERT_TRUE(model_.fold(url_of(i), 1, {snapshot.begin(), snapshot.end()}, 1).ok());
       ASSERT_TRUE(fold(*store, url_of(i), 1, snapshot).ok());
     }
   }

@@ -57,7 +57,7 @@ class SqliteStorageTest : public ::testing::Test {
   Result<void> fold(storage::Storage& store, const std::string& object, std::uint64_t upto,
                     const std::string& snapshot = "state") {
     std::optional<Result<void>> answer;
-    store.fold(object, upto, Bytes(snapshot.begin(), snapshot.end()), upto, false,
+    store.fold(object, upto, Bytes(snapshot.begin(), snapshot.end()), upto,
                [&](Result<void> result) { answer.emplace(result); });
     EXPECT_TRUE(executor_.run_until([&] { return answer.has_value(); }));
     return *answer;

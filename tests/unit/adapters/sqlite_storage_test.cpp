@@ -131,7 +131,7 @@ TEST_F(SqliteStorageTest, TheIndexMovesOnWithoutLosingARow) {
       }
     }
     const std::string folded = "comm://a/" + std::to_string(round);
-    ASSERT_TRUE(model.fold(folded, seq, bytes_of("state"), seq, false).ok());
+    ASSERT_TRUE(model.fold(folded, seq, bytes_of("state"), seq).ok());
     ASSERT_TRUE(fold(*storage, folded, seq).ok());
     if (round % 10 == 9) {
       storage.reset();

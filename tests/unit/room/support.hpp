@@ -76,15 +76,14 @@ class HandStorage final : public storage::Storage {
     executor_.post([this, object, done = std::move(done)] { done(contents_.load(object)); });
   }
   void fold(const std::string& object, std::uint64_t upto, Bytes snapshot, std::uint64_t keep_from,
-            bool keep_history, std::function<void(Result<void>)> done) override {
+            std::function<void(Result<void>)> done) override {
     ++folds;
     Result<void> result;
     if (fail_folds_) {
       result = storage::storage_error("disk full");
     } else {
-      result = durable_.fold(object, upto, snapshot, keep_from, keep_history);
-      if (result.ok())
-        result = contents_.fold(object, upto, std::move(snapshot), keep_from, keep_history);
+      result = durable_.fold(object, upto, snapshot, keep_from);
+      if (result.ok()) result = contents_.fold(object, upto, std::move(snapshot), keep_from);
     }
     executor_.post([done = std::move(done), result] { done(result); });
   }
@@ -93,7 +92,6 @@ class HandStorage final : public storage::Storage {
     executor_.post(
         [done = std::move(done), entries = contents_.list(glob, after, limit)] { done(entries); });
   }
-  storage::Ticket durable() const override { return pending_->durable(); }
 
   int loads = 0;
   int folds = 0;

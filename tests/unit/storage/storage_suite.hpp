@@ -110,9 +110,9 @@ class StorageSuite : public ::testing::TestWithParam<BackendCase> {
   }
 
   Result<void> fold(const std::string& object, std::uint64_t upto, const std::string& snapshot,
-                    std::uint64_t keep_from, bool keep_history = false) {
+                    std::uint64_t keep_from) {
     std::optional<Result<void>> answer;
-    storage_->fold(object, upto, bytes_of(snapshot), keep_from, keep_history,
+    storage_->fold(object, upto, bytes_of(snapshot), keep_from,
                    [&](Result<void> result) { answer.emplace(result); });
     EXPECT_TRUE(backend_->run_until([&] { return answer.has_value(); }));
     return *answer;
@@ -171,19 +171,16 @@ TEST_P(StorageSuite, AnObjectThatWasNeverAppendedIsNothing) {
 TEST_P(StorageSuite, TicketsGrowAndBecomeDurableInOrder) {
   std::vector<Ticket> given;
   std::vector<Ticket> durable;
-  EXPECT_EQ(storage_->durable(), 0U);
   for (std::uint64_t seq = 1; seq <= 100; ++seq)
     given.push_back(
         storage_->append(std::vector{update("comm://a/x", seq)}, [&](Result<Ticket> result) {
           ASSERT_TRUE(result.ok());
-          EXPECT_GE(storage_->durable(), *result);
           durable.push_back(*result);
         }));
   EXPECT_TRUE(durable.empty()) << "a callback came from inside append()";
   ASSERT_TRUE(backend_->run_until([&] { return durable.size() == 100; }));
   EXPECT_EQ(durable, given);
   EXPECT_TRUE(std::is_sorted(given.begin(), given.end()));
-  EXPECT_EQ(storage_->durable(), given.back());
 }
 
 TEST_P(StorageSuite, LoadSeesEveryAppendMadeBeforeItAndAnswersAfterThem) {
@@ -242,7 +239,7 @@ TEST_P(StorageSuite, AFoldReplacesWhatItCoversButForTheTailKept) {
 
 TEST_P(StorageSuite, AFoldThatKeepsHistoryDropsNothing) {
   for (std::uint64_t seq = 1; seq <= 5; ++seq) start({update("comm://a/x", seq)});
-  ASSERT_TRUE(fold("comm://a/x", 5, "state", 5, true).ok());
+  ASSERT_TRUE(fold("comm://a/x", 5, "state", 0).ok());
   const Stored found = stored("comm://a/x");
   EXPECT_EQ(found.upto, 5U);
   EXPECT_EQ(seqs(found.tail), (std::vector<std::uint64_t>{1, 2, 3, 4, 5}));
@@ -300,7 +297,6 @@ TEST_P(StorageSuite, AFailedAppendStoresNothingAndTakesTheOpenOnesWithIt) {
     EXPECT_EQ((*outcome)->error().reason(), "storage");
     EXPECT_FALSE((*outcome)->error().message().empty());
   }
-  EXPECT_EQ(storage_->durable(), 1U);
   EXPECT_EQ(seqs(stored("comm://a/x").tail), std::vector<std::uint64_t>{1});
   EXPECT_EQ(stored("comm://a/x").head, bytes_of("before"));
   EXPECT_FALSE(load("comm://a/new")->has_value());
@@ -340,7 +336,7 @@ TEST_P(StorageSuite, ADestroyedStorageCallsNobodyBack) {
                      [&](const Result<Ticket>&) { ++calls; });
     storage_->load("comm://a/x", [&](const Result<std::optional<Stored>>&) { ++calls; });
     storage_->list("", "", 1, [&](const Result<std::vector<ListEntry>>&) { ++calls; });
-    storage_->fold("comm://a/x", seq, {}, seq, false, [&](const Result<void>&) { ++calls; });
+    storage_->fold("comm://a/x", seq, {}, seq, [&](const Result<void>&) { ++calls; });
   }
   storage_.reset();
   backend_->settle();
@@ -373,12 +369,11 @@ TEST_P(StorageSuite, ARandomRunEndsAsTheModelDoes) {
     if (below(10) == 0 && last[index] > folded[index]) {
       const std::uint64_t upto =
           folded[index] + 1 + below(static_cast<unsigned>(last[index] - folded[index]));
-      const std::uint64_t keep_from = below(static_cast<unsigned>(upto) + 3);
-      const bool keep_history = below(3) == 0;
+      const std::uint64_t keep_from = below(3) == 0 ? 0 : below(static_cast<unsigned>(upto) + 3);
       const Bytes snapshot = bytes_of("state " + std::to_string(upto));
       folded[index] = upto;
-      ASSERT_TRUE(model.fold(object(index), upto, snapshot, keep_from, keep_history).ok());
-      storage_->fold(object(index), upto, snapshot, keep_from, keep_history,
+      ASSERT_TRUE(model.fold(object(index), upto, snapshot, keep_from).ok());
+      storage_->fold(object(index), upto, snapshot, keep_from,
                      [](const Result<void>& result) { EXPECT_TRUE(result.ok()); });
       continue;
     }

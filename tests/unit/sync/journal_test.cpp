@@ -57,10 +57,11 @@ TEST_F(JournalTest, WhatABatchGathersIsAppendedAtOnce) {
     const Journal::Batch inner(one);
     one->write({made(1)});
     one->write({made(2)});
-    EXPECT_EQ(storage_.durable(), 0u);
   }
   executor_.run();
-  EXPECT_EQ(storage_.durable(), 1u);
+  // Tickets count the appends.
+  const storage::Record other{.object = "other", .seq = 0, .kind = storage::RecordKind::kHead};
+  EXPECT_EQ(storage_.append({other}, [](const Result<storage::Ticket>&) {}), 2u);
   EXPECT_EQ(stored().queue.size(), 2u);
 }
 
