@@ -3,7 +3,7 @@ syncline_layer(sync SOURCES
   journal.cpp
   kept.cpp
   link.cpp
-  outbox.cpp
+  outbox.cpp pending_creation.cpp
   rebase.cpp
   replica.cpp
   replica_compaction.cpp

@@ -106,7 +106,7 @@ void Replica::follow(bus::Channel channel, std::string incarnation, std::uint64_
 Result<bool> Replica::in_step(std::uint64_t made) const {
   for (const std::optional<Error>* why : {&ended_, &held(), &unwelcome_})
     if (*why) return **why;
-  return phase_ == Phase::kLive && want_ == Want::kResume && !creation_ && settled(made);
+  return phase_ == Phase::kLive && want_ == Want::kResume && confirmed() && settled(made);
 }
 
 void Replica::created(const bus::Created& created, bool lacks) {
@@ -114,10 +114,10 @@ void Replica::created(const bus::Created& created, bool lacks) {
   epoch_ = created.epoch;
   learn_rules(created.access, "paths");  // Of its verdict the room says nothing here.
   empty_ = false;
-  creation_.reset();
+  creation_ = {};
   room_lacks_ = lacks;
   follow(created.channel, created.position.incarnation, created.position.seq);
-  if (journal_) keep_confirmed();
+  keep({Confirmed{position_->seq}});
   settle();
   if (lacks) {
     subscribe(Want::kDiff);
@@ -153,7 +153,7 @@ Result<void> Replica::subscribed(const bus::Subscribed& subscribed) {
 }
 
 void Replica::refresh() {
-  if (!creation_) subscribe(Want::kResume);
+  if (confirmed()) subscribe(Want::kResume);
 }
 
 void Replica::on_up() {
@@ -173,7 +173,7 @@ void Replica::on_down() {
 }
 
 void Replica::seek() {
-  if (creation_) {
+  if (creation_.is_open()) {
     send_create();
   } else {
     subscribe(want_);
@@ -230,7 +230,8 @@ void Replica::answered(Want asked, Result<Answer> answer) {
   phase_ = Phase::kDown;
   if (!answer.ok()) {
     const bool gone = answer.error().code() == Code::kNotFound;
-    if (joining_ && (gone || !may_pass(answer.error(), true))) return part_again(answer.error());
+    if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
+      return part_again(answer.error());
     if (!may_pass(answer.error(), journal_ != nullptr)) return end(answer.error());
     if (!is_passing(answer.error())) unwelcome_ = answer.error();
     if (gone) {
@@ -253,7 +254,7 @@ void Replica::answered(Want asked, Result<Answer> answer) {
 }
 
 Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
-  if (joining_ && subscribed.may_write == "none") {
+  if (creation_.is_joining() && subscribed.may_write == "none") {
     context_->request(bus::Unsubscribe{.channel = subscribed.channel}, Repeat::kNo,
                       [](const Result<Answer>&) {});
     part_again(

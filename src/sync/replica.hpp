@@ -25,6 +25,7 @@
 #include "sync/conflict_resolver.hpp"
 #include "sync/journal.hpp"
 #include "sync/outbox.hpp"
+#include "sync/pending_creation.hpp"
 #include "sync/rebase.hpp"
 #include "sync/requests.hpp"
 #include "sync/tuning.hpp"
@@ -134,7 +135,7 @@ class Replica final : public object::LiveObjectEvents,
   std::uint64_t seq() const { return position_ ? position_->seq : 0; }
 
   /// Whether it is the copy of an object that a room has, and not one that is to be created yet.
-  bool confirmed() const { return !creation_; }
+  bool confirmed() const { return !creation_.is_open(); }
 
   /// Goes on where the data file left it. `doc` was made of the same. Before on_up().
   void restore(const Kept& kept);
@@ -275,7 +276,6 @@ class Replica final : public object::LiveObjectEvents,
   /// Reads what the room had before the local edits, then calls `then`, unless the attempt that it
   /// is for is over by then.
   void recall(std::function<void()> then);
-  void keep_confirmed();
   void send_create();
   void create_answered(Result<Answer> answer, bool lacks);
   void meet_existing(const Error& error);
@@ -350,12 +350,7 @@ class Replica final : public object::LiveObjectEvents,
 
   /// Nothing of the object is here yet.
   bool empty_ = true;
-  std::optional<Creation> creation_;
-  /// The same once it was decided that it becomes an edit of an object that exists, until the room
-  /// of that answers.
-  std::optional<Creation> joining_;
-  SharedBytes first_;
-  bool create_sent_ = false;
+  PendingCreation creation_;
   ConflictResolver resolver_;
   /// Counts attempts to come into step, so that what comes late is recognised.
   std::uint64_t attempt_ = 0;
@@ -364,8 +359,6 @@ class Replica final : public object::LiveObjectEvents,
   std::uint64_t waits_ = 0;
   /// What was kept before the attempt that is under way.
   std::optional<Kept> before_;
-  /// What the object was when a decision put another value in its place.
-  SharedBytes replaced_;
   /// The last of the local changes that have a later number than their place: what was made anew
   /// after a refusal, and the beginning of an object.
   std::uint64_t stand_ins_ = 0;

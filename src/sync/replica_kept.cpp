@@ -48,7 +48,7 @@ Facts Replica::facts() const {
   return {.owner = owner_,
           .epoch = epoch_,
           .incarnation = position_ ? position_->incarnation : std::string(),
-          .creation = creation_ ? creation_ : joining_,
+          .creation = creation_.to_keep(),
           .schema = schema_,
           .missing = missing_,
           .followed = phase_ != Phase::kEnded};
@@ -112,11 +112,11 @@ void Replica::restore(const Kept& kept) {
   missing_ = kept.facts.missing;
   if (!kept.facts.incarnation.empty())
     position_ = bus::Position{.incarnation = kept.facts.incarnation, .seq = kept.position};
-  creation_ = kept.facts.creation;
-  if (creation_) learn_rules(creation_->access, "paths");
+  if (const std::optional<Creation>& creation = kept.facts.creation) {
+    learn_rules(creation->access, "paths");
+    creation_ = {*creation, kept.first, true};
+  }
   use_schema(kept.facts.schema ? *kept.facts.schema : Value());
-  first_ = kept.first;
-  create_sent_ = true;  // Perhaps: the host tells a repetition from another's object.
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
     resolver_.restore(held->second.why);
@@ -155,18 +155,12 @@ void Replica::begin(Creation creation, SharedBytes state, const Value& schema) {
   SYNCLINE_CHECK(journal_, "an object that begins here is kept");
   empty_ = false;
   owner_ = context_->identity();
-  creation_ = std::move(creation);
-  learn_rules(creation_->access, "paths");
-  first_ = std::move(state);
+  learn_rules(creation.access, "paths");
+  creation_ = {std::move(creation), std::move(state), false};
   use_schema(schema);
   // What was kept of an earlier object here goes.
-  keep({Reset{.position = 0, .state = share({})}, Began{first_}});
+  keep({Reset{.position = 0, .state = share({})}, Began{creation_.first()}});
   seek();
-}
-
-void Replica::keep_confirmed() {
-  first_.reset();
-  keep({Confirmed{position_->seq}});
 }
 
 void Replica::send_create() {
@@ -174,16 +168,9 @@ void Replica::send_create() {
   phase_ = Phase::kSubscribing;
   retry_.reset();
   ++attempt_;
-  bus::Create create{.url = url_,
-                     .nonce = creation_->nonce,
-                     .schema = schema_ ? *schema_ : Value(),
-                     .access = creation_->access,
-                     .state = *first_,
-                     .invite = creation_->invite,
-                     .durable = creation_->durable};
-  context_->request(std::move(create), Repeat::kNo,
-                    [weak = weak_from_this(), attempt = attempt_,
-                     lacks = std::exchange(create_sent_, true)](Result<Answer> answer) {
+  const bool lacks = creation_.was_sent();
+  context_->request(creation_.send(url_, schema_.get()), Repeat::kNo,
+                    [weak = weak_from_this(), attempt = attempt_, lacks](Result<Answer> answer) {
                       const auto self = weak.lock();
                       if (!self || self->attempt_ != attempt) return;
                       self->create_answered(std::move(answer), lacks);
@@ -225,8 +212,8 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
 /// Looks at the object that has this URL already, so that whoever decides can see it.
 void Replica::meet_existing(const Error& error) {
   // open() asked for whichever object is there.
-  if (creation_->merges() && outbox_.empty()) return take_existing();
-  if (!resolver_.has_hook() && !creation_->merges()) {
+  if (creation_.merges() && outbox_.empty()) return take_existing();
+  if (!resolver_.has_hook() && !creation_.merges()) {
     hold(error);
     return context_->on_refused(*this, error);
   }
@@ -252,9 +239,7 @@ void Replica::meet_existing(const Error& error) {
 
 void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote) {
   // With the same beginning, a merge adds only the local edits.
-  if (creation_->merges() && remote &&
-      remote->state_vector().covers(crdt::state_vector_of(decoded(*first_))))
-    return join_existing();
+  if (creation_.merges() && remote && creation_.began_like(*remote)) return join_existing();
   if (!resolver_.has_hook()) {
     hold(error);
     return context_->on_refused(*this, error);
@@ -271,7 +256,7 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
                    [&](const Resolution::Drop&) { take_existing(); },
                    [&](const Resolution::Use& use) {
                      // What is written from here on is written on this.
-                     replaced_ = share(live_->doc().encode_state_as_update_v1());
+                     creation_.set_replaced(share(live_->doc().encode_state_as_update_v1()));
                      resolver_.want_tree(use.value);
                      put_wanted();
                      resolver_.keep_all();
@@ -292,29 +277,29 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
 
 /// What was made here becomes an edit of the object that exists.
 void Replica::join_existing() {
+  if (phase_ == Phase::kEnded) return;  // An observer ended it.
   const std::deque<Outbox::Entry> edits = outbox_.take();
-  requeue({{.update = std::exchange(first_, nullptr)}});
+  requeue({{.update = creation_.join()}});
   requeue({edits.begin(), edits.end()});
   outbox_.merge();
-  // Until the room answers it is kept as it was: the next run asks again what is to become of it.
-  joining_ = std::exchange(creation_, std::nullopt);
   stand_ins_ = ++made_;
   resolver_.set_decided();
   subscribe(Want::kDiff);
 }
 
 void Replica::keep_joined() {
-  replaced_.reset();
-  if (!std::exchange(joining_, std::nullopt)) return;
+  if (!creation_.is_joining()) return;
+  creation_ = {};
   std::vector<JournalEntry> entries{Reset{.position = 0, .state = share({})}};
   std::ranges::move(queued(), std::back_inserter(entries));
   keep(std::move(entries));
 }
 
 void Replica::part_again(const Error& why) {
-  creation_ = std::exchange(joining_, std::nullopt);
+  // Observers of the replacement below must see an object that is not shared.
+  creation_.reopen(nullptr);
   Changes since;
-  if (const SharedBytes before = std::exchange(replaced_, nullptr)) {
+  if (const SharedBytes before = creation_.take_replaced()) {
     auto doc = std::make_unique<crdt::Doc>(
         crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
     doc->load_own_state(*before);
@@ -323,12 +308,12 @@ void Replica::part_again(const Error& why) {
     live_->replace(std::move(doc), "refused");
     if (phase_ == Phase::kEnded) return;  // An observer ended it.
   }
-  first_ = share(live_->doc().encode_state_as_update_v1());
+  creation_.reopen(share(live_->doc().encode_state_as_update_v1()));
   outbox_.clear();
   want_ = Want::kResume;
   resolver_.take_wanted();
   resolver_.take_keeps_all();
-  keep({Reset{.position = 0, .state = share({})}, Began{first_}});
+  keep({Reset{.position = 0, .state = share({})}, Began{creation_.first()}});
   const Error exists(Code::kConflict, "exists",
                      url_ + " exists, and takes nothing of what was made here: " + why.message());
   if (!since.empty()) park(std::move(since), exists);
@@ -338,8 +323,7 @@ void Replica::part_again(const Error& why) {
 
 /// The object that exists takes the place of what was made here.
 void Replica::take_existing() {
-  creation_.reset();
-  first_.reset();
+  creation_ = {};
   outbox_.clear();
   keep({Reset{.position = 0, .state = share({})}});
   rebuild_cause_ = "dropped";
@@ -352,7 +336,8 @@ Result<void> Replica::rename(const std::string& to) {
   if (context_->follows(url))
     return Error(Code::kConflict, "exists", "there is a copy of " + url + " here already");
   if (const Error* damage = context_->damaged(url)) return *damage;
-  std::vector<JournalEntry> entries{Reset{.position = 0, .state = share({})}, Began{first_}};
+  std::vector<JournalEntry> entries{Reset{.position = 0, .state = share({})},
+                                    Began{creation_.first()}};
   std::ranges::move(queued(), std::back_inserter(entries));
   const std::shared_ptr<Journal> journal = context_->journal(url);
   Facts given_up = facts();
@@ -389,7 +374,7 @@ void Replica::resume() {
 }
 
 void Replica::drop(std::function<void(Result<void>)> done) {
-  if (creation_) {
+  if (creation_.is_open()) {
     forget({Code::kConflict, "dropped", url_ + " was never shared, and is dropped"});
     return done({});
   }
@@ -452,8 +437,7 @@ void Replica::put_wanted() {
 void Replica::forget(const Error& why) {
   if (phase_ == Phase::kEnded) return;
   outbox_.clear();
-  creation_.reset();
-  first_.reset();
+  creation_ = {};
   end(why);
 }
 
@@ -467,9 +451,8 @@ void Replica::end_kept(const Error& why) {
   retry_.reset();
   ++attempt_;
   leave_channel();
-  const bool unsaved = !outbox_.empty() || creation_;
-  creation_.reset();
-  joining_.reset();
+  const bool unsaved = !outbox_.empty() || creation_.is_open();
+  creation_ = {};
   outbox_.clear();
   settle();
   if (!unsaved) {

@@ -50,7 +50,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
     authors_.record(here.client(), 0, here.state_vector().get(here.client()), context_->identity());
   if (used_up && why.reason() != "client_id_taken") rebuilt.doc->continue_client(here);
   want_ = Want::kResume;
-  joining_.reset();
+  if (creation_.is_joining()) creation_ = {};
   position_ = subscribed.position;
   if (journal_) {
     put_in_place_kept(std::move(rebuilt), why);
