@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/ascii.hpp"
+#include "encoding/fields.hpp"
 #include "encoding/text_input.hpp"
 #include "forms.hpp"
 #include "hub/front_door.hpp"
@@ -33,7 +34,7 @@ std::string read_jwks_url(const Value& value) {
 void add_key_files(const Value& value, const std::string& config_path, adapters::KeySet& keys,
                    access::Warnings& warnings) {
   const std::filesystem::path folder = std::filesystem::path(config_path).parent_path();
-  for (const std::string& name : access::parse_strings(value, "auth.key_files").take_or_throw()) {
+  for (const std::string& name : encoding::read_strings(value, "auth.key_files").take_or_throw()) {
     if (name.find("-----BEGIN") != name.npos)
       throw Error(Code::kMalformed, "auth.key_files: expected the path of a file, not its content");
     try {

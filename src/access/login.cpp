@@ -8,6 +8,7 @@
 #include "base/glob.hpp"
 #include "bus/address.hpp"
 #include "encoding/base64.hpp"
+#include "encoding/fields.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::access {
@@ -16,16 +17,13 @@ namespace {
 /// Starts the name of a subject that cannot be written as a path.
 constexpr std::string_view kEscapedSubject = "~~";
 
-Error invalid_setting(const std::string& where, const Value& value, const std::string& expected) {
-  return {Code::kMalformed, where + ": invalid value " + encoding::write_json_short(value) +
-                                ": expected " + expected};
-}
+using encoding::invalid_field;
 
 Result<std::string> parse_domain(const Value& value) {
   if (value.is_string() && value.string().find('/') == std::string::npos &&
       bus::identity_url("hyperty://" + value.string() + "/name").ok())
     return to_lower(value.string());
-  return invalid_setting("auth.domain", value, "a host name, such as \"example.org\"");
+  return invalid_field("auth.domain", value, "a host name, such as \"example.org\"");
 }
 
 Result<Who> parse_grantee(const std::string& text, const std::string& where) {
@@ -37,7 +35,7 @@ Result<Who> parse_grantee(const std::string& text, const std::string& where) {
         who.kind == Who::Kind::kRole || (who.kind == Who::Kind::kIdentity && is_identity))
       return who;
   }
-  return invalid_setting(where, text, "*, role:NAME, group:NAME or hyperty://DOMAIN/NAME");
+  return invalid_field(where, text, "*, role:NAME, group:NAME or hyperty://DOMAIN/NAME");
 }
 
 bool is_grantee(const Who& who, const std::string& identity, const Token& token,
@@ -104,40 +102,30 @@ Result<std::string> subject_identity(std::string_view domain, std::string_view s
   return Error(Code::kUnauthenticated, "the token's subject (\"sub\") is too long");
 }
 
-Result<std::vector<std::string>> parse_strings(const Value& value, const std::string& where) {
-  const Value::Array items = value.is_array() ? value.items() : Value::Array(1, value);
-  std::vector<std::string> strings;
-  for (const Value& item : items)
-    if (item.is_string() && !item.string().empty()) strings.push_back(item.string());
-  if (strings.empty() || strings.size() != items.size())
-    return invalid_setting(where, value, "a non-empty string, or a list of them");
-  return strings;
-}
-
 Result<Login::ConfiguredGrant> Login::parse_grant(const Value& value, const std::string& where) {
   const Value* const who = value.find("who");
   const Value* const object = value.find("object");
   const Value* const role = value.find("role");
   if (who == nullptr || object == nullptr || role == nullptr || value.members().size() != 3)
-    return invalid_setting(where, value, "an object with the fields who, object and role");
+    return invalid_field(where, value, "an object with the fields who, object and role");
   ConfiguredGrant out;
-  SYNCLINE_TRY_ASSIGN(texts, parse_strings(*who, where + ".who"));
+  SYNCLINE_TRY_ASSIGN(texts, encoding::read_strings(*who, where + ".who"));
   for (const std::string& text : texts) {
     SYNCLINE_TRY_ASSIGN(grantee, parse_grantee(text, where + ".who"));
     out.who.push_back(std::move(grantee));
   }
   if (!object->is_string() || object->string().empty())
-    return invalid_setting(where + ".object", *object, "a glob of URLs or room names");
+    return invalid_field(where + ".object", *object, "a glob of URLs or room names");
   Result<std::string> glob = bus::named_glob(object->string());
   if (!glob.ok()) return Error(Code::kMalformed, where + ".object: " + glob.error().message());
   const auto known = role->is_string() ? role_from(role->string()) : std::nullopt;
-  if (!known) return invalid_setting(where + ".role", *role, "reader, writer, owner or admin");
+  if (!known) return invalid_field(where + ".role", *role, "reader, writer, owner or admin");
   out.grant = {*std::move(glob), *known};
   return out;
 }
 
 Result<void> Login::parse_grants(const Value& value) {
-  if (!value.is_array()) return invalid_setting("auth.grants", value, "a list of grants");
+  if (!value.is_array()) return invalid_field("auth.grants", value, "a list of grants");
   for (const Value& item : value.items()) {
     const std::string where = "auth.grants[" + std::to_string(grants_.size()) + "]";
     SYNCLINE_TRY_ASSIGN(grant, parse_grant(item, where));
@@ -156,7 +144,7 @@ Result<Login> Login::parse(const Value& section, std::string_view other_fields) 
                                            : field == "groups_claim" ? &out.groups_claims_
                                                                      : nullptr;
     if (list != nullptr) {
-      SYNCLINE_TRY_ASSIGN(strings, parse_strings(value, "auth." + field));
+      SYNCLINE_TRY_ASSIGN(strings, encoding::read_strings(value, "auth." + field));
       *list = std::move(strings);
     } else if (field == "domain") {
       SYNCLINE_TRY_ASSIGN(domain, parse_domain(value));

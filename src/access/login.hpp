@@ -57,7 +57,4 @@ class Login {
   std::vector<ConfiguredGrant> grants_;
 };
 
-/// Reads a setting that is one string or a list of strings. kMalformed starts with `where`.
-Result<std::vector<std::string>> parse_strings(const Value& value, const std::string& where);
-
 }  // namespace syncline::access

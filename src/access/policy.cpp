@@ -4,6 +4,7 @@
 
 #include "access/tuning.hpp"
 #include "base/glob.hpp"
+#include "encoding/fields.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::access {
@@ -42,8 +43,7 @@ Result<Policy::Members> Policy::parse_members(const Value& value, const std::str
 }
 
 Result<Policy> Policy::parse(const Value& value) {
-  if (!value.is_object())
-    return malformed_policy("the file", "must be an object with groups, roles or access");
+  SYNCLINE_TRY(encoding::check_fields(value, "policy", {"groups", "roles", "access"}));
   Policy out;
   for (const auto& [field, member] : value.members()) {
     if (field == "groups") {
@@ -52,12 +52,9 @@ Result<Policy> Policy::parse(const Value& value) {
     } else if (field == "roles") {
       SYNCLINE_TRY_ASSIGN(roles, parse_members(member, field));
       out.roles_ = std::move(roles);
-    } else if (field == "access") {
+    } else {
       SYNCLINE_TRY_ASSIGN(rules, Rules::parse(member));
       out.rules_ = std::move(rules);
-    } else {
-      return malformed_policy("unknown field \"" + field + "\"",
-                              "expected one of groups, roles, access, limits");
     }
   }
   return out;

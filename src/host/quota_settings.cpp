@@ -1,11 +1,10 @@
 #include "host/quota_settings.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include "bus/address.hpp"
-#include "encoding/json.hpp"
+#include "encoding/fields.hpp"
 
 namespace syncline::host {
 namespace {
@@ -14,15 +13,11 @@ constexpr std::uint64_t kQuotaLimitMax = 1'000'000'000'000;
 constexpr std::uint64_t kQuotaSecondsMax = std::uint64_t{31} * 24 * 3600;
 
 Error invalid_quota(const std::string& key, const Value& value, const std::string& expected) {
-  return {Code::kMalformed, "quotas." + key + ": invalid value " +
-                                encoding::write_json_short(value) + ": expected " + expected};
+  return encoding::invalid_field("quotas." + key, value, expected);
 }
 
 Result<std::uint64_t> parse_count(const std::string& key, const Value& value, std::uint64_t max) {
-  const double number = value.is_number() ? value.number() : 0;
-  if (number < 1 || number > static_cast<double>(max) || number != std::floor(number))
-    return invalid_quota(key, value, "a whole number from 1 to " + std::to_string(max));
-  return static_cast<std::uint64_t>(number);
+  return encoding::read_whole_number(value, "quotas." + key, 1, max);
 }
 
 Result<Rate> parse_rate(const std::string& key, const Value& value) {
@@ -51,7 +46,8 @@ Result<std::vector<std::string>> parse_exempt(const Value& value) {
 }  // namespace
 
 Result<QuotaSettings> QuotaSettings::parse(const Value& section) {
-  if (!section.is_object()) return Error(Code::kMalformed, "quotas: expected a JSON object");
+  SYNCLINE_TRY(encoding::check_fields(section, "quotas",
+                                      {"connections", "creates", "updates", "bytes", "exempt"}));
   QuotaSettings settings;
   for (const auto& [key, value] : section.members()) {
     const auto index =
@@ -62,13 +58,9 @@ Result<QuotaSettings> QuotaSettings::parse(const Value& section) {
     } else if (index == kConnections) {
       SYNCLINE_TRY_ASSIGN(count, parse_count(key, value, kQuotaLimitMax));
       settings.connections = count;
-    } else if (key == "exempt") {
+    } else {
       SYNCLINE_TRY_ASSIGN(globs, parse_exempt(value));
       settings.exempt = std::move(globs);
-    } else {
-      return Error(Code::kMalformed, "quotas: unknown field \"" + key.substr(0, 40) +
-                                         "\": expected connections, creates, updates, bytes or "
-                                         "exempt");
     }
   }
   return settings;

@@ -1,17 +1,15 @@
 #include "hub/limits.hpp"
 
-#include <algorithm>
 #include <array>
-#include <cmath>
 
-#include "encoding/json.hpp"
+#include "encoding/fields.hpp"
 
 namespace syncline::hub {
 namespace {
 
 struct Field {
   std::string_view name;
-  double max;
+  std::uint64_t max;
   void (*set)(Limits& limits, std::size_t value);
 };
 
@@ -31,21 +29,16 @@ constexpr std::array<Field, 5> kFields{{
 }  // namespace
 
 Result<Limits> Limits::parse(const Value& value) {
-  if (!value.is_object()) return Error(Code::kMalformed, "limits: expected a JSON object");
+  std::vector<std::string_view> known;
+  for (const Field& field : kFields) known.push_back(field.name);
+  SYNCLINE_TRY(encoding::check_fields(value, "limits", known));
   Limits limits;
-  for (const auto& [name, member] : value.members()) {
-    const auto field = std::ranges::find(kFields, name, &Field::name);
-    if (field == kFields.end())
-      return Error(Code::kMalformed, "limits: unknown field \"" + name.substr(0, 40) +
-                                         "\": expected connections, yjs_message_bytes, "
-                                         "handshake_seconds, stalled_seconds or object_bytes");
-    const double number = member.is_number() ? member.number() : 0;
-    if (number < 1 || number > field->max || number != std::floor(number))
-      return Error(Code::kMalformed, "limits." + name + ": invalid value " +
-                                         encoding::write_json_short(member) +
-                                         ": expected a whole number from 1 to " +
-                                         std::to_string(static_cast<std::size_t>(field->max)));
-    field->set(limits, static_cast<std::size_t>(number));
+  for (const Field& field : kFields) {
+    const Value* const member = value.find(field.name);
+    if (member == nullptr) continue;
+    const std::string where = "limits." + std::string(field.name);
+    SYNCLINE_TRY_ASSIGN(number, encoding::read_whole_number(*member, where, 1, field.max));
+    field.set(limits, number);
   }
   return limits;
 }

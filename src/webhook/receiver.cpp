@@ -10,6 +10,7 @@
 #include "base/glob.hpp"
 #include "bus/address.hpp"
 #include "encoding/base64.hpp"
+#include "encoding/fields.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::webhook {
@@ -123,12 +124,12 @@ constexpr std::array kKeys = {
 /// `place`: "webhooks[N]".
 Result<Receiver> parse_receiver(const Value& entry, const std::string& place) {
   if (!entry.is_object()) return invalid(place + ": expected an object with url and secret");
+  std::vector<std::string_view> known;
+  for (const Key& key : kKeys) known.push_back(key.name);
+  SYNCLINE_TRY(encoding::check_fields(entry, place, known));
   Receiver receiver;
   for (const auto& [name, value] : entry.members()) {
     const auto key = std::ranges::find(kKeys, name, &Key::name);
-    if (key == kKeys.end())
-      return invalid(place + ": unknown field \"" + name.substr(0, 40) +
-                     "\": expected url, secret, objects, events, name, debounce_ms or max_wait_ms");
     if (const Result<void> read = key->read(value, receiver); !read.ok())
       return invalid(place + "." + name + ": " + read.error().message());
   }

@@ -4,6 +4,7 @@
 
 #include "base/glob.hpp"
 #include "bus/address.hpp"
+#include "encoding/fields.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::room {
@@ -11,7 +12,7 @@ namespace {
 
 constexpr double kDayMs = 24 * 60 * 60 * 1000;
 constexpr double kKeepDaysMax = 1e6;
-constexpr double kKeepVersionsMax = 1e15;
+constexpr std::uint64_t kKeepVersionsMax = 1'000'000'000'000'000;
 
 Error invalid_setting(const std::string& key, const std::string& expected, const Value& got) {
   return {Code::kMalformed,
@@ -34,24 +35,22 @@ Result<HistorySettings::Entry> HistorySettings::parse_entry(const Value& value,
     SYNCLINE_TRY_ASSIGN(glob, glob_setting(value, key));
     return Entry{std::move(glob)};
   }
+  SYNCLINE_TRY(encoding::check_fields(value, key, {"objects", "keep_versions", "keep_days"}));
   Entry entry;
   for (const auto& [name, member] : value.members()) {
     const std::string member_key = key + "." + name;
-    const double number = member.is_number() ? member.number() : 0;
     if (name == "objects") {
       SYNCLINE_TRY_ASSIGN(glob, glob_setting(member, member_key));
       entry.glob = std::move(glob);
     } else if (name == "keep_versions") {
-      if (number < 1 || number > kKeepVersionsMax || std::trunc(number) != number)
-        return invalid_setting(member_key, "a whole number of at least 1", member);
-      entry.retention.versions = static_cast<std::uint64_t>(number);
-    } else if (name == "keep_days") {
+      SYNCLINE_TRY_ASSIGN(versions,
+                          encoding::read_whole_number(member, member_key, 1, kKeepVersionsMax));
+      entry.retention.versions = versions;
+    } else {
+      const double number = member.is_number() ? member.number() : 0;
       if (number <= 0 || number > kKeepDaysMax)
         return invalid_setting(member_key, "a number above 0 and up to 1000000", member);
       entry.retention.age_ms = static_cast<std::int64_t>(std::ceil(number * kDayMs));
-    } else {
-      return Error(Code::kMalformed,
-                   member_key + ": unknown key: expected objects, keep_versions or keep_days");
     }
   }
   if (entry.glob.empty()) return Error(Code::kMalformed, key + ": the key \"objects\" is missing");

@@ -426,7 +426,7 @@ TEST(HistorySettings, ErrorsNameTheKeyAndTheFirstMatchCounts) {
   EXPECT_TRUE(error_of(R"([{"keep_days": 1}])").starts_with("history[0]: the key \"objects\""));
   EXPECT_TRUE(error_of(R"([{"keep_versions": 0}])").starts_with("history[0].keep_versions: "));
   EXPECT_TRUE(error_of(R"([{"keep_days": "1"}])").starts_with("history[0].keep_days: "));
-  EXPECT_TRUE(error_of(R"([{"days": 1}])").starts_with("history[0].days: unknown key"));
+  EXPECT_TRUE(error_of(R"([{"days": 1}])").starts_with("history[0]: unknown field \"days\""));
   const HistorySettings settings =
       HistorySettings::parse(
           Value::parse(R"([{"objects": "docs/tmp/*", "keep_versions": 3}, "yjs://local/docs/**"])"))
