@@ -10,7 +10,7 @@ set(SYNCLINE_LAYERS
   base encoding schema crdt content doc editors object bus access storage room transport ssb peer webhook host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 # Only the command links these, so programs that use the library need neither NATS nor libcurl.
-set(SYNCLINE_COMMAND_LAYERS cluster adapters_curl adapters_nats)
+set(SYNCLINE_COMMAND_LAYERS cluster adapters_curl adapters_nats server)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
 
 # The layers of syncline::doc.
@@ -44,6 +44,7 @@ set(SYNCLINE_USES_cluster host)
 set(SYNCLINE_USES_adapters_nats cluster)
 set(SYNCLINE_USES_simulation transport storage)
 set(SYNCLINE_USES_syncline doc hub sync peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
+set(SYNCLINE_USES_server syncline adapters_nats)
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   string(REPLACE "adapters_" "adapters/" folder ${layer})

@@ -17,8 +17,8 @@ target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 
 add_executable(syncline_command
-  auth_section.cpp bulk_import.cpp cluster.cpp cluster_backup.cpp command_line.cpp configuration.cpp connection.cpp
-  document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp hub_settings.cpp import_sources.cpp kept.cpp main.cpp
+  bulk_import.cpp cluster.cpp cluster_backup.cpp command_line.cpp connection.cpp
+  document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
   maintenance.cpp objects.cpp page_table.cpp pages.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
   temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp
   arguments/arguments.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp
@@ -29,4 +29,4 @@ set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_O
 set_source_files_properties(arguments/arguments.cpp PROPERTIES
   COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(syncline_command PRIVATE
-  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_curl syncline::adapters_nats syncline::bus syncline_syncline CLI11::CLI11)
+  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_curl syncline::adapters_nats syncline::bus syncline::server CLI11::CLI11)

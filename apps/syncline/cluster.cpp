@@ -32,7 +32,7 @@ std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& argume
   return options;
 }
 
-void use_cluster(const adapters::NatsOptions& nats, HubProcessOptions& options) {
+void use_cluster(const adapters::NatsOptions& nats, server::HubProcessOptions& options) {
   adapters::SystemRandom random;
   options.data.reset();
   options.cluster = [nats, process = cluster::draw_process_name(random)](Runtime& runtime,

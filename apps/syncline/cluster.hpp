@@ -5,7 +5,7 @@
 
 #include "adapters/nats/options.hpp"
 #include "commands.hpp"
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 
 namespace syncline::command {
 
@@ -13,7 +13,7 @@ namespace syncline::command {
 std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& arguments);
 
 /// Makes the hub a member of the cluster, in place of using its data directory.
-void use_cluster(const adapters::NatsOptions& nats, HubProcessOptions& options);
+void use_cluster(const adapters::NatsOptions& nats, server::HubProcessOptions& options);
 
 int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file);
 int restore_cluster(const adapters::NatsOptions& nats, const std::string& file);

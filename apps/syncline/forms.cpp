@@ -13,27 +13,19 @@
 #include "access/decide.hpp"
 #include "access/rules.hpp"
 #include "access/warnings.hpp"
-#include "auth_section.hpp"
 #include "bus/address.hpp"
 #include "editors/format.hpp"
 #include "editors/xml.hpp"
 #include "encoding/text_input.hpp"
 #include "schema/schema.hpp"
+#include "server/auth_section.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
-namespace {
 
-/// Standard input where something is read, standard output where it is written.
-constexpr std::string_view kStandardStream = "-";
-
-Error file_error(const std::string& what, const std::string& path) {
-  return Error(Code::kNotFound, "cannot " + what + " " + path + ": " + std::strerror(errno));
-}
-
-std::string read_all(std::istream& in) { return {std::istreambuf_iterator<char>(in), {}}; }
-
-}  // namespace
+using server::file_error;
+using server::kStandardStream;
+using server::read_all;
 
 std::string object_glob(const std::string& text) {
   return must_mean([&] { return bus::named_glob(text).take_or_throw(); });
@@ -117,7 +109,7 @@ Value access_to_have(const std::string& text) {
 
 adapters::KeySet keys_of(const std::string& path) {
   Warnings warnings;
-  adapters::KeySet keys = must_mean([&] { return read_key_file(path, warnings); });
+  adapters::KeySet keys = must_mean([&] { return server::read_key_file(path, warnings); });
   for (const std::string& warning : warnings) note("warning: " + warning);
   return keys;
 }
@@ -139,23 +131,6 @@ std::vector<std::string> identities_of(const std::vector<std::string>& texts) {
   for (const std::string& text : texts)
     identities.push_back(must_mean([&] { return bus::identity_url(text).take_or_throw(); }));
   return identities;
-}
-
-Bytes read_file(const std::string& path) {
-  std::string content;
-  if (path == kStandardStream) {
-    content = read_all(std::cin);
-  } else {
-    std::error_code error;
-    if (std::filesystem::is_directory(path, error))
-      throw Error(Code::kNotFound, "cannot read " + path + ": it is a directory");
-    std::ifstream in(path, std::ios::binary);
-    if (!in) throw file_error("read", path);
-    content = read_all(in);
-    if (in.bad()) throw file_error("read", path);
-  }
-  const ByteView bytes = view_of(content);
-  return {bytes.begin(), bytes.end()};
 }
 
 void write_file(const std::string& path, std::string_view content) {

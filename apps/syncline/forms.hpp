@@ -11,6 +11,7 @@
 #include "base/bytes.hpp"
 #include "commands.hpp"
 #include "encoding/text_input.hpp"
+#include "server/files.hpp"
 #include "sync/syncer.hpp"
 #include "syncline/value.hpp"
 
@@ -67,20 +68,12 @@ std::vector<std::string> identities_of(const std::vector<std::string>& texts);
 /// GLOB=ROLE, as a token has them. A glob without a scheme is one of room names.
 access::Grant grant_of(const std::string& text);
 
-/// A whole file; "-" is standard input. Throws Error kNotFound.
-Bytes read_file(const std::string& path);
+using server::read_file;
 
-/// Parses the JSON file at `path` and returns what `interpret` makes of its value. Stores the
-/// file's repeated keys in `warnings`. Errors become Usage and name the file.
+/// As server::read_json_file(), but invalid content throws Usage.
 template <typename Interpret>
 auto read_json_file(const std::string& path, Warnings& warnings, const Interpret& interpret) {
-  const Bytes content = read_file(path);
-  warnings = encoding::repeated_key_warnings(text_of(content));
-  try {
-    return interpret(encoding::parse_json_input(text_of(content)).take_or_throw());
-  } catch (const Error& error) {
-    throw Usage{path + ": " + error.message()};
-  }
+  return must_mean([&] { return server::read_json_file(path, warnings, interpret); });
 }
 
 /// Writes a file that is either the old one or complete: beside it, then renamed. What is no

@@ -14,9 +14,9 @@
 #include "commands.hpp"
 #include "forms.hpp"
 #include "hub/front_door.hpp"
-#include "hub_settings.hpp"
 #include "page_table.hpp"
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
+#include "server/reload.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -68,8 +68,8 @@ void raise_file_limit(std::size_t connections, std::size_t threads) {
 }
 
 /// Throws Usage or Error. Opens nothing.
-HubProcessOptions hub_options(const Hub& arguments, const HubSettings& settings) {
-  HubProcessOptions options;
+server::HubProcessOptions hub_options(const Hub& arguments, const server::Settings& settings) {
+  server::HubProcessOptions options;
   options.threads = thread_count(arguments.threads);
   options.hub.listen = arguments.listen;
   must_mean([&] { hub::check_listen(arguments.listen, settings.keys.has_value()).or_throw(); });
@@ -81,57 +81,16 @@ HubProcessOptions hub_options(const Hub& arguments, const HubSettings& settings)
   options.data = arguments.data;
   options.http_client = adapters::make_curl_client;
   options.catches_signals = true;
-  options.keys = settings.keys;
-  options.certificate = settings.certificate;
-  options.provider = settings.configuration.provider;
-  options.policy = settings.configuration.policy;
-  options.hub.limits = settings.configuration.limits;
-  options.history = settings.configuration.history;
-  options.quotas = settings.configuration.quotas;
-  options.webhooks = settings.configuration.webhooks;
+  options.settings = settings;
   return options;
-}
-
-void log_certificate(const HubSettings& settings) {
-  if (settings.certificate)
-    log::info("hub",
-              "TLS is on; the certificate expires on " + settings.certificate->expiry_date());
-}
-
-/// Applies all files, or none if one of them is invalid. `first`: what the hub started with.
-void reload(const Hub& arguments, const HubSettings& first, HubProcess& hub) {
-  const auto keep_old = [](const std::string& why) {
-    log::error("hub", "reload failed, keeping the old configuration: " + why);
-  };
-  HubSettings settings;
-  try {
-    settings = load_hub_settings(arguments);
-  } catch (const Usage& usage) {
-    return keep_old(usage.message);
-  } catch (const Error& error) {
-    return keep_old(error.message());
-  }
-  if (settings.keys.has_value() != first.keys.has_value())
-    return keep_old(arguments.config + ": auth: turning authentication on or off needs a restart");
-
-  if (settings.configuration.limits != first.configuration.limits)
-    log::warning("hub", arguments.config + ": limits: the change takes effect at the next start");
-
-  // Nothing below can fail. The policy comes first, because grants may name its groups.
-  hub.set_policy(settings.configuration.policy);
-  if (settings.keys) hub.set_keys(*settings.keys, settings.configuration.provider);
-  hub.set_history(settings.configuration.history);
-  hub.set_quotas(settings.configuration.quotas);
-  hub.set_webhooks(settings.configuration.webhooks);
-  if (settings.certificate) hub.set_certificate(*settings.certificate);
-  log_certificate(settings);
-  log::info("hub", "configuration reloaded");
 }
 
 int serve(const Hub& arguments) {
   const bool outlives_terminal = hangups_are_ignored();  // asked before the hub catches them
-  const HubSettings settings = load_hub_settings(arguments);
-  HubProcessOptions options = hub_options(arguments, settings);
+  const server::SettingsFiles files{arguments.config, arguments.auth, arguments.tls_cert,
+                                    arguments.tls_key};
+  const server::Settings settings = must_mean([&] { return server::load_settings(files); });
+  server::HubProcessOptions options = hub_options(arguments, settings);
   const auto nats = nats_options_of(arguments.cluster);
   if (arguments.check_config) {
     hub::warn_of_misplaced_wildcards(options.hub.origins);
@@ -139,9 +98,10 @@ int serve(const Hub& arguments) {
     return kDone;
   }
   if (nats) use_cluster(*nats, options);
-  raise_file_limit(options.hub.limits.connections, options.threads);
-  log_certificate(settings);
-  const auto hub = must_mean([&] { return std::make_unique<HubProcess>(std::move(options)); });
+  raise_file_limit(settings.limits.connections, options.threads);
+  server::log_certificate(settings);
+  const auto hub =
+      must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("hub", nats ? "data is in the cluster \"" + nats->cluster_name + "\""
                         : "data directory: " + std::filesystem::canonical(arguments.data).string());
   // Without files there is nothing to read again: then a SIGHUP stops it, as a closed terminal
@@ -149,7 +109,7 @@ int serve(const Hub& arguments) {
   const bool reads = !arguments.config.empty() || settings.keys || settings.certificate;
   while (hub->wait_for_signal() == SIGHUP && (reads || outlives_terminal)) {
     if (reads)
-      reload(arguments, settings, *hub);
+      server::reload(files, settings, *hub);
     else
       log::info("hub", "terminal closed: the hub keeps running");
   }

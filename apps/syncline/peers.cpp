@@ -9,8 +9,8 @@
 #include "forms.hpp"
 #include "hub/front_door.hpp"
 #include "page_table.hpp"
+#include "server/hub_process.hpp"
 #include "ssb/keys.hpp"
-#include "syncline/hub_process.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -59,7 +59,7 @@ int run(const Peer& arguments) {
     throw Error(Code::kDenied, "cannot listen on " + arguments.listen +
                                    ": local programs act as this peer, so --listen takes loopback "
                                    "addresses only; other peers connect to --gossip");
-  HubProcessOptions options{.data = arguments.data, .catches_signals = true};
+  server::HubProcessOptions options{.data = arguments.data, .catches_signals = true};
   options.hub.listen = arguments.listen;
   for (const std::string& origin : arguments.origins)
     options.hub.origins.push_back(
@@ -73,7 +73,8 @@ int run(const Peer& arguments) {
                              .allow = arguments.allow,
                              .quota_mib = arguments.quota_mib,
                              .network = arguments.network};
-  const auto peer = must_mean([&] { return std::make_unique<HubProcess>(std::move(options)); });
+  const auto peer =
+      must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("peer", "data directory: " + std::filesystem::canonical(arguments.data).string());
   while (peer->wait_for_signal() == SIGHUP && outlives_terminal)
     log::info("peer", "terminal closed: the peer keeps running");

@@ -5,9 +5,9 @@
 
 #include "access/check.hpp"
 #include "commands.hpp"
-#include "configuration.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
+#include "server/configuration.hpp"
 #include "syncline/path.hpp"
 #include "terminal.hpp"
 
@@ -91,9 +91,10 @@ bool asks_schema(const access::Rules& rules) {
 
 int run(const PolicyCheck& arguments) {
   const access::Target target{.place = place_of(arguments), .exists = arguments.exists};
-  const Configuration configuration = configuration_of(arguments.config);
-  const access::Policy& policy = configuration.policy;
-  warn(arguments.config, configuration.warnings);
+  access::Warnings of_config;
+  const access::Policy policy =
+      must_mean([&] { return server::read_configuration(arguments.config, of_config).policy; });
+  warn(arguments.config, of_config);
   const Value source = access_of(arguments.rules, arguments.config.empty() ? nullptr : &policy);
   const access::Rules rules =
       must_mean([&] { return access::Rules::parse(source).take_or_throw(); });

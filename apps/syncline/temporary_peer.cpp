@@ -18,8 +18,8 @@ TemporaryPeer::TemporaryPeer(std::string directory, PeerOptions options)
 }
 
 void TemporaryPeer::start() {
-  process_ = std::make_unique<HubProcess>(
-      HubProcessOptions{.hub = {.listen = "127.0.0.1:0"}, .data = directory_, .peer = options_});
+  process_ = std::make_unique<server::HubProcess>(server::HubProcessOptions{
+      .hub = {.listen = "127.0.0.1:0"}, .data = directory_, .peer = options_});
   client_ = std::make_unique<Syncer>(
       SyncerOptions{.identity = peer().identity(), .hub = "ws://" + process_->address()});
 }

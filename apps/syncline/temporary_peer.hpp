@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 #include "syncline/syncer.hpp"
 
 namespace syncline::command {
@@ -34,7 +34,7 @@ class TemporaryPeer {
  private:
   const std::string directory_;
   PeerOptions options_;
-  std::unique_ptr<HubProcess> process_;
+  std::unique_ptr<server::HubProcess> process_;
   std::unique_ptr<Syncer> client_;
   std::string identity_;
   std::string address_;

@@ -1,8 +1,6 @@
 syncline_layer(syncline SOURCES
   ask_identity.cpp
   client.cpp
-  hub_keys.cpp
-  hub_process.cpp
   local_peer.cpp
   runtime.cpp
   syncer.cpp

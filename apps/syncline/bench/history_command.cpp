@@ -8,8 +8,8 @@
 
 #include "bench/random.hpp"
 #include "commands.hpp"
+#include "server/hub_process.hpp"
 #include "syncline/client.hpp"
-#include "syncline/hub_process.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
 
@@ -56,16 +56,17 @@ class HistoryWorkload {
   std::uint32_t length_ = 0;
 };
 
-std::unique_ptr<HubProcess> start_history_hub(const TemporaryDirectory& folder) {
-  HubProcessOptions options;
+std::unique_ptr<server::HubProcess> start_history_hub(const TemporaryDirectory& folder) {
+  server::HubProcessOptions options;
   options.hub.listen = "127.0.0.1:0";
   options.data = folder.path();
-  options.history = room::HistorySettings::parse(Value::array({kRecordedObject})).take_or_throw();
+  options.settings.history =
+      room::HistorySettings::parse(Value::array({kRecordedObject})).take_or_throw();
   options.on_signal = folder.end_with_signal();
-  return std::make_unique<HubProcess>(std::move(options));
+  return std::make_unique<server::HubProcess>(std::move(options));
 }
 
-Syncer history_client(const HubProcess& hub) {
+Syncer history_client(const server::HubProcess& hub) {
   return Syncer({.identity = kHistoryWriter, .hub = "ws://" + hub.address()});
 }
 

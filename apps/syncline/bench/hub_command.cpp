@@ -7,7 +7,7 @@
 #include "bench/hub_load.hpp"
 #include "commands.hpp"
 #include "encoding/json.hpp"
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
 
@@ -55,16 +55,16 @@ int run(const BenchHub& arguments) {
       .hocuspocus = arguments.framing == "hocuspocus"};
   // The hub goes before its directory.
   std::optional<TemporaryDirectory> folder;
-  std::unique_ptr<HubProcess> hub;
+  std::unique_ptr<server::HubProcess> hub;
   double fsync_us = 0;
   if (options.hub.empty()) {
     folder.emplace();
     fsync_us = bench::fsync_us(folder->path());
-    HubProcessOptions own;
+    server::HubProcessOptions own;
     own.hub.listen = "127.0.0.1:0";
     own.data = folder->path();
     own.on_signal = folder->end_with_signal();
-    hub = std::make_unique<HubProcess>(std::move(own));
+    hub = std::make_unique<server::HubProcess>(std::move(own));
     options.hub = "ws://" + hub->address();
   }
   const bench::Load load = job.body(options);

@@ -8,9 +8,9 @@
 namespace syncline::command {
 namespace {
 
-HubProcessOptions options_of(const Demo& arguments, const TemporaryDirectory* temporary,
-                             const std::string& listen) {
-  HubProcessOptions options;
+server::HubProcessOptions options_of(const Demo& arguments, const TemporaryDirectory* temporary,
+                                     const std::string& listen) {
+  server::HubProcessOptions options;
   options.hub.listen = listen;
   options.hub.pages = demo_page_table(this_program());
   options.data = temporary != nullptr ? temporary->path() : arguments.data;
@@ -24,7 +24,8 @@ HubProcessOptions options_of(const Demo& arguments, const TemporaryDirectory* te
 DemoHub::DemoHub(const Demo& arguments, const std::string& listen)
     : temporary_(arguments.data.empty() ? std::make_unique<TemporaryDirectory>() : nullptr),
       process_(must_mean([&] {
-        return std::make_unique<HubProcess>(options_of(arguments, temporary_.get(), listen));
+        return std::make_unique<server::HubProcess>(
+            options_of(arguments, temporary_.get(), listen));
       })) {}
 
 std::string this_program() {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "commands.hpp"
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 #include "temporary_directory.hpp"
 
 namespace syncline::command {
@@ -19,11 +19,11 @@ class DemoHub {
   /// ws://127.0.0.1:PORT
   std::string url() const { return "ws://" + process_->address(); }
   const std::string& address() const { return process_->address(); }
-  HubProcess& process() { return *process_; }
+  server::HubProcess& process() { return *process_; }
 
  private:
   std::unique_ptr<TemporaryDirectory> temporary_;
-  std::unique_ptr<HubProcess> process_;
+  std::unique_ptr<server::HubProcess> process_;
 };
 
 /// How to call this very program from a shell, in whichever directory.

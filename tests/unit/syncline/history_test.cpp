@@ -7,8 +7,9 @@ namespace syncline {
 namespace {
 
 TEST(SyncerHistory, ListsReadsNamesAndRevertsVersions) {
-  HubProcess hub({.hub = {.listen = "127.0.0.1:0"},
-                  .history = room::HistorySettings::parse(Value::array({"**"})).value()});
+  HubProcess hub(
+      {.hub = {.listen = "127.0.0.1:0"},
+       .settings = {.history = room::HistorySettings::parse(Value::array({"**"})).value()}});
   Syncer alice({.identity = kAlice, .hub = "ws://" + hub.address()});
   const Value first = Value::object({{"title", "Plan"}});
   const DataObject board = alice.create(kBoard, first).get();

@@ -4,10 +4,13 @@
 #include <functional>
 #include <string>
 
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 #include "syncline/syncer.hpp"
 
 namespace syncline {
+
+using server::HubProcess;
+using server::HubProcessOptions;
 
 inline constexpr const char* kBoard = "comm://example.org/board";
 inline constexpr const char* kAlice = "hyperty://example.org/alice";

@@ -184,7 +184,7 @@ TEST(FacadeSyncer, IsWhomItsTokenIsFor) {
             {{"sub", identity}, {"syncline", Value::object({{"grants", Value::array({grant})}})}}))
         .take_or_throw();
   };
-  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}, .keys = keys});
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}, .settings = {.keys = keys}});
   const std::string url = "ws://" + hub.address();
   int asked = 0;
   Syncer alice({.hub = url, .new_token = [&] { return ++asked, token(kAlice); }});

@@ -6,7 +6,7 @@
 #include "access/warnings.hpp"
 #include "adapters/openssl/token_verifier.hpp"
 
-namespace syncline::command {
+namespace syncline::server {
 
 /// Reads a file of JSON Web Keys or PEM. Adds skipped keys and repeated JSON keys to `warnings`.
 /// Throws Error kNotFound or kMalformed. All messages name the file.
@@ -17,4 +17,4 @@ adapters::KeySet read_key_file(const std::string& path, access::Warnings& warnin
 adapters::IdentityProvider read_auth_section(const Value& section, const std::string& config_path,
                                              access::Warnings& warnings);
 
-}  // namespace syncline::command
+}  // namespace syncline::server

@@ -12,14 +12,13 @@
 #include "adapters/asio/worker_pool.hpp"
 #include "adapters/openssl/tls_server.hpp"
 #include "hub/hub.hpp"
-#include "room/history/settings.hpp"
-#include "syncline/hub_keys.hpp"
+#include "server/hub_keys.hpp"
+#include "server/settings.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/runtime.hpp"
 #include "transport/http_client.hpp"
-#include "webhook/receiver.hpp"
 
-namespace syncline {
+namespace syncline::server {
 
 struct HubProcessOptions {
   hub::HubOptions hub = {};
@@ -31,19 +30,8 @@ struct HubProcessOptions {
   std::function<std::unique_ptr<transport::HttpClient>(Executor&)> http_client = {};
   /// Threads for rooms and sessions. REQUIRES: at least 1; exactly 1 without `data` or `cluster`.
   std::size_t threads = 1;
-  /// What holds for all its objects.
-  access::Policy policy = {};
-  room::HistorySettings history = {};
-  /// Whoever has a token that one of these signed is let in, as whom it says; nullopt: everybody,
-  /// as whom they say.
-  std::optional<adapters::KeySet> keys = std::nullopt;
-  /// Whose tokens are accepted besides. REQUIRES: `keys`, which may be empty.
-  std::optional<adapters::IdentityProvider> provider = std::nullopt;
-  /// Makes the port speak TLS.
-  std::optional<adapters::TlsCertificate> certificate = std::nullopt;
-  /// REQUIRES: `http_client`, unless it is empty.
-  std::vector<webhook::Receiver> webhooks = {};
-  host::QuotaSettings quotas = {};
+  /// Its limits replace those of `hub`. REQUIRES: `http_client`, if it has webhooks.
+  Settings settings = {};
   /// Makes it a peer. REQUIRES: one thread, no keys.
   std::optional<PeerOptions> peer = std::nullopt;
   /// While it lives, SIGHUP, SIGINT and SIGTERM end wait_for_signal() and not the program.
@@ -73,19 +61,9 @@ class HubProcess {
   /// Waits for SIGHUP, SIGINT or SIGTERM, also one that came before, and returns it. REQUIRES: it
   /// catches signals.
   int wait_for_signal();
-  /// From here on these are in force, also for those who are connected.
-  void set_policy(const access::Policy& policy);
-  /// Takes effect with each object's next write.
-  void set_history(const room::HistorySettings& history);
-  /// From here on these are. Whoever has no token of theirs is cut off. REQUIRES: it began with
-  /// keys.
-  void set_keys(const adapters::KeySet& keys,
-                const std::optional<adapters::IdentityProvider>& provider);
-  /// Applies to new connections. REQUIRES: it began with a certificate.
-  void set_certificate(adapters::TlsCertificate certificate);
-  /// Replaces the receivers. REQUIRES: it began with an `http_client`, unless there are none.
-  void set_webhooks(const std::vector<webhook::Receiver>& receivers);
-  void set_quotas(host::QuotaSettings settings) { quotas_.configure(std::move(settings)); }
+  /// Puts everything but the limits in force, also for connected clients; a certificate counts for
+  /// new connections. REQUIRES: keys and a certificate only if the hub started with them.
+  void apply(const Settings& settings);
   /// Stops accepting, stores what was taken, closes connections with 1012. Idempotent.
   void stop();
 
@@ -125,4 +103,4 @@ class HubProcess {
   std::string address_;
 };
 
-}  // namespace syncline
+}  // namespace syncline::server

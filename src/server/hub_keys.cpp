@@ -1,8 +1,8 @@
-#include "syncline/hub_keys.hpp"
+#include "server/hub_keys.hpp"
 
 #include <utility>
 
-namespace syncline {
+namespace syncline::server {
 
 const access::Verifier& HubKeys::add_thread(adapters::AsioExecutor& executor,
                                             const access::Policy& policy,
@@ -61,4 +61,4 @@ void HubKeys::publish(const adapters::FetchedKeys& fetched) {
     });
 }
 
-}  // namespace syncline
+}  // namespace syncline::server

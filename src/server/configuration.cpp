@@ -1,44 +1,50 @@
-#include "configuration.hpp"
+#include "server/configuration.hpp"
 
 #include <algorithm>
 #include <array>
 #include <iterator>
 #include <memory>
 
-#include "auth_section.hpp"
-#include "forms.hpp"
 #include "hub/responses.hpp"
+#include "server/auth_section.hpp"
+#include "server/files.hpp"
 
-namespace syncline::command {
+namespace syncline::server {
 namespace {
+
+struct Reading {
+  /// The file's path, for resolving the paths that it names.
+  const std::string& path;
+  access::Warnings& warnings;
+};
 
 /// A top-level key of the file, other than those of access::Policy.
 struct Section {
   std::string_view key;
-  /// Throws Error. `path` is the file's, for resolving the paths that it names.
-  void (*read)(const Value& value, const std::string& path, Configuration& out);
+  /// Throws Error.
+  void (*read)(const Value& value, const Reading& reading, Settings& out);
 };
 
 constexpr std::array kSections = {
     Section{"auth",
-            [](const Value& value, const std::string& path, Configuration& out) {
-              out.provider = read_auth_section(value, path, out.warnings);
+            [](const Value& value, const Reading& reading, Settings& out) {
+              out.provider = read_auth_section(value, reading.path, reading.warnings);
             }},
     Section{"history",
-            [](const Value& value, const std::string&, Configuration& out) {
+            [](const Value& value, const Reading&, Settings& out) {
               out.history = room::HistorySettings::parse(value).take_or_throw();
             }},
     Section{"limits",
-            [](const Value& value, const std::string&, Configuration& out) {
+            [](const Value& value, const Reading&, Settings& out) {
               out.limits = hub::Limits::parse(value).take_or_throw();
             }},
     Section{"quotas",
-            [](const Value& value, const std::string&, Configuration& out) {
+            [](const Value& value, const Reading&, Settings& out) {
               out.quotas = host::QuotaSettings::parse(value).take_or_throw();
             }},
     Section{"webhooks",
-            [](const Value& value, const std::string&, Configuration& out) {
-              out.webhooks = webhook::parse_receivers(value, out.warnings).take_or_throw();
+            [](const Value& value, const Reading& reading, Settings& out) {
+              out.webhooks = webhook::parse_receivers(value, reading.warnings).take_or_throw();
             }},
 };
 
@@ -51,14 +57,14 @@ std::string known_keys() {
   return keys;
 }
 
-void read_sections(const Value& file, const std::string& path, Configuration& out) {
+void read_sections(const Value& file, const Reading& reading, Settings& out) {
   if (!file.is_object())
     throw Error(Code::kMalformed, "expected a JSON object with any of the keys " + known_keys());
   Value policy = Value::object();
   for (const auto& [key, value] : file.members()) {
     if (const auto* const section = std::ranges::find(kSections, key, &Section::key);
         section != kSections.end())
-      section->read(value, path, out);
+      section->read(value, reading, out);
     else if (std::ranges::find(kPolicyKeys, key) != kPolicyKeys.end())
       policy.members().emplace_back(key, value);
     else
@@ -71,12 +77,13 @@ void read_sections(const Value& file, const std::string& path, Configuration& ou
 
 }  // namespace
 
-Configuration configuration_of(const std::string& path) {
-  Configuration out;
+Settings read_configuration(const std::string& path, access::Warnings& warnings) {
+  Settings out;
   if (path.empty()) return out;
-  read_json_file(path, out.warnings, [&](const Value& file) { read_sections(file, path, out); });
-  std::ranges::move(access::warnings_of(out.policy), std::back_inserter(out.warnings));
+  read_json_file(path, warnings,
+                 [&](const Value& file) { read_sections(file, {path, warnings}, out); });
+  std::ranges::move(access::warnings_of(out.policy), std::back_inserter(warnings));
   return out;
 }
 
-}  // namespace syncline::command
+}  // namespace syncline::server

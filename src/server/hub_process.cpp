@@ -1,4 +1,4 @@
-#include "syncline/hub_process.hpp"
+#include "server/hub_process.hpp"
 
 #include <utility>
 
@@ -8,7 +8,7 @@
 #include "storage/memory.hpp"
 #include "sync/replica_store.hpp"
 
-namespace syncline {
+namespace syncline::server {
 namespace {
 
 /// Longer than host and server need for an orderly end.
@@ -27,7 +27,8 @@ HubProcess::HubProcess(HubProcessOptions options)
       const Executor::Guard guard = first().executor().enter();
       signals_ = std::make_unique<adapters::SignalWatch>(first().executor(), options.on_signal);
     }
-    options.hub.encrypted = options.certificate.has_value();
+    options.hub.limits = options.settings.limits;
+    options.hub.encrypted = options.settings.certificate.has_value();
     if (options.data) open_data(*options.data);
     open(options);
   } catch (...) {
@@ -78,16 +79,17 @@ void HubProcess::open(const HubProcessOptions& options) {
           {thread.runtime, *thread.storage, options.data.value_or(""), *options.peer});
     storage::Storage* storage = peer_ ? &peer_->storage() : thread.storage.get();
     if (thread.cluster) storage = &thread.cluster->storage();
-    thread.policy = options.policy;
+    // Other hubs may reach the rooms before apply().
+    thread.policy = options.settings.policy;
+    thread.history = options.settings.history;
     const access::Verifier* verifier = nullptr;
-    thread.history = options.history;
-    if (options.keys)
+    if (options.settings.keys)
       verifier = &keys_.add_thread(executor, thread.policy, [&thread] {
         if (thread.host) thread.host->verify_again();
       });
     transport::Network* network = &thread.runtime.network();
-    if (shard == 0 && options.certificate)
-      network = &tls_.emplace(executor, *network, *options.certificate);
+    if (shard == 0 && options.settings.certificate)
+      network = &tls_.emplace(executor, *network, *options.settings.certificate);
     thread.host = std::make_unique<host::Host>(
         executor, executor, thread.runtime.random(), *storage,
         host::HostOptions{.verifier = verifier,
@@ -107,9 +109,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                                             *thread.host, options.hub);
     if (shard > 0) others.push_back(thread.hub.get());
   }
-  set_quotas(options.quotas);
-  set_webhooks(options.webhooks);
-  if (options.keys) keys_.set(*options.keys, options.provider);
+  apply(options.settings);
   if (peer_) peer_->start(*threads_.front().host);
   const Executor::Guard guard = first().enter();
   threads_.front().hub->start(std::move(others)).or_throw();
@@ -124,40 +124,21 @@ int HubProcess::wait_for_signal() {
   return signal;
 }
 
-void HubProcess::set_history(const room::HistorySettings& history) {
+void HubProcess::apply(const Settings& settings) {
+  quotas_.configure(settings.quotas);
   for (Thread& thread : threads_) {
     const Executor::Guard guard = thread.runtime.enter();
-    thread.history = history;
+    thread.policy = settings.policy;
+    thread.history = settings.history;
     thread.host->rooms().renew_rights();
-  }
-}
-
-void HubProcess::set_policy(const access::Policy& policy) {
-  for (Thread& thread : threads_) {
-    const Executor::Guard guard = thread.runtime.enter();
-    thread.policy = policy;
-    thread.host->rooms().renew_rights();
-  }
-}
-
-void HubProcess::set_keys(const adapters::KeySet& keys,
-                          const std::optional<adapters::IdentityProvider>& provider) {
-  keys_.set(keys, provider);
-}
-
-void HubProcess::set_certificate(adapters::TlsCertificate certificate) {
-  const Executor::Guard guard = first().enter();
-  tls_->set_certificate(std::move(certificate));
-}
-
-void HubProcess::set_webhooks(const std::vector<webhook::Receiver>& receivers) {
-  for (Thread& thread : threads_) {
-    const Executor::Guard guard = thread.runtime.enter();
-    thread.host->webhooks().configure(receivers, thread.webhook_client.get(),
+    thread.host->webhooks().configure(settings.webhooks, thread.webhook_client.get(),
                                       adapters::hmac_sha256);
   }
+  // After the policy, because grants may name its groups.
+  if (settings.keys) keys_.set(*settings.keys, settings.provider);
   const Executor::Guard guard = first().enter();
   threads_.front().host->webhooks().recover();
+  if (settings.certificate) tls_->set_certificate(*settings.certificate);
 }
 
 void HubProcess::stop() {
@@ -192,4 +173,4 @@ void HubProcess::tear_down() {
   for (Thread& thread : threads_) thread.runtime.stop();
 }
 
-}  // namespace syncline
+}  // namespace syncline::server

@@ -9,7 +9,7 @@
 #include "adapters/asio/executor.hpp"
 #include "adapters/openssl/token_verifier.hpp"
 
-namespace syncline {
+namespace syncline::server {
 
 /// The cache runs on the first thread that is added, and exchanges tasks with the others. Thread:
 /// any; one call at a time. REQUIRES: destroyed after stop(), and after all executors have closed.
@@ -50,4 +50,4 @@ class HubKeys {
   std::optional<adapters::JwksCache> cache_;
 };
 
-}  // namespace syncline
+}  // namespace syncline::server

@@ -1,4 +1,4 @@
-#include "auth_section.hpp"
+#include "server/auth_section.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,10 +6,10 @@
 #include "base/ascii.hpp"
 #include "encoding/fields.hpp"
 #include "encoding/text_input.hpp"
-#include "forms.hpp"
 #include "hub/front_door.hpp"
+#include "server/files.hpp"
 
-namespace syncline::command {
+namespace syncline::server {
 namespace {
 
 std::string read_jwks_url(const Value& value) {
@@ -84,4 +84,4 @@ adapters::IdentityProvider read_auth_section(const Value& section, const std::st
   return provider;
 }
 
-}  // namespace syncline::command
+}  // namespace syncline::server

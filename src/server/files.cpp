@@ -1,0 +1,35 @@
+#include "server/files.hpp"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+
+namespace syncline::server {
+
+Error file_error(const std::string& verb, const std::string& path) {
+  return {Code::kNotFound, "cannot " + verb + " " + path + ": " + std::strerror(errno)};
+}
+
+std::string read_all(std::istream& in) { return {std::istreambuf_iterator<char>(in), {}}; }
+
+Bytes read_file(const std::string& path) {
+  std::string content;
+  if (path == kStandardStream) {
+    content = read_all(std::cin);
+  } else {
+    std::error_code error;
+    if (std::filesystem::is_directory(path, error))
+      throw Error(Code::kNotFound, "cannot read " + path + ": it is a directory");
+    std::ifstream in(path, std::ios::binary);
+    if (!in) throw file_error("read", path);
+    content = read_all(in);
+    if (in.bad()) throw file_error("read", path);
+  }
+  const ByteView bytes = view_of(content);
+  return {bytes.begin(), bytes.end()};
+}
+
+}  // namespace syncline::server

@@ -1,0 +1,35 @@
+// Settings: everything that a hub reads from files.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "access/policy.hpp"
+#include "adapters/openssl/tls_server.hpp"
+#include "adapters/openssl/token_verifier.hpp"
+#include "host/quota_settings.hpp"
+#include "hub/limits.hpp"
+#include "room/history/settings.hpp"
+#include "webhook/receiver.hpp"
+
+namespace syncline::server {
+
+/// Complete and valid, so applying it cannot fail halfway.
+struct Settings {
+  /// Groups, roles and access.
+  access::Policy policy = {};
+  room::HistorySettings history = {};
+  /// Read only at the start.
+  hub::Limits limits = {};
+  host::QuotaSettings quotas = {};
+  std::vector<webhook::Receiver> webhooks = {};
+  /// The keys of the hub's own tokens; empty if only a provider's count. Without this, clients are
+  /// who they claim to be.
+  std::optional<adapters::KeySet> keys = std::nullopt;
+  /// The section "auth". REQUIRES: `keys`.
+  std::optional<adapters::IdentityProvider> provider = std::nullopt;
+  /// Makes the port speak TLS.
+  std::optional<adapters::TlsCertificate> certificate = std::nullopt;
+};
+
+}  // namespace syncline::server
