@@ -104,6 +104,22 @@ test("rules, invitations, methods, transfers and subdocuments work across hubs",
   }
 });
 
+test("a REST import or event through any hub reaches a subscriber, whose own edit stays", async (t) => {
+  const object = await client(t, hubs[0], "alice").create(unique(), { list: [] }, { access: "open" });
+  const post = (hub, path, body) => fetch(`http://127.0.0.1:${hub.port}/api/v1/objects/${encodeURIComponent(object.url)}/${path}`, { method: "POST", body });
+  for (const [n, hub] of hubs.entries()) {
+    const doc = new Y.Doc();
+    doc.getMap("data").set(`imported${n}`, n);
+    object.value.list.push(n);
+    assert.equal((await post(hub, "update?identity=hyperty://example.org/rest", Y.encodeStateAsUpdate(doc))).status, 204);
+    const heard = object.once("event");
+    assert.equal((await post(hub, "event/ping?identity=hyperty://example.org/rest", String(n))).status, 204);
+    assert.deepEqual(await within(heard, "the event"), { name: "ping", value: n, by: "hyperty://example.org/rest" });
+  }
+  await object.flush();
+  assert.deepEqual(object.toJSON(), { list: [0, 1, 2], imported0: 0, imported1: 1, imported2: 2 });
+});
+
 test("every hub lists the stored and the volatile objects of all hubs", async (t) => {
   const readable = [];
   for (const [i, hub] of hubs.entries()) {

@@ -14,5 +14,19 @@ TEST(Envelope, CarriesTheTentativeUnitsOfAnUpdate) {
   EXPECT_EQ(*std::get<bus::Update>(received.body).tentative, units);
 }
 
+TEST(Envelope, CarriesAnImportAndAStandaloneEvent) {
+  const auto through = [](bus::Body body) {
+    bus::Message message;
+    message.body = std::move(body);
+    return decode_envelope(encode_envelope(message)).take_or_throw().body;
+  };
+  const Bytes update{1, 2, 3};
+  const bus::Body import = through(bus::Edit{.import = share(Bytes(update))});
+  EXPECT_EQ(*std::get<bus::Edit>(import).import, update);
+  EXPECT_EQ(std::get<bus::Edit>(through(bus::Edit{})).import, nullptr);
+  EXPECT_TRUE(std::get<bus::Event>(through(bus::Event{.standalone = true})).standalone);
+  EXPECT_FALSE(std::get<bus::Event>(through(bus::Event{})).standalone);
+}
+
 }  // namespace
 }  // namespace syncline::cluster

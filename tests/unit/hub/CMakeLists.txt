@@ -2,4 +2,4 @@
 syncline_test(unit_hub LABEL unit
   SOURCES front_door_test.cpp hub_test.cpp limits_test.cpp rest_test.cpp turns_test.cpp
           conditional_test.cpp http_edge_test.cpp
-  LINK syncline::hub)
+  LINK syncline::hub syncline::sync)

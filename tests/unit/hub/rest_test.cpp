@@ -116,6 +116,13 @@ TEST_F(RestTest, MergesWhatADocumentGainedSinceItWasFetched) {
   EXPECT_EQ(refusal(409, ask("POST", "/api/v1/objects/another/update", update)), "gap");
 }
 
+TEST_F(RestTest, AnImportOrAnEventNeedsTheRightToSubscribe) {
+  create(R"(,"access":{"rules":[{"effect":"allow","actions":["write","event"],"who":"*"}]})");
+  const std::string update(text_of(crdt::encode_update_v1({})));
+  EXPECT_EQ(refusal(403, ask("POST", std::string(kBoard) + "/update", update, "bob")), "denied");
+  EXPECT_EQ(refusal(403, ask("POST", std::string(kBoard) + "/event/ping", "1", "bob")), "denied");
+}
+
 TEST_F(RestTest, TellsWhoMayNotReadNothingOfWhatIsThere) {
   create(R"(,"access":{"rules":[{"effect":"allow","actions":["write"],"who":"*"}]})");
   const std::string data = std::string(kBoard) + "/data";
