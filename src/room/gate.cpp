@@ -144,8 +144,9 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
   if (asked.offered && decision.rule != "grant")
     return Error(Code::kDenied, "denied",
                  head_.url + " is not currently offered to " + message.identity);
-  const std::string_view action = asked.offered ? "take over"
-                                  : asked.write ? "write"
+  const std::string_view action = asked.offered                            ? "take over"
+                                  : asked.write                            ? "write"
+                                  : asked.action == access::Action::kEvent ? "send events to"
                                   : asked.action == access::Action::kHistory
                                       ? "read the history of"
                                       : access::name(asked.action);

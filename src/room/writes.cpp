@@ -35,6 +35,23 @@ ByteView bytes_of(const bus::Update& update) {
   return update.update ? ByteView(*update.update) : ByteView();
 }
 
+/// A document that holds a rejected replacement also holds the deletion of the value that stayed.
+/// Importing it must not apply that half, which would leave the key without a value.
+void keep_replaced_values(crdt::Update& update, std::string_view importer,
+                          const ObjectState& state) {
+  const auto has_rejected = [&state](const auto& of) {
+    return std::ranges::any_of(of.second, [&state](const crdt::Struct& one) {
+      return one.is_item() &&
+             !state.head.refused.intersection({one.id.client, one.id.clock, one.length}).empty();
+    });
+  };
+  if (state.head.kept.empty()) return;
+  const bool repeats = std::ranges::any_of(update.structs, has_rejected);
+  for (const auto& [author, values] : state.head.kept)
+    if (repeats || author == importer)
+      update.deletes = difference(update.deletes, kept_of(update.deletes, values, *state.doc));
+}
+
 /// A job needs random numbers only to take back a schema violation.
 DrawnRandom random_for_job(const RoomServices& room) {
   return DrawnRandom(room.state.guard ? room.ports.random.next() : 0);
@@ -279,6 +296,7 @@ void Writes::import(const bus::Message& message, const bus::Edit& edit) {
         // A conditional import is applied whole or not at all.
         *is_trimmed = !request.precondition && !doc.unmet(decoded).empty();
         if (*is_trimmed) SYNCLINE_TRY(crdt::trim_import(decoded, doc));
+        keep_replaced_values(decoded, writer.identity, room_.state);
         writer.relayed = true;
         Write write = write_of_update(std::move(decoded), writer, room_.state, presence_.states());
         if (write.is(Outcome::kWaits)) write.judgement.refusal = gap_refusal();

@@ -116,6 +116,31 @@ TEST_F(RestTest, MergesWhatADocumentGainedSinceItWasFetched) {
   EXPECT_EQ(refusal(409, ask("POST", "/api/v1/objects/another/update", update)), "gap");
 }
 
+TEST_F(RestTest, RepeatingARejectedImportKeepsTheValueThatItWouldHaveReplaced) {
+  create(R"(,"access":{"rules":[
+      {"effect":"allow","actions":["read","subscribe"],"who":"*"},
+      {"effect":"allow","actions":["write","administer"],"who":"owner"},
+      {"effect":"allow","actions":["write"],"who":"*","path":"/free"}]})");
+  const std::string board(kBoard);
+  crdt::Doc doc({.client = 7});
+  ASSERT_TRUE(doc.apply_update_v1(view_of(ask("GET", board + "/update").body)).ok());
+  crdt::Map data(*doc.root("data", crdt::TypeKind::kMap).value());
+  data.set("title", Value("Bob's"));
+  const std::string whole(text_of(doc.encode_state_as_update_v1()));
+  EXPECT_EQ(refusal(403, ask("POST", board + "/update", whole, "bob")), "denied");
+  EXPECT_EQ(refusal(403, ask("POST", board + "/update", whole)), "refused_before");
+  EXPECT_EQ(ask("GET", board + "/data/title").body, R"("Plan")");
+
+  // Every later difference repeats the deletion.
+  ASSERT_EQ(ask("PUT", board + "/access", R"("open")").status, 204);
+  const crdt::StateVector before = doc.state_vector();
+  data.set("note", Value(1));
+  const std::string later(text_of(doc.encode_state_as_update_v1(before)));
+  EXPECT_EQ(ask("POST", board + "/update", later, "bob").status, 204);
+  EXPECT_EQ(ask("GET", board + "/data/title").body, R"("Plan")");
+  EXPECT_EQ(ask("GET", board + "/data/note").body, "1");
+}
+
 TEST_F(RestTest, AnImportOrAnEventNeedsTheRightToSubscribe) {
   create(R"(,"access":{"rules":[{"effect":"allow","actions":["write","event"],"who":"*"}]})");
   const std::string update(text_of(crdt::encode_update_v1({})));
@@ -274,6 +299,7 @@ TEST_F(BusyRestTest, WhoWaitsTooLongIsToldToComeBack) {
   owner.subscribe("comm://example.org/board", [](const Result<sync::Syncer::Object>&) {});
   const Handle never =
       owner.talk("comm://example.org/board").handle("execute:ask", [](const auto&, const auto&) {});
+  executor_.advance(Duration{0});
   const std::string alice = "?identity=hyperty%3A%2F%2Fexample.org%2Falice";
   for (std::size_t i = 0; i < 3 * tuning::kErrandsOfOneMax; ++i)
     ask_at_once("/execute/ask" + alice, "POST", "1");
