@@ -26,8 +26,10 @@ async function edit ({ url, edits }) {
   const { records } = object.value
   await object.flush()
   await new Promise(resolve => setTimeout(resolve, 1000))
-  const channel = new MessageChannel()
-  const nextTask = () => new Promise(resolve => { channel.port1.onmessage = resolve; channel.port2.postMessage(0) })
+  // Neither the garbage of opening nor that of the probe is an edit's cost. A MessageChannel would make an event for each task.
+  await globalThis.collectGarbage()
+  const nothing = () => {}
+  const nextTask = () => globalThis.scheduler.postTask(nothing)
   const blocks = []
   for (let count = 0; count < edits; ++count) {
     let [last, longest, settled] = [performance.now(), 0, false]
@@ -73,6 +75,7 @@ await withHub(command, async address => {
   // Each job has a page of its own, as after a load.
   const run = async job => {
     const page = await browser.tab()
+    await page.exposeFunction('collectGarbage', () => page.requestGC())
     return page.evaluate(job, given).finally(() => page.close())
   }
   try {
