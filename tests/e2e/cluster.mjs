@@ -106,7 +106,7 @@ test("rules, invitations, methods, transfers and subdocuments work across hubs",
 
 test("a REST import or event through any hub reaches a subscriber, whose own edit stays", async (t) => {
   const object = await client(t, hubs[0], "alice").create(unique(), { list: [] }, { access: "open" });
-  const post = (hub, path, body) => fetch(`http://127.0.0.1:${hub.port}/api/v1/objects/${encodeURIComponent(object.url)}/${path}`, { method: "POST", body });
+  const post = (hub, path, body) => hub.fetch(`/api/v1/objects/${encodeURIComponent(object.url)}/${path}`, { method: "POST", body });
   for (const [n, hub] of hubs.entries()) {
     const doc = new Y.Doc();
     doc.getMap("data").set(`imported${n}`, n);
