@@ -75,7 +75,7 @@ TEST(Policy, ThatIsMisspeltIsMalformed) {
     EXPECT_FALSE(parsed.ok()) << json;
     return parsed.ok() ? std::string() : parsed.error().message();
   };
-  EXPECT_NE(error(R"({"group": {}})").find("groups, roles, access"), std::string::npos);
+  EXPECT_NE(error(R"({"group": {}})").find("groups, roles or access"), std::string::npos);
   EXPECT_NE(error(R"({"groups": ["interns"]})").find("must be an object"), std::string::npos);
   EXPECT_NE(error(R"({"groups": {"interns": "ida"}})").find("groups, interns"), std::string::npos);
   EXPECT_NE(error(R"({"roles": {"editor": ["owner"]}})").find("roles, editor"), std::string::npos);
