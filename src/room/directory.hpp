@@ -68,7 +68,7 @@ class Directory final : private bus::Gate {
   /// The hellos that arrived while the index was being built.
   std::vector<bus::Message> greeted_;
   Handle attached_;
-  /// Storage callbacks hold a weak one.
+  /// Cancels the storage's callbacks.
   CallbackScope scope_;
 };
 

@@ -65,7 +65,7 @@ class Families {
   std::map<std::string, Origin> parents_;
   /// The tables that watch an object of this one.
   std::map<Origin, std::set<bus::Address>> watchers_;
-  /// Storage callbacks hold a weak one.
+  /// Cancels the storage's callbacks.
   CallbackScope scope_;
 };
 

@@ -168,7 +168,7 @@ class RoomTable final : private RoomEvents {
   /// When a log that fails is worth a line again.
   Duration tell_failure_at_{};
   Handle attached_;
-  /// Storage callbacks hold a weak one.
+  /// Cancels the storage's callbacks.
   CallbackScope scope_;
 };
 
