@@ -176,8 +176,12 @@ export class Reapplier {
 
   /** The first live value behind the unit `right` that has `origin` as its origin, or undefined. */
   private valueBehind(origin: Y.ID | null, right: Y.ID | null): unknown {
+    // A value that was overwritten several times follows its own tombstones.
+    let tombstone = origin;
     for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
-      if (!item.deleted && Y.compareIDs(item.origin, origin) && !this.made.has(item.id)) return valueAt(this.doc, item.id) ?? null;
+      if (this.made.has(item.id) || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
+      if (!item.deleted) return valueAt(this.doc, item.id) ?? null;
+      tombstone = item.lastId;
     }
     return undefined;
   }

@@ -4,7 +4,7 @@ import type { Outbox } from "../outbox.js";
 import type { Queued } from "../queue.js";
 import { isReapplied } from "../recovery/translation.js";
 import { meetsRival } from "../tentative/rivals.js";
-import { idsOf, needs, standsOn, unitsIn } from "../updates.js";
+import { idsOf, itemAt, needs, standsOn, unitsIn } from "../updates.js";
 import type { Ids } from "../updates.js";
 import { writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
@@ -78,12 +78,19 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
   return used.some((id) => id && ids.some(({ client, from }) => client === id.client && from <= id.clock));
 }
 
+/** Whether the hub has rejected a replacement in `update`. Applying it would delete the old value, and set none. */
+function wasRejected(update: Uint8Array, doc: Y.Doc): boolean {
+  const isGone = (id: Y.ID): boolean => id.clock < Y.getState(doc.store, id.client) && !itemAt(doc, id);
+  return Y.decodeUpdate(update).structs.some((struct) => struct instanceof Y.Item && struct.origin && isGone(struct.id) && itemAt(doc, struct.origin)?.deleted === false);
+}
+
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
 function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
   const { outbox, journal, doc, incarnation } = recipient;
   const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
     (its === "" || its === incarnation) &&
     standsOn(edit.update, doc) &&
+    !wasRejected(edit.update, doc) &&
     !meetsRival(edit.update, doc, edit.marks) &&
     !isReapplied(edit.update, (client) => doc.store.clients.has(client));
   let waiting = edits;
