@@ -180,7 +180,8 @@ export class Ledger {
     if (other !== edit && other.isHidden && other.destroyed.some((container) => isWithin(place, container))) return true;
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
-    if (other.invalid && !edit.mayBeRejected) return false;
+    // The hub judges the writes of an undo one by one.
+    if (other.invalid && !other.isUndo && !edit.mayBeRejected) return false;
     if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
     // An undo restores a replaced element by replacing it in turn.
     const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
