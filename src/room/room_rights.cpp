@@ -147,15 +147,14 @@ std::shared_ptr<const Heritage> Room::heritage() const {
 
 bool Room::follow(const Origin& parent, std::shared_ptr<const Heritage> rights, const Namer& by) {
   SYNCLINE_CHECK(turns_ > 0 && !jobs_.running(), "follow() is called inside when_free()");
-  // Nobody gave it rights, and nobody else's work is in it. Clients connect with the outer and the
-  // inner document at once, and the inner one may be faster.
+  // A public room with only the namer's content may still follow: a client connects with the outer
+  // and the inner document at once, and the inner one may be faster.
   if (life_ != Life::kOpen || !state_.head.is_public() || !state_.authorship.is_all_of(by.identity))
     return false;
   state_.head.parent = parent;
   public_ = false;
   take_rights(std::move(rights));
-  // In a turn of its own: what they name follows next, and chains are as long as somebody made
-  // them.
+  // A later turn handles its own subdocuments, so that a long chain does not recurse.
   jobs_.post([this, token = by.token] {
     when_free([this, token] {
       if (life_ == Life::kOpen) share_rights_with_all(token);

@@ -48,7 +48,7 @@ std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, std::stri
 Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer& writer,
                        const ObjectState& state) {
   SYNCLINE_TRY_ASSIGN(made, rehearse_edit(*state.doc, edit, grain));
-  // Even an empty edit would open its root, which decides the root's kind for everybody.
+  // Even an empty edit would open its root, which fixes the root's kind for all clients.
   if (made.empty()) return Write::unchanged();
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
   if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer))
