@@ -78,7 +78,7 @@ syncline_optimize(warm syncline_cluster syncline_adapters_curl syncline_adapters
 set_target_properties(syncline_crdt PROPERTIES UNITY_BUILD_BATCH_SIZE 12)
 
 # Sources that differ from their target.
-syncline_optimize_sources(hot syncline_crdt "obfuscate|redo|relative_position|snapshot|undo_manager|xml")
+syncline_optimize_sources(hot syncline_crdt "redo|relative_position|snapshot|undo_manager|xml")
 syncline_optimize_sources(warm syncline_crdt "awareness|id_map|reapply|rewrite|squash|tentative")
 syncline_optimize_sources(hot syncline_content
                           "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")

@@ -20,9 +20,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const bool readable = here.apply_update(input, "fuzz").ok();
   SYNCLINE_CHECK(readable || told == 0, "an unreadable update changes something");
   SYNCLINE_CHECK(here.local_state() != nullptr, "others take the own state away");
-  const auto same = [](const Value& state) { return state; };
-  SYNCLINE_CHECK(crdt::modify_awareness_update(input, same).ok() == readable,
-                 "what can be read can be modified");
 
   crdt::Awareness there(2, executor, executor);
   there.set_local_state(nullptr);

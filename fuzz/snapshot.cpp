@@ -37,8 +37,6 @@ void check_snapshot(const Result<Snapshot>& snapshot) {
     map.set("k", Value(word));
   }
   text.remove(1, 4);
-  (void)list_at(text.type(), *snapshot);
-  (void)map_at(map.type(), *snapshot);
   SYNCLINE_CHECK(snapshot_contains_update_v1(*snapshot, doc.encode_state_as_update_v1()).ok(),
                  "an update that can be read");
   Doc then({.client = 2});

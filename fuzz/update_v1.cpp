@@ -285,10 +285,6 @@ void apply(Doc& doc, const Bytes& bytes, const Bytes& earlier) {
     SYNCLINE_CHECK(decode_update_v1(applied->update).ok(), "what is relayed cannot be read");
   }
   check_consistency(doc);
-  const StateVector state = doc.state_vector();
-  for (const auto& [client, clock] : state.clocks()) {
-    for (Clock at = 0; at < std::min<Clock>(clock, 16); ++at) (void)doc.place_of({client, at});
-  }
 }
 
 /// Local changes still work, whatever the document was fed.

@@ -34,7 +34,6 @@ void check_formats(const Bytes& bytes, const Update& update) {
   SYNCLINE_CHECK(v1.ok() && decode_update_v1(*v1).ok(), "format 1 cannot be read");
   const auto v2 = convert_update_v1_to_v2(*v1);
   SYNCLINE_CHECK(v2.ok() && decode_update_v2(*v2).ok(), "format 2 of format 1 cannot be read");
-  SYNCLINE_CHECK(obfuscate_update_v2(bytes).ok(), "what can be read can be obfuscated");
   SYNCLINE_CHECK(parse_update_meta_v2(bytes).ok(), "what can be read has clocks");
 }
 

@@ -7,7 +7,6 @@ syncline_layer(crdt SOURCES
   update.cpp
   update_merge.cpp
   update_stream.cpp
-  obfuscate.cpp
   struct_store.cpp
   content.cpp
   sequence_index.cpp

@@ -42,14 +42,6 @@ void Awareness::set_local_state(Value state) {
   tell(change, renewed, "local");
 }
 
-void Awareness::set_local_field(std::string_view field, Value value) {
-  const Value* now = local_state();
-  if (now == nullptr || !now->is_object()) return;
-  Value state = *now;
-  state.set(field, std::move(value));
-  set_local_state(std::move(state));
-}
-
 Result<void> Awareness::apply_update(ByteView update, const Value& origin) {
   SYNCLINE_TRY_ASSIGN(entries, decode_presence(update));
   AwarenessChange change;
@@ -152,15 +144,6 @@ void Awareness::forget_some() {
     const bool gone = known->first != client_ && !states_.contains(known->first);
     known = gone ? heard_.erase(known) : std::next(known);
   }
-}
-
-Result<Bytes> modify_awareness_update(ByteView update,
-                                      const std::function<Value(const Value& state)>& modify) {
-  SYNCLINE_TRY_ASSIGN(entries, decode_presence(update));
-  for (PresenceState& entry : entries) {
-    entry.json = modify(encoding::parse_json(entry.json).value()).to_json();
-  }
-  return encode_presence(entries);
 }
 
 }  // namespace syncline::crdt

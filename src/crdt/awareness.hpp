@@ -51,8 +51,6 @@ class Awareness {
   const Value* local_state() const;
   /// Null takes the state away: send that before leaving.
   void set_local_state(Value state);
-  /// Sets one member of the state; nothing where there is no state.
-  void set_local_field(std::string_view field, Value value);
 
   /// Everybody's states, this client's included.
   const std::map<ClientId, Value>& states() const { return states_; }
@@ -97,10 +95,5 @@ class Awareness {
   Listeners<const AwarenessChange&, const Value&> updates_;
   Handle checking_;
 };
-
-/// An awareness update with each state replaced by what `modify` makes of it (null: gone): for a
-/// server that puts names to states.
-Result<Bytes> modify_awareness_update(ByteView update,
-                                      const std::function<Value(const Value& state)>& modify);
 
 }  // namespace syncline::crdt

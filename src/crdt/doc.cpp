@@ -8,15 +8,6 @@
 
 namespace syncline::crdt {
 
-namespace {
-
-template <typename Listeners, typename Function>
-Handle subscribe(Engine& engine, Listeners Engine::Callbacks::* which, Function&& listener) {
-  return (engine.make_callbacks().*which).add(std::forward<Function>(listener));
-}
-
-}  // namespace
-
 Doc::Doc(DocOptions options) : engine_(std::make_unique<Engine>(*this, std::move(options))) {}
 Doc::~Doc() = default;
 Doc::Door::Door(std::unique_ptr<Engine> engine) : engine_(std::move(engine)) {}
@@ -166,47 +157,11 @@ Handle Doc::on_update_v2(std::function<void(const Bytes&, Transaction&)> listene
   return engine_->update_v2_listeners.make().add(std::move(listener));
 }
 
-Handle Doc::on_before_all_transactions(std::function<void()> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::before_all, std::move(listener));
-}
-
-Handle Doc::on_before_transaction(std::function<void(Transaction&)> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::before_transaction, std::move(listener));
-}
-
-Handle Doc::on_before_observers(std::function<void(Transaction&)> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::before_observers, std::move(listener));
-}
-
-Handle Doc::on_after_cleanup(std::function<void(Transaction&)> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::after_cleanup, std::move(listener));
-}
-
-Handle Doc::on_subdocs(std::function<void(const SubdocEvent&, Transaction&)> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::subdocs, std::move(listener));
-}
-
-Handle Doc::on_after_all_transactions(std::function<void()> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::after_all, std::move(listener));
-}
-
 std::vector<Subdoc> Doc::subdocs() const { return engine_->subdocs(); }
-void Doc::load_subdoc(ID id) { engine_->load_subdoc(id); }
-void Doc::destroy_subdoc(ID id) { engine_->destroy_subdoc(id); }
-
-std::unique_ptr<Doc> Doc::make_subdoc(const Subdoc& subdoc) const {
-  const Value* gc = subdoc.options.find("gc");
-  return std::make_unique<Doc>(DocOptions{.client = client(),
-                                          .gc = gc == nullptr || *gc != Value(false),
-                                          .cleanup = options().cleanup,
-                                          .guid = subdoc.guid});
-}
 
 Handle Doc::on_after_transaction(std::function<void(Transaction&)> listener) {
-  return subscribe(*engine_, &Engine::Callbacks::after_transaction, std::move(listener));
+  return engine_->make_callbacks().after_transaction.add(std::move(listener));
 }
-
-std::optional<Doc::Place> Doc::place_of(ID id) const { return engine_->place_of(id); }
 
 // SharedType.
 

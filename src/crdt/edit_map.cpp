@@ -59,10 +59,6 @@ SharedType* Engine::insert_input(RunningTransaction& transaction, const Spot& sp
   if (auto* boxed = std::get_if<Boxed<Subdoc>>(&input.content)) {
     Subdoc& subdoc = **boxed;
     Content content;
-    const Value* wanted = subdoc.options.find("shouldLoad");
-    const Value* automatic = subdoc.options.find("autoLoad");
-    subdocs_.make()[store.id_of(item)].should_load =
-        wanted == nullptr || truthy(*wanted) || (automatic != nullptr && truthy(*automatic));
     content.text = std::move(subdoc.guid);
     content.values.push_back(subdoc_options(subdoc.options));
     store.set_content(item, StructKind::kDoc, 1, std::move(content));

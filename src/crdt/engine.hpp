@@ -8,7 +8,7 @@
 //   encode.cpp       the document as updates
 //   sleep.cpp        the document as it is stored, and asleep until its structs are asked for
 //   transact.cpp     the life of a transaction
-//   subdocs.cpp      subdocuments: which are here, which are wanted
+//   subdocs.cpp      subdocuments: which the document names
 //   collect.cpp      after a transaction: collecting deleted content, joining runs
 //   events.cpp       after a transaction: what observers are told
 //   event_deltas.cpp the deltas they are told
@@ -27,6 +27,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -118,7 +119,7 @@ class Engine {
   template <typename Body>
   [[gnu::noinline]] void run_alone(Origin* origin, bool local, const Body& body) {
     std::exception_ptr error;
-    RunningTransaction& transaction = begin(origin, local, error);
+    RunningTransaction& transaction = begin(origin, local);
     try {
       body(transaction);
     } catch (...) {
@@ -159,13 +160,7 @@ class Engine {
   Seldom<Listeners<const Bytes&, Transaction&>> update_v2_listeners;
   /// Who is called around transactions.
   struct Callbacks {
-    Listeners<> before_all;
-    Listeners<Transaction&> before_transaction;
-    Listeners<Transaction&> before_observers;
     Listeners<Transaction&> after_transaction;
-    Listeners<Transaction&> after_cleanup;
-    Listeners<const SubdocEvent&, Transaction&> subdocs;
-    Listeners<> after_all;
   };
   /// Null until somebody asks to be called.
   std::unique_ptr<Callbacks> callbacks;
@@ -289,7 +284,6 @@ class Engine {
   std::string text_of(const TypeState& type, Lens lens = {}) const;
   std::string text_slice(TypeState& of, std::uint64_t index, std::uint64_t length);
   Path path_of(const TypeState& type, const TypeState* from = nullptr);
-  std::optional<Doc::Place> place_of(ID id);
   std::uint64_t position_of(Ref item);
   /// The first visible item from one of a list on; kNone: there is none.
   Ref next_visible(const TypeState& type, Ref ref) const;
@@ -338,8 +332,6 @@ class Engine {
 
   // subdocs.cpp
   std::vector<Subdoc> subdocs() const;
-  void load_subdoc(ID id);
-  void destroy_subdoc(ID id);
   Subdoc subdoc_of(const Item& item) const;
 
   // Deleted items that undo brought back as copies (redo.hpp).
@@ -388,10 +380,10 @@ class Engine {
   // transact.cpp
   /// One that is used again is local until its body says otherwise: nobody is told of its
   /// beginning.
-  RunningTransaction& begin(Origin* origin, bool local, std::exception_ptr& error) {
-    return origin == nullptr && reopen() != nullptr ? *open_ : begin_anew(origin, local, error);
+  RunningTransaction& begin(Origin* origin, bool local) {
+    return origin == nullptr && reopen() != nullptr ? *open_ : begin_anew(origin, local);
   }
-  RunningTransaction& begin_anew(Origin* origin, bool local, std::exception_ptr& error);
+  RunningTransaction& begin_anew(Origin* origin, bool local);
   /// The two ways of close() that are not the shortest: of the only transaction there is where
   /// nobody listens, and of all.
   void close_changed();
@@ -434,9 +426,6 @@ class Engine {
     transaction.begin(nullptr, true, ++serial_);
     unused_ = &transaction;
   }
-  void tell(Listeners<Transaction&> Callbacks::* which, RunningTransaction& transaction,
-            std::exception_ptr& error) const;
-  void tell_begin(RunningTransaction& begun, std::exception_ptr& error);
   void clean_up(RunningTransaction& transaction, std::exception_ptr& error);
   void tell_update(RunningTransaction& transaction, std::exception_ptr& error);
   void call_update_listeners(const Bytes& update, RunningTransaction& transaction,
@@ -450,15 +439,9 @@ class Engine {
   }
 
   // subdocs.cpp
-  struct SubdocState {
-    bool should_load = false;
-  };
   /// Notes a subdocument that came, or is about to go.
-  void add_subdoc(RunningTransaction& transaction, const Item& item);
+  void add_subdoc(const Item& item);
   void remove_subdoc(RunningTransaction& transaction, const Item& item);
-  void tell_subdocs(RunningTransaction& transaction, std::exception_ptr& error);
-  void tell_subdoc_listeners(RunningTransaction& transaction, std::exception_ptr& error);
-  const Item* subdoc_item(ID id) const;
   void draw_client();
 
   // integrate.cpp
@@ -596,7 +579,7 @@ class Engine {
   Result<void> apply_delta(RunningTransaction& transaction, TypeState& type, Delta&& delta);
 
   /// By the item that holds it. Those whose transaction is not told yet are not `here`.
-  Seldom<std::map<ID, SubdocState>> subdocs_;
+  Seldom<std::set<ID>> subdocs_;
   Seldom<LeafTable> leaf_of_;
   /// Null where one was released.
   std::vector<std::unique_ptr<TypeState>> types_;

@@ -227,7 +227,7 @@ void Engine::place(RunningTransaction& transaction, Ref ref) {
     held.holder_id = store.id_of(item);
     held.parent_type = item.parent;
   } else if (item.kind == StructKind::kDoc) {
-    add_subdoc(transaction, item);
+    add_subdoc(item);
   } else if (item.kind == StructKind::kFormat) {
     parent.has_formats = parent.formats_known = true;
     parent.markers.reset();

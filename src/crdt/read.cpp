@@ -259,23 +259,4 @@ Path Engine::path_of(const TypeState& of, const TypeState* from) {
   return path;
 }
 
-std::optional<Doc::Place> Engine::place_of(ID id) {
-  const ClientIndex owner = store.index_of(id.client);
-  if (owner == kNone || id.clock >= store.client(owner).end) return std::nullopt;
-  const Ref ref = store.find(owner, id.clock);
-  const Item& item = store[ref];
-  if (item.deleted || item.is_gc()) return std::nullopt;
-  const TypeState* at = &type(item.parent);
-  Doc::Place place;
-  place.path = path_of(*at);
-  if (item.key() != kNone) {
-    place.path.emplace_back(std::string(key_text(item.key())));
-  } else {
-    place.path.emplace_back(static_cast<std::size_t>(position_of(ref) + (id.clock - item.clock())));
-  }
-  while (!at->is_root()) at = &type(at->parent_type);
-  place.root = at->name;
-  return place;
-}
-
 }  // namespace syncline::crdt

@@ -38,9 +38,7 @@ void RunningTransaction::reset() {
   untidy = false;
   emptied = false;
   wants_cleanup = false;
-  subdocs_added.clear();
-  subdocs_loaded.clear();
-  subdocs_removed.clear();
+  subdocs_removed = 0;
   undo_manager = nullptr;
   told.clear();
 }

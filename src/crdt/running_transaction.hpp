@@ -58,8 +58,6 @@ class RunningTransaction final : public Transaction {
     untidy = true;
     blank_ = false;
   }
-  /// Subdocuments are to be told of, and forgotten then: it has to end the general way.
-  void note_subdocs() { note_untidy(); }
   /// Makes ready for the next one.
   void reset();
   /// The same after one that did nothing but note_in_place, touch, add_deleted and add_split.
@@ -143,10 +141,8 @@ class RunningTransaction final : public Transaction {
   std::vector<Changed>& changes() { return changed_; }
   const std::vector<Changed>& changes() const { return changed_; }
 
-  /// What it did to subdocuments; those that came may be gone again.
-  std::vector<ID> subdocs_added;
-  std::vector<ID> subdocs_loaded;
-  std::vector<Subdoc> subdocs_removed;
+  /// Subdocuments from earlier transactions that it removed.
+  std::size_t subdocs_removed = 0;
   /// Structs were made, split or deleted, so some may have to be collected or joined.
   bool untidy = false;
   /// Some had content when they were deleted, which may have to be collected.

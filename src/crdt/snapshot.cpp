@@ -72,41 +72,4 @@ Result<void> create_doc_from_snapshot(Doc& from, const Snapshot& snapshot, Doc& 
   return {};
 }
 
-std::vector<Element> list_at(const SharedType& list, const Snapshot& snapshot) {
-  const TypeState& state = state_of(list);
-  const Engine& engine = state.engine;
-  std::vector<Element> result;
-  for (Ref ref = state.first; ref != kNone; ref = engine.store[ref].right) {
-    const Item& item = engine.store[ref];
-    if (item.countable && engine.visible(item, Lens{.at = &snapshot})) {
-      engine.elements(item, result);
-    }
-  }
-  return result;
-}
-
-std::optional<Element> map_value_at(const SharedType& map, std::string_view key,
-                                    const Snapshot& snapshot) {
-  const TypeState& state = state_of(map);
-  const Engine& engine = state.engine;
-  const Ref ref = engine.value_of(state, engine.find_key(key), Lens{.at = &snapshot});
-  if (ref == kNone) return std::nullopt;
-  const Item& item = engine.store[ref];
-  return engine.element(item, item.length() - 1);
-}
-
-std::vector<std::pair<std::string, Element>> map_at(const SharedType& map,
-                                                    const Snapshot& snapshot) {
-  const TypeState& state = state_of(map);
-  const Engine& engine = state.engine;
-  std::vector<std::pair<std::string, Element>> result;
-  for (const KeyMap::Entry& entry : state.map.entries()) {
-    const Ref ref = engine.value_of(state, entry.key, Lens{.at = &snapshot});
-    if (ref == kNone) continue;
-    const Item& item = engine.store[ref];
-    result.emplace_back(engine.key_text(entry.key), engine.element(item, item.length() - 1));
-  }
-  return result;
-}
-
 }  // namespace syncline::crdt

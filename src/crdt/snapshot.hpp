@@ -44,16 +44,4 @@ Result<bool> snapshot_contains_update_v2(const Snapshot& snapshot, ByteView upda
 /// (DocOptions::gc is false), `into` is empty, neither is in a transaction.
 Result<void> create_doc_from_snapshot(Doc& from, const Snapshot& snapshot, Doc& into);
 
-// Shared types as they were, item by item as Yjs reads them: an item of which only a part was there
-// reads as a whole.
-
-/// The elements of a list (Yjs's typeListToArraySnapshot).
-std::vector<Element> list_at(const SharedType& list, const Snapshot& snapshot);
-/// The value of a key (Yjs's typeMapGetSnapshot); nullopt where it had none.
-std::optional<Element> map_value_at(const SharedType& map, std::string_view key,
-                                    const Snapshot& snapshot);
-/// All entries, in the order in which the keys first came (Yjs's typeMapGetAllSnapshot).
-std::vector<std::pair<std::string, Element>> map_at(const SharedType& map,
-                                                    const Snapshot& snapshot);
-
 }  // namespace syncline::crdt

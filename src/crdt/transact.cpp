@@ -1,8 +1,9 @@
 // The life of a transaction.
 //
-// The order is Yjs's: before all, before the transaction, body, before observers, observers, deep
-// observers, after the transaction, cleaning formats, collecting and merging, after cleanup,
-// updates, subdocuments, after all. Callbacks may change the document; what they open is not nested
+// The order is Yjs's: body, observers, deep observers, after the transaction, cleaning formats,
+// collecting and merging, updates.
+//
+// Callbacks may change the document; what they open is not nested
 // but queued: the body runs at once, its callbacks once those of the transactions before it are
 // done. Every callback runs even if one throws; the first exception goes to whoever opened the
 // outermost transaction.
@@ -14,34 +15,14 @@
 
 namespace syncline::crdt {
 
-RunningTransaction& Engine::begin_anew(Origin* origin, bool local, std::exception_ptr& error) {
+RunningTransaction& Engine::begin_anew(Origin* origin, bool local) {
   typing.begin_transaction();
   unused_ = nullptr;
   if (queued_ == queue_.size()) queue_.push_back(std::make_unique<RunningTransaction>(doc, store));
   RunningTransaction& begun = *queue_[queued_++];
   open_ = &begun;
   begun.begin(origin, local, ++serial_);
-  if (callbacks != nullptr) {
-    tell_begin(begun, error);
-    // Who was called may have typed, and the body has passed the door already.
-    settle();
-  }
   return begun;
-}
-
-void Engine::tell_begin(RunningTransaction& begun, std::exception_ptr& error) {
-  if (queued_ == 1) {
-    callbacks->before_all.each([&](const auto& listener) { guarded(error, listener); });
-  }
-  tell(&Callbacks::before_transaction, begun, error);
-}
-
-void Engine::tell(Listeners<Transaction&> Callbacks::* which, RunningTransaction& transaction,
-                  std::exception_ptr& error) const {
-  if (callbacks == nullptr) return;
-  (callbacks.get()->*which).each([&](const auto& listener) {
-    guarded(error, [&] { listener(transaction); });
-  });
 }
 
 void Engine::close_and_throw(std::exception_ptr error) {
@@ -111,9 +92,6 @@ void Engine::clean_up_all(std::exception_ptr& error) {
   }
   cleaned_ = queued_ = 0;
   release_types(std::move(collected));
-  if (callbacks != nullptr) {
-    callbacks->after_all.each([&](const auto& listener) { guarded(error, listener); });
-  }
 }
 
 bool Engine::advances_itself(const RunningTransaction& transaction) const {
@@ -127,9 +105,11 @@ void Engine::clean_up(RunningTransaction& transaction, std::exception_ptr& error
   transaction.finish(undo_managers > 0 || (options.cleanup && !transaction.local()));
   if (transaction.in_place != nullptr) note_changed(transaction, *transaction.in_place, kNone);
   observer_error_ = error;
-  tell(&Callbacks::before_observers, transaction, observer_error_);
   call_observers(transaction);
-  tell(&Callbacks::after_transaction, transaction, observer_error_);
+  if (callbacks != nullptr) {
+    callbacks->after_transaction.each(
+        [&](const auto& listener) { guarded(observer_error_, [&] { listener(transaction); }); });
+  }
   error = std::exchange(observer_error_, nullptr);
   if (transaction.wants_cleanup) clean_formats(*this, transaction);
   if (transaction.untidy) {
@@ -151,9 +131,9 @@ void Engine::clean_up(RunningTransaction& transaction, std::exception_ptr& error
     for (const auto& touched : transaction.touched_clients())
       if (touched.after != touched.before) hot_keys->give_up(touched.client);
   }
-  tell(&Callbacks::after_cleanup, transaction, error);
   tell_update(transaction, error);
-  tell_subdocs(transaction, error);
+  // Yjs destroys each removed subdocument in a transaction of its own.
+  for (std::size_t n = transaction.subdocs_removed; n > 0; --n) pass_empty_transaction();
 }
 
 void Engine::tell_update(RunningTransaction& transaction, std::exception_ptr& error) {

@@ -45,12 +45,10 @@ struct NewType {
 /// A subdocument's place in its parent.
 struct Subdoc {
   std::string guid;
-  /// gc, autoLoad, meta and, when it is made, shouldLoad (true).
+  /// gc, autoLoad and meta.
   Value options;
   /// Where it is in a document, as the item that holds it; of one that was read.
   ID id = {};
-  /// Whether it is wanted: since it says autoLoad, was made here, or load_subdoc was called.
-  bool should_load = false;
 };
 
 /// What can be put into a map or list: a plain value, a new shared type, or a subdocument. Plain

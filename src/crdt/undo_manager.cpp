@@ -122,14 +122,6 @@ void UndoManager::add_to_scope(SharedType& type) {
   state_of(type).in_undo_scope = true;
 }
 
-void UndoManager::add_tracked_origin(Origin origin) {
-  options_.tracked_origins.push_back(std::move(origin));
-}
-
-void UndoManager::remove_tracked_origin(const Origin& origin) {
-  std::erase(options_.tracked_origins, origin);
-}
-
 Handle UndoManager::on_item_added(std::function<void(StackEvent&)> listener) {
   return added_.add(std::move(listener));
 }

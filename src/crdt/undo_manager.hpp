@@ -126,8 +126,6 @@ class UndoManager {
 
   /// REQUIRES: of the same document.
   void add_to_scope(SharedType& type);
-  void add_tracked_origin(Origin origin);
-  void remove_tracked_origin(const Origin& origin);
 
   /// A step was added, grew by a change that came soon, was popped and undone.
   Handle on_item_added(std::function<void(StackEvent&)> listener);

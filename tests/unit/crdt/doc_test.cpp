@@ -89,7 +89,7 @@ TEST(Text, CountsUtf16CodeUnits) {
   EXPECT_EQ(text.string(), "a\uFFFD-\uFFFD|b");
 }
 
-TEST(SharedType, KnowsItsPathAndPlace) {
+TEST(SharedType, KnowsItsPath) {
   Doc doc({.client = 1});
   Map map(root(doc, "m", TypeKind::kMap));
   map.set("list", shared(Value::parse(R"(["x",{"deep":{}}])")));
@@ -99,17 +99,10 @@ TEST(SharedType, KnowsItsPathAndPlace) {
   EXPECT_EQ(to_pointer(deep->path()), "/list/1/deep");
   EXPECT_EQ(deep->parent(), item);
   EXPECT_EQ(map.type().root_name(), "m");
-  const auto place = doc.place_of(deep->id());
-  ASSERT_TRUE(place.has_value());
-  EXPECT_EQ(place->root, "m");
-  EXPECT_EQ(to_pointer(place->path), "/list/1/deep");
-  EXPECT_EQ(doc.place_of({1, 99}), std::nullopt);
   ASSERT_TRUE(Array(*list).remove(0, 1).ok());
   EXPECT_EQ(to_pointer(deep->path()), "/list/0/deep");
-  const ID id = deep->id();
   map.remove("list");
   EXPECT_TRUE(deep->deleted());
-  EXPECT_EQ(doc.place_of(id), std::nullopt);
   EXPECT_EQ(deep->to_json(), Value::object());
 }
 
@@ -220,7 +213,6 @@ TEST(Doc, DeepNestingNeedsNoDeepStack) {
   ASSERT_TRUE(doc.apply_update_v1(encode_update_v1(update)).ok());
   SharedType& top = root(doc, "root", TypeKind::kArray);
   EXPECT_TRUE(top.to_json().is_array());
-  EXPECT_EQ(doc.place_of({1, 49999})->path.size(), 50000u);
   ASSERT_TRUE(Array(top).remove(0, 1).ok());
   EXPECT_EQ(top.to_json(), Value::array());
   // The outermost keeps its place in the root, all it held is one GC.

@@ -206,7 +206,7 @@ TEST_F(Hostile, TypesNestedDeeplyTakeNoStack) {
   }
   apply(update);
   (void)array.to_json();
-  EXPECT_EQ(doc.place_of({5, kDepth - 1})->path.size(), kDepth);
+  EXPECT_EQ(doc.state_vector().get(5), kDepth);
   EXPECT_EQ(handed_on("t"), "");
   // Whoever observes the whole hears of no change that its JSON form does not show.
   std::size_t heard = 0;

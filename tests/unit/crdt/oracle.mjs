@@ -176,7 +176,7 @@ export class World {
     const { from, to } = Y.parseUpdateMeta(update)
     this.record({
       do: 'recode', bytes: hex(update), converted: hex(converted), back: hex(Y.convertUpdateFormatV2ToV1(converted)),
-      obfuscated: hex(Y.obfuscateUpdate(update)), obfuscated_v2: hex(Y.obfuscateUpdateV2(converted)), from: pairs(from), to: pairs(to)
+      from: pairs(from), to: pairs(to)
     })
   }
 

@@ -246,10 +246,6 @@ class Runner {
     expect("converted", to_hex(converted), *step.find("converted"));
     expect("converted back", to_hex(convert_update_v2_to_v1(converted).take_or_throw()),
            *step.find("back"));
-    expect("obfuscated", to_hex(obfuscate_update_v1(bytes).take_or_throw()),
-           *step.find("obfuscated"));
-    expect("obfuscated v2", to_hex(obfuscate_update_v2(converted).take_or_throw()),
-           *step.find("obfuscated_v2"));
     const auto pairs = [](const StateVector& vector) {
       Value::Array result;
       for (const auto& [client, clock] : vector.clocks())

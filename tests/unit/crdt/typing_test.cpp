@@ -236,19 +236,6 @@ TEST(Typing, WhoeverHearsOfAKeystrokeMayTypeThemselves) {
   EXPECT_EQ(test::DocumentCheck::of(doc), "");
 }
 
-TEST(Typing, WhoeverIsCalledBeforeAChangeMayTypeFirst) {
-  Doc doc({.client = 1});
-  Text text(*doc.root("t", TypeKind::kText).value());
-  text.insert(0, "abc");
-  bool typed = false;
-  const Handle before = doc.on_before_transaction([&](Transaction&) {
-    if (!std::exchange(typed, true)) text.insert(3, "x");
-  });
-  text.insert(0, "Q");
-  EXPECT_EQ(text.string(), "Qabcx");
-  EXPECT_EQ(test::DocumentCheck::of(doc), "");
-}
-
 TEST(Typing, WhoeverHearsOfAChangeMayApplyAnother) {
   Doc other({.client = 2});
   Text(*other.root("t", TypeKind::kText).value()).insert(0, "other ");

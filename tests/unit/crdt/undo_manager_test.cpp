@@ -96,12 +96,6 @@ TEST_F(Undo, CapturesTrackedOriginsOnly) {
   EXPECT_FALSE(undo.can_undo());
   doc.transact([&](Transaction&) { text.insert(1, "b"); }, Value("editor"));
   EXPECT_TRUE(undo.can_undo());
-  undo.remove_tracked_origin(Value("editor"));
-  undo.add_tracked_origin(Origin());
-  now_ms += 1000;
-  doc.transact([&](Transaction&) { text.insert(2, "c"); }, Value("editor"));
-  text.insert(3, "d");
-  EXPECT_EQ(undo.undo_stack().size(), 2u);
 }
 
 TEST_F(Undo, CapturesWhatTheApplicationLetsIt) {

@@ -11,7 +11,6 @@ namespace {
 
 using crdt::Awareness;
 using crdt::AwarenessChange;
-using crdt::modify_awareness_update;
 
 using std::chrono::seconds;
 
@@ -66,10 +65,9 @@ TEST_F(AwarenessOf300, WritesTheBytesOfYProtocols) {
 }
 
 TEST_F(AwarenessOf300, TellsOfItsOwnState) {
-  mine.set_local_field("x", 1);
-  mine.set_local_field("x", 1);
+  mine.set_local_state(Value::object({{"x", 1}}));
+  mine.set_local_state(Value::object({{"x", 1}}));
   mine.set_local_state(nullptr);
-  mine.set_local_field("x", 2);
   mine.set_local_state(Value::object());
   EXPECT_EQ(take_log(),
             (Log{"change ~300 local", "update ~300 local", "update ~300 local", "change -300 local",
@@ -144,16 +142,6 @@ TEST_F(AwarenessOf300, ChangesNothingWhereAnUpdateIsMalformed) {
   }
   EXPECT_EQ(take_log(), Log{});
   EXPECT_EQ(mine.states().size(), 1u);
-}
-
-TEST_F(AwarenessOf300, CanBeModifiedOnTheWay) {
-  const auto modified = modify_awareness_update(hex(kSeven), [](const Value& state) {
-    Value named = state;
-    named.set("by", "hub");
-    return named;
-  });
-  ASSERT_TRUE(modified.ok());
-  EXPECT_EQ(*modified, hex("010701127b2278223a312c226279223a22687562227d"));
 }
 
 }  // namespace
