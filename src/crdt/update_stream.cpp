@@ -1,5 +1,6 @@
 #include "crdt/update_stream.hpp"
 
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -73,57 +74,91 @@ std::optional<Struct> take_half(Struct& item) {
   return front;
 }
 
+/// Writes structs in the order of an update, with a Skip for each run that is left out.
+class Piece {
+ public:
+  std::size_t bytes() const { return bytes_; }
+
+  void add(const Struct& item, std::size_t bytes) {
+    if (next_ && next_->client == item.id.client && next_->clock < item.id.clock)
+      out_.write(StructView{
+          .id = *next_, .length = item.id.clock - next_->clock, .kind = StructKind::kSkip});
+    out_.write(item);
+    next_ = ID{item.id.client, item.id.clock + item.length};
+    bytes_ += bytes;
+  }
+
+  Bytes finish(const DeleteSet::ByClient& deletes) { return out_.finish(deletes); }
+
+ private:
+  wire::SectionWriter<wire::UpdateEncoderV1> out_{wire::KeyBit::kKeep};
+  std::optional<ID> next_;
+  std::size_t bytes_ = 0;
+};
+
 class PendingPieces {
  public:
-  explicit PendingPieces(std::size_t piece_bytes) : piece_bytes_(piece_bytes) {}
+  /// `firsts`: the first clock of each client in the update.
+  PendingPieces(std::map<ClientId, Clock> firsts, std::size_t piece_bytes)
+      : firsts_(std::move(firsts)), piece_bytes_(piece_bytes) {}
 
   void add(Struct& item) {
-    const bool first = client_ != item.id.client;
-    // The last piece has one struct of every client, so those are made small.
-    const std::size_t bytes_max = first ? kFirstStructBytes : piece_bytes_;
+    const bool first = firsts_.at(item.id.client) == item.id.clock;
+    const bool independent =
+        !is_here(item.origin) && !is_here(item.right_origin) && !is_here(item.holder);
     std::size_t bytes = wire_size(item);
-    if (bytes > bytes_max) {
+    // The last piece has to hold many structs, so those are made small.
+    if (bytes > (first || independent ? kLastStructBytes : piece_bytes_)) {
       if (std::optional<Struct> front = take_half(item)) {
         add(*front);
         return add(item);
       }
     }
-    if (first) {
-      client_ = item.id.client;
-      return last_.write(item);
-    }
-    if (bytes_ > 0 && bytes_ + bytes > piece_bytes_) end_piece();
-    bytes_ += bytes;
-    piece_.write(item);
+    if (first || (independent && fits_last(item, bytes))) return last_.add(item, bytes);
+    if (piece_.bytes() > 0 && piece_.bytes() + bytes > piece_bytes_) end_piece();
+    piece_.add(item, bytes);
   }
 
   std::vector<Bytes> finish(const DeleteSet::ByClient& deletes) {
-    if (bytes_ > 0) end_piece();
+    if (piece_.bytes() > 0) end_piece();
     pieces_.push_back(last_.finish(deletes));
     return std::move(pieces_);
   }
 
  private:
-  using Writer = wire::SectionWriter<wire::UpdateEncoderV1>;
-  static constexpr std::size_t kFirstStructBytes = 64;
+  static constexpr std::size_t kLastStructBytes = 64;
 
-  void end_piece() {
-    pieces_.push_back(std::exchange(piece_, Writer(wire::KeyBit::kKeep)).finish({}));
-    bytes_ = 0;
+  bool is_here(const OptionalId& id) const {
+    if (!id) return false;
+    const auto found = firsts_.find(id->client);
+    return found != firsts_.end() && id->clock >= found->second;
   }
 
+  /// A map entry that is applied early shows one value, but a list's start releases the whole list.
+  /// So half of the last piece is reserved for the latter.
+  bool fits_last(const Struct& item, std::size_t bytes) const {
+    if (item.is_item() && !item.key()) return last_.bytes() < 2 * piece_bytes_;
+    return last_.bytes() + bytes <= piece_bytes_;
+  }
+
+  void end_piece() { pieces_.push_back(std::exchange(piece_, {}).finish({})); }
+
+  const std::map<ClientId, Clock> firsts_;
   const std::size_t piece_bytes_;
-  std::optional<ClientId> client_;  ///< of the last struct
-  Writer last_{wire::KeyBit::kKeep};
-  Writer piece_{wire::KeyBit::kKeep};
-  std::size_t bytes_ = 0;  ///< of `piece_`
+  Piece last_;
+  Piece piece_;
   std::vector<Bytes> pieces_;
 };
 
 }  // namespace
 
 Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_t piece_bytes) {
-  PendingPieces pieces(piece_bytes);
+  std::map<ClientId, Clock> firsts;
+  const auto note = [&firsts](const StructView& item) {
+    firsts.try_emplace(item.id.client, item.id.clock);
+  };
+  SYNCLINE_TRY(stream_structs<wire::UpdateDecoderV1>(update, wire::Bounds::kOwn, note));
+  PendingPieces pieces(std::move(firsts), piece_bytes);
   const auto add = [&pieces](const StructView& view) {
     Struct item = Struct::of(view);
     pieces.add(item);

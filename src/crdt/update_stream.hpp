@@ -10,9 +10,11 @@ namespace syncline::crdt {
 
 /// Splits a v1 update into pieces that a Yjs document applies in one transaction.
 ///
-/// The last piece holds the first struct of each client, and the delete set. Every other struct
-/// therefore follows a gap in its client's clocks, and stays pending until the last piece arrives.
-/// This holds for a document whose state vector is the one that the update was made for.
+/// The last piece holds the delete set, and the structs that depend on nothing else in the update.
+/// All others depend on those, so no implementation can apply them earlier. It also holds the first
+/// struct of each client. If the independent structs do not fit, as in a large root map, the rest
+/// of them go in earlier pieces: Yjs 13 holds those back for the gap in their client's clocks, but
+/// Yjs 14 applies them. All this holds for a document with the state that the update was made for.
 ///
 /// A piece has about `piece_bytes` bytes, but a single value and the delete set are never split.
 Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_t piece_bytes);

@@ -25,6 +25,10 @@ class ReconnectBrake::Braked final : public transport::Connection {
   void send_joined(ByteView prefix, const transport::Slice& body) override {
     if (inner_) inner_->send_joined(prefix, body);
   }
+  bool has_fragments() const override { return inner_ && inner_->has_fragments(); }
+  void send_fragment(const transport::Slice& part, bool last) override {
+    if (inner_) inner_->send_fragment(part, last);
+  }
   std::size_t queued_bytes() const override { return inner_ ? inner_->queued_bytes() : 0; }
   void pause(bool paused) override {
     if (inner_) inner_->pause(paused);

@@ -60,6 +60,12 @@ void Outlet::send_joined(ByteView prefix, const transport::Slice& body, std::siz
   count_sent(prefix.size() + body.bytes.size(), message);
 }
 
+void Outlet::send_fragment(const transport::Slice& part, bool last) {
+  if (stalled_) return;
+  connection_.send_fragment(part, last);
+  count_sent(part.bytes.size(), part.owner->size());
+}
+
 SharedBytes Outlet::share_state(const SharedBytes& state) {
   // A buffer with a second owner is the one that the room keeps for all joiners.
   const bool shared = state.use_count() > 1 || state->size() < tuning::kCongestedBytes;

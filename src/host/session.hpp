@@ -98,6 +98,8 @@ class Outlet {
   void send(SharedBytes frame, std::size_t message = 0);
   /// Sends `prefix` and `body` as one frame, without copying `body`.
   void send_joined(ByteView prefix, const transport::Slice& body, std::size_t message = 0);
+  /// See Connection::send_fragment().
+  void send_fragment(const transport::Slice& part, bool last);
   /// Returns `state`, or an equal buffer that another connection is sending already.
   SharedBytes share_state(const SharedBytes& state);
   /// The connection drained.

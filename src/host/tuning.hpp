@@ -72,6 +72,9 @@ inline constexpr Duration kYProbeTimeout = seconds(4);
 /// kYPieceTime each, well within the 30 s after which clients give up.
 inline constexpr Duration kYWholeTime = seconds(20);
 inline constexpr Duration kYPieceTime = seconds(8);
+/// How long we wait for a client to confirm a piece or fragment. Past it: the rest is sent at once,
+/// and the send queue decides whether the client has stalled.
+inline constexpr Duration kYPartTimeout = seconds(25);
 /// The smallest piece and the most pieces: a client's work grows with the square of their number.
 inline constexpr std::size_t kYPieceBytes = 128 * 1024;
 inline constexpr std::size_t kYPiecesMax = 64;
@@ -80,6 +83,10 @@ inline constexpr std::size_t kYMessageBytesMax = std::size_t{96} << 20;
 /// How long we wait for a Yjs client's step 1, which all providers send at once. Past it: the
 /// client gets the whole state.
 inline constexpr Duration kYFirstStep = seconds(1);
+
+/// A Yjs client counts as uploading its answer to sync step 1 for this long after a part of a
+/// message has arrived. Until then, it is not closed for a missing dependency.
+inline constexpr Duration kYUploadPause = seconds(10);
 
 /// What a Yjs client may send before its room is open. Past it: reading pauses until then.
 inline constexpr std::size_t kYEarlyBytesMax = 256 * 1024;

@@ -78,6 +78,8 @@ Bytes encode_check(ByteView payload) {
   return writer.take();
 }
 
+Bytes encode_query_awareness() { return {kQueryAwarenessMessage}; }
+
 Bytes encode_alive() {
   const Bytes nobody{0};
   return encode_awareness(nobody);

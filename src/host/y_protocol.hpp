@@ -50,6 +50,7 @@ Bytes encode_sync(Sync step, ByteView payload);
 /// The start of encode_sync()'s frame, for a payload of `bytes` that is sent behind it.
 Bytes encode_sync_header(Sync step, std::size_t bytes);
 Bytes encode_awareness(ByteView payload);
+Bytes encode_query_awareness();
 Bytes encode_stateless(std::string_view text);
 Bytes encode_check(ByteView payload);
 /// An awareness update about nobody: shows that the server is alive.

@@ -68,6 +68,7 @@ YSession::YSession(const SessionPorts& ports, bus::Address address, YRequest req
                 }),
       expiry_(ports, [this] { close(4401, "the token has expired"); }) {
   connection_->set_events(this);
+  if (request_.is_hocuspocus()) transfer_.expect_timeout();
   const auto receive = [this](const bus::Message& message) { deliver(message); };
   attached_ = ports_.bus.attach(address_, ports_.gate, receive, receive);
   // Live updates make sense only on top of the state, so a client that does not ask gets all of it.
@@ -117,6 +118,8 @@ void YSession::take(const y::Frame& frame) {
     if (sync->step == y::Sync::kStep1) return take_step1(sync->payload);
     take_update(sync->payload, sync->step == y::Sync::kStep2);
   } else if (const auto* awareness = std::get_if<y::AwarenessFrame>(&frame)) {
+    // Python and Rust clients rarely send presence; the JavaScript providers always do.
+    transfer_.expect_timeout();
     if (!own_id_) own_id_ = first_in(awareness->payload);
     post(bus::Presence{.awareness = share({awareness->payload.begin(), awareness->payload.end()})});
   } else if (std::holds_alternative<y::QueryAwarenessFrame>(frame)) {
@@ -145,7 +148,7 @@ void YSession::take_early(const y::Frame& frame, ByteView message) {
 }
 
 void YSession::take_step1(ByteView state_vector) {
-  if (transfer_.probing() || outlet_.congested()) {
+  if (transfer_.sending() || outlet_.congested()) {
     // Everything that the client lacks is on its way already; another copy would only delay it.
     if (request_.is_hocuspocus()) post(bus::Lacks{});
     transfer_.send_state(share({0, 0}));
@@ -236,7 +239,7 @@ void YSession::tell_flow() {
 void YSession::send(SharedBytes frame) {
   if (!connected_) return;
   sent_at_ = ports_.clock.now();
-  outlet_.send(std::move(frame));
+  transfer_.send(std::move(frame));
 }
 
 // ---- from the room ----
@@ -345,7 +348,7 @@ void YSession::learn_rights(std::string_view may_write) {
 void YSession::settle_upto(std::uint64_t sequence) {
   acknowledged_ = std::max(acknowledged_, sequence);
   // A Hocuspocus provider reports "synced" once its updates are confirmed, with or without a state.
-  if (transfer_.probing()) return;
+  if (transfer_.sending()) return;
   while (settled_ < acknowledged_) {
     ++settled_;
     const bool taken = !rare_.made() || rare_.make().refused.erase(settled_) == 0;

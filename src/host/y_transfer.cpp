@@ -10,8 +10,8 @@
 namespace syncline::host {
 namespace {
 
-/// Returns the number of messages for a state of `bytes` whose probe took `probe_time`.
-std::size_t message_count(std::size_t bytes, std::optional<Duration> probe_time) {
+/// Returns the number of parts for a state of `bytes` whose probe took `probe_time`.
+std::size_t part_count(std::size_t bytes, std::optional<Duration> probe_time) {
   const std::size_t least = bytes / tuning::kYMessageBytesMax + 1;
   const std::size_t most = std::min(bytes / tuning::kYPieceBytes, tuning::kYPiecesMax);
   if (!probe_time) return std::max(least, most);
@@ -25,38 +25,94 @@ std::size_t message_count(std::size_t bytes, std::optional<Duration> probe_time)
 bool YTransfer::is_large(const Bytes& state) { return state.size() > tuning::kYWholeBytes; }
 
 void YTransfer::send_state(SharedBytes state) {
-  if (probe_) return send_after_state(share(y::encode_sync(y::Sync::kStep2, *state)));
+  if (large_) return send_after_state(share(y::encode_sync(y::Sync::kStep2, *state)));
   if (!is_large(*state)) return send_whole(std::move(state));
   const std::size_t bytes = state->size();
-  probe_ = std::make_shared<Probe>();
-  probe_->state = std::move(state);
-  probe_->began = clock_.now();
-  probe_->timeout = executor_.after(tuning::kYProbeTimeout, [this] { end_probe(std::nullopt); });
+  large_ = std::make_shared<Large>();
+  large_->state = std::move(state);
+  large_->began = ports_.clock.now();
+  // y-websocket answers this even if it shows no presence.
+  if (!times_out_) outlet_.send(share(y::encode_query_awareness()));
+  connection_.when_received([weak = std::weak_ptr(large_)] {
+    if (const auto large = weak.lock()) large->answers_pings = true;
+  });
   const SharedBytes padding = share(y::encode_padding(tuning::kYPaddingBytes));
   for (std::size_t sent = 0; sent < bytes / tuning::kYProbeShare; sent += tuning::kYPaddingBytes)
     outlet_.send(padding, bytes);
-  connection_.when_received([this, weak = std::weak_ptr(probe_)] {
-    if (const auto probe = weak.lock()) end_probe(clock_.now() - probe->began);
+  await_receipt(tuning::kYProbeTimeout, [this](bool confirmed) {
+    end_probe(confirmed ? std::optional(ports_.clock.now() - large_->began) : std::nullopt);
   });
 }
 
 void YTransfer::send_after_state(SharedBytes frame) {
-  if (!probe_) return outlet_.send(std::move(frame));
-  probe_->held_bytes += frame->size();
-  probe_->held.push_back(std::move(frame));
+  if (!large_) return outlet_.send(std::move(frame));
+  large_->held_bytes += frame->size();
+  large_->held.push_back(std::move(frame));
 }
 
-bool YTransfer::congested() const { return probe_ && probe_->held_bytes > tuning::kCongestedBytes; }
+void YTransfer::send(SharedBytes frame) {
+  if (large_ && large_->in_fragments) return send_after_state(std::move(frame));
+  outlet_.send(std::move(frame));
+}
+
+bool YTransfer::congested() const { return large_ && large_->held_bytes > tuning::kCongestedBytes; }
+
+void YTransfer::await_receipt(Duration patience, std::function<void(bool confirmed)> next) {
+  const auto end = [this, next = std::move(next)](bool confirmed) {
+    // The timer owns this function.
+    const std::function<void(bool)> call = next;
+    Large& large = *large_;
+    large.receipt.cancel();
+    large.timeout.reset();
+    call(confirmed);
+  };
+  large_->timeout = ports_.executor.after(patience, [end] { end(false); });
+  connection_.when_received(large_->receipt.bind([end] { end(true); }));
+}
 
 void YTransfer::end_probe(std::optional<Duration> taken) {
-  // `probe_` stays set while the state is sent: the outlet may report congestion, and whatever the
-  // room answers to that has to wait behind the state.
-  const SharedBytes& state = probe_->state;
-  send_in_pieces(state, pieces_allowed_ ? message_count(state->size(), taken) : 1);
-  const std::shared_ptr<Probe> probe = std::exchange(probe_, nullptr);
-  probe->timeout.reset();
-  for (SharedBytes& frame : probe->held) outlet_.send(std::move(frame));
-  on_probed_();
+  const std::size_t bytes = large_->state->size();
+  const std::size_t count = part_count(bytes, taken);
+  if (count > 1 && pieces_allowed_ && (times_out_ || bytes > tuning::kYMessageBytesMax))
+    cut_into_pieces(count);
+  if (count > 1 && large_->parts.empty() && connection_.has_fragments()) cut_into_fragments(count);
+  if (!large_->parts.empty()) return send_parts(large_->answers_pings);
+  send_whole(large_->state);
+  finish();
+}
+
+void YTransfer::cut_into_pieces(std::size_t count) {
+  const Bytes& state = *large_->state;
+  Result<std::vector<Bytes>> pieces = crdt::split_into_pending_pieces(state, state.size() / count);
+  if (!pieces.ok()) return;
+  for (Bytes& piece : *pieces) {
+    const y::Sync step = &piece == &pieces->back() ? y::Sync::kStep2 : y::Sync::kUpdate;
+    large_->parts.emplace_back(
+        ports_.frames.share_waiting(share(y::encode_sync(step, std::exchange(piece, {})))));
+  }
+}
+
+void YTransfer::cut_into_fragments(std::size_t count) {
+  const SharedBytes& state = large_->state;
+  large_->in_fragments = true;
+  outlet_.send_fragment(
+      transport::Slice(share(y::encode_sync_header(y::Sync::kStep2, state->size()))), false);
+  const std::size_t size = state->size() / count + 1;
+  for (ByteView rest = *state; !rest.empty(); rest = rest.subspan(std::min(size, rest.size())))
+    large_->parts.emplace_back(state, rest.first(std::min(size, rest.size())));
+}
+
+void YTransfer::send_parts(bool paced) {
+  std::deque<transport::Slice>& parts = large_->parts;
+  do {
+    if (large_->in_fragments)
+      outlet_.send_fragment(parts.front(), parts.size() == 1);
+    else
+      outlet_.send(parts.front().owner, large_->state->size());
+    parts.pop_front();
+  } while (!paced && !parts.empty());
+  if (parts.empty()) return finish();
+  await_receipt(tuning::kYPartTimeout, [this](bool confirmed) { send_parts(confirmed); });
 }
 
 void YTransfer::send_whole(SharedBytes state) {
@@ -64,15 +120,12 @@ void YTransfer::send_whole(SharedBytes state) {
   outlet_.send_joined(header, transport::Slice(std::move(state)));
 }
 
-void YTransfer::send_in_pieces(const SharedBytes& state, std::size_t count) {
-  if (count == 1) return send_whole(state);
-  Result<std::vector<Bytes>> pieces =
-      crdt::split_into_pending_pieces(*state, state->size() / count);
-  if (!pieces.ok()) return send_whole(state);
-  for (Bytes& piece : *pieces) {
-    const y::Sync step = &piece == &pieces->back() ? y::Sync::kStep2 : y::Sync::kUpdate;
-    outlet_.send(share(y::encode_sync(step, std::exchange(piece, {}))), state->size());
-  }
+// `large_` is set while the state is sent: the outlet may report congestion, and whatever the room
+// answers to that has to wait behind the state.
+void YTransfer::finish() {
+  const std::shared_ptr<Large> large = std::exchange(large_, nullptr);
+  for (SharedBytes& frame : large->held) outlet_.send(std::move(frame));
+  on_sent_();
 }
 
 }  // namespace syncline::host

@@ -66,6 +66,11 @@ class Connection {
   virtual void send_joined(ByteView prefix, const Slice& body) {
     send(share(joined(prefix, body.bytes)));
   }
+  /// Whether send_fragment() may be called.
+  virtual bool has_fragments() const { return false; }
+  /// Queues the next part of a message. Pings and pongs can pass between two parts. REQUIRES: no
+  /// other message is sent until the part with `last`.
+  virtual void send_fragment(const Slice& /*part*/, bool /*last*/) {}
   /// Bytes queued by send() that have not left yet. What to do about a slow reader is the caller's
   /// decision.
   virtual std::size_t queued_bytes() const = 0;

@@ -41,8 +41,8 @@ inline constexpr Duration kTurnTime = milliseconds(1);
 /// busy ones do not allocate. Past it: freed after the message.
 inline constexpr std::size_t kKeptBufferBytes = 1024;
 
-/// Pings are not answered while more than this waits to be sent; the latest pong is all a peer
-/// needs.
+/// While more than this waits to be sent, only the latest ping is answered, once the queue is
+/// empty.
 inline constexpr std::size_t kPongQueueBytesMax = 64 * 1024;
 
 /// Streams at once in one server, so that descriptors remain for the store. Past it: 503 and the

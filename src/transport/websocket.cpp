@@ -262,8 +262,10 @@ Decoded FrameDecoder::fail(std::uint16_t code, const char* why) {
 
 // Encoding.
 
-FrameHeader::FrameHeader(Opcode opcode, std::size_t payload_bytes)
-    : size_(write_header(bytes_.data(), opcode, payload_bytes)) {}
+FrameHeader::FrameHeader(Opcode opcode, std::size_t payload_bytes, bool is_final)
+    : size_(write_header(bytes_.data(), opcode, payload_bytes)) {
+  if (!is_final) bytes_[0] = static_cast<std::uint8_t>(opcode);
+}
 
 Bytes encode_server_frame(Opcode opcode, ByteView payload) {
   const FrameHeader header(opcode, payload.size());

@@ -116,11 +116,10 @@ class FrameDecoder {
   std::size_t control_bytes_ = 0;
 };
 
-/// The header of one unfragmented server frame. The payload follows as it is, so a fan-out shares
-/// it.
+/// The header of one server frame. The payload follows as it is, so a fan-out shares it.
 class FrameHeader {
  public:
-  FrameHeader(Opcode opcode, std::size_t payload_bytes);
+  FrameHeader(Opcode opcode, std::size_t payload_bytes, bool is_final = true);
   ByteView bytes() const { return {bytes_.data(), size_}; }
 
  private:

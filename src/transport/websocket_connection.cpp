@@ -3,6 +3,7 @@
 #include "transport/websocket_connection.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 namespace syncline::transport {
 
@@ -45,6 +46,7 @@ class WebSocketCore final : public StreamEvents,
 
   void send(ByteView prefix, const Slice& body) {
     if (state_ != State::kOpen) return;
+    SYNCLINE_CHECK(!in_fragments_, "a message between the fragments of another");
     const std::size_t bytes = prefix.size() + body.bytes.size();
     if (role_ == Role::kServer) {
       stream_->write(FrameHeader(Opcode::kBinary, bytes).bytes());
@@ -55,10 +57,18 @@ class WebSocketCore final : public StreamEvents,
     } else {
       return send({}, Slice(share(joined(prefix, body.bytes))));
     }
-    const auto size = static_cast<std::int64_t>(bytes);
-    unanswered_ += size;
-    // Its answer says when all of it has arrived.
-    if (size > tuning::kSlowestBytes && !pinged_) ping();
+    count_sent(bytes);
+  }
+
+  bool has_fragments() const { return role_ == Role::kServer; }
+
+  void send_fragment(const Slice& part, bool last) {
+    if (state_ != State::kOpen) return;
+    const bool first = !std::exchange(in_fragments_, !last);
+    const Opcode opcode = first ? Opcode::kBinary : Opcode::kContinuation;
+    stream_->write(FrameHeader(opcode, part.bytes.size(), last).bytes());
+    stream_->write_slice(part);
+    count_sent(part.bytes.size());
   }
 
   void close(Close close) {
@@ -148,6 +158,8 @@ class WebSocketCore final : public StreamEvents,
   }
 
   void on_drained() override {
+    if (state_ == State::kOpen && owed_pong_)
+      send_control(Opcode::kPong, *std::exchange(owed_pong_, nullptr));
     if (state_ == State::kOpen && events_) events_->on_drained();
   }
 
@@ -201,14 +213,16 @@ class WebSocketCore final : public StreamEvents,
           break;
         case Decoded::Kind::kPing:
           // A flood of pings by someone who does not read must not fill our memory.
-          if (state_ == State::kOpen && stream_->queued_bytes() < tuning::kPongQueueBytesMax)
+          if (stream_->queued_bytes() >= tuning::kPongQueueBytesMax) {
+            owed_pong_ = std::make_unique<Bytes>(decoded.payload.begin(), decoded.payload.end());
+          } else if (state_ == State::kOpen) {
             send_control(Opcode::kPong, decoded.payload);
+          }
           break;
         case Decoded::Kind::kPong:
           if (std::exchange(pinged_, false)) unanswered_ -= before_ping_;
           if (unanswered_ > tuning::kSlowestBytes && state_ == State::kOpen) ping();
-          if (!receipts_.empty() && std::ranges::equal(decoded.payload, ping_payload()))
-            for (const auto& received : std::exchange(receipts_, {})) received();
+          confirm_receipts(decoded.payload);
           break;
         case Decoded::Kind::kClose:
           if (state_ == State::kClosing) {
@@ -279,8 +293,32 @@ class WebSocketCore final : public StreamEvents,
     send_control(Opcode::kPing, ping_payload());
   }
 
+  void count_sent(std::size_t bytes) {
+    const auto size = static_cast<std::int64_t>(bytes);
+    unanswered_ += size;
+    // Its answer says when all of it has arrived.
+    if (size > tuning::kSlowestBytes && !pinged_) ping();
+  }
+
   /// A client may answer only the newest of several pings, so each names the newest receipt.
-  Bytes ping_payload() const { return receipts_.empty() ? Bytes{} : Bytes{last_receipt_}; }
+  Bytes ping_payload() const {
+    if (receipts_.empty()) return {};
+    const std::string number = std::to_string(last_receipt_);
+    return {number.begin(), number.end()};
+  }
+
+  /// Calls the receipts up to the one that a pong names.
+  void confirm_receipts(ByteView pong) {
+    const std::string_view text = text_of(pong);
+    std::uint64_t number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    if (number > last_receipt_) return;
+    while (state_ == State::kOpen && receipts_.size() > last_receipt_ - number) {
+      const std::function<void()> received = std::move(receipts_.front());
+      receipts_.erase(receipts_.begin());
+      received();
+    }
+  }
 
   void send_control(Opcode opcode, ByteView payload) {
     if (role_ == Role::kClient) {
@@ -315,7 +353,10 @@ class WebSocketCore final : public StreamEvents,
   bool paused_ = false;
   // Callbacks of when_received(), and the number of the newest.
   std::vector<std::function<void()>> receipts_;
-  std::uint8_t last_receipt_ = 0;
+  std::uint64_t last_receipt_ = 0;
+  // The newest ping that came while the queue was long.
+  std::unique_ptr<Bytes> owed_pong_;
+  bool in_fragments_ = false;
   // Signs of life since the last ping.
   bool heard_ = true;
   int silent_pings_ = 0;
@@ -349,6 +390,8 @@ class WebSocket final : public Connection {
     core_->send({}, Slice(std::move(message)));
   }
   void send_joined(ByteView prefix, const Slice& body) override { core_->send(prefix, body); }
+  bool has_fragments() const override { return core_->has_fragments(); }
+  void send_fragment(const Slice& part, bool last) override { core_->send_fragment(part, last); }
   std::size_t queued_bytes() const override { return core_->queued_bytes(); }
   void close(std::uint16_t code, std::string reason) override {
     core_->close({.code = code, .reason = std::move(reason)});

@@ -58,6 +58,33 @@ TEST(UpdatePieces, ChangeNothingUntilTheLastOneArrives) {
   });
 }
 
+TEST(UpdatePieces, EveryEarlierStructDependsOnTheUpdate) {
+  test::for_each_seed(1, [](std::uint64_t seed) {
+    Chance chance(seed);
+    Replica replica(1, true);
+    for (int round = 0; round < 80; ++round) replica.edit(chance);
+    const Bytes state = replica.doc.encode_state_as_update_v1();
+    std::vector<Bytes> pieces = split_into_pending_pieces(state, 10 * state.size()).value();
+    pieces.pop_back();
+    for (const Bytes& piece : pieces) {
+      const Update update = decode_update_v1(piece).value();
+      for (const Struct& item : update.structs.at(1))
+        EXPECT_TRUE(item.kind == StructKind::kSkip || item.origin || item.right_origin ||
+                    item.holder);
+    }
+  });
+}
+
+TEST(UpdatePieces, ALargeRootMapIsSpreadOverAllPieces) {
+  Doc doc({.client = 1});
+  Map map(open(doc, "m", TypeKind::kMap));
+  for (int i = 0; i < 100; ++i) map.set(std::to_string(i), Value(std::string(200, 'v')));
+  const std::vector<Bytes> pieces =
+      split_into_pending_pieces(doc.encode_state_as_update_v1(), 1000).value();
+  for (const Bytes& piece : pieces) EXPECT_LE(piece.size(), 1000U);
+  expect_one_transaction({0, 0}, doc, 1000);
+}
+
 TEST(UpdatePieces, SplitLongTextsAndListsButNoSingleValue) {
   Doc doc({.client = 1});
   Text text(open(doc, "t", TypeKind::kText));

@@ -20,11 +20,12 @@ class LargeStateTest : public YSessionTest {
     writer_->update(written_.encode_state_as_update_v1());
   }
 
-  /// A reader whose probe is under way.
-  std::unique_ptr<YClient> join_slowly() {
+  /// A reader whose probe is under way. The JavaScript providers show presence.
+  std::unique_ptr<YClient> join_slowly(bool shows_presence = true) {
     auto reader = client();
     reader->link->slow = true;
     reader->step1();
+    if (shows_presence) reader->send(awareness(99, 1, "{}"));
     return reader;
   }
 
@@ -63,7 +64,7 @@ TEST_F(LargeStateTest, ASlowLinkGetsPendingPiecesAndThenTheUpdatesOfTheMeantime)
   const auto reader = join_slowly();
   writer_->update(entry(2, "meanwhile"));
   executor_.advance(std::chrono::seconds(2));
-  reader->link->confirm();
+  EXPECT_GE(reader->link->confirm_all(), 5U) << "the probe, and each piece but the last";
   EXPECT_GE(receive(*reader), 4U) << "32 s in all, 8 s a piece";
   EXPECT_EQ(copy_.state_vector().get(2), 1U);
 }
@@ -71,13 +72,32 @@ TEST_F(LargeStateTest, ASlowLinkGetsPendingPiecesAndThenTheUpdatesOfTheMeantime)
 TEST_F(LargeStateTest, AClientThatDoesNotConfirmTheProbeGetsPieces) {
   const auto reader = join_slowly();
   executor_.advance(tuning::kYProbeTimeout);
-  reader->link->confirm();  // too late to matter
+  reader->link->confirm_all();  // too late to matter
   EXPECT_GE(receive(*reader), 7U);
+}
+
+TEST_F(LargeStateTest, AClientWithoutPresenceGetsOneMessageInFragments) {
+  const auto reader = join_slowly(false);
+  executor_.advance(std::chrono::seconds(2));
+  reader->link->confirm_all(2);
+  writer_->update(entry(2, "meanwhile"));
+  writer_->send(awareness(2, 1, "{}"));
+  executor_.advance(tuning::kYKeepAlive);
+  EXPECT_GE(reader->link->confirm_all(), 3U);
+  EXPECT_EQ(receive(*reader), 1U);
+  EXPECT_EQ(copy_.state_vector().get(2), 1U);
+}
+
+TEST_F(LargeStateTest, AClientThatStopsConfirmingGetsTheRestAtOnce) {
+  const auto reader = join_slowly();
+  executor_.advance(std::chrono::seconds(2));
+  reader->link->confirm_all(2);
+  executor_.advance(tuning::kYPartTimeout);
+  EXPECT_GE(receive(*reader), 4U);
 }
 
 TEST_F(LargeStateTest, AClientWithASecondSourceGetsOneMessage) {
   const auto reader = join_slowly();
-  reader->send(awareness(99, 1, "{}"));
   reader->update(entry(5, "from its cache"));
   executor_.advance(tuning::kYProbeTimeout);
   EXPECT_EQ(receive(*reader), 1U);

@@ -17,9 +17,20 @@ inline constexpr const char* kRoom = "yjs://local/room";
 /// What a test sees and controls of the host's end of a connection.
 struct LinkControl {
   bool paused = false;
-  /// If set, when_received() waits until the test calls `confirm`.
+  /// If set, when_received() waits until the test calls confirm_all().
   bool slow = false;
-  std::function<void()> confirm;
+  std::vector<std::function<void()>> receipts;
+
+  /// Confirms up to `most` receipts, also those that are asked for meanwhile. Returns how many.
+  std::size_t confirm_all(std::size_t most = 1000) {
+    std::size_t count = 0;
+    for (; count < most && !receipts.empty(); ++count) {
+      const std::function<void()> received = std::move(receipts.front());
+      receipts.erase(receipts.begin());
+      received();
+    }
+    return count;
+  }
 };
 
 class ControlledConnection final : public transport::Connection {
@@ -28,7 +39,15 @@ class ControlledConnection final : public transport::Connection {
       : inner_(std::move(inner)), control_(std::move(control)) {}
 
   void set_events(transport::ConnectionEvents* events) override { inner_->set_events(events); }
-  void send(SharedBytes message) override { inner_->send(std::move(message)); }
+  void send(SharedBytes message) override {
+    EXPECT_TRUE(fragments_.empty()) << "a message between two fragments";
+    inner_->send(std::move(message));
+  }
+  bool has_fragments() const override { return true; }
+  void send_fragment(const transport::Slice& part, bool last) override {
+    fragments_.insert(fragments_.end(), part.bytes.begin(), part.bytes.end());
+    if (last) send(share(std::exchange(fragments_, {})));
+  }
   std::size_t queued_bytes() const override { return inner_->queued_bytes(); }
   void close(std::uint16_t code, std::string reason) override {
     inner_->close(code, std::move(reason));
@@ -36,13 +55,14 @@ class ControlledConnection final : public transport::Connection {
   void pause(bool paused) override { control_->paused = paused; }
   void when_received(std::function<void()> received) override {
     if (!control_->slow) return received();
-    control_->confirm = std::move(received);
+    control_->receipts.push_back(std::move(received));
   }
   std::string peer() const override { return inner_->peer(); }
 
  private:
   const std::unique_ptr<Connection> inner_;
   const std::shared_ptr<LinkControl> control_;
+  Bytes fragments_;
 };
 
 /// What y-websocket's client does with its socket.

@@ -138,10 +138,27 @@ TEST_F(WebSocketConnectionTest, OnlyThePongForItsOwnPingConfirmsAReceipt) {
   raw_send(Opcode::kPong, "");
   executor_.run();
   EXPECT_EQ(received, 0);
-  raw_send(Opcode::kPong, "\1");
-  raw_send(Opcode::kPong, "\1");
+  server_.connection->when_received([&received] { received += 10; });
+  for (const char* pong : {"1", "1", "3", "x"}) raw_send(Opcode::kPong, pong);
   executor_.run();
   EXPECT_EQ(received, 1);
+  raw_send(Opcode::kPong, "2");
+  executor_.run();
+  EXPECT_EQ(received, 11);
+}
+
+TEST_F(WebSocketConnectionTest, FragmentsArriveAsOneMessageWithPingsBetweenThem) {
+  connect();
+  bool received = false;
+  server_.connection->send_fragment(Slice(share({'a', 'b'})), false);
+  server_.connection->when_received([&received] { received = true; });
+  executor_.run();
+  EXPECT_TRUE(received);
+  EXPECT_TRUE(client_.messages.empty());
+  server_.connection->send_fragment(Slice(share({'c'})), true);
+  server_.connection->send(share({'d'}));
+  executor_.run();
+  EXPECT_EQ(client_.messages, (std::vector<std::string>{"abc", "d"}));
 }
 
 TEST_F(WebSocketConnectionTest, WhoeverSendsALotAtOnceLetsOthersHaveTheirTurn) {
