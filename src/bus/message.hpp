@@ -405,6 +405,9 @@ struct Done {
   RequestId request = 0;
   std::string version = {};  ///< bus only: the object's version after an edit by a reader
 };
+/// The reason of an UpdateRefused for a Yjs client's edit whose dependency did not arrive in time.
+inline constexpr const char* kMissingDependency = "missing_dependency";
+
 /// Bus only, to plain Yjs sessions: the room lacks what an update of theirs depends on; they send
 /// sync step 1 with this state vector.
 struct Lacks {

@@ -365,6 +365,11 @@ void HocuspocusSocket::end(const Document& document, std::uint16_t code,
                                                            : frame_of({kAuth, kDenied}, why));
 }
 
+void HocuspocusSocket::on_part() {
+  for (const auto& [name, document] : documents_)
+    if (document->events != nullptr) document->events->on_part();
+}
+
 void HocuspocusSocket::on_drained() {
   answered_bytes_ = 0;
   if (documents_.size() == 1) {

@@ -50,6 +50,7 @@ class HocuspocusSocket final : public Session, private transport::ConnectionEven
   };
 
   void on_message(ByteView message) override;
+  void on_part() override;
   void on_drained() override;
   void on_closed(const transport::Close& close) override;
 

@@ -107,6 +107,7 @@ void YSession::keep_alive() {
 // ---- from the connection ----
 
 void YSession::on_message(ByteView message) {
+  uploading_at_.reset();
   if (!connected_ || outlet_.stalled()) return;
   const Result<y::Frame> frame = y::decode(message);
   if (!frame.ok()) return close(4400, frame.error().message().substr(0, 100));
@@ -172,7 +173,10 @@ void YSession::take_update(ByteView update, bool step2) {
   if (step2 || relayed || (relays_ && authors.count == 0))
     repeats_.emplace(sequence,
                      relayed && authors.count > 1 ? Repeats::kSeveralAuthors : Repeats::kOneAuthor);
-  if (step2) has_answered();
+  if (step2) {
+    last_step2_ = sequence;
+    has_answered();
+  }
   post(bus::Update{.channel = 0,
                    .sequence = sequence,
                    .update = share({update.begin(), update.end()}),
@@ -373,8 +377,9 @@ void YSession::refused(const bus::UpdateRefused& refused) {
     if (repeat.mapped() == Repeats::kSeveralAuthors) post(bus::Lacks{});
     return;
   }
+  if (refused.reason == bus::kMissingDependency) return miss_dependency(refused);
   const bool forbidden = refused.code == Code::kDenied || refused.reason == "depends_on_refused";
-  // It was asked for what the update depends on, and did not have it either.
+  // The pending structs of a sync step 2, or an edit that the next one will bring again.
   const bool gap = refused.reason == "gap";
   // A client that keeps its document would be closed again and again.
   const bool repeated = repeat && (forbidden || refused.reason == "object_full");
@@ -384,6 +389,17 @@ void YSession::refused(const bus::UpdateRefused& refused) {
   if (!gap && !repeated && !knows) return end_with({refused.code, refused.reason, refused.message});
   if (!request_.is_hocuspocus()) return warn({refused.code, refused.reason, refused.message});
   log_rejection("left out an update of a Yjs client", refused.message);
+}
+
+void YSession::miss_dependency(const bus::UpdateRefused& refused) {
+  // On a slow link the client may still be sending its answer, which repeats the edit.
+  const bool answered = last_step2_ > refused.sequence;
+  const bool uploads = uploading_at_ && ports_.clock.now() - *uploading_at_ < tuning::kYUploadPause;
+  if (!answered && (uploads || transfer_.sending()))
+    return log_rejection("left out an update of a Yjs client", refused.message);
+  close(4424,
+        "missing_dependency: edits depend on changes that the hub never received; reload the "
+        "document");
 }
 
 void YSession::warn(const Error& why) {

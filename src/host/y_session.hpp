@@ -63,6 +63,7 @@ class YSession final : public Session, private transport::ConnectionEvents {
   enum class State { kSilent, kSubscribing, kOpen, kEnded };
 
   void on_message(ByteView message) override;
+  void on_part() override { uploading_at_ = ports_.clock.now(); }
   void on_drained() override { outlet_.drained(); }
   void on_closed(const transport::Close& close) override;
 
@@ -87,6 +88,8 @@ class YSession final : public Session, private transport::ConnectionEvents {
   void send_state(const bus::Subscribed& subscribed, bool with_step1);
   void learn_rights(std::string_view may_write);
   void refused(const bus::UpdateRefused& refused);
+  /// Closes a client whose edits cannot be stored, so that its user does not type on.
+  void miss_dependency(const bus::UpdateRefused& refused);
   void settle_upto(std::uint64_t sequence);
   /// Tells the client and the log that a message was left out. Once per `why.reason()`.
   void warn(const Error& why);
@@ -119,6 +122,9 @@ class YSession final : public Session, private transport::ConnectionEvents {
   bus::RequestId last_request_ = 0;
   std::size_t open_requests_ = 0;
   std::uint64_t last_sequence_ = 0;
+  std::uint64_t last_step2_ = 0;
+  /// When the last part of an unfinished message arrived.
+  std::optional<Duration> uploading_at_;
   /// Under which client id it writes: the first that it showed its presence under.
   std::optional<crdt::ClientId> own_id_;
   /// The client has relayed content from another source on this connection.

@@ -105,6 +105,8 @@ inline constexpr std::size_t kParkedTries = 20;
 /// often, and what they wrote is small.
 inline constexpr std::size_t kParkedJudgedBytes = std::size_t{32} << 20;
 inline constexpr Duration kParkedFor = std::chrono::seconds(5);
+/// The same for an edit of a Yjs client, which is closed then: it cannot send the edit again.
+inline constexpr Duration kParkedEditFor = std::chrono::seconds(10);
 /// Messages that wait for one object to be loaded. Past it: 503 "busy".
 inline constexpr std::size_t kWaitingMessages = 1000;
 /// A room without members stays in memory this long.

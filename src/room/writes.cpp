@@ -499,26 +499,29 @@ void Writes::reject(const Member& member, std::uint64_t sequence,
 
 void Writes::park(Member& member, Parked parked) {
   const std::uint64_t sequence = parked.sequence;
+  const bool is_yjs_edit = member.plain && !parked.relayed;
+  // A Yjs client answers sync step 1 with what is missing, if it has it, and if that may fit.
+  const crdt::Doc& doc = *room_.state.doc;
+  const bool may_fit = !member.left_out_bytes || capacity_.has_room(doc, *member.left_out_bytes);
+  if (is_yjs_edit && may_fit && !std::exchange(member.asked, true))
+    room_.send(member.session, bus::Lacks{.state_vector = doc.state_vector().encode()});
   if (member.parked_bytes + parked.bytes() > kParkedBytes || member.parked.size() >= kParkedUpdates)
     return reject(member, sequence,
                   gap_refusal(", and too many updates are already waiting for missing changes"));
-  parked.timeout = room_.jobs.after(kParkedFor, [this, id = member.id, sequence] {
+  const auto give_up = [this, id = member.id, sequence, is_yjs_edit] {
     Member* const waiting = room_.subscribers.find(id);
     if (waiting == nullptr) return;
     const auto found = std::ranges::find(waiting->parked, sequence, &Parked::sequence);
     if (found == waiting->parked.end()) return;
     unpark(*waiting, static_cast<std::size_t>(found - waiting->parked.begin()));
-    reject(*waiting, sequence, gap_refusal());
-  });
-  // A Yjs client answers sync step 1 with what is missing, if it has it, and if that may fit.
-  const crdt::Doc& doc = *room_.state.doc;
-  const bool may_fit = !member.left_out_bytes || capacity_.has_room(doc, *member.left_out_bytes);
-  const bool asks =
-      member.plain && !parked.relayed && may_fit && !std::exchange(member.asked, true);
+    bus::UpdateRefused refusal = gap_refusal();
+    if (is_yjs_edit) refusal.reason = bus::kMissingDependency;
+    reject(*waiting, sequence, std::move(refusal));
+  };
+  parked.timeout = room_.jobs.after(is_yjs_edit ? kParkedEditFor : kParkedFor, give_up);
   member.parked_bytes += parked.bytes();
   ++parked_;
   member.parked.push_back(std::move(parked));
-  if (asks) room_.send(member.session, bus::Lacks{.state_vector = doc.state_vector().encode()});
 }
 
 Parked Writes::unpark(Member& member, std::size_t index) {

@@ -283,6 +283,55 @@ TEST_F(YSessionTest, AClientIdOfSomeoneElseCloses) {
   EXPECT_EQ(closed(*two), 4409);
 }
 
+/// Two updates of client 1, of which the second needs the first.
+std::vector<Bytes> two_keystrokes() {
+  crdt::Doc doc({.client = 1});
+  std::vector<Bytes> updates;
+  const Handle listening =
+      doc.on_update([&](const Bytes& update, crdt::Transaction&) { updates.push_back(update); });
+  crdt::Text text(**doc.root("text", crdt::TypeKind::kText));
+  text.insert(0, "a");
+  text.insert(1, "b");
+  return updates;
+}
+
+TEST_F(YSessionTest, ClosesAClientWhoseDependencyDoesNotArrive) {
+  for (const bool answers : {true, false}) {
+    const auto editor = client();
+    editor->sync();
+    editor->update(two_keystrokes()[1]);
+    if (answers) editor->update(two_keystrokes()[1], y::Sync::kStep2);
+    editor->update(entry(answers ? 7 : 8, "independent"));
+    executor_.advance(std::chrono::seconds(9));
+    EXPECT_EQ(closed(*editor), 0);
+    executor_.advance(std::chrono::seconds(1));
+    ASSERT_EQ(closed(*editor), 4424);
+    EXPECT_TRUE(editor->closed->reason.starts_with("missing_dependency"));
+  }
+  EXPECT_EQ(crdt::decode_update_v1(client()->sync()).value().structs.size(), 2U);
+}
+
+TEST_F(YSessionTest, KeepsAClientWhoseDependencyArrivesLateFromItsAuthor) {
+  const auto editor = client();
+  const auto author = client();
+  editor->sync();
+  author->sync();
+  editor->update(two_keystrokes()[1]);
+  executor_.advance(std::chrono::seconds(9));
+  author->update(two_keystrokes()[0]);
+  executor_.advance(std::chrono::seconds(12));
+  EXPECT_EQ(closed(*editor), 0);
+  EXPECT_EQ(crdt::state_vector_of(crdt::decode_update_v1(client()->sync()).value()).get(1), 2U);
+}
+
+TEST_F(YSessionTest, KeepsAClientWhoseCacheHasPendingStructs) {
+  const auto editor = client();
+  editor->sync();
+  editor->update(two_keystrokes()[1], y::Sync::kStep2);
+  executor_.advance(std::chrono::seconds(12));
+  EXPECT_EQ(closed(*editor), 0);
+}
+
 TEST_F(YSessionTest, AsksForWhatAnUpdateDependsOn) {
   const auto one = client();
   one->sync();
