@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "crdt/engine.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/pending_structs.hpp"
 #include "crdt/redo.hpp"
 
 namespace syncline::crdt {
@@ -46,9 +48,25 @@ std::size_t encoded_overhead(const Engine& engine, const Item& item) {
   return bytes;
 }
 
+/// Applies the whole structs of `from` that begin below `kept` to `to`, with their deletions.
+void keep_structs(const Doc& from, Doc& to, const StateVector& kept) {
+  Update update;
+  for (const auto& [client, clock] : kept.clocks()) {
+    const Clock end = std::min(clock, clock_of(from, client));
+    if (end > 0)
+      update.structs[client] =
+          structs_of(from, {client, 0}, unit_at(from, {client, end - 1})->end());
+  }
+  if (update.structs.empty()) return;
+  update.deletes = from.delete_set();
+  drop_pending(update, to);
+  to.apply(std::move(update));
+}
+
 }  // namespace
 
-void rewrite(const Doc& from, Doc& to, FunctionRef<void(const IdRange& units, ID copy)> copied) {
+void rewrite(const Doc& from, Doc& to, const StateVector& kept,
+             FunctionRef<void(const IdRange& units, ID copy)> copied) {
   const Engine& source = engine_of(const_cast<Doc&>(from));
   Engine& target = engine_of(to);
   // Pairs of an old type and its copy. Types nest as deep as an update says, hence no recursion.
@@ -58,13 +76,29 @@ void rewrite(const Doc& from, Doc& to, FunctionRef<void(const IdRange& units, ID
     SYNCLINE_CHECK(to.root(root.name, root.type_kind).ok(), "the new document has no roots yet");
     waiting.emplace_back(index, target.root(root.name).index);
   }
+  keep_structs(from, to, kept);
+  const StateVector same = to.state_vector();
+  for (const auto& [client, clock] : same.clocks())
+    all_parts(to, IdRange{client, 0, clock}, [&](const UnitView* unit, const IdRange& part) {
+      if (!unit->deleted && !unit->is_gc()) copied(part, {part.client, part.clock});
+      return true;
+    });
+
   target.change([&](RunningTransaction& transaction) {
+    // Returns the item of `to` that ends like `ref`. If it is not there yet, it goes to `spot`.
     const auto copy = [&](Ref ref, const Engine::Spot& spot) {
       const Item& old = source.store[ref];
-      const Ref made = target.new_item(spot);
-      copy_content(source, old, target, target.store[made]);
-      target.integrate(transaction, made);
-      copied(source.store.range_of(old), target.store.id_of(target.store[made]));
+      const IdRange units = source.store.range_of(old);
+      Ref made = kNone;
+      if (const Clock last = old.end() - 1; last < same.get(units.client)) {
+        made = target.store.find(target.store.index_of(units.client), last);
+        target.cut_behind(transaction, made, last);
+      } else {
+        made = target.new_item(spot);
+        copy_content(source, old, target, target.store[made]);
+        target.integrate(transaction, made);
+        copied(units, target.store.id_of(target.store[made]));
+      }
       if (old.kind == StructKind::kType)
         waiting.emplace_back(old.content(), target.store[made].content());
       return made;
@@ -73,13 +107,27 @@ void rewrite(const Doc& from, Doc& to, FunctionRef<void(const IdRange& units, ID
       const auto [old_type, new_type] = waiting[next];
       const TypeState& type = source.type(old_type);
       Ref left = kNone;
-      for (Ref ref = type.first; ref != kNone; ref = source.store[ref].right)
-        if (!source.store[ref].deleted) left = copy(ref, {new_type, kNone, left, kNone});
-      for (const KeyMap::Entry& entry : type.map.entries())
-        if (!source.store[entry.item].deleted)
-          copy(entry.item, {new_type, target.intern_key(source.key_text(entry.key)), kNone, kNone});
+      for (Ref ref = type.first; ref != kNone; ref = source.store[ref].right) {
+        if (source.store[ref].deleted) continue;
+        const Ref right = left == kNone ? target.type(new_type).first : target.store[left].right;
+        left = copy(ref, {new_type, kNone, left, right});
+      }
+      for (const KeyMap::Entry& entry : type.map.entries()) {
+        if (source.store[entry.item].deleted) continue;
+        const KeyIndex key = target.intern_key(source.key_text(entry.key));
+        copy(entry.item, {new_type, key, target.type(new_type).map.get(key), kNone});
+      }
     }
   });
+}
+
+std::size_t count_tombstones(const Doc& doc, ClientId client, Clock end) {
+  std::size_t count = 0;
+  all_parts(doc, IdRange{client, 0, end}, [&count](const UnitView* unit, const IdRange&) {
+    if (unit != nullptr && (unit->deleted || unit->is_gc())) ++count;
+    return true;
+  });
+  return count;
 }
 
 Usage usage_of(const Doc& doc) {

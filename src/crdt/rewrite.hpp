@@ -8,10 +8,15 @@
 
 namespace syncline::crdt {
 
-/// Copies all roots of `from` into `to`, without tombstones and under the client ID of `to`. Calls
-/// `copied` with each range of old units and the new ID of its first, in the order of the new IDs.
-/// REQUIRES: `to` is empty.
-void rewrite(const Doc& from, Doc& to, FunctionRef<void(const IdRange& units, ID copy)> copied);
+/// Copies all roots of `from` into `to`, without tombstones and under the client ID of `to`. The
+/// structs below the clocks of `kept` keep their IDs instead, as far as they depend only on each
+/// other. Calls `copied` with each range of live old units and the new ID of its first, in the
+/// order of each client's new IDs. REQUIRES: `to` is empty.
+void rewrite(const Doc& from, Doc& to, const StateVector& kept,
+             FunctionRef<void(const IdRange& units, ID copy)> copied);
+
+/// The number of deleted structs of `client` that begin below `end`.
+std::size_t count_tombstones(const Doc& doc, ClientId client, Clock end);
 
 struct Usage {
   /// About the size of the document as an update, after rewrite().

@@ -21,7 +21,9 @@ constexpr std::uint64_t kCompactionFormat = 8;
 constexpr std::uint64_t kOutboxFormat = 9;
 /// Adds `history`. Only objects that have one have it.
 constexpr std::uint64_t kHistoryFormat = 10;
-constexpr std::uint64_t kFormat = kHistoryFormat;
+/// Adds `templates`, and a flag before `history`. Only objects with templates have it.
+constexpr std::uint64_t kTemplatesFormat = 11;
+constexpr std::uint64_t kFormat = kTemplatesFormat;
 
 /// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
 std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
@@ -150,6 +152,7 @@ Bytes Head::encode() const {
   std::uint64_t format = auto_compact || is_compacted() ? kCompactionFormat : kPlainFormat;
   if (!outbox.empty()) format = kOutboxFormat;
   if (history) format = kHistoryFormat;
+  if (!templates.empty()) format = kTemplatesFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -205,7 +208,9 @@ Bytes Head::encode() const {
   for (const std::string& one : buried_nonces) writer.var_string(one);
   if (format >= kCompactionFormat) writer.u8(auto_compact ? 1 : 0);
   if (format >= kOutboxFormat) outbox.write(writer);
+  if (format >= kTemplatesFormat) writer.u8(history ? 1 : 0);
   if (history) history->write(writer);
+  if (format >= kTemplatesFormat) templates.write(writer);
   return writer.take();
 }
 
@@ -285,7 +290,9 @@ Result<Head> Head::decode(ByteView bytes) {
     head.buried_nonces.emplace_back(reader.var_string());
   head.auto_compact = format > 7 && read_flag(reader);
   if (format >= kOutboxFormat) head.outbox = EventOutbox::read(reader);
-  if (format >= kHistoryFormat) head.history = HistoryMark::read(reader);
+  if (format >= kTemplatesFormat ? read_flag(reader) : format == kHistoryFormat)
+    head.history = HistoryMark::read(reader);
+  if (format >= kTemplatesFormat) head.templates = Templates::read(reader);
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

@@ -18,6 +18,7 @@
 #include "room/event_outbox.hpp"
 #include "room/history/mark.hpp"
 #include "room/holders.hpp"
+#include "room/templates.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::room {
@@ -116,6 +117,7 @@ struct Head {
   crdt::StateVector buried;
   /// Of the requests that created those objects, the oldest first. At most kBuriedNonces.
   std::vector<std::string> buried_nonces;
+  Templates templates;
   /// Set once history was on for the object. A tombstone keeps it.
   std::optional<HistoryMark> history;
   /// When it was deleted. Such a head is kept, so that the URL stays gone.

@@ -92,6 +92,8 @@ struct Member {
   std::optional<std::size_t> left_out_bytes;
   /// It subscribed with a document that had content.
   bool had_content = false;
+  /// A Yjs client's first state vector, if it may be a template. Reset by its first sync step 2.
+  std::shared_ptr<const crdt::StateVector> arrived_with;
   /// It subscribed before a compaction, and is removed once that is durable.
   bool outdated = false;
 };

@@ -136,11 +136,13 @@ void ObjectState::take_back(Random& random) {
   doc = std::move(before);
 }
 
-void ObjectState::compact(Random& random) {
+void ObjectState::compact(Random& random, std::size_t object_bytes) {
   std::unique_ptr<crdt::Doc> copy = make_doc(random);
   access::Authorship authors;
   crdt::IdMap::Runs runs;
-  crdt::rewrite(*doc, *copy, [&](const crdt::IdRange& units, crdt::ID to) {
+  const crdt::StateVector kept = head.templates.to_keep(
+      *doc, std::min(kTemplateTombstones, object_bytes / kLimitPerTemplateTombstone));
+  crdt::rewrite(*doc, *copy, kept, [&](const crdt::IdRange& units, crdt::ID to) {
     runs[units.client].push_back({units.clock, units.length, to});
     const crdt::Clock end = units.clock + units.length;
     for (crdt::ID unit{units.client, units.clock}; unit.clock < end;) {
@@ -158,8 +160,8 @@ void ObjectState::compact(Random& random) {
   doc = std::move(copy);
 }
 
-bool ObjectState::is_retired(crdt::ClientId client) const {
-  return compactions.is_retired(client) && crdt::clock_of(*doc, client) == 0;
+bool ObjectState::is_retired(crdt::ClientId client, crdt::Clock end) const {
+  return compactions.is_retired(client) && crdt::clock_of(*doc, client) < end;
 }
 
 ObjectState make_state(Head head, Random& random) {

@@ -63,9 +63,9 @@ struct ObjectState {
   void take_back(Random& random);
   /// Replaces the document by a copy without tombstones, and updates the authorship, the holders
   /// and `compactions`. The caller then changes the incarnation.
-  void compact(Random& random);
-  /// Whether `client` wrote only before a compaction.
-  bool is_retired(crdt::ClientId client) const;
+  void compact(Random& random, std::size_t object_bytes);
+  /// Whether a copy that has `client`'s units below `end` has some that a compaction has replaced.
+  bool is_retired(crdt::ClientId client, crdt::Clock end = 1) const;
 };
 
 /// An object that does not exist yet.

@@ -221,7 +221,7 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
     if (!decoded.ok()) return services_.refuse(message, decoded.error());
     theirs = std::move(*decoded);
   }
-  const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first); };
+  const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first, of.second); };
   if (message.plain && std::ranges::any_of(theirs.clocks(), is_retired))
     return services_.refuse(message, outdated_copy(url(), Code::kGone));
   bus::Subscribed answer{.request = request.request,
@@ -269,6 +269,11 @@ void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer
   if (!request.live) return services_.send(message.from, std::move(answer));
   Member& member = join(message);
   member.had_content = had_content;
+  if (message.plain && had_content) {
+    crdt::StateVector theirs = crdt::StateVector::decode(request.state_vector).value();
+    if (Templates::is_candidate(theirs))
+      member.arrived_with = std::make_shared<const crdt::StateVector>(std::move(theirs));
+  }
   services_.send(message.from, std::move(answer));
   activate(member.id);
 }

@@ -46,7 +46,7 @@ void Room::start_compaction(std::string author, std::function<void(Value sizes)>
       [this, random = DrawnRandom(ports_.random.next())]() mutable {
         Compacted out{.bytes_before = reads_.whole_state()->size(), .snapshot = {}};
         reads_.drop_whole_state();
-        state_.compact(random);
+        state_.compact(random, ports_.object_bytes);
         writes_.reset_capacity();
         out.bytes_after = state_.doc->encode_state_as_update_v1().size();
         if (state_.head.durable) out.snapshot = encode_snapshot(state_);

@@ -148,6 +148,16 @@ inline constexpr std::size_t kNearlyFullPercent = 80;
 /// Automatic compaction waits for tombstones that take this much memory, or an eighth of the size
 /// limit. The most hot keys of one writer stay below it, so they never cause a compaction.
 inline constexpr std::size_t kAutoCompactBytes = std::size_t{4} << 20;
+/// The most client IDs of a page's template. Past it: the page's state counts as a cache.
+inline constexpr std::size_t kTemplateClients = 8;
+/// Those that an object remembers. Past it: the one that was seen longest ago is forgotten.
+inline constexpr std::size_t kTemplateClientsKept = 16;
+/// Deleted structs that a compaction keeps for templates. Past it: those IDs change like all
+/// others.
+inline constexpr std::size_t kTemplateTombstones = 2000;
+/// The same as a share of the object limit, in bytes per struct: kept tombstones must stay too few
+/// to cause the next compaction.
+inline constexpr std::size_t kLimitPerTemplateTombstone = 1024;
 /// A client ID without content counts as so many bytes of tombstones, because Yjs clients pay for
 /// each ID at every keystroke.
 inline constexpr std::size_t kDeadClientBytes = 4096;

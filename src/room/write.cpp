@@ -79,7 +79,11 @@ Write Write::rejected(const Error& error) { return rejected_by(refusal_for(error
 
 Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
                       const Presence& presence) {
-  const auto is_retired = [&state](const auto& of) { return state.is_retired(of.first); };
+  const auto is_retired = [&state](const auto& of) {
+    const std::vector<crdt::Struct>& structs = of.second;
+    return !structs.empty() &&
+           state.is_retired(of.first, structs.back().id.clock + structs.back().length);
+  };
   if (!state.compactions.empty() && std::ranges::any_of(update.structs, is_retired))
     return Write::rejected(
         outdated_copy(state.head.url, writer.plain ? Code::kGone : Code::kConflict));

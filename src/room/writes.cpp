@@ -442,6 +442,7 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
     return reject(member, update.sequence, std::move(refusal));
   }
   if (update.relayed) member.asked = false;
+  if (update.relayed && member.arrived_with) note_template(member);
   if (!write->is(Outcome::kWaits)) {
     answer(member, update.sequence, update.relayed, *write);
     if (write->is(Outcome::kTaken)) retry_parked();
@@ -456,6 +457,16 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
                 .tentative = update.tentative,
                 .awaits = write->judgement.awaits});
   if (ahead) retry_parked();
+}
+
+// By its first sync step 2, a client has shown its own ID in its presence.
+void Writes::note_template(Member& member) {
+  const auto arrived_with = std::exchange(member.arrived_with, nullptr);
+  if (member.verdict.verdict == access::Verdict::kNone || room_.log.replicated()) return;
+  ObjectState& state = room_.state;
+  if (state.head.templates.add(*arrived_with, presence_.states().own_id(member.session)) &&
+      state.stored)
+    room_.log_head(member.identity);
 }
 
 void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write& write) {

@@ -90,6 +90,7 @@ class Writes {
   Result<Write> integrate(const Member& member, const bus::Update& update, Random& random);
   void finish_update(Member& member, const bus::Update& update, bool is_conditional,
                      Result<Write>& write);
+  void note_template(Member& member);
   void answer(Member& member, std::uint64_t sequence, bool relayed, Write& write);
   void send_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) const;
   void reject(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) const;

@@ -18,9 +18,10 @@ namespace {
 const IdSet kNoMarks;
 
 struct Rewritten {
-  Rewritten(const Doc& from, ClientId client) : doc({.client = client, .cleanup = false}) {
+  Rewritten(const Doc& from, ClientId client, const StateVector& kept = {})
+      : doc({.client = client, .cleanup = false}) {
     IdMap::Runs runs;
-    rewrite(from, doc, [&](const IdRange& units, ID copy) {
+    rewrite(from, doc, kept, [&](const IdRange& units, ID copy) {
       runs[units.client].push_back({units.clock, units.length, copy});
     });
     ids = IdMap(from.state_vector(), std::move(runs));
@@ -60,6 +61,32 @@ TEST(Rewrite, KeepsAllContentAndNoTombstone) {
     EXPECT_TRUE(compacted.doc.delete_set().empty());
     EXPECT_EQ(test::DocumentCheck::of(compacted.doc), "");
     EXPECT_EQ(IdMap::decode(compacted.ids.encode()).value(), compacted.ids);
+  });
+}
+
+TEST(Rewrite, KeptStructsMergeWithACopyThatHasOnlyThem) {
+  test::for_each_seed(2, [](std::uint64_t seed) {
+    Chance chance(seed);
+    Replica author(chance.one_in(2) ? 1 : 10, true);
+    for (int step = 0; step < 40; ++step) author.edit(chance);
+    const Bytes fixed = author.doc.encode_state_as_update_v1();
+    const StateVector kept = author.doc.state_vector();
+    Replica user(5, true);
+    user.doc.apply_update_v1(fixed).value();
+    for (int step = 0; step < 80; ++step) (chance.one_in(4) ? author : user).edit(chance);
+    Doc hub({.client = 2, .cleanup = false});
+    for (const Replica* one : {&author, &user})
+      hub.apply_update_v1(one->doc.encode_state_as_update_v1()).value();
+
+    Rewritten compacted(hub, 3, kept);
+    EXPECT_EQ(test::DocumentCheck::of(compacted.doc), "");
+    EXPECT_EQ(content_of(compacted.doc), content_of(hub));
+    EXPECT_TRUE(compacted.doc.state_vector().covers(kept));
+    EXPECT_EQ(compacted.doc.state_vector().get(5), 0U);
+    Doc page({.client = 6, .cleanup = false});
+    page.apply_update_v1(fixed).value();
+    page.apply_update_v1(compacted.doc.encode_state_as_update_v1(kept)).value();
+    EXPECT_EQ(content_as_sent(page), content_as_sent(hub));
   });
 }
 
