@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <bit>
+#include <cmath>
 #include <map>
+
+#include "encoding/utf16.hpp"
 
 namespace syncline::content {
 namespace {
@@ -53,6 +56,11 @@ std::vector<const Value::Member*> formats_without(const Value& formats, const Va
   return rest;
 }
 
+bool is_null_in_json(const Value& value) {
+  return value.is_null() || value.is_undefined() ||
+         (value.is_number() && !std::isfinite(value.number()));
+}
+
 void join_adjacent_texts(std::vector<ContentNode>& children) {
   const auto both_texts = [](const ContentNode& a, const ContentNode& b) {
     return a.is(TypeKind::kXmlText) && b.is(TypeKind::kXmlText);
@@ -100,6 +108,7 @@ std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second) {
 }
 
 std::uint64_t hash_value(const Value& value) {
+  if (is_null_in_json(value)) return static_cast<std::uint64_t>(Value::Kind::kNull);
   auto hash = static_cast<std::uint64_t>(value.kind());
   if (value.is_string()) return combine_hashes(hash, hash_text(value.string()));
   if (value.is_bool()) return combine_hashes(hash, value.boolean() ? 1 : 0);
@@ -116,8 +125,31 @@ std::uint64_t hash_value(const Value& value) {
   return hash;
 }
 
+Value as_json(const Value& value) {
+  if (is_null_in_json(value)) return {};
+  if (value.is_string()) return encoding::to_wire_utf8(value.string());
+  if (value.is_array()) {
+    Value::Array items;
+    for (const Value& item : value.items()) items.push_back(as_json(item));
+    return items;
+  }
+  if (value.is_object()) {
+    Value::Object members;
+    for (const auto& [name, member] : value.members())
+      if (!member.is_undefined())
+        members.emplace_back(encoding::to_wire_utf8(name), as_json(member));
+    return members;
+  }
+  if (value.kind() == Value::Kind::kBigInt) return static_cast<double>(value.bigint().value);
+  return value.kind() == Value::Kind::kBinary ? Value::parse(value.to_json()) : value;
+}
+
 bool values_alike(const Value& a, const Value& b, Likeness likeness) {
-  return a == b || (likeness != Likeness::kExact && a.to_json() == b.to_json());
+  if (a == b || likeness == Likeness::kExact) return a == b;
+  if (a.is_undefined() || b.is_undefined())
+    return likeness == Likeness::kEditorTree && is_null_in_json(a) && is_null_in_json(b);
+  const bool is_bigint = a.kind() == Value::Kind::kBigInt && b.kind() == Value::Kind::kBigInt;
+  return !is_bigint && as_json(a) == as_json(b);
 }
 
 void prepare_comparison(ContentNode& node, Likeness likeness) {
@@ -155,7 +187,7 @@ bool can_become(const ContentNode& from, const ContentNode& to, Likeness likenes
 
 bool is_blank(const Value& member, Likeness likeness) {
   if (likeness == Likeness::kExact) return false;
-  return member.is_undefined() || (member.is_null() && likeness == Likeness::kEditorTree);
+  return member.is_undefined() || (is_null_in_json(member) && likeness == Likeness::kEditorTree);
 }
 
 bool is_blank_child(const ContentNode& child, Likeness likeness) {

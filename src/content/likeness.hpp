@@ -12,7 +12,7 @@ namespace syncline::content {
 /// Each level ignores what the one before it ignores.
 enum class Likeness {
   kExact,
-  /// Ignores what JSON does not show, such as undefined members.
+  /// Ignores what JSON does not show, such as undefined members, or NaN instead of null.
   kJson,
   /// Ignores what ProseMirror does not show: empty XML texts, the borders between adjacent ones,
   /// null attributes, the hash in a format's name, and the difference between the formats `true`
@@ -34,6 +34,10 @@ void prepare_comparison(ContentNode& node, Likeness likeness);
 std::uint64_t hash_text(std::string_view text);
 std::uint64_t hash_value(const Value& value);
 std::uint64_t combine_hashes(std::uint64_t first, std::uint64_t second);
+
+/// `value` after JSON.stringify() and JSON.parse(), with U+FFFD for half of a surrogate pair.
+/// Undefined alone becomes null.
+Value as_json(const Value& value);
 
 bool values_alike(const Value& a, const Value& b, Likeness likeness);
 /// Whether `from` can stay in the place of `to`: equal values, or types of one kind and name.

@@ -44,6 +44,15 @@ Result<void> check_json(const ContentNode& node, Path& path) {
   return {};
 }
 
+/// Gives all values in `node` the form that JSON.stringify() gives them.
+void convert_to_json(ContentNode& node) {
+  std::erase_if(node.entries, [](const ContentNode& entry) { return entry.value.is_undefined(); });
+  if (!is_json(node.value)) node.value = content::as_json(node.value);
+  if (!is_json(node.formats)) node.formats = content::as_json(node.formats);
+  for (ContentNode& entry : node.entries) convert_to_json(entry);
+  for (ContentNode& child : node.children) convert_to_json(child);
+}
+
 /// The children of a document. No format shows the attributes of the type that holds them, so a
 /// write leaves those alone.
 Result<ContentNode> stored_content(const FoundDocument& found) {
@@ -53,9 +62,8 @@ Result<ContentNode> stored_content(const FoundDocument& found) {
   return std::move(content);
 }
 
-Result<Value> render(const ContentNode& content, Format format) {
-  Path path;
-  SYNCLINE_TRY(check_json(content, path));
+Result<Value> render(ContentNode content, Format format) {
+  convert_to_json(content);
   if (format == Format::kDelta) return content::to_delta(content);
   SYNCLINE_TRY_ASSIGN(tree, to_editor_tree(content));
   if (format == Format::kProseMirror) return to_prosemirror(tree);
@@ -117,7 +125,7 @@ Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place) {
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kRead));
   const std::string context = cannot("read", found, place.format);
   SYNCLINE_TRY_ASSIGN(content, in_context(stored_content(found), context));
-  return in_context(render(content, place.format), context);
+  return in_context(render(std::move(content), place.format), context);
 }
 
 Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Value& content) {

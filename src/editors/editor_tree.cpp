@@ -109,31 +109,22 @@ void find_storage_use(const ContentNode& content, StorageUse& use) {
   }
 }
 
-Result<void> store_children(EditorNode& tree, ContentNode& parent, TextStorage storage, Path& path);
+void store_children(EditorNode& tree, ContentNode& parent, TextStorage storage);
 
-Result<ContentNode> store_element(EditorNode& node, TextStorage storage, Path& path) {
+ContentNode store_element(EditorNode& node, TextStorage storage) {
   ContentNode element{.type = TypeKind::kXmlElement, .text = std::move(node.text)};
-  if (storage == TextStorage::kInline) {
-    element.formats = formats_of(std::move(node.marks));
-  } else if (!node.marks.empty() && element.text != "hardBreak" && element.text != "hard_break") {
-    return content::invalid_at(path, "the node " + encoding::write_json_short(element.text) +
-                                         " has marks, but Yjs bindings store marks only on text");
-  }
+  if (storage == TextStorage::kInline) element.formats = formats_of(std::move(node.marks));
   for (auto& [name, value] : node.value.members())
     element.entries.push_back(
         {.kind = ContentNode::Kind::kValue, .value = std::move(value), .key = std::move(name)});
-  SYNCLINE_TRY(store_children(node, element, storage, path));
+  store_children(node, element, storage);
   return element;
 }
 
-Result<void> store_children(EditorNode& tree, ContentNode& parent, TextStorage storage,
-                            Path& path) {
-  for (std::size_t i = 0; i < tree.children.size(); ++i) {
-    EditorNode& node = tree.children[i];
+void store_children(EditorNode& tree, ContentNode& parent, TextStorage storage) {
+  for (EditorNode& node : tree.children) {
     if (node.kind == EditorNode::Kind::kElement) {
-      const content::PathScope scope(path, {"content", i});
-      SYNCLINE_TRY_ASSIGN(element, store_element(node, storage, path));
-      parent.append(std::move(element));
+      parent.append(store_element(node, storage));
       continue;
     }
     const bool wraps = storage == TextStorage::kXmlText;
@@ -146,7 +137,6 @@ Result<void> store_children(EditorNode& tree, ContentNode& parent, TextStorage s
                  .value = text ? Value() : std::move(node.value),
                  .formats = formats_of(std::move(node.marks))});
   }
-  return {};
 }
 
 }  // namespace
@@ -178,10 +168,9 @@ Result<TextStorage> text_storage_of(const content::ContentNode& content) {
   return use.inline_text ? TextStorage::kInline : TextStorage::kXmlText;
 }
 
-Result<content::ContentNode> to_stored(EditorNode tree, TextStorage storage) {
+content::ContentNode to_stored(EditorNode tree, TextStorage storage) {
   ContentNode content;
-  Path path;
-  SYNCLINE_TRY(store_children(tree, content, storage, path));
+  store_children(tree, content, storage);
   return content;
 }
 

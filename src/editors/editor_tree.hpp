@@ -40,8 +40,7 @@ Result<EditorNode> to_editor_tree(const content::ContentNode& content);
 /// How `content` stores its text; kXmlText if it has none. Errors: kSchema if it uses both ways.
 Result<TextStorage> text_storage_of(const content::ContentNode& content);
 
-/// Errors: kSchema for marks on an element, which kXmlText cannot store. Those on a line break are
-/// invisible, and are dropped as the bindings drop them.
-Result<content::ContentNode> to_stored(EditorNode tree, TextStorage storage);
+/// With kXmlText, drops the marks of elements, as the bindings do.
+content::ContentNode to_stored(EditorNode tree, TextStorage storage);
 
 }  // namespace syncline::editors

@@ -109,7 +109,8 @@ Result<EditorNode> node_from_json(const Value& json, Path& path) {
   EditorNode element{.text = std::move(type), .marks = std::move(marks)};
   SYNCLINE_TRY_ASSIGN(attributes, attrs_member(json, path));
   for (const Value::Member& attribute : attributes->members())
-    if (!attribute.second.is_null()) element.value.members().push_back(attribute);
+    if (!attribute.second.is_null() && attribute.first != "ychange")
+      element.value.members().push_back(attribute);
   SYNCLINE_TRY_ASSIGN(content, array_member(json, "content", path));
   for (std::size_t i = 0; i < content->items().size(); ++i) {
     const content::PathScope scope(path, {"content", i});
@@ -134,9 +135,8 @@ Result<EditorNode> from_prosemirror(const Value& json) {
   if (const Value* const type = json.find("type"); type == nullptr || *type != "doc")
     return content::expected_at(path, R"({"type": "doc", "content": [...]})", json);
   SYNCLINE_TRY_ASSIGN(tree, node_from_json(json, path));
-  if (!tree.value.members().empty() || !tree.marks.empty())
-    return content::invalid_at(
-        path, "Yjs bindings do not store the attributes or marks of the \"doc\" node");
+  tree.value = Value::object();
+  tree.marks.clear();
   return std::move(tree);
 }
 
