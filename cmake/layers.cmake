@@ -9,8 +9,8 @@
 set(SYNCLINE_LAYERS
   base encoding schema crdt content doc editors object bus access storage room transport ssb peer webhook host sync hub
   adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
-# Only the command links these, so programs that use the library need neither NATS nor libcurl.
-set(SYNCLINE_COMMAND_LAYERS cluster adapters_curl adapters_nats server)
+# Only the command links these, so programs that use the library need no NATS, libcurl or cmark-gfm.
+set(SYNCLINE_COMMAND_LAYERS cluster adapters_cmark adapters_curl adapters_nats server)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
 
 # The layers of syncline::doc.
@@ -36,6 +36,7 @@ set(SYNCLINE_USES_host room transport webhook)
 set(SYNCLINE_USES_sync object access bus storage transport)
 set(SYNCLINE_USES_hub host)
 set(SYNCLINE_USES_adapters_asio transport)
+set(SYNCLINE_USES_adapters_cmark editors)
 set(SYNCLINE_USES_adapters_curl transport)
 set(SYNCLINE_USES_adapters_openssl access transport)
 set(SYNCLINE_USES_adapters_sodium ssb)

@@ -10,7 +10,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 build_packages=(g++ cmake ninja-build libboost1.81-dev libsqlite3-dev libssl-dev libcli11-dev zlib1g-dev
-                liblz4-dev libzstd-dev libsodium-dev libnats-dev libcurl4-openssl-dev)
+                liblz4-dev libzstd-dev libsodium-dev libnats-dev libcurl4-openssl-dev
+                libcmark-gfm-dev libcmark-gfm-extensions-dev)
 package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19

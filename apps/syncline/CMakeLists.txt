@@ -29,4 +29,4 @@ set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_O
 set_source_files_properties(arguments/arguments.cpp PROPERTIES
   COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(syncline_command PRIVATE
-  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_curl syncline::adapters_nats syncline::bus syncline::server CLI11::CLI11)
+  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_cmark syncline::adapters_curl syncline::adapters_nats syncline::bus syncline::server CLI11::CLI11)

@@ -14,8 +14,8 @@
 #include "access/rules.hpp"
 #include "access/warnings.hpp"
 #include "bus/address.hpp"
+#include "editors/document.hpp"
 #include "editors/format.hpp"
-#include "editors/xml.hpp"
 #include "encoding/text_input.hpp"
 #include "schema/schema.hpp"
 #include "server/auth_section.hpp"
@@ -41,24 +41,28 @@ bus::Place place_of(const Location& location) {
   if (location.as.empty()) return place;
   const std::optional<editors::Format> format = editors::format_named(location.as);
   if (!format)
-    throw Usage{"invalid --as \"" + location.as + "\": expected prosemirror, delta or xml"};
+    throw Usage{"invalid --as \"" + location.as + "\": expected " + editors::kFormatList};
   if (location.root.empty()) place.root.clear();
   place.kind = editors::kind_of(*format);
   return place;
 }
 
 Value content_of(const std::string& text, const Location& location) {
-  if (location.as != "xml") return json_of("the value", text);
+  const std::optional<editors::Format> format = editors::format_named(location.as);
+  if (!editors::is_textual(format)) return json_of("the value", text);
   const std::string input = text == kStandardStream ? read_all(std::cin) : text;
   // A failed command in a pipeline must not empty the document.
   if (input.empty() && text == kStandardStream)
     throw Usage{
         "standard input is empty; to empty the document, pass '' as both pointer and value"};
-  return must_mean([&] { return editors::xml_of_input(input).take_or_throw(); });
+  return must_mean([&] { return editors::text_of_input(input, *format).take_or_throw(); });
 }
 
 std::string content_text(const Value& value, const Location& location, bool one_line) {
-  return location.as == "xml" && !one_line ? value.string() + "\n" : json_text(value, one_line);
+  const std::optional<editors::Format> format = editors::format_named(location.as);
+  if (!editors::is_textual(format) || one_line) return json_text(value, one_line);
+  const bool ends_line = format == editors::Format::kMarkdown && !value.string().empty();
+  return ends_line ? value.string() : value.string() + "\n";
 }
 
 Value json_of(std::string_view what, const std::string& text) {

@@ -36,7 +36,7 @@ std::string object_glob(const std::string& text);
 /// Root, kind and pointer.
 bus::Place place_of(const Location& location);
 
-/// The value to write there: XML with `--as xml`, else JSON. "-" reads standard input.
+/// The value to write there: text with a textual `--as`, else JSON. "-" reads standard input.
 Value content_of(const std::string& text, const Location& location);
 /// A value from there, for standard output. `one_line` always gives JSON.
 std::string content_text(const Value& value, const Location& location, bool one_line = false);

@@ -3,6 +3,7 @@
 #include <csignal>
 #include <exception>
 
+#include "adapters/cmark/markdown_parser.hpp"
 #include "commands.hpp"
 #include "syncline/error.hpp"
 #include "terminal.hpp"
@@ -30,6 +31,7 @@ int main(int count, char** arguments) {
   command::open_standard_streams();
   // A limit on the size of files (ulimit -f) is met as a full disk is: the write fails.
   std::signal(SIGXFSZ, SIG_IGN);
+  syncline::editors::install_markdown_parser(syncline::adapters::parse_markdown);
   try {
     return carry_out(command::read_command_line(count, arguments));
   } catch (const command::Usage& usage) {

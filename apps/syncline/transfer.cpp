@@ -5,6 +5,7 @@
 #include "commands.hpp"
 #include "connection.hpp"
 #include "crdt/update_stream.hpp"
+#include "editors/format.hpp"
 #include "encoding/json.hpp"
 #include "encoding/text_input.hpp"
 #include "forms.hpp"
@@ -88,7 +89,7 @@ int run(const Export& arguments) {
       content = text_of(fetch_at(hub, url, arguments.at));
     else if (format == Format::kYjs2)
       content = text_of(crdt::convert_update_v1_to_v2(fetch_at(hub, url, arguments.at)).value());
-    else if (arguments.output.empty() || arguments.as == "xml")
+    else if (arguments.output.empty() || editors::is_textual(editors::format_named(arguments.as)))
       content = content_text(read_at(hub, url, place, arguments.at), location);
     else
       content = encoding::write_json_pretty(read_at(hub, url, place, arguments.at)) + "\n";

@@ -6,8 +6,15 @@
 #include "content/assign.hpp"
 #include "content/errors.hpp"
 #include "content/typed_form.hpp"
+#include "editors/html.hpp"
+#include "editors/markdown.hpp"
+#include "editors/markdown_merge.hpp"
+#include "editors/markdown_view.hpp"
 #include "editors/prosemirror.hpp"
+#include "editors/quill.hpp"
+#include "editors/slate.hpp"
 #include "editors/xml.hpp"
+#include "encoding/text_input.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::editors {
@@ -62,13 +69,42 @@ Result<ContentNode> stored_content(const FoundDocument& found) {
   return std::move(content);
 }
 
-Result<Value> render(ContentNode content, Format format) {
+bool is_prose(Format format) { return format == Format::kMarkdown || format == Format::kHtml; }
+
+Result<EditorNode> tree_of(const ContentNode& content, const FoundDocument& found) {
+  return found.is_text ? tree_of_quill(content) : to_editor_tree(content);
+}
+
+Result<Value> render(ContentNode content, const FoundDocument& found, Format format) {
   convert_to_json(content);
   if (format == Format::kDelta) return content::to_delta(content);
-  SYNCLINE_TRY_ASSIGN(tree, to_editor_tree(content));
+  if (format == Format::kSlate) return to_slate(content);
+  SYNCLINE_TRY_ASSIGN(tree, is_prose(format) ? tree_of(content, found) : to_editor_tree(content));
   if (format == Format::kProseMirror) return to_prosemirror(tree);
+  if (format == Format::kMarkdown) return Value(write_markdown(markdown_view(tree)));
+  if (format == Format::kHtml) return Value(write_html(tree));
   SYNCLINE_TRY_ASSIGN(xml, write_xml(tree));
   return Value(std::move(xml));
+}
+
+/// Whether the document is stored as a text, as opposed to a tree of XML elements.
+bool is_stored_as_text(const FoundDocument& found, Format format) {
+  return format == Format::kDelta || format == Format::kSlate ||
+         (is_prose(format) && found.is_text);
+}
+
+/// Returns what `current` becomes by the Markdown in `content`.
+Result<ContentNode> apply_markdown(const Value& content, const ContentNode& current,
+                                   const FoundDocument& found, TextStorage storage) {
+  if (!content.is_string() || !encoding::is_utf8(content.string()))
+    return Error(Code::kSchema, "expected a string of Markdown in UTF-8");
+  SYNCLINE_TRY_ASSIGN(parsed, read_markdown(content.string()));
+  SYNCLINE_TRY_ASSIGN(stored, tree_of(current, found));
+  using Editor = Vocabulary::Editor;
+  const Editor by_root = found.root == "prosemirror" ? Editor::kProseMirror : Editor::kTiptap;
+  SYNCLINE_TRY_ASSIGN(merged, merge_markdown(std::move(stored), markdown_view(parsed),
+                                             found.is_text ? Editor::kQuill : by_root));
+  return found.is_text ? quill_of_tree(merged) : to_stored(std::move(merged), storage);
 }
 
 Result<EditorNode> parse_tree(const Value& content, Format format) {
@@ -81,6 +117,8 @@ Result<ContentNode> parse_content(const Value& content, Format format, TextStora
   Result<ContentNode> parsed = ContentNode();
   if (format == Format::kDelta) {
     parsed = content::from_delta(content);
+  } else if (format == Format::kSlate) {
+    parsed = from_slate(content);
   } else {
     SYNCLINE_TRY_ASSIGN(tree, parse_tree(content, format));
     parsed = to_stored(std::move(tree), storage);
@@ -91,8 +129,12 @@ Result<ContentNode> parse_content(const Value& content, Format format, TextStora
 }
 
 /// Fails if a write in `format` would destroy content that the format does not show.
-Result<TextStorage> storage_to_write(const ContentNode& current, Format format) {
-  if (format == Format::kDelta) return TextStorage::kInline;
+Result<TextStorage> storage_to_write(const ContentNode& current, const FoundDocument& found,
+                                     Format format) {
+  if (format == Format::kHtml)
+    return Error(Code::kMalformed, "HTML can only be read: write markdown, prosemirror or delta");
+  if (format == Format::kSlate) SYNCLINE_TRY(to_slate(current));
+  if (is_stored_as_text(found, format)) return TextStorage::kInline;
   SYNCLINE_TRY(to_editor_tree(current));
   return text_storage_of(current);
 }
@@ -103,6 +145,7 @@ crdt::SharedType* create_document(crdt::Doc& doc, const FoundDocument& found,
   if (place.path.empty()) return root;
   crdt::NewType made;
   made.kind = place.format == Format::kDelta ? crdt::TypeKind::kText : crdt::TypeKind::kXmlFragment;
+  if (place.format == Format::kSlate) made.kind = crdt::TypeKind::kXmlText;
   return crdt::Map(found.holder != nullptr ? *found.holder : *root)
       .set(place.path.back(), std::move(made));
 }
@@ -125,27 +168,37 @@ Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place) {
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kRead));
   const std::string context = cannot("read", found, place.format);
   SYNCLINE_TRY_ASSIGN(content, in_context(stored_content(found), context));
-  return in_context(render(std::move(content), place.format), context);
+  return in_context(render(std::move(content), found, place.format), context);
 }
 
 Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Value& content) {
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kWrite));
   const std::string context = cannot("write", found, place.format);
   SYNCLINE_TRY_ASSIGN(current, in_context(stored_content(found), context));
-  SYNCLINE_TRY_ASSIGN(storage, in_context(storage_to_write(current, place.format), context));
-  SYNCLINE_TRY_ASSIGN(wanted,
-                      in_context(parse_content(content, place.format, storage),
-                                 "invalid " + std::string(name_of(place.format)) + " document"));
+  SYNCLINE_TRY_ASSIGN(storage, in_context(storage_to_write(current, found, place.format), context));
+  SYNCLINE_TRY_ASSIGN(
+      wanted, place.format == Format::kMarkdown
+                  ? in_context(apply_markdown(content, current, found, storage), context)
+                  : in_context(parse_content(content, place.format, storage),
+                               "invalid " + std::string(name_of(place.format)) + " document"));
   if (found.type == nullptr && place.path.empty() && wanted.children.empty()) return {};
-  const bool delta = place.format == Format::kDelta;
+  const bool is_text = is_stored_as_text(found, place.format);
   Result<void> done;
   doc.transact([&](crdt::Transaction&) {
     if (found.type == nullptr) current.sources = {create_document(doc, found, place)};
-    done =
-        content::assign_children(std::move(current), std::move(wanted),
-                                 delta ? content::Likeness::kJson : content::Likeness::kEditorTree);
+    done = content::assign_children(
+        std::move(current), std::move(wanted),
+        is_text ? content::Likeness::kJson : content::Likeness::kEditorTree);
   });
   return done;
+}
+
+Result<std::string> text_of_input(std::string_view bytes, Format format) {
+  if (format == Format::kXml) return xml_of_input(bytes);
+  SYNCLINE_TRY_ASSIGN(text, encoding::decode_text(bytes));
+  if (!encoding::is_utf8(text))
+    return Error(Code::kMalformed, "the " + std::string(name_of(format)) + " is not valid UTF-8");
+  return std::move(text);
 }
 
 }  // namespace syncline::editors

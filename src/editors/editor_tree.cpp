@@ -145,7 +145,8 @@ void EditorNode::append(EditorNode child) {
   if (child.kind == Kind::kText) {
     if (child.text.empty()) return;
     if (!children.empty() && children.back().kind == Kind::kText &&
-        formats_of(children.back().marks) == formats_of(child.marks)) {
+        (children.back().marks == child.marks ||
+         formats_of(children.back().marks) == formats_of(child.marks))) {
       children.back().text += child.text;
       return;
     }

@@ -27,6 +27,8 @@ struct EditorNode {
 
   /// Adds a child. Drops an empty text, and joins texts with the same marks.
   void append(EditorNode child);
+
+  friend bool operator==(const EditorNode&, const EditorNode&) = default;
 };
 
 enum class TextStorage {

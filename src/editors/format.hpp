@@ -8,9 +8,17 @@
 
 namespace syncline::editors {
 
-enum class Format { kProseMirror, kDelta, kXml };
+enum class Format { kProseMirror, kDelta, kXml, kSlate, kMarkdown, kHtml };
 
-inline constexpr std::array<std::string_view, 3> kFormatNames = {"prosemirror", "delta", "xml"};
+inline constexpr std::array<std::string_view, 6> kFormatNames = {"prosemirror", "delta",    "xml",
+                                                                 "slate",       "markdown", "html"};
+/// For messages.
+inline constexpr const char* kFormatList = "prosemirror, delta, xml, slate, markdown or html";
+
+/// Whether a document in this format is a string, as opposed to JSON.
+inline bool is_textual(std::optional<Format> format) {
+  return format == Format::kXml || format == Format::kMarkdown || format == Format::kHtml;
+}
 
 inline std::string_view name_of(Format format) {
   return kFormatNames[static_cast<std::size_t>(format)];

@@ -17,7 +17,17 @@ using crdt::SharedType;
 using crdt::TypeKind;
 
 /// What a type holds. Yjs does not store the kind of a root, so its content decides.
-enum class Holds { kNothing, kMap, kList, kText, kTree };
+enum class Holds {
+  kNothing,
+  kMap,
+  kList,
+  kText,
+  kTree,
+  /// A text that embeds Slate's elements.
+  kSlate,
+  /// Starts with an XML text without attributes, which may be a tree's text or Slate's element.
+  kTreeOrSlate,
+};
 
 Holds content_of_xml(SharedType& type) {
   const crdt::TypeView view = type.parent() == nullptr
@@ -32,10 +42,18 @@ Holds content_of_xml(SharedType& type) {
   // Lexical's root is a text that embeds its blocks, each with the attribute "__type".
   const crdt::Element first = children.get(0);
   SharedType* const* const node = std::get_if<SharedType*>(&first);
-  return node != nullptr && crdt::Map(**node).has("__type") ? Holds::kText : Holds::kTree;
+  if (node == nullptr) return Holds::kTree;
+  const crdt::Map attributes(**node);
+  if (attributes.has("__type")) return Holds::kText;
+  if ((*node)->kind() != TypeKind::kXmlText) return Holds::kTree;
+  return attributes.size() > 0 ? Holds::kSlate : Holds::kTreeOrSlate;
 }
 
 Holds content_of_nested(SharedType& type) {
+  if (type.kind() == TypeKind::kXmlText) {
+    const Holds holds = content_of_xml(type);
+    return holds == Holds::kSlate || holds == Holds::kTreeOrSlate ? Holds::kSlate : Holds::kText;
+  }
   if (content::is_text(type.kind())) return Holds::kText;
   if (content::has_xml_children(type.kind())) return content_of_xml(type);
   return type.kind() == TypeKind::kArray ? Holds::kList : Holds::kMap;
@@ -52,19 +70,43 @@ Holds content_of_named_root(const crdt::Doc& doc, const std::string& name) {
   return content.had_keys || name == "data" ? Holds::kMap : Holds::kNothing;
 }
 
-Holds needed_for(Format format) { return format == Format::kDelta ? Holds::kText : Holds::kTree; }
+bool is_document(Holds holds) { return holds >= Holds::kText; }
+
+bool fits(Holds holds, Format format) {
+  const bool is_tree = holds == Holds::kTree || holds == Holds::kTreeOrSlate;
+  switch (format) {
+    case Format::kProseMirror:
+    case Format::kXml:
+      return is_tree;
+    case Format::kDelta:
+      return holds == Holds::kText || holds == Holds::kSlate;
+    case Format::kSlate:
+      return holds == Holds::kSlate || holds == Holds::kTreeOrSlate;
+    case Format::kMarkdown:
+    case Format::kHtml:
+      return is_tree || holds == Holds::kText;
+  }
+  return false;
+}
 
 /// The root names that editors and their documentation use. New documents get the first.
 std::span<const std::string_view> usual_roots(Format format) {
-  static constexpr std::array<std::string_view, 2> kTrees = {"default", "prosemirror"};
-  static constexpr std::array<std::string_view, 1> kTexts = {"quill"};
-  if (format == Format::kDelta) return kTexts;
-  return kTrees;
+  static constexpr std::array<std::string_view, 4> kNames = {"default", "prosemirror", "quill",
+                                                             "content"};
+  const std::span names(kNames);
+  if (format == Format::kDelta) return names.subspan(2, 1);
+  if (format == Format::kSlate) return names.subspan(3, 1);
+  return names.first(format == Format::kProseMirror || format == Format::kXml ? 2 : 3);
 }
 
 const char* describe_content(Holds holds) {
-  constexpr std::array kWords = {"empty", "a map", "an array", "a text: read it as delta",
-                                 "XML: read it as prosemirror or xml"};
+  constexpr std::array kWords = {"empty",
+                                 "a map",
+                                 "an array",
+                                 "a text: read it as delta",
+                                 "XML: read it as prosemirror or xml",
+                                 "a Slate document: read it as slate",
+                                 "XML: read it as prosemirror, xml or slate"};
   return kWords[static_cast<std::size_t>(holds)];
 }
 
@@ -94,12 +136,12 @@ Result<std::string> choose_root(const crdt::Doc& doc, Format format, Purpose pur
     const crdt::RootContent content = crdt::content_of_root(doc, name);
     // An emptied root may have been anything but a map, so only its name can tell.
     const bool emptied = holds == Holds::kNothing && content.had_sequence;
-    if (holds == needed_for(format) || (emptied && !unusual(name))) {
+    if (fits(holds, format) || (emptied && !unusual(name))) {
       fitting.push_back(std::move(name));
     } else if (purpose == Purpose::kRead) {
       in_doubt = in_doubt || (!emptied && content.kind != TypeKind::kUntyped);
     } else {
-      in_doubt = in_doubt || emptied || holds == Holds::kText || holds == Holds::kTree;
+      in_doubt = in_doubt || emptied || is_document(holds);
     }
   }
   const std::size_t found = fitting.size();
@@ -134,7 +176,7 @@ Result<FoundDocument> find_nested(FoundDocument found, Holds holds, const Docume
     return Error(Code::kTooLarge, "the pointer has more than " +
                                       std::to_string(content::tuning::kNodeDepthMax) + " segments");
   for (const std::string& step : place.path) {
-    if (holds == Holds::kText || holds == Holds::kTree)
+    if (is_document(holds))
       return Error(Code::kSchema, found.label +
                                       " is inside a document: omit that part of the "
                                       "pointer, and read or write the whole document");
@@ -156,7 +198,11 @@ Result<FoundDocument> find_nested(FoundDocument found, Holds holds, const Docume
     found.type = *type;
     holds = content_of_nested(**type);
   }
-  if (holds == needed_for(place.format)) return found;
+  found.is_text = holds == Holds::kText;
+  const bool is_empty_slate = place.format == Format::kSlate &&
+                              found.type->kind() == TypeKind::kXmlText &&
+                              crdt::Array(*found.type).size() == 0;
+  if (fits(holds, place.format) || is_empty_slate) return found;
   return wrong_content(found, place.format, describe_content(holds));
 }
 
@@ -175,7 +221,8 @@ Result<FoundDocument> find_document(const crdt::Doc& doc, const DocumentPlace& p
   found.type = doc.find_root(found.root);
   const Holds holds = content_of_named_root(doc, found.root);
   if (!place.path.empty()) return find_nested(std::move(found), holds, place, purpose);
-  if (holds == Holds::kNothing || holds == needed_for(place.format)) return found;
+  found.is_text = holds == Holds::kText || (holds == Holds::kNothing && found.root == "quill");
+  if (holds == Holds::kNothing || fits(holds, place.format)) return found;
   return wrong_content(found, place.format, describe_content(holds));
 }
 

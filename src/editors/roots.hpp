@@ -25,6 +25,8 @@ struct FoundDocument {
   crdt::SharedType* type = nullptr;
   /// The map that a missing nested document goes into; null if that is a missing root.
   crdt::SharedType* holder = nullptr;
+  /// Whether it is a text, as Quill's, or an empty root with Quill's name.
+  bool is_text = false;
 };
 
 enum class Purpose { kRead, kWrite };

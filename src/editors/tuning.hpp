@@ -11,5 +11,8 @@ inline constexpr std::size_t kXmlNodesMax = 1'000'000;
 /// Bytes of the marks' start tags, counted once for each run of text inside them, because each run
 /// gets a copy. Past it: kTooLarge.
 inline constexpr std::size_t kXmlMarkBytesMax = std::size_t{32} << 20;
+/// Levels of blocks and marks inside each other in Markdown. A list and its item are two. Past it:
+/// kTooLarge.
+inline constexpr std::size_t kMarkdownDepthMax = 100;
 
 }  // namespace syncline::editors::tuning

@@ -1,14 +1,16 @@
 #include "hub/rest_content.hpp"
 
+#include "editors/document.hpp"
 #include "editors/format.hpp"
-#include "editors/xml.hpp"
 #include "hub/responses.hpp"
 
 namespace syncline::hub {
 namespace {
 
-bool is_xml_request(const RestRequest& request) {
-  return editors::format_named(request.query("as")) == editors::Format::kXml;
+const char* media_type_of(editors::Format format) {
+  if (format == editors::Format::kMarkdown) return "text/markdown; charset=utf-8";
+  return format == editors::Format::kHtml ? "text/html; charset=utf-8"
+                                          : "application/xml; charset=utf-8";
 }
 
 }  // namespace
@@ -21,18 +23,20 @@ Result<bus::Place> place_of(const RestRequest& request) {
     if (root.empty()) place.root.clear();
     place.kind = editors::kind_of(*format);
   } else if (as != "set" && as != "text" && as != "replace") {
-    return Error(Code::kMalformed, "invalid ?as= " + quote(as) +
-                                       ": expected prosemirror, delta, xml, text or replace");
+    return Error(Code::kMalformed,
+                 "invalid ?as= " + quote(as) +
+                     ": expected prosemirror, delta, xml, slate, markdown, html, text or replace");
   }
   return std::move(place);
 }
 
 transport::Response content_response(const RestRequest& request, std::string_view json) {
-  if (!is_xml_request(request)) return transport::Response::json(200, json);
-  const std::string xml = Value::parse(json).string();
-  auto response = transport::Response::of(200, "application/xml; charset=utf-8",
-                                          share(Bytes(xml.begin(), xml.end())));
-  // Browsers run the scripts in XML, and users wrote this.
+  const std::optional<editors::Format> format = editors::format_named(request.query("as"));
+  if (!editors::is_textual(format)) return transport::Response::json(200, json);
+  const std::string text = Value::parse(json).string();
+  auto response =
+      transport::Response::of(200, media_type_of(*format), share(Bytes(text.begin(), text.end())));
+  // Browsers run the scripts in XML and HTML, and users wrote this.
   response.headers.add("Content-Security-Policy", "sandbox; default-src 'none'");
   return response;
 }
@@ -40,9 +44,9 @@ transport::Response content_response(const RestRequest& request, std::string_vie
 Result<bus::EditOp> put_operation(const RestRequest& request) {
   const std::string as = request.query("as", "set");
   bus::EditOp operation{.op = editors::format_named(as) ? "set" : as, .pointer = {}, .value = {}};
-  if (is_xml_request(request)) {
-    SYNCLINE_TRY_ASSIGN(xml, editors::xml_of_input(text_of(request.http.body)));
-    operation.value = std::move(xml);
+  if (const auto format = editors::format_named(as); editors::is_textual(format)) {
+    SYNCLINE_TRY_ASSIGN(text, editors::text_of_input(text_of(request.http.body), *format));
+    operation.value = std::move(text);
   } else {
     SYNCLINE_TRY_ASSIGN(json, request.json());
     operation.value = std::move(json);

@@ -31,10 +31,13 @@ std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, const crdt::U
 std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& edit) {
   const std::optional<editors::Format> format = editors::format_of_kind(edit.kind);
   const auto bytes_of = [format](const Value& value) {
-    // XML is one string, but each tag becomes about one shared type.
-    const bool xml = format == editors::Format::kXml && value.is_string();
-    const auto tags = static_cast<std::size_t>(xml ? std::ranges::count(value.string(), '<') : 0);
-    return crdt::bytes_added(value) + (xml ? tags * crdt::bytes_added(Value::object()) : 0);
+    if (!editors::is_textual(format) || !value.is_string()) return crdt::bytes_added(value);
+    // The document is one string, but each tag or other markup becomes about one shared type.
+    const std::string_view markup = format == editors::Format::kXml ? "<" : "\n|>*_[`";
+    const auto nodes = std::ranges::count_if(
+        value.string(), [markup](char c) { return markup.find(c) != std::string_view::npos; });
+    return crdt::bytes_added(value) +
+           static_cast<std::size_t>(nodes) * crdt::bytes_added(Value::object());
   };
   std::size_t added = 0;
   for (const bus::EditOp& op : edit.ops)

@@ -7,7 +7,8 @@ namespace {
 CLI::Option* add_as(CLI::App& app, std::string& as) {
   return app
       .add_option("--as", as,
-                  "Format of an editor's document: prosemirror (also Tiptap), delta or xml")
+                  "Format of an editor's document: prosemirror (also Tiptap), delta, xml, slate, "
+                  "markdown or html")
       ->type_name("FORMAT");
 }
 

@@ -1,0 +1,24 @@
+// An editor's document as CommonMark, with GitHub's tables, task lists and strikethrough.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "editors/editor_tree.hpp"
+
+namespace syncline::editors {
+
+/// REQUIRES: `view` is a result of markdown_view().
+std::string write_markdown(const EditorNode& view);
+
+/// Returns a tree of standard nodes (standard_nodes.hpp). Errors: kTooLarge. Thread: any.
+using MarkdownParser = Result<EditorNode> (*)(std::string_view markdown);
+
+/// Gives this process a parser. Only the command has one, so that programs that use the library do
+/// not need cmark-gfm. REQUIRES: no other thread is running.
+void install_markdown_parser(MarkdownParser parser);
+
+/// Errors: those of the parser; kMalformed "unsupported" if none is installed.
+Result<EditorNode> read_markdown(std::string_view markdown);
+
+}  // namespace syncline::editors

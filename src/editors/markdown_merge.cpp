@@ -1,0 +1,230 @@
+#include "editors/markdown_merge.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "editors/inline_merge.hpp"
+#include "editors/markdown_view.hpp"
+
+namespace syncline::editors {
+namespace {
+
+/// The first node in `node`, or `node` itself, that new Markdown could not bring back.
+const EditorNode* find_inexpressible(const EditorNode& node) {
+  const NodeKind kind = kind_of(node);
+  if (kind == NodeKind::kUnknown || (kind == NodeKind::kTable && !is_simple_table(node)))
+    return &node;
+  for (const EditorNode& child : node.children)
+    if (const EditorNode* const found = find_inexpressible(child)) return found;
+  return nullptr;
+}
+
+/// Whether the view of `node` consists of the views of its children.
+bool is_wrapper(const EditorNode& node, NodeKind place) {
+  const NodeKind kind = kind_of(node);
+  const bool among_blocks =
+      !is_list(place) && place != NodeKind::kTable && place != NodeKind::kTableRow;
+  return among_blocks && !node.children.empty() && !has_inline_content(node) &&
+         (kind == NodeKind::kUnknown || is_item(kind) || is_cell(kind) ||
+          kind == NodeKind::kTableRow);
+}
+
+/// Which nodes of the view of some children stay, and as which wanted nodes.
+struct Pairing {
+  Pairing(const std::vector<EditorNode>& stored, const EditorNode& wanted)
+      : view{.text = wanted.text} {
+    for (const EditorNode& node : stored) {
+      add_view(node, view);
+      ends.push_back(view.children.size());
+    }
+    partners.resize(view.children.size());
+    is_new.assign(wanted.children.size(), true);
+    for (const content::CommonSpan span : align_views(view, wanted))
+      for (std::size_t i = 0; i < span.bytes; ++i) {
+        partners[span.from + i] = span.to + i;
+        is_new[span.to + i] = false;
+      }
+  }
+
+  std::size_t begin_of(std::size_t child) const { return child == 0 ? 0 : ends[child - 1]; }
+  std::span<const std::optional<std::size_t>> partners_of(std::size_t child) const {
+    return std::span(partners).subspan(begin_of(child), ends[child] - begin_of(child));
+  }
+
+  EditorNode view;
+  /// By stored child: the index in the view behind its nodes.
+  std::vector<std::size_t> ends;
+  /// By node of the view.
+  std::vector<std::optional<std::size_t>> partners;
+  /// By wanted node.
+  std::vector<bool> is_new;
+};
+
+class BlockMerge {
+ public:
+  explicit BlockMerge(const Vocabulary& vocabulary) : vocabulary_(vocabulary) {}
+
+  /// Makes the children of `stored` show as those of `wanted`. `fixed` is the unknown node around
+  /// them, if any: its schema may allow nothing else, so only their content can change.
+  Result<void> merge_children(EditorNode& stored, const EditorNode& wanted,
+                              const EditorNode* fixed) const {
+    const Pairing pairing(stored.children, wanted);
+    if (pairing.view.children == wanted.children) return {};
+    const bool adds = std::ranges::count(pairing.is_new, true) > 0;
+    if (fixed != nullptr && (adds || pairing.view.children.size() != wanted.children.size()))
+      return not_in_markdown(*fixed);
+    // The empty paragraph of an empty document, item or cell makes way for the new content.
+    if (pairing.view.children.empty() && stored.children.size() == 1 &&
+        kind_of(stored.children[0]) == NodeKind::kParagraph &&
+        kind_of(wanted.children[0]) == NodeKind::kParagraph &&
+        !find_inexpressible(stored.children[0])) {
+      SYNCLINE_TRY(merge_block(stored.children[0], make_node(NodeKind::kParagraph),
+                               wanted.children[0], nullptr));
+      vocabulary_.complete(stored);
+      if (wanted.children.size() == 1) return {};
+      return append_new(stored, std::span(wanted.children).subspan(1));
+    }
+    SYNCLINE_TRY_ASSIGN(moved, find_moves(stored.children, wanted, pairing));
+    std::vector<EditorNode> out;
+    std::size_t done = 0;
+    const auto insert_new = [&]() -> Result<void> {
+      for (; done < wanted.children.size() && pairing.is_new[done]; ++done) {
+        const auto source = moved.find(done);
+        SYNCLINE_TRY_ASSIGN(node, source != moved.end()
+                                      ? Result<EditorNode>(stored.children[source->second])
+                                      : create(wanted.children[done]));
+        out.push_back(std::move(node));
+      }
+      return {};
+    };
+    SYNCLINE_TRY(insert_new());
+    for (std::size_t i = 0; i < stored.children.size(); ++i) {
+      const auto partners = pairing.partners_of(i);
+      if (!partners.empty() && !partners[0]) continue;
+      EditorNode& node = stored.children[i];
+      if (!partners.empty()) SYNCLINE_TRY(merge_child(node, pairing, i, wanted, fixed));
+      out.push_back(std::move(node));
+      done += partners.size();
+      SYNCLINE_TRY(insert_new());
+    }
+    stored.children = std::move(out);
+    if (fixed == nullptr) vocabulary_.complete(stored);
+    return {};
+  }
+
+ private:
+  /// Returns the stored child for each new node that is a removed one unchanged. Fails if another
+  /// removed child cannot be expressed, or if only a part of a child's view stays.
+  static Result<std::map<std::size_t, std::size_t>> find_moves(
+      const std::vector<EditorNode>& stored, const EditorNode& wanted, const Pairing& pairing) {
+    const auto key_of = [](const EditorNode& view) { return view.text + ' ' + text_in(view); };
+    std::multimap<std::string, std::size_t> added;
+    for (std::size_t i = 0; i < wanted.children.size(); ++i)
+      if (pairing.is_new[i]) added.emplace(key_of(wanted.children[i]), i);
+    std::map<std::size_t, std::size_t> moved;
+    for (std::size_t i = 0; i < stored.size(); ++i) {
+      const auto partners = pairing.partners_of(i);
+      const auto kept = static_cast<std::size_t>(
+          std::ranges::count_if(partners, [](const auto& one) { return one.has_value(); }));
+      if (kept == partners.size() && (kept == 0 || *partners.back() - *partners[0] + 1 == kept))
+        continue;
+      if (partners.size() > 1) return not_in_markdown(stored[i]);
+      const EditorNode& view = pairing.view.children[pairing.begin_of(i)];
+      const auto same = added.lower_bound(key_of(view));
+      if (same != added.end() && wanted.children[same->second] == view) {
+        moved.emplace(added.extract(same).mapped(), i);
+      } else if (const EditorNode* const lost = find_inexpressible(stored[i])) {
+        return not_in_markdown(*lost);
+      }
+    }
+    return moved;
+  }
+
+  Result<void> merge_child(EditorNode& node, const Pairing& pairing, std::size_t index,
+                           const EditorNode& wanted, const EditorNode* fixed) const {
+    const auto partners = pairing.partners_of(index);
+    const auto nodes = std::span(wanted.children).subspan(*partners[0], partners.size());
+    const auto views =
+        std::span(pairing.view.children).subspan(pairing.begin_of(index), partners.size());
+    if (std::ranges::equal(views, nodes)) return {};
+    if (!is_wrapper(node, kind_of(wanted))) return merge_block(node, views[0], nodes[0], fixed);
+    const EditorNode wrapper = node;
+    return merge_children(node, {.children = {nodes.begin(), nodes.end()}}, &wrapper);
+  }
+
+  Result<void> merge_block(EditorNode& node, const EditorNode& view, const EditorNode& wanted,
+                           const EditorNode* fixed) const {
+    const NodeKind kind = kind_of(node);
+    if (kind == NodeKind::kImage && kind_of(view) == NodeKind::kParagraph) {
+      node = {.text = view.text, .children = {std::move(node)}};
+      if (fixed != nullptr) return not_in_markdown(*fixed);
+      return merge_block(node, view, wanted, nullptr);
+    }
+    const NodeKind shown = kind_of(view);
+    const bool is_itself =
+        kind == shown || (is_item(kind) && is_item(shown)) || (is_cell(kind) && is_cell(shown));
+    const bool is_text_block = shown == NodeKind::kParagraph && has_inline_content(node);
+    if ((!is_itself && !is_text_block) || (kind == NodeKind::kTable && !is_simple_table(node)))
+      return not_in_markdown(node);
+    if (shown != kind_of(wanted)) {
+      if (fixed != nullptr || !is_itself) return not_in_markdown(fixed != nullptr ? *fixed : node);
+      SYNCLINE_TRY_ASSIGN(name, vocabulary_.name(kind_of(wanted)));
+      node.text = std::move(name);
+      std::erase_if(node.value.members(), [](const Value::Member& member) {
+        return member.first == "level" || member.first == "start" || member.first == "order";
+      });
+    }
+    vocabulary_.set_attributes(node, wanted, view.value);
+    if (view.children == wanted.children) return {};
+    if (!has_inline_content(node)) return merge_children(node, wanted, nullptr);
+    SYNCLINE_TRY_ASSIGN(children, merge_inline(node, wanted, vocabulary_));
+    node.children = std::move(children);
+    return {};
+  }
+
+  Result<void> append_new(EditorNode& parent, std::span<const EditorNode> views) const {
+    for (const EditorNode& view : views) {
+      SYNCLINE_TRY_ASSIGN(node, create(view));
+      parent.children.push_back(std::move(node));
+    }
+    vocabulary_.complete(parent);
+    return {};
+  }
+
+  Result<EditorNode> create(const EditorNode& view) const {
+    SYNCLINE_TRY_ASSIGN(name, vocabulary_.name(kind_of(view)));
+    EditorNode node{.text = std::move(name)};
+    vocabulary_.set_attributes(node, view, {});
+    if (has_inline_content(view)) {
+      SYNCLINE_TRY_ASSIGN(children, merge_inline(node, view, vocabulary_));
+      node.children = std::move(children);
+      return node;
+    }
+    SYNCLINE_TRY(append_new(node, view.children));
+    if (kind_of(view) == NodeKind::kTable) {
+      SYNCLINE_TRY_ASSIGN(header, vocabulary_.name(NodeKind::kTableHeader));
+      for (EditorNode& cell : node.children[0].children) cell.text = header;
+    }
+    return node;
+  }
+
+  const Vocabulary& vocabulary_;
+};
+
+}  // namespace
+
+Result<EditorNode> merge_markdown(EditorNode stored, const EditorNode& wanted,
+                                  Vocabulary::Editor guess) {
+  const Vocabulary vocabulary(stored, guess);
+  // A schema such as BlockNote's puts all blocks into one node, and allows nothing beside it.
+  std::optional<EditorNode> fixed;
+  if (stored.children.size() == 1 && is_wrapper(stored.children[0], NodeKind::kUnknown))
+    fixed = stored.children[0];
+  SYNCLINE_TRY(BlockMerge(vocabulary).merge_children(stored, wanted, fixed ? &*fixed : nullptr));
+  return stored;
+}
+
+}  // namespace syncline::editors

@@ -1,0 +1,89 @@
+// The nodes and marks that ProseMirror's basic schema and Tiptap have in common with Markdown and
+// HTML. The two editors name them differently; Tiptap's names are the standard ones here.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "editors/editor_tree.hpp"
+
+namespace syncline::editors {
+
+enum class NodeKind {
+  kParagraph,
+  kHeading,
+  kCodeBlock,
+  kBlockquote,
+  kBulletList,
+  kOrderedList,
+  kTaskList,
+  kListItem,
+  kTaskItem,
+  kRule,
+  kTable,
+  kTableRow,
+  kTableCell,
+  kTableHeader,
+  kImage,
+  kHardBreak,
+  kText,
+  kUnknown,
+};
+
+/// Markdown has those up to kCode.
+enum class MarkKind {
+  kLink,
+  kBold,
+  kItalic,
+  kStrike,
+  kCode,
+  kUnderline,
+  kSubscript,
+  kSuperscript,
+  kHighlight,
+  kUnknown,
+};
+
+struct StandardName {
+  std::string_view tiptap;
+  /// Empty if ProseMirror's own schemas lack it.
+  std::string_view prosemirror;
+};
+const StandardName& name_of(NodeKind kind);
+const StandardName& name_of(MarkKind kind);
+
+NodeKind kind_of(const EditorNode& node);
+MarkKind kind_of(const Mark& mark);
+
+/// An element with the standard name.
+EditorNode make_node(NodeKind kind, Value attributes = Value::object());
+EditorNode make_text(std::string_view text, std::vector<Mark> marks = {});
+
+bool is_list(NodeKind kind);
+bool is_item(NodeKind kind);
+bool is_cell(NodeKind kind);
+/// Whether the children of `node` are text and inline nodes.
+bool has_inline_content(const EditorNode& node);
+
+/// A string member of `attributes`; empty if there is none.
+std::string_view string_in(const Value& attributes, std::string_view name);
+/// A whole number in `attributes` within the bounds; otherwise `fallback`.
+int number_in(const Value& attributes, std::string_view name, int min, int max, int fallback);
+
+int level_of(const EditorNode& heading);
+int start_of(const EditorNode& ordered_list);
+bool is_checked(const EditorNode& task_item);
+/// The first word of the block's language, if it has only the characters that such names have.
+std::string language_of(const EditorNode& code_block);
+/// Quill stores a link's target as the mark's value, and the others as its attribute.
+std::string_view target_of(const Mark& link);
+
+/// All text in `node`. For an unknown node without any, such as a mention, that is its label.
+std::string text_in(const EditorNode& node);
+
+enum class UrlUse { kLink, kImage };
+/// Returns `url` as a browser reads it; nullopt if it is empty, or could run a script.
+std::optional<std::string> safe_url(std::string_view url, UrlUse use);
+
+}  // namespace syncline::editors
