@@ -36,6 +36,8 @@ export class Requests {
   /** The number of waiting requests, by type and URL. */
   private readonly counts = new Map<string, number>();
   private readonly pings = new Map<number, (error: SynclineError | null) => void>();
+  /** Sends the pings that wait for the first connection attempt. Null once that has ended. */
+  private earlyPings: (() => void)[] | null = [];
   /** Request 1 of every connection is its hello. */
   private nextId = 2;
   private nextNonce = 1;
@@ -61,10 +63,10 @@ export class Requests {
     });
   }
 
-  /** Resolves to the round-trip time in milliseconds. */
+  /** Resolves to the round-trip time in milliseconds. It waits for the first connection attempt, and for no later one. */
   ping(): Promise<number> {
     const nonce = this.nextNonce++;
-    const start = Date.now();
+    let start = 0;
     return new Promise((resolve, reject) => {
       const timer = after(this.timeout, () => this.ponged(nonce, timedOut("ping", this.timeout)));
       this.pings.set(nonce, (error) => {
@@ -72,8 +74,12 @@ export class Requests {
         if (error) reject(error);
         else resolve(Date.now() - start);
       });
-      const sent = this.link.send({ type: "ping", request: 0, nonce });
-      if (!sent) this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
+      const send = (): void => {
+        start = Date.now();
+        if (!this.link.send({ type: "ping", request: 0, nonce })) this.ponged(nonce, new SynclineError(503, "unavailable", "not connected to the hub"));
+      };
+      if (this.earlyPings) this.earlyPings.push(send);
+      else send();
     });
   }
 
@@ -85,6 +91,7 @@ export class Requests {
   connected(): void {
     this.refusal = null;
     for (const id of [...this.waiting.keys()]) this.dispatch(id);
+    this.sendEarlyPings();
   }
 
   /** Fails the requests that cannot wait for the next connection. `refused`: there will be none. */
@@ -94,6 +101,7 @@ export class Requests {
       if (refused || (waiting.sent && !waiting.repeatable)) this.settle(id, error);
       else if (waiting.sent) Object.assign(waiting, { sent: false, repeated: true });
     }
+    if (this.link.state !== "connecting") this.sendEarlyPings();
     for (const nonce of [...this.pings.keys()]) this.ponged(nonce, error);
   }
 
@@ -128,6 +136,13 @@ export class Requests {
   /** Closes the channel that an answer opened, because it is no longer wanted. */
   closeChannelOf(answer: Message): void {
     if (answer.type === "subscribed" || answer.type === "created") this.link.send({ type: "unsubscribe", request: 0, channel: answer.channel });
+  }
+
+  /** Without a connection they fail with 503, as any ping does. */
+  private sendEarlyPings(): void {
+    const sends = this.earlyPings ?? [];
+    this.earlyPings = null;
+    for (const send of sends) send();
   }
 
   private dispatch(id: number): void {

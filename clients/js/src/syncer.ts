@@ -361,7 +361,10 @@ export class Syncer extends Emitter<SyncerEvents> {
     await this.requests.send({ type: "edit", url, root, kind, ops });
   }
 
-  /** Resolves to the round-trip time to the hub in milliseconds. Errors: 408, 503 without a connection. */
+  /**
+   * Resolves to the round-trip time to the hub in milliseconds. On a new syncer it waits for the first
+   * connection attempt. Errors: 408, 503 without a connection.
+   */
   ping(): Promise<number> {
     return this.requests.ping();
   }

@@ -442,6 +442,26 @@ scenario("requests: exists, read, list, ping", async (_, syncer) => {
   assert.ok((await alices.ping()) >= 0);
 });
 
+scenario("a ping waits for the first connection", async (_, syncer) => {
+  assert.ok((await syncer(ALICE).ping()) >= 0);
+});
+
+scenario("a ping fails with the first connection attempt, and at once after it", async (hub, syncer) => {
+  hub.refuseHello = [503, "unavailable"];
+  const alices = syncer(ALICE);
+  await assert.rejects(alices.ping(), { code: 503 });
+  hub.refuseHello = null;
+  alices.reconnect();
+  await assert.rejects(alices.ping(), { code: 503 });
+});
+
+scenario("a ping that waits for the first connection ends with its syncer", async (_, syncer) => {
+  const alices = syncer(ALICE);
+  const ping = alices.ping();
+  alices.close();
+  await assert.rejects(ping, { code: 503 });
+});
+
 scenario("a ping ends with its connection", async (hub, syncer) => {
   hub.ping = () => {};
   const alices = syncer(ALICE);
