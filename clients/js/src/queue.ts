@@ -22,6 +22,8 @@ export interface Edit {
   wholes?: Whole[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
+  /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
+  blind?: boolean | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */
@@ -88,7 +90,7 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
   const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
   const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
-  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), keys: run.flatMap(({ keys }) => keys) };
+  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

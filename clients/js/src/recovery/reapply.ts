@@ -20,7 +20,7 @@ import type { Write, WriteFilter } from "./writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
-  made: Pick<Edit, "update" | "marks" | "relayed"> | null;
+  made: Pick<Edit, "update" | "marks" | "relayed" | "blind"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
 }
@@ -29,6 +29,8 @@ export interface Reapplied {
 export class Made {
   /** The first clock, by client. */
   private readonly from = new Map<number, number>();
+  /** The last IDs of the tentative writes among them. */
+  readonly tentative = new Set<string>();
 
   get isEmpty(): boolean {
     return this.from.size === 0;
@@ -55,6 +57,8 @@ export class Reapplier {
   readonly mergedEdits = new Set<Edit>();
   /** The edits whose creation does not merge into its rival: it is another record, or was deleted since. */
   private readonly overwriting = new Set<Edit>();
+  /** The edits that were made over a value which their author had not seen. */
+  private readonly blind = new Set<Edit>();
 
   /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
   constructor(
@@ -78,12 +82,13 @@ export class Reapplier {
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
     const transaction = this.doc.transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds)], transaction);
+      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
       return transaction;
     });
     const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
-    return { made: update && { update, marks, relayed: false }, lost: this.lostOf(edit, structs) };
+    for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit) }, lost: this.lostOf(edit, structs) };
   }
 
   /** Passes over an edit that the hub or another tab has dealt with. */
@@ -162,13 +167,18 @@ export class Reapplier {
       if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
       if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
       const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
-      if (left) return this.valueBetween(list, left, right);
+      if (left) return this.valueInPlace(list, left, right);
       return void this.undone.add(idKey(id));
     }
     const old = replacedBy(before, origin, (each) => (ids.find(each) || each.clock < ids.end(each.client) ? null : ids.end(each.client)));
     if (!old || targets.item(old)?.deleted === false) return undefined;
     const left = ids.find(old) ?? targets.nearest(old, "left", list);
     const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
+    return this.valueInPlace(list, left, right);
+  }
+
+  /** The live value that stands for the deleted element `left`, which `right` had followed, or undefined. */
+  private valueInPlace(list: Type, left: Y.ID | null, right: Y.ID | null): unknown {
     // This client's own insertion may have come between the old element and its rival.
     const between = this.valueBetween(list, left, right);
     return between === undefined ? this.valueBehind(left, right) : between;
@@ -179,7 +189,8 @@ export class Reapplier {
     // A value that was overwritten several times follows its own tombstones.
     let tombstone = origin;
     for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
-      if (this.made.has(item.id) || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
+      const isInsertion = this.made.has(item.id) && !this.made.tentative.has(idKey(item.id));
+      if (isInsertion || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
       if (!item.deleted) return valueAt(this.doc, item.id) ?? null;
       tombstone = item.lastId;
     }
@@ -248,6 +259,7 @@ export class Reapplier {
       if (id.clock > state) new Y.GC(Y.createID(id.client, state), id.clock - state).integrate(transaction, 0);
       const { parent, key, left } = target;
       const right = key !== null ? null : left ? this.targets.beside(left, "right") : (parent._start?.id ?? null);
+      if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin))) this.blind.add(edit);
       this.made.add(id);
       const item = new Y.Item(id, null, left, null, right, parent, key, content);
       item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
@@ -257,8 +269,8 @@ export class Reapplier {
   }
 
   /** Whether a member is set again. That displaces its value at the hub. */
-  private maySet(struct: Y.Item, target: Target, { viaView }: Edit): boolean {
-    if (!viaView && struct.origin && this.undone.has(idKey(struct.origin))) {
+  private maySet(struct: Y.Item, target: Target, { viaView, blind }: Edit): boolean {
+    if (!viaView && !blind && struct.origin && this.undone.has(idKey(struct.origin))) {
       this.undone.add(idKey(struct.lastId));
       return false;
     }
@@ -266,11 +278,14 @@ export class Reapplier {
     const holder = old?.parent as Y.AbstractType<unknown> | undefined;
     if (!holder || holder._item?.deleted) return true;
     const last = holder._map.get(target.key!)!;
+    const isSet = memberOf(target.parent, target.key!) !== undefined;
+    // Another tab may have reapplied the overwritten value, and so displaced a concurrent one.
+    if (isSet && this.hasSeen(struct.id, target)) return true;
     // A concurrent value that has won stays, unless it is another tab's and may still be rejected.
     const winner = this.ids.find(last.lastId);
     if (winner ? !this.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
     // A value that a later edit deletes must not take another client's value along.
-    return !last.deleted || memberOf(target.parent, target.key!) === undefined || this.hasSeen(struct.id, target);
+    return !last.deleted || !isSet;
   }
 
   /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
@@ -298,6 +313,18 @@ export class Reapplier {
       if (structs.length > 0 && structs.every(isInDeleted)) return [units];
       return first < end ? [{ ...units, clock: first, len: end - first }] : [];
     });
+  }
+
+  /** The deletions of units that the old document lacks, except in the member or list of a value that was not made. */
+  private foreignDeletions(edit: Edit, structs: Y.Item[], deleted: Deletions): Units[] {
+    const open = structs.filter((struct) => this.isAbsent(struct)).flatMap((struct) => this.targetOf(struct, struct.id, edit) ?? []);
+    const stands = ({ clock, to }: Run, client: number): boolean => {
+      const { parent, parentSub } = itemAt(this.doc, to)!;
+      return !itemAt(this.before, Y.createID(client, clock)) && !open.some((target) => target.parent === parent && target.key === parentSub);
+    };
+    return unitsIn(deleted).flatMap(({ client, ...range }) =>
+      this.ids.runsIn({ client, ...range }).filter((run) => stands(run, client)).map(({ clock, len }) => ({ client, clock, len })),
+    );
   }
 
   private originalsOf({ client, clock, len }: Units): Units[] {

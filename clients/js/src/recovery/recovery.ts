@@ -183,7 +183,7 @@ export class Recovery {
       const { made, lost } = reapplier.reapply(item);
       item.lost = lost;
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed };
+      return made && { wholes, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }
