@@ -35,8 +35,8 @@ export type Outcome =
   | { kind: "accepted" }
   /** `partly`: the hub may have accepted some of its writes. */
   | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
-  /** Another tab has reapplied or rejected it. */
-  | { kind: "taken" };
+  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
+  | { kind: "taken"; into?: string };
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */

@@ -21,7 +21,8 @@ import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
 import { originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
-import { successorsOf } from "./recovery/translation.js";
+import { doubledIn, successorsOf } from "./recovery/translation.js";
+import { holdsRejected } from "./recovery/unnoticed.js";
 import { takeWholes } from "./recovery/wholes.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
@@ -144,6 +145,7 @@ export class Replica {
     const { host, outbox, pending } = this;
     host.seal();
     if (all) this.stored = copy.confirmed;
+    this.compactions.crossings = copy.crossings;
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
       this.rights.learn(copy.metadata);
@@ -250,8 +252,8 @@ export class Replica {
     outbox.confirm(clocks);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
-    // A document from elsewhere may hold what the hub rejected before its session could rebuild it.
-    const tainted = mayWrite && hasRefused(doc, this.url);
+    // The document may hold what the hub rejected before a session could rebuild it.
+    const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
     if (!diverges) {
       this.creation = null;
@@ -442,16 +444,19 @@ export class Replica {
     }
   }
 
-  /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
+  /** Applies updates that the hub has, and deletes the local replacements that lose to them, and what they double. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
-      if (outbox.marks.length === 0) return;
-      // Another tab may have sent them.
-      for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
-      losers = updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client)));
+      if (outbox.items.length === 0) return;
+      // Another tab may have sent the queued edits.
+      if (this.journal) losers = updates.flatMap((update) => doubledIn(update, doc));
+      if (outbox.marks.length > 0) {
+        for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
+        losers = losers.concat(updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client))));
+      }
       deleteUnits(transaction, losers);
     });
     if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
@@ -589,13 +594,14 @@ export class Replica {
     if (!recovery.advance()) return;
     const { incarnation } = this.position!;
     if (outbox.items.some(({ outcome }) => outcome?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, merged, translate } = recovery.finish(journal !== null);
+    const { doc, state, merged, crossings, translate } = recovery.finish(journal !== null);
     const { cause } = this;
     this.cause = "refused";
     this.creation = null;
     this.compactions.clear();
     this.markIncarnation(doc, incarnation);
     journal?.keepMerged(merged);
+    journal?.keepCrossings(crossings);
     journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
     host.replaceDocument(doc, translate, cause);
     host.seal();

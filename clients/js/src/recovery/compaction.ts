@@ -1,5 +1,6 @@
 // The ID maps that a replica needs in order to follow a compaction.
 import { IdMap } from "./id_map.js";
+import type { Crossing } from "./id_map.js";
 
 /** The hub's answer to `id_map`. */
 export interface MapAnswer {
@@ -20,6 +21,8 @@ export interface Compaction {
 export class Compactions {
   /** By old incarnation. Null until the hub has answered. */
   private readonly all = new Map<string, Compaction | null>();
+  /** The crossings in the storage, at its last read. */
+  crossings: Crossing[] = [];
 
   /** The old incarnations to ask the hub about before subscribing. */
   get wanted(): string[] {
@@ -37,6 +40,7 @@ export class Compactions {
   /** The compaction that leads from `from` to `to`, if the hub has answered for these two. */
   get(from: string, to: string): Compaction | null {
     const compaction = this.all.get(from);
+    compaction?.ids?.learn(this.crossings);
     return compaction?.to === to ? compaction : null;
   }
 

@@ -12,6 +12,16 @@ export interface Run {
   to: Y.ID;
 }
 
+/** Says that a tab has reapplied stored edits of the incarnation `from` in `to`. `ends` has `IdMap.end` for their clients. */
+export interface Crossing {
+  from: string;
+  to: string;
+  ends: [client: number, end: number][];
+}
+
+/** What is added to a client ID whose units are reapplied across compactions. */
+const shiftOf = (from: string, to: string): number => (hash(to) - hash(from)) >>> 0;
+
 /**
  * The hub's map covers the units that it had. A unit that never reached it gets an ID that follows
  * from its old ID and the two incarnations, so tabs that reapply the same edit make it only once.
@@ -19,10 +29,16 @@ export interface Run {
 export class IdMap {
   private readonly clients = new Map<number, { end: number; runs: Run[] }>();
   private readonly shift: number;
+  /** The crossings from the old incarnation into one before the new. */
+  earlier: { shift: number; ends: Map<number, number> }[] = [];
 
   /** The map leads from the incarnation `from` to `to`. Throws if `bytes` end early. */
-  constructor(bytes: Uint8Array, from: string, to: string) {
-    this.shift = (hash(to) - hash(from)) >>> 0;
+  constructor(
+    bytes: Uint8Array,
+    private readonly from: string,
+    private readonly to: string,
+  ) {
+    this.shift = shiftOf(from, to);
     const decoder = decoding.createDecoder(bytes);
     const read = (): number => decoding.readVarUint(decoder);
     const targets: number[] = [];
@@ -40,6 +56,16 @@ export class IdMap {
       }
       this.clients.set(client, { end, runs });
     }
+  }
+
+  learn(crossings: Crossing[]): void {
+    const earlier = crossings.filter(({ from, to }) => from === this.from && to !== this.to);
+    this.earlier = earlier.map(({ from, to, ends }) => ({ shift: shiftOf(from, to), ends: new Map(ends) }));
+  }
+
+  /** The crossing for edits of these clients that are reapplied by this map. */
+  crossingOf(clients: Iterable<number>): Crossing {
+    return { from: this.from, to: this.to, ends: Array.from(clients, (client) => [client, this.end(client)]) };
   }
 
   /** The state vector of the hub's old document. */
@@ -62,7 +88,7 @@ export class IdMap {
   runsIn(client: number, from: number, to: number): Run[] {
     const runs = this.clients.get(client)?.runs ?? [];
     const parts: Run[] = [];
-    for (let at = firstEndingAfter(runs, from); at < runs.length && runs[at]!.clock < to; ++at) {
+    for (let at = firstEndingAfter(runs, from); from < to && at < runs.length && runs[at]!.clock < to; ++at) {
       const run = runs[at]!;
       const clock = Math.max(from, run.clock);
       parts.push({ clock, len: Math.min(to, run.clock + run.len) - clock, to: Y.createID(run.to.client, run.to.clock + clock - run.clock) });

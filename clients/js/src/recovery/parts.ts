@@ -44,7 +44,7 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null)
     for (const range of ranges) {
       const end = range.clock + range.len;
       const own = Math.max(range.clock, Math.min(end, from.get(client) ?? Infinity));
-      if (own < end) owners.of(client, end - 1).deletes.push({ client, clock: own, len: end - own });
+      if (own < end) owners.addDeletion({ client, clock: own, len: end - own });
       for (const item of structsIn(doc, { client, clock: range.clock, len: own - range.clock })) {
         // The content of a deleted container goes with the container.
         if (!(item instanceof Y.Item) || (item.parent as Y.AbstractType<unknown>)._item?.deleted) continue;
@@ -71,20 +71,19 @@ function valuesOf(structs: Struct[], places: Map<string, Place>): Part[][] {
     return part;
   };
   for (const struct of inOrder(structs)) {
-    if (!(struct instanceof Y.Item) || struct.content instanceof Y.ContentDeleted) {
-      tombstones.push(struct);
-      continue;
-    }
-    const { parent, key } = places.get(idKey(struct.id))!;
-    if (parent instanceof Y.ID && containers.has(idKey(parent))) {
-      const [last, inner] = [runs.at(-1)![0]!, begin(struct)];
+    const value = struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted) ? struct : null;
+    if (!value) tombstones.push(struct);
+    const place = places.get(idKey(struct.id));
+    // A tombstone stays with its container: if that merges into a rival, it deletes the rival's unit.
+    if (place?.parent instanceof Y.ID && containers.has(idKey(place.parent))) {
+      const [last, inner] = [runs.at(-1)![0]!, begin(value)];
       for (const each of inner.structs) last.structs.push(each);
       last.hollow ||= inner.hollow;
-    } else {
+    } else if (value) {
       containers = new Set();
-      runs.push((key === null ? elementsOf(struct) : [struct]).map(begin));
+      runs.push((place!.key === null ? elementsOf(value) : [value]).map(begin));
     }
-    if (struct.content instanceof Y.ContentType) containers.add(idKey(struct.id));
+    if (value?.content instanceof Y.ContentType) containers.add(idKey(value.id));
   }
   if (tombstones.length > 0) runs.push([begin(null)]);
   return runs;
@@ -108,7 +107,7 @@ function claimNeighbours(elements: Map<Y.Item, Part>): void {
   }
 }
 
-/** Finds the part that has a unit of the update. */
+/** Finds the parts that have the units of the update. */
 class Owners {
   private readonly clients = new Map<number, { structs: Struct[]; parts: Part[] }>();
 
@@ -123,8 +122,14 @@ class Owners {
     }
   }
 
-  of(client: number, clock: number): Part {
+  /** Gives each part the deletion of its own units. */
+  addDeletion({ client, clock, len }: Units): void {
     const { structs, parts } = this.clients.get(client)!;
-    return clock >= structs.at(-1)!.id.clock ? parts.at(-1)! : parts[Y.findIndexSS(structs as Y.Item[], clock)]!;
+    let at = clock >= structs.at(-1)!.id.clock ? structs.length - 1 : Y.findIndexSS(structs as Y.Item[], clock);
+    for (const end = clock + len; clock < end; ++at) {
+      const next = Math.min(end, structs[at + 1]?.id.clock ?? end);
+      parts[at]!.deletes.push({ client, clock, len: next - clock });
+      clock = next;
+    }
   }
 }

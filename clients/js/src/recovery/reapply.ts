@@ -5,7 +5,7 @@ import * as Y from "yjs";
 import type { Edit } from "../queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
-import { memberOf, replacedBy, sameKind } from "../tentative/rivals.js";
+import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
 import { deleteUnits, deletionsFrom, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Run } from "./id_map.js";
@@ -45,6 +45,12 @@ export class Made {
   }
 }
 
+/** The units that all queued edits together have deleted, and marked as tentative. */
+export interface QueueUnits {
+  deleted(): Deletions;
+  tentative(): Deletions;
+}
+
 export class Reapplier {
   private readonly targets: Targets;
   /** The last IDs of the values that were rejected or must not be made. */
@@ -66,7 +72,7 @@ export class Reapplier {
     private readonly doc: Y.Doc,
     readonly ids: Translation,
     private readonly made: Made,
-    private readonly isDeletedByQueue: (id: Y.ID) => boolean,
+    private readonly queue: QueueUnits,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -140,6 +146,8 @@ export class Reapplier {
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     const isGone = itemAt(this.before, creation)?.deleted === true;
     const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+      // Another tab has already added this unit to the rival, so it would be paired with its own copy.
+      if (this.ids.find(ours) && !this.ids.yields(ours.client, ours.clock)) return;
       this.ids.give(ours, theirs);
       const content = theirs && itemAt(this.doc, theirs)!.content;
       if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
@@ -160,18 +168,33 @@ export class Reapplier {
   private rivalOfElement(struct: Y.Item, list: Type, tombstones: Map<string, Y.Item>): unknown {
     const { ids, targets, before } = this;
     const { id, origin, rightOrigin } = struct;
+    const tentative = this.queue.tentative();
     if (!itemAt(before, id)) {
       // Without the old document, the state of the first element that the edit replaced is the only sign.
       let first = origin;
-      while (first && tombstones.has(idKey(first))) first = tombstones.get(idKey(first))!.origin;
+      while (first && tombstones.has(idKey(first))) {
+        const tombstone = tombstones.get(idKey(first))!;
+        // No other client can have replaced an element that this edit inserted.
+        if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
+        first = tombstone.origin;
+      }
       if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
       if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
       const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
       if (left) return this.valueInPlace(list, left, right);
       return void this.undone.add(idKey(id));
     }
-    const old = replacedBy(before, origin, (each) => (ids.find(each) || each.clock < ids.end(each.client) ? null : ids.end(each.client)));
-    if (!old || targets.item(old)?.deleted === false) return undefined;
+    const isLocal = (each: Y.ID): boolean => !ids.find(each) && each.clock >= ids.end(each.client);
+    const old = replacedBy(before, origin, (each) => {
+      const first = isLocal(each) ? startOfRange(tentative, each) : null;
+      if (first === null) return null;
+      // Yjs merges tombstones, also with one whose edit has been reapplied.
+      const clock = Math.max(first, itemAt(before, each)!.id.clock);
+      const found = ids.runsIn({ client: each.client, clock, len: each.clock - clock }).at(-1);
+      return Math.max(first, ids.end(each.client), found ? found.clock + found.len : 0);
+    });
+    // No other client can have replaced an insertion that never reached the hub.
+    if (!old || isLocal(old) || targets.item(old)?.deleted === false) return undefined;
     const left = ids.find(old) ?? targets.nearest(old, "left", list);
     const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
     return this.valueInPlace(list, left, right);
@@ -285,7 +308,8 @@ export class Reapplier {
     const winner = this.ids.find(last.lastId);
     if (winner ? !this.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
     // A value that a later edit deletes must not take another client's value along.
-    return !last.deleted || !isSet;
+    const isCreatedAgain = last !== old && struct.content instanceof Y.ContentType && Y.isDeleted(this.queue.tentative(), last.id);
+    return !isSet || !(last.deleted || isCreatedAgain);
   }
 
   /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
@@ -315,16 +339,19 @@ export class Reapplier {
     });
   }
 
-  /** The deletions of units that the old document lacks, except in the member or list of a value that was not made. */
+  /** The deletions of units that the old document lacks, except of those that an absent value would have replaced. */
   private foreignDeletions(edit: Edit, structs: Y.Item[], deleted: Deletions): Units[] {
-    const open = structs.filter((struct) => this.isAbsent(struct)).flatMap((struct) => this.targetOf(struct, struct.id, edit) ?? []);
-    const stands = ({ clock, to }: Run, client: number): boolean => {
+    const absent = structs.filter((struct) => this.isAbsent(struct)).map((struct) => ({ origin: struct.origin, target: this.targetOf(struct, struct.id, edit) }));
+    const isReplaced = (client: number, { clock, len, to }: Run): boolean => {
       const { parent, parentSub } = itemAt(this.doc, to)!;
-      return !itemAt(this.before, Y.createID(client, clock)) && !open.some((target) => target.parent === parent && target.key === parentSub);
+      if (parentSub !== null) return absent.some(({ target }) => target?.parent === parent && target.key === parentSub);
+      return absent.some(({ origin }) => origin?.client === client && clock <= origin.clock && origin.clock < clock + len);
     };
-    return unitsIn(deleted).flatMap(({ client, ...range }) =>
-      this.ids.runsIn({ client, ...range }).filter((run) => stands(run, client)).map(({ clock, len }) => ({ client, clock, len })),
-    );
+    return unitsIn(deleted).flatMap((units) => {
+      const { client } = units;
+      const runs = this.ids.runsIn(units).filter((run) => !itemAt(this.before, Y.createID(client, run.clock)) && !isReplaced(client, run));
+      return runs.map(({ clock, len }) => ({ client, clock, len }));
+    });
   }
 
   private originalsOf({ client, clock, len }: Units): Units[] {
@@ -365,7 +392,7 @@ export class Reapplier {
   private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
     const { before } = this;
     // The hub also deletes what it rejects in part, and a compaction makes it forget that.
-    const mayBeRejected = ({ client, clock }: Units): boolean => this.ids.isDropped(Y.createID(client, clock)) && !this.isDeletedByQueue(Y.createID(client, clock));
+    const mayBeRejected = ({ client, clock }: Units): boolean => this.ids.isDropped(Y.createID(client, clock)) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.

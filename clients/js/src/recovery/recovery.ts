@@ -10,12 +10,15 @@ import { SynclineError } from "../error.js";
 import type { Outbox } from "../outbox.js";
 import type { Edit, Queued } from "../queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { idsOf } from "../updates.js";
-import type { IdMap } from "./id_map.js";
+import { deletionsFrom, idsOf } from "../updates.js";
+import type { Deletions } from "../updates.js";
+import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import { placesOf } from "./paths.js";
 import { Made, Reapplier } from "./reapply.js";
+import type { QueueUnits } from "./reapply.js";
 import { Translation } from "./translation.js";
+import { keptAgainst } from "./unnoticed.js";
 import type { Write } from "./writes.js";
 
 /** The edits that an attempt sends before it waits for the answers. It doubles each time. */
@@ -37,6 +40,8 @@ export interface Rebuilt {
   state: Uint8Array | null;
   /** The old edits with a creation that was merged into its rival. */
   merged: Queued[];
+  /** The compactions across which edits were reapplied. */
+  crossings: Crossing[];
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
 }
@@ -50,9 +55,17 @@ class Attempt {
   readonly rejected: [Queued, Write[]][] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
-  private deletions: ReturnType<typeof Y.mergeDeleteSets> | undefined;
-  private readonly isDeletedByQueue = (id: Y.ID): boolean =>
-    Y.isDeleted((this.deletions ??= Y.mergeDeleteSets(this.outbox.items.map(({ update }) => Y.decodeUpdate(update).ds))), id);
+  private deleted: Deletions | undefined;
+  private tentative: { last: number; units: Deletions } | undefined;
+  private readonly queue: QueueUnits = {
+    deleted: () => (this.deleted ??= Y.mergeDeleteSets(this.outbox.items.map(({ update }) => Y.decodeUpdate(update).ds))),
+    tentative: () => {
+      // The program may write during an attempt.
+      const { last } = this.outbox;
+      if (this.tentative?.last !== last) this.tentative = { last, units: deletionsFrom(this.outbox.marks) };
+      return this.tentative.units;
+    },
+  };
 
   constructor(
     private readonly before: Y.Doc,
@@ -71,7 +84,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.isDeletedByQueue)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -125,6 +138,11 @@ export class Recovery {
       // A hub that was restored from a backup may have lost what it accepted.
       if (item.outcome?.kind === "accepted" && !hubHas(item.posted ?? item.update)) item.outcome = null;
       if (item.outcome?.kind === "rejected" && item.outcome.partly && !hubHas(item.posted ?? item.update)) item.outcome = null;
+      if (item.outcome?.kind === "taken" && (item.outcome.into ?? position.incarnation) !== position.incarnation) item.outcome = null;
+      if (!item.outcome && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
+        const error = new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection");
+        item.outcome = { kind: "rejected", error, paths: [], partly: true };
+      }
     }
   }
 
@@ -169,7 +187,12 @@ export class Recovery {
     this.attempt = this.position = null;
     this.base = [];
     const merged = items.filter((item) => item.outcome?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
-    return { doc, state, merged, translate: attempt.reapplier().shownAt };
+    const crossings = [...origin.maps].flatMap(([from, map]) => {
+      const edits = items.filter(({ incarnation = "", outcome }) => incarnation === from && !outcome);
+      const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
+      return clients.size > 0 ? [map.crossingOf(clients)] : [];
+    });
+    return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {

@@ -1,7 +1,7 @@
 // Finds the place in a rebuilt document for a struct of an old one.
 import * as Y from "yjs";
-import { itemAt } from "../updates.js";
-import { idKey, placeOf } from "./insertions.js";
+import { firstEndingAfter, itemAt } from "../updates.js";
+import { placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
 import type { Translation } from "./translation.js";
 
@@ -17,8 +17,8 @@ export interface Target {
 export class Targets {
   /** The containers that stand for one of the old document's. */
   readonly rivals = new Set<Type>();
-  /** By their last ID: the targets of structs that the old document lacks. They may not be made. */
-  private readonly known = new Map<string, Target>();
+  /** By client and in the order of their clocks: the targets of structs that the old document lacks. They may not be made. */
+  private readonly known = new Map<number, { clock: number; len: number; target: Target }[]>();
 
   constructor(
     private readonly before: Y.Doc,
@@ -31,7 +31,7 @@ export class Targets {
     const old = itemAt(this.before, id);
     if (!old) {
       const target = this.byOrigins(struct, id, stored);
-      if (target) this.known.set(idKey(struct.lastId), target);
+      if (target && id.clock === struct.id.clock) this.remember(struct, target);
       return target;
     }
     const { parent: holder, key } = placeOf(old);
@@ -89,11 +89,27 @@ export class Targets {
     }
   }
 
+  private remember({ id: { client, clock }, length }: Y.Item, target: Target): void {
+    const structs = this.known.get(client) ?? this.known.set(client, []).get(client)!;
+    const at = firstEndingAfter(structs, clock);
+    structs.splice(at, structs[at]?.clock === clock ? 1 : 0, { clock, len: length, target });
+  }
+
+  /** The target behind a unit of a remembered struct: behind the nearest unit of that struct that is there. */
+  private behind({ client, clock }: Y.ID): Target | undefined {
+    const structs = this.known.get(client) ?? [];
+    const struct = structs[firstEndingAfter(structs, clock)];
+    if (!struct || struct.clock > clock) return undefined;
+    const { target } = struct;
+    const run = this.ids.runsIn({ client, clock: struct.clock, len: clock - struct.clock }).at(-1);
+    return run && itemAt(this.doc, run.to)!.parent === target.parent ? { ...target, left: Y.createID(run.to.client, run.to.clock + run.len - 1) } : target;
+  }
+
   /** For a struct that the old document lacks: another tab wrote it, or a later edit deleted its container. */
   private byOrigins(struct: Y.Item, id: Y.ID, stored?: Place): Target | null {
     const origin = id.clock > struct.id.clock ? Y.createID(id.client, id.clock - 1) : struct.origin;
     const [left, right] = [this.item(origin), this.item(struct.rightOrigin)];
-    const earlier = origin && this.known.get(idKey(origin));
+    const earlier = origin && this.behind(origin);
     const neighbour = left ?? right;
     const place = origin || struct.rightOrigin ? stored : { parent: struct.parent as Place["parent"], key: struct.parentSub };
     const { parent, key } = neighbour

@@ -3,14 +3,14 @@
 // A reapplied unit keeps its clock, under the successor of its client ID. So every tab and session
 // derives the same new ID, and finds an edit that another one has already reapplied.
 import * as Y from "yjs";
-import { structsIn } from "../updates.js";
+import { idsOf, itemAt, structsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { IdMap, Run } from "./id_map.js";
 
 /** How many successors in a row may be unused. One stays unused if the hub rejects all of its edits. */
 const UNUSED_MAX = 4;
 
-/** A client of the new document that holds an old client's units from the clock `from` on. */
+/** A client that holds an old client's units from the clock `from` on. */
 interface Lane {
   client: number;
   from: number;
@@ -33,10 +33,29 @@ export function isReapplied(update: Uint8Array, used: (client: number) => boolea
   return [...Y.parseUpdateMeta(update).from.keys()].some((client) => successorsOf(client, used).length > 0);
 }
 
+/**
+ * The elements and characters of `update`, which `doc` has applied, that were also reapplied in the same
+ * list or text. The hub accepts both if the original arrives first. The later edits continue the copy.
+ */
+export function doubledIn(update: Uint8Array, doc: Y.Doc): Units[] {
+  return idsOf(update).flatMap(({ client, from, to }) => {
+    const copies = successorsOf(client, (each) => doc.store.clients.has(each)).flatMap((each) => structsIn(doc, { client: each, clock: from, len: to - from }));
+    return copies.flatMap((copy) => {
+      if (!(copy instanceof Y.Item) || copy.parentSub !== null) return [];
+      const originals = structsIn(doc, { client, clock: copy.id.clock, len: copy.length }).filter((item) => !item.deleted && (item as Y.Item).parent === copy.parent);
+      return originals.map(({ id, length }) => {
+        const clock = Math.max(id.clock, copy.id.clock);
+        return { client, clock, len: Math.min(id.clock + length, copy.id.clock + copy.length) - clock };
+      });
+    });
+  });
+}
+
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
   private readonly lanes = new Map<number, Lane[]>();
+  private readonly sources = new Map<number, Lane[]>();
 
   /** `map` leads to the IDs of `doc` if the hub has compacted the object. */
   constructor(
@@ -56,13 +75,18 @@ export class Translation {
 
   /** The new ID of a unit, or null if the new document has no item for it. */
   find(id: Y.ID): Y.ID | null {
-    return this.runsIn({ ...id, len: 1 })[0]?.to ?? null;
+    const runs = this.runsIn({ ...id, len: 1 });
+    // Of a doubled unit, only the copy stays.
+    const live = runs.length > 1 ? runs.find(({ to }) => !itemAt(this.doc, to)!.deleted) : undefined;
+    return (live ?? runs[0])?.to ?? null;
   }
 
   /** The parts of old units for which the new document has items, in order. */
   runsIn(units: Units): Run[] {
     const { client, clock, len } = units;
-    const candidates = this.map ? this.mapped(client).flatMap((each) => this.map!.runsIn(each, clock, clock + len)) : [];
+    const candidates = this.sourcesOf(client).flatMap(({ client: source, from }) =>
+      this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from).map((run) => ({ ...run, clock: run.clock + from })),
+    );
     for (const lane of this.lanesOf(client)) {
       const first = Math.max(clock, lane.from);
       if (first < clock + len) candidates.push({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) });
@@ -97,7 +121,7 @@ export class Translation {
 
   /** Whether a compaction has dropped the unit, which the hub had. */
   isDropped({ client, clock }: Y.ID): boolean {
-    return this.map !== null && this.mapped(client).some((each) => clock < this.map!.end(each));
+    return this.sourcesOf(client).some(({ client: source, from }) => clock >= from && clock < from + this.map!.end(source));
   }
 
   /** The ID under which an absent unit is made again. Its client may lack the clocks before it. */
@@ -106,13 +130,14 @@ export class Translation {
     const { client: first, from } = lanes[0]!;
     let target = successorsOf(first, this.isUsed).at(-1) ?? first;
     if ((!this.map && target === client) || Y.getState(this.doc.store, target) > clock - from) target = successorOf(target);
-    if (!this.isUsed(target)) this.lanes.clear();
+    if (!this.isUsed(target)) this.refresh();
     return Y.createID(target, clock - from);
   }
 
   /** Must be called when the document has gained clients in another way than by `allocate`. */
   refresh(): void {
     this.lanes.clear();
+    this.sources.clear();
   }
 
   private readonly isUsed = (client: number): boolean => this.doc.store.clients.has(client);
@@ -121,16 +146,30 @@ export class Translation {
     let lanes = this.lanes.get(client);
     if (lanes) return lanes;
     const { map } = this;
-    const isKnown = (each: number): boolean => map!.end(each) > 0 || this.isUsed(map!.shifted(each));
-    const firsts = map ? [client, ...successorsOf(client, isKnown)].map((each) => ({ client: map.shifted(each), from: map.end(each) })) : [{ client, from: 0 }];
+    const firsts = map ? this.sourcesOf(client).map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
     lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
     this.lanes.set(client, lanes);
     return lanes;
   }
 
-  /** The old clients under which the hub may have had the units of `client`. */
-  private mapped(client: number): number[] {
-    return [client, ...successorsOf(client, (each) => this.map!.end(each) > 0)];
+  /** The clients under which the hub's map may have the units of `client`, beginning with that one. Empty without a map. */
+  private sourcesOf(client: number): Lane[] {
+    const { map } = this;
+    if (!map) return [];
+    let sources = this.sources.get(client);
+    if (sources) return sources;
+    const isKnown = (each: number): boolean => map.end(each) > 0 || this.isUsed(map.shifted(each));
+    const olds = [client, ...successorsOf(client, (each) => isKnown(each) || map.earlier.some(({ ends }) => ends.has(each)))];
+    // A map across several compactions lists each client of an incarnation between them without its shift.
+    const between = map.earlier.flatMap(({ shift, ends }) => {
+      const listed = (each: number): number => (each - shift) >>> 0;
+      return olds.filter((old) => ends.has(old)).flatMap((old) =>
+        successorsOf((old + shift) % 2 ** 32, (each) => isKnown(listed(each))).map((each) => ({ client: listed(each), from: ends.get(old)! })),
+      );
+    });
+    sources = [...olds.map((old) => ({ client: old, from: 0 })), ...between];
+    this.sources.set(client, sources);
+    return sources;
   }
 
   private itemsOf({ clock, len, to }: Run): Run[] {

@@ -3,8 +3,9 @@ import * as Y from "yjs";
 import type { Outbox } from "../outbox.js";
 import type { Queued } from "../queue.js";
 import { isReapplied } from "../recovery/translation.js";
+import { keptAgainst } from "../recovery/unnoticed.js";
 import { meetsRival } from "../tentative/rivals.js";
-import { idsOf, itemAt, needs, standsOn, unitsIn } from "../updates.js";
+import { idsOf, needs, standsOn, unitsIn } from "../updates.js";
 import type { Ids } from "../updates.js";
 import { writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
@@ -41,7 +42,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
   if (!all && (diverges || rest.length > 0)) return false;
 
   if (stale) {
-    for (const item of ended) item.outcome = { kind: "taken" };
+    for (const item of ended) item.outcome = { kind: "taken", ...(moved && { into: copy.incarnation }) };
   } else {
     // The hub has acknowledged these to another tab, or their tab has merged them.
     const settled = new Set(ended);
@@ -62,13 +63,23 @@ function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, journal
   for (const stored of edits) {
     // What the other tab has reapplied precedes what this one has written since.
     const leads = stale && stored.incarnation === copy.incarnation && !buildsOn(stored.edit.update, open);
-    const item = leads ? outbox.queued(stored.edit, 0) : outbox.add(stored.edit);
+    const next = leads ? undefined : firstLater(stored, outbox.items);
+    const item = leads || next ? outbox.queued(stored.edit, next?.number ?? 0) : outbox.add(stored.edit);
+    if (next) outbox.items.splice(outbox.items.indexOf(next), 0, item);
     if (leads) leading.push(item);
     else open.push(...idsOf(item.update));
     journal.adopt(stored.key, Object.assign(item, unapplied(stored)));
   }
   const first = outbox.items.findIndex(({ outcome }) => outcome?.kind !== "taken");
   outbox.items.splice(first < 0 ? Infinity : first, 0, ...leading);
+}
+
+/** The first of the adopted edits at the end of the queue that were stored after `stored`. They were applied first because they fit. */
+function firstLater({ key, edit }: StoredEdit, queue: Queued[]): Queued | undefined {
+  let first = queue.length;
+  const isLater = ({ writer, keys, outcome, update }: Queued): boolean => writer !== undefined && !outcome && keys[0]! > key && !buildsOn(edit.update, idsOf(update));
+  while (first > 0 && isLater(queue[first - 1]!)) --first;
+  return queue[first];
 }
 
 /** Whether `update` continues, refers to or deletes some of these IDs. */
@@ -78,19 +89,13 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
   return used.some((id) => id && ids.some(({ client, from }) => client === id.client && from <= id.clock));
 }
 
-/** Whether the hub has rejected a replacement in `update`. Applying it would delete the old value, and set none. */
-function wasRejected(update: Uint8Array, doc: Y.Doc): boolean {
-  const isGone = (id: Y.ID): boolean => id.clock < Y.getState(doc.store, id.client) && !itemAt(doc, id);
-  return Y.decodeUpdate(update).structs.some((struct) => struct instanceof Y.Item && struct.origin && isGone(struct.id) && itemAt(doc, struct.origin)?.deleted === false);
-}
-
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
 function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
   const { outbox, journal, doc, incarnation } = recipient;
   const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
     (its === "" || its === incarnation) &&
     standsOn(edit.update, doc) &&
-    !wasRejected(edit.update, doc) &&
+    keptAgainst(edit.update, doc).length === 0 &&
     !meetsRival(edit.update, doc, edit.marks) &&
     !isReapplied(edit.update, (client) => doc.store.clients.has(client));
   let waiting = edits;

@@ -6,6 +6,7 @@
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
 //   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
+//   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
 //
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
@@ -14,6 +15,7 @@ import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
 import type { Edit, Queued } from "../queue.js";
 import { randomId } from "../random.js";
+import type { Crossing } from "../recovery/id_map.js";
 import { placesOf } from "../recovery/paths.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
@@ -23,13 +25,14 @@ import { decodeRecord, encodeRecord } from "./records.js";
 import type { Store } from "./store.js";
 
 export const CREATION = "creation";
+const CROSSING = "crossing/";
 export const EDIT = "edit/";
 const MERGED = "merged/";
 export const OBJECT = "object";
 export const REBUILT = "rebuilt";
 
-/** The merged edits that are kept. A write into an older one is rejected. */
-const MERGED_MAX = 16;
+/** The merged edits that are kept, and the crossings. A write that needs an older one is rejected. */
+const PAST_MAX = 16;
 /** The digits of a record's order, padded so that keys sort by it. */
 const ORDER_DIGITS = 12;
 
@@ -51,6 +54,7 @@ export interface StoredCopy {
   confirmed(): Uint8Array[];
   edits: StoredEdit[];
   merged: StoredEdit[];
+  crossings: Crossing[];
   /** The keys of the known edits that another tab has deleted. */
   gone: string[];
   /** If another tab has rebuilt the copy since: the ID of its last rebuild. */
@@ -178,7 +182,11 @@ export class Journal {
 
   /** Keeps the edits of the current copy whose creations a rebuild has merged. */
   keepMerged(items: Queued[]): void {
-    for (const item of items.slice(-MERGED_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation));
+    for (const item of items.slice(-PAST_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation));
+  }
+
+  keepCrossings(crossings: Crossing[]): void {
+    for (const crossing of crossings) this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
   }
 
   /** Replaces the whole copy after a rebuild. `doc` is the hub's `state` with the queue. */
@@ -190,7 +198,7 @@ export class Journal {
     for (const item of queue) this.queued(item, doc);
   }
 
-  /** Deletes the copy. Rejected and merged edits stay. */
+  /** Deletes the copy. Rejected edits, merged edits and crossings stay. */
   clear(): void {
     for (const key of [OBJECT, CREATION, REBUILT]) this.delete(key);
     this.forget([...this.edits.keys()]);
@@ -210,8 +218,7 @@ export class Journal {
     const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
     const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
     for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
-    const merged = [...records.keys()].filter((key) => key.startsWith(MERGED)).sort();
-    for (const key of merged.splice(0, merged.length - MERGED_MAX)) this.delete(key);
+    const merged = this.newest(records, MERGED);
     return {
       metadata,
       incarnation,
@@ -220,9 +227,17 @@ export class Journal {
       confirmed: () => this.base.all(records),
       edits,
       merged: edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
+      crossings: this.newest(records, CROSSING).map((key) => decodeRecord<Crossing>(records.get(key)!)),
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
       rebuilt: rebuilt === this.rebuilt ? null : rebuilt,
     };
+  }
+
+  /** The keys of the newest records with this prefix. Deletes the others. */
+  private newest(records: Map<string, Uint8Array>, prefix: string): string[] {
+    const keys = [...records.keys()].filter((key) => key.startsWith(prefix)).sort();
+    for (const key of keys.splice(0, keys.length - PAST_MAX)) this.delete(key);
+    return keys;
   }
 
   private nextId(): string {

@@ -49,19 +49,15 @@ export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boole
 
 /** The replacements among `marks` that lose to a rival in `update`, which `doc` has just applied. */
 export function losingReplacements(update: Uint8Array, doc: Y.Doc, marks: Mark[], isOurs: (client: number) => boolean): Units[] {
-  const { clients } = deletionsFrom(marks);
-  const markedFrom = ({ client, clock }: Y.ID): number | null => {
-    const ranges = clients.get(client) ?? [];
-    const first = ranges[firstEndingAfter(ranges, clock)]?.clock ?? Infinity;
-    return first <= clock ? first : null;
-  };
+  const marked = deletionsFrom(marks);
+  const { clients } = marked;
   let theirs: Deletions | undefined;
   const losers: Units[] = [];
   for (const mark of marks) {
     for (const item of structsIn(doc, mark)) {
       // A live item has no deleted unit, so only its first one can be a replacement.
       if (!(item instanceof Y.Item) || item.deleted || item.parentSub !== null || item.id.clock < mark.clock) continue;
-      const old = replacedBy(doc, item.origin, markedFrom);
+      const old = replacedBy(doc, item.origin, (id) => startOfRange(marked, id));
       if (!old || !Y.isDeleted((theirs ??= Y.decodeUpdate(update).ds), old)) continue;
       if (liveInPlace(doc, old, item.rightOrigin).some(({ id: { client } }) => !clients.has(client) && !isOurs(client))) losers.push({ ...item.id, len: 1 });
     }
@@ -71,16 +67,24 @@ export function losingReplacements(update: Uint8Array, doc: Y.Doc, marks: Mark[]
 
 /**
  * The element that a chain of local replacements began with. `origin` is that of the last one.
- * `localFrom` returns null for a unit that the hub has, or else the first clock of its client that the hub lacks.
+ * `localFrom` returns the first clock of the run of unconfirmed replacements that has a unit, or null if there is none.
  */
 export function replacedBy(doc: Y.Doc, origin: Y.ID | null, localFrom: (id: Y.ID) => number | null): Y.ID | null {
   for (let id = origin; id; ) {
-    const [item, first] = [itemAt(doc, id), localFrom(id)];
+    const item = itemAt(doc, id);
     if (!item?.deleted) return null;
+    const first = localFrom(id);
     if (first === null) return id;
     id = item.id.clock < first ? Y.createID(id.client, first - 1) : item.origin;
   }
   return null;
+}
+
+/** The first clock of the range that has `id`, or null. */
+export function startOfRange({ clients }: Deletions, { client, clock }: Y.ID): number | null {
+  const ranges = clients.get(client) ?? [];
+  const first = ranges[firstEndingAfter(ranges, clock)]?.clock ?? Infinity;
+  return first <= clock ? first : null;
 }
 
 /** The live items between `old` and `right`, and those behind `right` that have `old` as their origin. */
