@@ -70,14 +70,6 @@ async function revert({ hub, ledger }, _writer, fraction) {
   ledger.synced("reverter");
 }
 
-/** A tab's edits cannot follow IDs that its other tab gave them in an incarnation which it never saw (decision 0032). */
-async function compact({ hub, ledger, writers }) {
-  await hub.ok("POST", "/compact");
-  const hasOtherTab = (name) => writers.some((writer) => writer.name === `${name}2` || `${writer.name}2` === name);
-  for (const edit of ledger.edits) edit.mayBeRejected ||= hasOtherTab(edit.writer) && edit.delivered === Infinity && edit.basis < ledger.compactedAt && ledger.compactedAt < edit.time;
-  ledger.compactedAt = ++ledger.time;
-}
-
 async function restart(run, writer, how) {
   const before = countTokens(await run.read(writer));
   await writer.close(how);
@@ -85,7 +77,8 @@ async function restart(run, writer, how) {
   await run.open(writer);
   // An edit on a copy that another tab has replaced shows only after the next connection (decision 0032).
   const after = countTokens(await run.read(writer));
-  for (const edit of run.ledger.editsOf(writer.name)) edit.isHidden ||= edit.delivered === Infinity && edit.puts.some(({ token }) => before.has(token) && !after.has(token));
+  const isHidden = ({ delivered, puts }) => delivered === Infinity && puts.some(({ token }) => before.has(token) && !after.has(token));
+  for (const edit of run.ledger.editsOf(writer.name).filter(isHidden)) edit.hiddenAt ??= ++run.ledger.time;
 }
 
 export const EVENTS = {
@@ -117,7 +110,7 @@ export const EVENTS = {
   undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
   redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
-  compact: { needs: "compaction", weight: 8, perform: compact },
+  compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
 
   "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
   "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },
@@ -169,12 +162,18 @@ export const EVENTS = {
     weight: 6,
     async perform(run) {
       if (!run.backupTime) return;
+      const places = async () => nodesOf((await run.hub.content()).value).flatMap(({ place, value }) => (value === undefined ? [] : place));
+      const before = await places();
       await run.hub.restore();
+      const after = await places();
+      const lost = before.filter((place) => !after.includes(place));
+      const resent = run.ledger.edits.filter(({ created }) => created.some((place) => lost.includes(place)));
       for (const edit of run.ledger.edits.filter(({ delivered }) => delivered > run.backupTime)) {
         edit.delivered = Infinity;
         edit.mayBeRejected = true;
         edit.mayBeLost ||= edit.onlyOnHub || edit.writer === "rest";
       }
+      for (const edit of resent) run.ledger.resent(edit);
       run.ledger.restoredAt = ++run.ledger.time;
       run.backupTime = 0;
     },

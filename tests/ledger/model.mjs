@@ -14,14 +14,21 @@ export class Fault extends Error {
 }
 
 const precedes = (a, b) => a.time < b.time && !a.mayBeLost && (a.writer === b.writer || a.delivered <= b.basis);
+const isCell = (place) => /\/\d+$/.test(place);
 const has = (list, token) => list.some((found) => found.token === token);
+
+/** Makes two concurrent creations of one member ordinary writes, of which one wins. */
+function contest(a, b) {
+  if (precedes(a, b) || precedes(b, a)) return;
+  const contested = a.created.filter((place) => b.created.includes(place));
+  for (const each of [a, b]) each.destroyed.push(...contested);
+}
 
 export class Ledger {
   time = 0;
   edits = [];
   /** When the hub was last restored. A copy from before may hold content that the hub has lost. */
   restoredAt = 0;
-  compactedAt = 0;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -68,12 +75,15 @@ export class Ledger {
     }
     for (const { token, all } of effects.takes) this.#entries.get(token).takes.push({ edit, all });
     // Creations merge, but an undo that restores a container is an ordinary write of its member.
-    for (const other of this.edits.filter((earlier) => (isUndo || earlier.isUndo) && !precedes(earlier, edit))) {
-      const contested = other.created.filter((place) => edit.created.includes(place));
-      for (const each of [edit, other]) each.destroyed.push(...contested);
-    }
+    for (const other of this.edits) if (isUndo || other.isUndo || other.isResent) contest(other, edit);
     this.edits.push(edit);
     return edit;
+  }
+
+  /** Notes that a restored hub has lost the containers of `edit`. Clients resend them as they are, so they do not merge. */
+  resent(edit) {
+    edit.isResent = true;
+    for (const other of this.edits) if (other !== edit && other.delivered === Infinity) contest(other, edit);
   }
 
   /** Only the net change of a turn is sent. So an edit shares its fate with those of its turn whose values it changes. */
@@ -177,12 +187,16 @@ export class Ledger {
 
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
   #mayRemove(other, edit, { token, place, register }) {
-    if (other !== edit && other.isHidden && other.destroyed.some((container) => isWithin(place, container))) return true;
+    if (other !== edit && other.hiddenAt && other.destroyed.some((container) => isWithin(place, container))) return true;
+    // A writer has not seen its own hidden replacement, so that is a rival.
+    const replaced = this.#replacedBy(token);
+    const isRival = replaced.some((old) => has(other.takes, old)) || (isCell(place) && other.puts.some((rival) => rival.place === place));
+    if (isRival && other.hiddenAt < edit.time && edit.time < other.delivered) return true;
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     // The hub judges the writes of an undo one by one.
     if (other.invalid && !other.isUndo && !edit.mayBeRejected) return false;
-    if (this.#replacedBy(token).some((old) => has(other.takes, old))) return true;
+    if (replaced.some((old) => has(other.takes, old))) return true;
     // An undo restores a replaced element by replacing it in turn.
     const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
     if (edit.isUndo && edit.takes.some(isRestoredOver)) return true;

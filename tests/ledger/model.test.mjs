@@ -85,3 +85,12 @@ test("a value must keep its stored kind", () => {
   data.set("notes", INITIAL.notes);
   assert.throws(() => new Ledger().audit(data), { kind: "wrong kind" });
 });
+
+test("two creations merge, unless a restored hub has lost one", () => {
+  const links = (token) => (board) => (board.cards[0].links = [token]);
+  const ledger = concurrent(links("t1"), links("t2"));
+  rejects("lost", ledger, links("t1"));
+  ledger.resent(ledger.edits[1]);
+  accepts(ledger, links("t1"));
+  accepts(ledger, links("t2"));
+});
