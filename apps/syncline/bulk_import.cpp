@@ -202,7 +202,12 @@ int import_all(const Import& arguments) {
   if (!arguments.file.empty())
     throw Usage{"--from takes one path and no URL: the documents keep their names"};
   const Value access = access_to_have(arguments.access.empty() ? "open" : arguments.access);
-  const std::unique_ptr<DocumentSource> source = open_source(*arguments.from, arguments.object);
+  const std::unique_ptr<DocumentSource> source =
+      open_source(*arguments.from, arguments.object,
+                  arguments.literal_names ? FileNames::kLiteral : FileNames::kEncoded);
+  for (const SkippedFile& file : source->skipped())
+    note("warning: skipped " + Value(encoding::to_wire_utf8(file.path)).to_json() + ": " +
+         file.why);
   const auto reports = std::make_shared<UploadReports>();
   int status = kDone;
   ask_hub(arguments.caller,

@@ -216,6 +216,7 @@ struct Import {
   std::string file;
   std::string format;
   std::string access;
+  bool literal_names = false;
 };
 struct Invite {
   Caller caller;

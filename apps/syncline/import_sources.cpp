@@ -6,6 +6,7 @@
 #include <map>
 
 #include "adapters/sqlite/hocuspocus_file.hpp"
+#include "bus/address.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/update_stream.hpp"
 #include "forms.hpp"
@@ -27,28 +28,33 @@ class HocuspocusSource final : public DocumentSource {
   std::vector<std::string> names_;
 };
 
-/// One update in each file. Hidden files and folders are skipped.
+/// One update in each file. Hidden files count only if they have the extension of a document.
 class DirectorySource final : public DocumentSource {
  public:
-  explicit DirectorySource(const std::filesystem::path& directory) {
+  DirectorySource(const std::filesystem::path& directory, FileNames file_names) {
     std::error_code failure;
     std::filesystem::recursive_directory_iterator entry(directory, failure);
     for (std::error_code ignored; !failure && entry != end(entry); entry.increment(failure)) {
-      if (entry->path().filename().string().starts_with('.')) {
-        entry.disable_recursion_pending();
-      } else if (!entry->is_directory(ignored) || entry->is_symlink(ignored)) {
+      if (entry->is_directory(ignored) && !entry->is_symlink(ignored)) continue;
+      if (const char* const why = why_skipped(entry->path(), directory))
+        skipped_.push_back({entry->path().lexically_relative(directory).generic_string(), why});
+      else
         files_.push_back(entry->path());
-      }
     }
     if (failure)
       throw Error(Code::kNotFound, "cannot list " + directory.string() + ": " + failure.message());
     std::ranges::sort(files_);
-    for (const std::filesystem::path& file : files_)
-      names_.push_back(room_name(file.lexically_relative(directory)));
+    std::ranges::sort(skipped_, {}, &SkippedFile::path);
+    for (std::filesystem::path file : files_) {
+      if (has_document_extension(file)) file.replace_extension();
+      const std::string name = file.lexically_relative(directory).generic_string();
+      names_.push_back(file_names == FileNames::kEncoded ? bus::decode_room_name(name) : name);
+    }
     for (const std::string& name : names_) ++files_by_name_[name];
   }
 
   const std::vector<std::string>& names() const override { return names_; }
+  std::vector<SkippedFile> skipped() const override { return skipped_; }
 
   Result<Bytes> read(std::size_t index) override try {
     if (files_by_name_.at(names_[index]) > 1)
@@ -63,14 +69,29 @@ class DirectorySource final : public DocumentSource {
   }
 
  private:
-  static std::string room_name(std::filesystem::path file) {
+  static bool has_document_extension(const std::filesystem::path& file) {
     constexpr std::array<std::string_view, 6> kExtensions = {".yjs",  ".yjs-v1", ".yjs-v2",
                                                              ".ydoc", ".update", ".bin"};
-    if (std::ranges::find(kExtensions, file.extension().string()) != kExtensions.end())
-      file.replace_extension();
-    return file.generic_string();
+    return std::ranges::find(kExtensions, file.extension().string()) != kExtensions.end();
   }
 
+  /// Returns nullptr for a document.
+  static const char* why_skipped(const std::filesystem::path& file,
+                                 const std::filesystem::path& directory) {
+    const std::string name = file.filename().string();
+    if (std::error_code ignored;
+        name.size() > 2 && name.starts_with("._") &&
+        std::filesystem::exists(file.parent_path() / name.substr(2), ignored))
+      return "it holds the macOS attributes of another file";
+    const bool is_hidden = std::ranges::any_of(
+        file.lexically_relative(directory),
+        [](const std::filesystem::path& part) { return part.string().starts_with('.'); });
+    return is_hidden && !has_document_extension(file)
+               ? "it is hidden; if it is a document, add the extension .yjs"
+               : nullptr;
+  }
+
+  std::vector<SkippedFile> skipped_;
   std::vector<std::filesystem::path> files_;
   std::vector<std::string> names_;
   std::map<std::string, std::size_t> files_by_name_;
@@ -78,9 +99,10 @@ class DirectorySource final : public DocumentSource {
 
 }  // namespace
 
-std::unique_ptr<DocumentSource> open_source(const std::string& kind, const std::string& path) {
+std::unique_ptr<DocumentSource> open_source(const std::string& kind, const std::string& path,
+                                            FileNames file_names) {
   if (kind == "hocuspocus-sqlite") return std::make_unique<HocuspocusSource>(path);
-  if (kind == "directory") return std::make_unique<DirectorySource>(path);
+  if (kind == "directory") return std::make_unique<DirectorySource>(path, file_names);
   throw Usage{"invalid --from \"" + kind + "\": expected hocuspocus-sqlite or directory"};
 }
 

@@ -174,6 +174,18 @@ Result<std::string> named_object(std::string_view text) {
                                      " for the Yjs room of that name");
 }
 
+std::string decode_room_name(std::string_view path) {
+  std::string name;
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    const bool encodes = path[i] == '%' && i + 2 < path.size() && hex_digit(path[i + 1]) >= 0 &&
+                         hex_digit(path[i + 2]) >= 0;
+    name +=
+        encodes ? static_cast<char>(hex_digit(path[i + 1]) * 16 + hex_digit(path[i + 2])) : path[i];
+    if (encodes) i += 2;
+  }
+  return name;
+}
+
 Result<std::string> percent_decode(std::string_view text) {
   std::string out;
   out.reserve(text.size());

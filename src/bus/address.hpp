@@ -52,6 +52,9 @@ Result<std::string> named_glob(std::string_view text);
 /// "%20" to " "; kMalformed for a "%" without two hexadecimal digits, or where the result is no
 /// UTF-8.
 Result<std::string> percent_decode(std::string_view text);
+/// The room name in the path of a y-websocket URL. That provider does not encode names, so a "%"
+/// without two hexadecimal digits stands for itself.
+std::string decode_room_name(std::string_view path);
 
 /// Every byte but unreserved characters and "/" as "%XX".
 std::string percent_encode(std::string_view text);

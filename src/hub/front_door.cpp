@@ -144,16 +144,7 @@ std::optional<std::string> foreign_page(const transport::Headers& headers,
 }
 
 Result<RoomName> parse_room(std::string_view encoded) {
-  // y-websocket puts names into the address as they are, and there a "%" may encode nothing.
-  std::string whole;
-  for (std::size_t i = 0; i < encoded.size(); ++i) {
-    whole += encoded[i];
-    const std::string_view digits = encoded.substr(i + 1, 2);
-    const bool encodes =
-        digits.size() == 2 && digits.find_first_not_of("0123456789ABCDEFabcdef") == digits.npos;
-    if (encoded[i] == '%' && !encodes) whole += "25";
-  }
-  SYNCLINE_TRY_ASSIGN(name, bus::percent_decode(whole));
+  const std::string name = bus::decode_room_name(encoded);
   SYNCLINE_TRY_ASSIGN(url, bus::room_url(name));
   const bool plain = url == "yjs://local/" + bus::percent_encode(name);
   return RoomName{.url = std::move(url), .plain = plain};

@@ -2,7 +2,7 @@
 import { window } from "../editors/dom.mjs"; // first: editors look for a page when they are loaded
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import test from "node:test";
@@ -85,7 +85,10 @@ test("a directory's files become rooms, and a later run merges what changed", as
     ".git/config": "hidden",
   });
   const args = ["import", "--from", "directory", directory];
-  assert.equal(await ok(args), "3 documents: 3 created, 0 merged, 0 unchanged, 0 failed");
+  const first = await run(args, hub.env);
+  assert.equal(first.stdout.trim(), "3 documents: 3 created, 0 merged, 0 unchanged, 0 failed");
+  assert.match(first.stderr, /skipped ".git\/config": it is hidden/);
+  rmSync(join(directory, ".git"), { recursive: true });
   assert.deepEqual([await bodyOf("team a/plan"), await bodyOf("v1.2")], ["one two", "format 2"]);
   plan.getText("body").delete(0, 4);
   writeFileSync(join(directory, "team a/plan.yjs"), Y.encodeStateAsUpdate(plan));

@@ -205,6 +205,9 @@ void add_import(CommandLine& line) {
          "Import all documents of a hocuspocus-sqlite file or a directory; repeat to resume")
       ->type_name("KIND")
       ->excludes(format);
+  sub.add_flag("--literal-names", to.literal_names,
+               "With --from directory, do not decode %XX in file names")
+      ->needs("--from");
   sub.add_option("--access", to.access,
                  "Access of a new object: owner, open (as for Yjs rooms), private, or a rules file "
                  "[owner; with --from, open]")
