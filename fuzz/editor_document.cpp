@@ -1,5 +1,5 @@
-// Fuzzes the readers of XML, ProseMirror JSON and deltas. A rejected document changes nothing. An
-// accepted one reads back, and writing that again changes nothing, here or in a copy.
+// Fuzzes the readers of XML, ProseMirror JSON, Slate and deltas. A rejected document changes
+// nothing. An accepted one reads back, and writing that again changes nothing, here or in a copy.
 #include <cstddef>
 #include <cstdint>
 
@@ -41,6 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const Result<Value> json = encoding::parse_json(input); json.ok()) {
     check_round_trip(editors::Format::kProseMirror, *json);
     check_round_trip(editors::Format::kDelta, *json);
+    check_round_trip(editors::Format::kSlate, *json);
   }
   return 0;
 }

@@ -24,7 +24,10 @@ const Mark* mark_of_kind(const std::vector<Mark>& marks, MarkKind kind) {
 class InlineMerge {
  public:
   InlineMerge(const EditorNode& stored, const EditorNode& wanted, const Vocabulary& vocabulary)
-      : parts_(inline_parts(stored)), wanted_(wanted.children), vocabulary_(vocabulary) {
+      : parts_(inline_parts(stored)),
+        wanted_(wanted.children),
+        vocabulary_(vocabulary),
+        is_code_block_(kind_of(stored) == NodeKind::kCodeBlock) {
     EditorNode view;
     for (const InlinePart& part : parts_) view.append(part.view);
     all_spans_ = align_views(std::move(view), wanted);
@@ -81,6 +84,9 @@ class InlineMerge {
   }
 
   Result<void> merge_text(const InlinePart& part) {
+    // The marks that the view leaves out of white space could show beside new ones.
+    const std::vector<Mark> shown =
+        is_code_block_ ? part.view.marks : view_of_marks(part.source->marks);
     for (std::string_view rest = part.text; !rest.empty();) {
       std::size_t bytes =
           std::min(rest.size(), spans_.empty() ? rest.size() : spans_[0].from - from_);
@@ -88,8 +94,7 @@ class InlineMerge {
         SYNCLINE_TRY(insert_upto(next_kept_offset(), &part));
         bytes = std::min(
             {rest.size(), spans_[0].from + spans_[0].bytes - from_, left_in_wanted_node()});
-        SYNCLINE_TRY_ASSIGN(marks,
-                            change_marks(part.source->marks, part.view.marks, wanted_node().marks));
+        SYNCLINE_TRY_ASSIGN(marks, change_marks(part.source->marks, shown, wanted_node().marks));
         out_.append(make_text(rest.substr(0, bytes), std::move(marks)));
         to_ += bytes;
         kept_ = &part;
@@ -174,6 +179,7 @@ class InlineMerge {
   const std::vector<InlinePart> parts_;
   const std::vector<EditorNode>& wanted_;
   const Vocabulary& vocabulary_;
+  const bool is_code_block_;
   std::vector<content::CommonSpan> all_spans_;
   /// Those that end after `from_`.
   std::span<const content::CommonSpan> spans_;

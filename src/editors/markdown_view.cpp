@@ -14,6 +14,12 @@ std::string on_one_line(std::string_view text) {
   return line;
 }
 
+/// cmark reads past the end of a title whose last character is a backslash.
+std::string view_of_title(const Value& attributes) {
+  const std::string_view title = string_in(attributes, "title");
+  return on_one_line(title.substr(0, title.find_last_not_of('\\') + 1));
+}
+
 /// The text of a node that is no text itself. It has no white space at its ends.
 EditorNode view_of_label(std::string_view label, const std::vector<Mark>& marks) {
   const std::string line = on_one_line(label);
@@ -31,7 +37,7 @@ EditorNode view_of_inline(const EditorNode& node) {
   return make_node(NodeKind::kImage,
                    Value::object({{"src", *source},
                                   {"alt", view_of_label(string_in(node.value, "alt"), {}).text},
-                                  {"title", on_one_line(string_in(node.value, "title"))}}));
+                                  {"title", view_of_title(node.value)}}));
 }
 
 bool is_code(const EditorNode& view) {
@@ -214,8 +220,7 @@ std::vector<Mark> view_of_marks(const std::vector<Mark>& marks) {
     if (kind == MarkKind::kLink) {
       const std::optional<std::string> href = safe_url(target_of(*mark), UrlUse::kLink);
       if (!href) continue;
-      attributes = Value::object(
-          {{"href", *href}, {"title", on_one_line(string_in(mark->second, "title"))}});
+      attributes = Value::object({{"href", *href}, {"title", view_of_title(mark->second)}});
     }
     view.emplace_back(name_of(kind).tiptap, std::move(attributes));
   }

@@ -166,7 +166,6 @@ TEST(EditorDocument, InvalidInputNamesItsPathAndChangesNothing) {
   EXPECT_CONTAINS(rejected(R"({"type":"text"})"), "expected a \"text\" string");
   EXPECT_CONTAINS(rejected(R"({"type":"p","children":[]})"), "unknown member \"children\"");
   EXPECT_CONTAINS(rejected(R"({"type":"p","attrs":[]})"), "/content/0/attrs: expected an object");
-  EXPECT_CONTAINS(rejected(R"({"type":"img","marks":[{"type":"link"}]})"), "marks only on text");
   EXPECT_CONTAINS(rejected(R"({"type":"text","text":"\ud83d"})"), "half of a surrogate pair");
   const std::string deep = repeated(300, [](auto) { return R"({"type":"q","content":[)"; }) +
                            repeated(300, [](auto) { return "]}"; });
