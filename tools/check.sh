@@ -23,6 +23,10 @@ echo "check: lint of JavaScript and TypeScript"
 git ls-files -z '*.js' '*.mjs' '*.cjs' '*.jsx' '*.ts' '*.mts' '*.tsx' |
   xargs -0 node_modules/.bin/eslint --max-warnings 0 --no-warn-ignored
 
+echo "check: lint of Python"
+git ls-files -z '*.py' ':!tests/release/*/*' ':!tests/unit/bus/golden/make_vectors.py' |
+  xargs -0 build/python/bin/ruff check --quiet --no-cache
+
 echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.
 npm run --silent build --workspace clients/js

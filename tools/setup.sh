@@ -16,7 +16,7 @@ package_packages=(dpkg-dev)
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
                clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
-               nlohmann-json3-dev qt6-base-dev nginx iproute2)
+               nlohmann-json3-dev qt6-base-dev nginx iproute2 python3-venv)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
@@ -67,6 +67,15 @@ if [ "$1" = test ]; then tools/nats_server.sh --old >/dev/null 2>&1 || true; fi
 
 node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"
+
+# The tests' Python client, and the linter for it.
+python_stamp=build/python/.installed
+if [ "$1" = test ] && ! cmp -s tests/requirements.txt "$python_stamp"; then
+  printf 'setup: installing Python packages\n'
+  { python3 -m venv build/python && build/python/bin/pip install -q --disable-pip-version-check -r tests/requirements.txt; } >&2 ||
+    fail "pip could not install tests/requirements.txt (is PyPI reachable?)"
+  cp tests/requirements.txt "$python_stamp"
+fi
 
 # The stock Scuttlebutt peers have a lock file of their own.
 ssb_stamp=tests/ssb/node_modules/.installed

@@ -1,4 +1,4 @@
-// Open editors accept a revert, and an earlier reading that is written back.
+// Open editors accept a revert, and an earlier reading that is written back, also as Markdown.
 //
 // A user makes random edits, and the hub then returns to an earlier state. The editor must show that
 // state without its binding repairing anything. Some seeds compact the object first, and in some a
@@ -34,7 +34,7 @@ test.after(async () => {
 
 async function rest(method, route, body) {
   const url = `http://127.0.0.1:${hub.port}/api/v1/objects${route}${route.includes("?") ? "&" : "?"}identity=hyperty://example.org/owner`;
-  const response = await fetch(url, { method, body: JSON.stringify(body) });
+  const response = await fetch(url, { method, body: typeof body === "string" ? body : JSON.stringify(body) });
   const bytes = Buffer.from(await response.arrayBuffer());
   assert.ok(response.ok, `${method} ${route}: ${bytes}`);
   return bytes;
@@ -110,6 +110,8 @@ async function play(t, User, room, chance, script) {
   const [reading, { last: version }] = [await read(), JSON.parse(await rest("GET", `/${room}/history`))];
   // A binding does not share every property that its editor shows, so a second editor says what is wanted.
   let wanted = JSON.stringify(await stateOf(await new Page(t, User, room).sync().then(disconnect)));
+  const markdownRoute = User.hasMarkdown && `/${room}/data?${query.replace(/as=\w+/, "as=markdown")}`;
+  const markdown = markdownRoute && String(await rest("GET", markdownRoute));
   script.push("REMEMBER");
   await editSome(1, 6);
 
@@ -130,10 +132,11 @@ async function play(t, User, room, chance, script) {
   }
 
   page.repairs = watcher.repairs = 0;
-  script.push(chance.pick(["REVERT", "WRITE BACK"]));
+  script.push(chance.pick(["REVERT", "WRITE BACK", ...(markdown ? ["WRITE MARKDOWN"] : [])]));
   const before = await read();
   if (script.at(-1) === "REVERT") await rest("POST", `/${room}/revert`, { at: version });
-  else await rest("PUT", `/${room}/data?${query}`, reading);
+  else if (script.at(-1) === "WRITE BACK") await rest("PUT", `/${room}/data?${query}`, reading);
+  else await rest("PUT", markdownRoute, markdown);
   await page.sync();
   if (isTyping) watcher.provider.connect();
   await watcher.sync();
@@ -141,6 +144,10 @@ async function play(t, User, room, chance, script) {
 
   t.evidence = `from ${brief(before)}\nto ${brief(reading)}`;
   assert.equal(page.repairs + watcher.repairs, 0, "a binding repaired the document");
+  if (script.at(-1) === "WRITE MARKDOWN") {
+    assert.equal(String(await rest("GET", markdownRoute)), isTyping ? markdown.replace(FOOTER, `${FOOTER} typed`) : markdown);
+    return assert.deepEqual(watcher.user.content(), page.user.content());
+  }
   assert.deepEqual(JSON.parse(JSON.stringify(await stateOf(watcher))), JSON.parse(wanted));
   assert.deepEqual(JSON.parse(JSON.stringify(await stateOf(page))), JSON.parse(wanted));
 }

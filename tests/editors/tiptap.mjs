@@ -13,12 +13,13 @@ const Comment = Mark.create({
 });
 
 /** An editor on the root "default" of `doc`. Call `destroy()` when done. */
-export function tiptap(doc) {
+export function tiptap(doc, more = []) {
   return new Editor({
     element: place(),
     extensions: [
       StarterKit.configure({ undoRedo: false, trailingNode: false }),
       Comment,
+      ...more,
       Collaboration.configure({ document: doc }),
     ],
   });

@@ -17,6 +17,7 @@ const EDITS = {
 
 export class QuillUser extends QuillEditor {
   static query = "as=delta&root=quill";
+  static hasMarkdown = true;
 
   begin() {
     this.binding.type.insert(0, [...SENTENCES, FOOTER, ""].join("\n"));

@@ -22,6 +22,7 @@ const ON_RANGE = {
 
 export class TiptapUser {
   static query = "as=prosemirror&root=default";
+  static hasMarkdown = true;
 
   constructor(doc) {
     this.editor = tiptap(doc);
