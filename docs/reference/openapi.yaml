@@ -583,12 +583,12 @@ components:
       name: as
       in: query
       description: Reads an editor's document in this format
-      schema: {type: string, enum: [prosemirror, delta, xml]}
+      schema: {type: string, enum: [prosemirror, delta, xml, slate, markdown, html]}
     writeAs:
       name: as
       in: query
       description: An editor's format, or how to store the value
-      schema: {type: string, enum: [prosemirror, delta, xml, text, replace]}
+      schema: {type: string, enum: [prosemirror, delta, xml, slate, markdown, text, replace]}
     ifMatch: {name: If-Match, in: header, schema: {type: string}}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}}
 
@@ -606,6 +606,8 @@ components:
           example: {title: Plan B}
         application/xml:
           schema: {type: string, description: With as=xml}
+        text/markdown:
+          schema: {type: string, description: With as=markdown}
 
   responses:
     Done:
@@ -632,6 +634,10 @@ components:
           schema: {description: Any JSON value}
         application/xml:
           schema: {type: string, description: With as=xml}
+        text/markdown:
+          schema: {type: string, description: With as=markdown}
+        text/html:
+          schema: {type: string, description: With as=html}
     Status:
       description: The check passed
       content:
