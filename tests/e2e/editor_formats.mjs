@@ -224,7 +224,8 @@ test("REST seeds a document once, serves XML without scripts, and names bad inpu
   for (const [query, body, status, message] of [
     ["as=xml", "<paragraph>", 400, /at \/paragraph: expected the end tag/],
     ["as=prosemirror", '{"type":"doc","content":[5]}', 422, /at \/content\/0: expected an object/],
-    ["as=html", "1", 400, /expected prosemirror, delta, xml, text or replace/],
+    ["as=html", "1", 400, /HTML can only be read/],
+    ["as=pdf", "1", 400, /expected prosemirror, /],
   ]) {
     const rejected = await put("seeded", query, body);
     assert.equal(rejected.status, status);

@@ -95,7 +95,7 @@ test("Tiptap accepts seeded Markdown, and its user's edit survives a write", asy
   );
   editor.state.doc.check();
   const wanted = RICH.replace("Plan", "Our Plan B").replace("| 1 |", "| 1 |\n| b | 2 |");
-  assert.equal((await run(["get", "tiptap", "--as", "markdown"], hub.env)).stdout, wanted);
+  assert.equal((await run(["get", "tiptap", "--as", "markdown"], hub.env)).stdout, wanted.trimEnd());
   await assertUnchangedBy("tiptap", "markdown");
 
   const response = await rest("tiptap", "as=html");
@@ -124,7 +124,8 @@ test("Quill accepts seeded Markdown, and keeps its colours through a write", asy
   const { quill } = new QuillEditor(page.doc);
   await ok(["set", "quill", "--root", "quill", "--as", "markdown", "-"], BASIC);
   await until(() => quill.getText().includes("let a"), "the document");
-  assert.deepEqual(quill.getContents().ops, await json(["get", "quill", "--as", "delta"]));
+  // The last line is the one that the empty editor had.
+  assert.deepEqual(quill.getContents().ops, [...(await json(["get", "quill", "--as", "delta"])), { insert: "\n" }]);
   quill.formatText(0, 4, "color", "red", "user");
   await page.saved();
   await concurrently(

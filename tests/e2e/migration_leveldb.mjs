@@ -59,7 +59,7 @@ test("every room opens with its text after the guide's steps", async (t) => {
   const hub = await startHub();
   t.after(() => hub.stop());
   const { stdout, stderr } = await run(["import", "--from", "directory", join(folder, "documents")], hub.env);
-  assert.equal(stdout, `${ROOMS.length} documents: ${ROOMS.length} created, 0 merged, 0 unchanged, 0 failed\n`, stderr);
+  assert.equal(stdout, `${ROOMS.length} documents: ${ROOMS.length} created, 0 merged, 0 unchanged, 0 failed`, stderr);
   assert.match(stderr, /^syncline: warning: skipped ".DS_Store": it is hidden[^\n]*\n$/);
   for (const room of ROOMS) {
     const provider = yWebsocket(t, hub.url, room);
