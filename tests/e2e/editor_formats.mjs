@@ -235,7 +235,7 @@ test("REST seeds a document once, serves XML without scripts, and names bad inpu
   await ok(["export", "seeded", "--as", "xml", "-o", file]);
   assert.equal(readFileSync(file, "utf8"), "<paragraph>a &amp; b</paragraph>\n");
   assert.equal((await run(["set", "seeded", "--as", "xml", "-"], hub.env, "")).status, 2);
-  assert.equal((await run(["get", "seeded", "--as", "html"], hub.env)).status, 2);
+  assert.equal((await run(["get", "seeded", "--as", "pdf"], hub.env)).status, 2);
 });
 
 test("the rules judge a write by what it changes", async () => {

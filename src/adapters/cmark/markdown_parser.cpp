@@ -102,10 +102,11 @@ class TreeBuilder {
     if ((box != "[ ]" && box != "[x]" && box != "[X]") ||
         (text.text.size() > 3 && text.text[3] != ' '))
       return;
-    // Only the source shows whether the bracket was escaped.
+    // Only the source shows whether the bracket was escaped, or is part of a link's text.
     const auto line = static_cast<std::size_t>(cmark_node_get_start_line(first) - 1);
     const auto column = static_cast<std::size_t>(cmark_node_get_start_column(first) - 1);
-    if (line >= lines_.size() || column >= lines_[line].size() || lines_[line][column] != '[')
+    if (line >= lines_.size() || column >= lines_[line].size() ||
+        lines_[line].substr(column, box.size()) != box)
       return;
     item.text = editors::name_of(NodeKind::kTaskItem).tiptap;
     item.value.set("checked", box != "[ ]");

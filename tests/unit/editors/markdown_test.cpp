@@ -257,6 +257,13 @@ class RandomDocument {
   const bool unknown_nodes_;
 };
 
+TEST_F(Prose, ALinkThatBeginsLikeACheckboxIsNoTask) {
+  const Value text = "- [\\[x\\] done](https://example.org)\n";
+  Replica one;
+  one.write(Format::kMarkdown, text);
+  EXPECT_EQ(one.read(Format::kMarkdown), text);
+}
+
 TEST_F(Prose, WritingWhatWasReadChangesNothing) {
   syncline::test::for_each_seed(1, [](std::uint64_t seed) {
     RandomDocument random(seed, true);
