@@ -127,6 +127,7 @@ std::uint64_t hash_value(const Value& value) {
 
 Value as_json(const Value& value) {
   if (is_null_in_json(value)) return {};
+  if (value.is_number() && value.number() == 0) return 0;  // also for -0
   if (value.is_string()) return encoding::to_wire_utf8(value.string());
   if (value.is_array()) {
     Value::Array items;

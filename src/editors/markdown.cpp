@@ -115,6 +115,11 @@ std::string write_markdown(const EditorNode& view) {
 void install_markdown_parser(MarkdownParser parser) { installed_parser = parser; }
 
 Result<EditorNode> read_markdown(std::string_view markdown) {
+  // These are the high bytes of most alphabets in UTF-16.
+  if (std::ranges::any_of(markdown, [](unsigned char c) { return c < '\t'; }))
+    return Error(Code::kMalformed,
+                 "the Markdown has control characters: if it is UTF-16, save it as UTF-8 or with a "
+                 "byte order mark");
   if (installed_parser != nullptr) return installed_parser(markdown);
   return Error(Code::kMalformed, "unsupported",
                "only a hub that the syncline command runs can parse Markdown");

@@ -18,7 +18,8 @@ using MarkdownParser = Result<EditorNode> (*)(std::string_view markdown);
 /// not need cmark-gfm. REQUIRES: no other thread is running.
 void install_markdown_parser(MarkdownParser parser);
 
-/// Errors: those of the parser; kMalformed "unsupported" if none is installed.
+/// Errors: those of the parser; kMalformed for control characters, and with the reason
+/// "unsupported" if no parser is installed.
 Result<EditorNode> read_markdown(std::string_view markdown);
 
 }  // namespace syncline::editors

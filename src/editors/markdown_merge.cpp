@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "editors/hidden_marks.hpp"
 #include "editors/inline_merge.hpp"
 #include "editors/markdown_view.hpp"
 
@@ -219,11 +220,13 @@ class BlockMerge {
 Result<EditorNode> merge_markdown(EditorNode stored, const EditorNode& wanted,
                                   Vocabulary::Editor guess) {
   const Vocabulary vocabulary(stored, guess);
+  const HiddenMarks hidden(stored);
   // A schema such as BlockNote's puts all blocks into one node, and allows nothing beside it.
   std::optional<EditorNode> fixed;
   if (stored.children.size() == 1 && is_wrapper(stored.children[0], NodeKind::kUnknown))
     fixed = stored.children[0];
   SYNCLINE_TRY(BlockMerge(vocabulary).merge_children(stored, wanted, fixed ? &*fixed : nullptr));
+  hidden.restore(stored);
   return stored;
 }
 

@@ -14,5 +14,8 @@ inline constexpr std::size_t kXmlMarkBytesMax = std::size_t{32} << 20;
 /// Levels of blocks and marks inside each other in Markdown. A list and its item are two. Past it:
 /// kTooLarge.
 inline constexpr std::size_t kMarkdownDepthMax = 100;
+/// Table cells beyond one for each byte of Markdown. The parser fills short rows up, so a few
+/// kilobytes can stand for millions. Past it: kTooLarge.
+inline constexpr std::size_t kMarkdownSpareCellsMax = 10'000;
 
 }  // namespace syncline::editors::tuning

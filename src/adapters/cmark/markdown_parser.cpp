@@ -196,9 +196,27 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
+/// At least the number of cells in all tables: each line counts as a row of the widest line of
+/// dashes before it, up to an empty line.
+std::size_t table_cells_bound(const std::vector<std::string_view>& lines) {
+  std::size_t cells = 0;
+  std::size_t columns = 0;
+  for (const std::string_view line : lines) {
+    if (line.find_first_not_of(" \t") == std::string_view::npos) columns = 0;
+    if (line.find_first_not_of(" \t\v\f>|:-") == std::string_view::npos)
+      columns = std::max(columns, static_cast<std::size_t>(std::ranges::count(line, '|')));
+    cells += columns;
+  }
+  return cells;
+}
+
 }  // namespace
 
 Result<EditorNode> parse_markdown(std::string_view markdown) {
+  std::vector<std::string_view> lines = lines_of(markdown);
+  if (table_cells_bound(lines) > markdown.size() + editors::tuning::kMarkdownSpareCellsMax)
+    return Error(Code::kTooLarge,
+                 "a Markdown table has too many rows with fewer cells than its header");
   // The extensions register their special characters in a global table for each parse.
   static std::mutex mutex;
   std::unique_lock lock(mutex);
@@ -213,7 +231,7 @@ Result<EditorNode> parse_markdown(std::string_view markdown) {
       cmark_parser_finish(parser.get()), cmark_node_free);
   lock.unlock();
   EditorNode tree;
-  SYNCLINE_TRY(TreeBuilder(lines_of(markdown)).add_blocks(document.get(), tree, 0));
+  SYNCLINE_TRY(TreeBuilder(std::move(lines)).add_blocks(document.get(), tree, 0));
   return tree;
 }
 

@@ -1,4 +1,5 @@
 // Markdown and HTML: what a read shows, and what a write keeps.
+#include "editors/markdown.hpp"
 #include "adapters/cmark/markdown_parser.hpp"
 #include "support/seeds.hpp"
 #include "unit/editors/support.hpp"
@@ -79,6 +80,36 @@ TEST_F(Prose, AWriteKeepsWhatMarkdownCannotShow) {
       xml(),
       R"(<heading level="2" textAlign="center"><underline>red <bold>wolf</bold></underline> )"
       R"(<link href="/b" rel="me">runs</link> </heading><paragraph></paragraph><video src="v"></video><paragraph>end</paragraph>)");
+}
+
+TEST_F(Prose, TextKeepsItsHiddenMarksInAnotherBlock) {
+  const std::string marked = "<underline>note</underline>";
+  for (const auto& [from, to] :
+       std::initializer_list<std::pair<const char*, const char*>>{{"first part", "- first part"},
+                                                                  {"first part", "> first part"},
+                                                                  {"part ", "part\n\n"},
+                                                                  {"before\n\n", "before "}}) {
+    ann_.write(Format::kXml, "<paragraph>the words before</paragraph><paragraph>first part " +
+                                 marked + " z</paragraph>");
+    EXPECT_EQ(edit(from, to), "accepted");
+    EXPECT_NE(xml().find(marked), std::string::npos) << xml();
+  }
+  EXPECT_EQ(edit("first part note z", "\n\n- nothing of that"), "accepted");
+  EXPECT_EQ(xml().find("underline"), std::string::npos) << xml();
+}
+
+TEST_F(Prose, InputThatWouldExplodeOrIsNoUtf8IsRejected) {
+  std::string table = "|";
+  std::string rule = "\n|";
+  std::string rows;
+  for (int i = 0; i < 1000; ++i) {
+    table += "x|";
+    rule += "-|";
+    rows += "\n|x";
+  }
+  EXPECT_TRUE(read_markdown(table + rule + "\n" + table).ok());
+  EXPECT_EQ(read_markdown(table + rule + rows).error().code(), Code::kTooLarge);
+  EXPECT_EQ(read_markdown("\x1f\x04@\x04").error().code(), Code::kMalformed);
 }
 
 TEST_F(Prose, AnUnknownNodeKeepsItsTextAndIsNeverRemoved) {
