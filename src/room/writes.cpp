@@ -442,7 +442,9 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
     return reject(member, update.sequence, std::move(refusal));
   }
   if (update.relayed) member.asked = false;
-  if (update.relayed && member.arrived_with) note_template(member);
+  if (update.relayed && member.arrived_with)
+    note_template(member, *std::exchange(member.arrived_with, nullptr));
+  if (member.plain && !update.relayed) note_late_template(member, bytes_of(update));
   if (!write->is(Outcome::kWaits)) {
     answer(member, update.sequence, update.relayed, *write);
     if (write->is(Outcome::kTaken)) retry_parked();
@@ -460,13 +462,22 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
 }
 
 // By its first sync step 2, a client has shown its own ID in its presence.
-void Writes::note_template(Member& member) {
-  const auto arrived_with = std::exchange(member.arrived_with, nullptr);
+void Writes::note_template(const Member& member, const crdt::StateVector& clocks) {
   if (member.verdict.verdict == access::Verdict::kNone || room_.log.replicated()) return;
   ObjectState& state = room_.state;
-  if (state.head.templates.add(*arrived_with, presence_.states().own_id(member.session)) &&
-      state.stored)
+  if (state.head.templates.add(clocks, presence_.states().own_id(member.session)) && state.stored)
     room_.log_head(member.identity);
+}
+
+void Writes::note_late_template(const Member& member, ByteView update) {
+  encoding::Reader start(update);
+  const std::uint64_t clients = start.var_uint();
+  start.var_uint();  // the first client's number of structs
+  const crdt::ClientId client = start.var_uint();
+  if (clients == 0 || clients > kTemplateClients || start.var_uint() != 0) return;
+  if (presence_.states().own_id(member.session).value_or(client) == client) return;
+  if (const Result<crdt::Update> decoded = crdt::decode_update_v1(update); decoded.ok())
+    note_template(member, crdt::state_vector_of(*decoded));
 }
 
 void Writes::answer(Member& member, std::uint64_t sequence, bool relayed, Write& write) {

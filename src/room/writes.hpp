@@ -90,7 +90,9 @@ class Writes {
   Result<Write> integrate(const Member& member, const bus::Update& update, Random& random);
   void finish_update(Member& member, const bus::Update& update, bool is_conditional,
                      Result<Write>& write);
-  void note_template(Member& member);
+  void note_template(const Member& member, const crdt::StateVector& clocks);
+  /// Notes a live update that begins another client's clock: a template applied after the sync.
+  void note_late_template(const Member& member, ByteView update);
   void answer(Member& member, std::uint64_t sequence, bool relayed, Write& write);
   void send_refusal(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) const;
   void reject(const Member& member, std::uint64_t sequence, bus::UpdateRefused refusal) const;

@@ -8,7 +8,7 @@ import { WebsocketProvider as Provider14 } from "@y/websocket";
 import * as Y14 from "@y/y";
 import * as Y from "yjs";
 import { hocuspocus, slowLink, until, yWebsocket } from "./providers.mjs";
-import { asking, startHub, temporaryDirectory } from "./support.mjs";
+import { asking, run, startHub, temporaryDirectory } from "./support.mjs";
 
 const PATIENCE = 120_000;
 const BYTES_PER_SECOND = 70_000;
@@ -121,3 +121,19 @@ for (const [client, connect] of [[0, yWebsocket], [4_000_000_000, yWebsocket], [
     assert.deepEqual(await visit(() => {}), { title: "Letter", body: "Dear Bea, thank you" });
   });
 }
+
+test("a page that applies its template after the sync opens after a compaction", async (t) => {
+  const own = await startHub();
+  t.after(() => own.stop());
+  const template = new Y.Doc();
+  template.getText("body").insert(0, "Dear all");
+  for (const expected of ["Dear all!", "Dear all!!"]) {
+    const provider = yWebsocket(t, own.url, "letter");
+    await until(() => provider.synced, "the room");
+    Y.applyUpdate(provider.doc, Y.encodeStateAsUpdate(template));
+    provider.doc.getText("body").insert(8, "!");
+    await until(async () => (await run(["get", "letter", "--root", "body:text"], own.env)).stdout === `"${expected}"`, "the edit");
+    provider.destroy();
+    await asking(own).ok(["compact", "letter"]);
+  }
+});
