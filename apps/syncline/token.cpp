@@ -1,9 +1,9 @@
 // `syncline token`: a token for whoever is to use a hub that asks for one.
-#include <charconv>
 #include <chrono>
 #include <memory>
 
 #include "access/claims.hpp"
+#include "base/duration_text.hpp"
 #include "commands.hpp"
 #include "forms.hpp"
 #include "terminal.hpp"
@@ -13,19 +13,10 @@ namespace {
 
 /// "90s", "15m", "8h", "30d", in milliseconds.
 std::int64_t time_of(const std::string& text) {
-  constexpr std::int64_t kMost = 1'000'000'000;
-  std::int64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto [unit, error] = std::from_chars(text.data(), end, number);
-  const std::string_view rest(unit, static_cast<std::size_t>(end - unit));
-  const std::int64_t seconds = rest == "s"   ? 1
-                               : rest == "m" ? 60
-                               : rest == "h" ? 60 * 60
-                               : rest == "d" ? 24 * 60 * 60
-                                             : 0;
-  if (error != std::errc() || seconds == 0 || number <= 0 || number > kMost / seconds)
+  const std::optional<std::int64_t> seconds = parse_duration_seconds(text);
+  if (!seconds)
     throw Usage{"invalid --ttl \"" + text + "\": expected a duration such as 90s, 15m, 8h or 30d"};
-  return number * seconds * 1000;
+  return *seconds * 1000;
 }
 
 }  // namespace

@@ -20,6 +20,8 @@ Error wrong(const std::string& why) { return {Code::kUnauthenticated, "the token
 Result<std::int64_t> read_date(const Value& payload, const char* name, std::int64_t absent) {
   const Value* const date = payload.find(name);
   if (date == nullptr) return absent;
+  if (date->kind() == Value::Kind::kBigInt)
+    return static_cast<std::int64_t>(date->bigint().value < 0 ? -kSecondsMax : kSecondsMax) * 1000;
   if (!date->is_number()) return wrong(std::string("has a \"") + name + "\" that is not a number");
   return static_cast<std::int64_t>(
       std::floor(std::clamp(date->number(), -kSecondsMax, kSecondsMax) * 1000));
@@ -72,7 +74,7 @@ Value payload_of(std::string_view token) {
   if (begin == 0 || end == std::string_view::npos) return {};
   const Result<Bytes> bytes = encoding::from_base64url(token.substr(begin, end - begin));
   if (!bytes.ok()) return {};
-  Result<Value> payload = encoding::parse_json(text_of(*bytes));
+  Result<Value> payload = encoding::parse_json(text_of(*bytes), encoding::LargeNumbers::kBigInt);
   return payload.ok() ? *std::move(payload) : Value();
 }
 
@@ -108,6 +110,48 @@ Result<std::int64_t> read_lifetime(const Value& payload, std::int64_t now_ms) {
   SYNCLINE_TRY_ASSIGN(ends, read_date(payload, "exp", Verified().until_ms));
   if (now_ms >= ends) return wrong("has expired");
   return ends;
+}
+
+const char* why_endless(std::int64_t until_ms) {
+  if (until_ms == Verified().until_ms) return "has no expiry (\"exp\")";
+  return until_ms > kPlausibleExpiryMs ? "has an expiry (\"exp\") in milliseconds, not in seconds"
+                                       : nullptr;
+}
+
+Result<void> limit_lifetime(const Value& payload, std::int64_t now_ms, std::int64_t max_age_ms,
+                            Verified& who) {
+  if (const char* const why = why_endless(who.until_ms))
+    return wrong(std::string(why) + ", which auth.max_token_age does not allow");
+  const std::int64_t latest_start = now_ms + kClockSkewMs;
+  SYNCLINE_TRY_ASSIGN(issued, read_date(payload, "iat", latest_start + 1));
+  if (issued > latest_start) {
+    if (who.until_ms <= latest_start + max_age_ms) return {};
+    return wrong("lasts longer than auth.max_token_age, and has no valid \"iat\"");
+  }
+  who.until_ms = std::min(who.until_ms, issued + max_age_ms);
+  if (now_ms >= who.until_ms) return wrong("has expired: it is older than auth.max_token_age");
+  return {};
+}
+
+const Value* find_claim(const Value& parent, std::string_view path) {
+  if (const Value* const whole = parent.find(path)) return whole;
+  for (std::size_t dot = path.rfind('.'); dot != 0 && dot != path.npos;
+       dot = path.rfind('.', dot - 1)) {
+    const Value* const child = parent.find(path.substr(0, dot));
+    const Value* const found = child ? find_claim(*child, path.substr(dot + 1)) : nullptr;
+    if (found != nullptr) return found;
+  }
+  return nullptr;
+}
+
+std::optional<std::string> text_of_claim(const Value& claim) {
+  if (claim.is_string()) return claim.string();
+  // Beyond this, the digits of a double may not be those that the issuer wrote.
+  constexpr double kExactMax = 9007199254740992.0;
+  const bool whole = claim.is_number() && claim.number() == std::floor(claim.number()) &&
+                     std::abs(claim.number()) <= kExactMax;
+  if (whole || claim.kind() == Value::Kind::kBigInt) return encoding::write_json(claim);
+  return std::nullopt;
 }
 
 Result<void> add_syncline_claim(const Value& payload, Token& token) {
@@ -177,8 +221,11 @@ bool has_expired(std::string_view token, std::int64_t now_ms) {
 }
 
 bool has_foreign_subject(std::string_view token) {
-  const std::string subject = bearer_of(token);
-  return !subject.empty() && !bus::identity_url(subject).ok();
+  const Value payload = payload_of(token);
+  const Value* const subject = payload.find("sub");
+  // A provider's token may name its user in another claim.
+  if (subject == nullptr) return payload.is_object();
+  return !subject->is_string() || !bus::identity_url(subject->string()).ok();
 }
 
 }  // namespace syncline::access

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,19 @@ Result<Verified> read_claims(const Value& payload, std::int64_t now_ms);
 
 /// Checks `nbf` and `exp`, and returns when the token expires. Error: kUnauthenticated.
 Result<std::int64_t> read_lifetime(const Value& payload, std::int64_t now_ms);
+/// Says why a token that ends at `until_ms` never expires, as in "has no exp"; null if it does.
+const char* why_endless(std::int64_t until_ms);
+/// Ends `who` at most `max_age_ms` after the token's `iat`. kUnauthenticated if that has passed,
+/// if the token never expires, or if it has no `iat` and lasts longer than that.
+Result<void> limit_lifetime(const Value& payload, std::int64_t now_ms, std::int64_t max_age_ms,
+                            Verified& who);
+
+/// Follows a path with dots between its steps. Names may contain dots too, as in
+/// "https://example.org/roles", so longer names are tried first. Null if there is no such claim.
+const Value* find_claim(const Value& parent, std::string_view path);
+/// Returns a string as it is, and a whole number in decimal. Nullopt for other values.
+std::optional<std::string> text_of_claim(const Value& claim);
+
 /// Adds the grants, groups and roles in the claim "syncline". Error: kUnauthenticated.
 Result<void> add_syncline_claim(const Value& payload, Token& token);
 

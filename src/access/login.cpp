@@ -46,19 +46,6 @@ bool is_grantee(const Who& who, const std::string& identity, const Token& token,
   return std::ranges::find(names, who.text) != names.end() || policy.has(who, identity);
 }
 
-/// Follows a path with dots between its steps. Names may contain dots too, as in
-/// "https://example.org/roles", so longer names are tried first. Null if there is no such claim.
-const Value* find_claim(const Value& parent, std::string_view path) {
-  if (const Value* const whole = parent.find(path)) return whole;
-  for (std::size_t dot = path.rfind('.'); dot != 0 && dot != path.npos;
-       dot = path.rfind('.', dot - 1)) {
-    const Value* const child = parent.find(path.substr(0, dot));
-    const Value* const found = child ? find_claim(*child, path.substr(dot + 1)) : nullptr;
-    if (found != nullptr) return found;
-  }
-  return nullptr;
-}
-
 /// Adds the names in the claims at `paths`. The result is sorted, so that a renewed token with the
 /// same names in another order has equal rights.
 void collect_names(const Value& payload, const std::vector<std::string>& paths, Names kind,
@@ -102,6 +89,18 @@ Result<std::string> subject_identity(std::string_view domain, std::string_view s
   return Error(Code::kUnauthenticated, "the token's subject (\"sub\") is too long");
 }
 
+std::optional<std::string> subject_of(std::string_view domain, std::string_view identity) {
+  const std::string prefix = "hyperty://" + std::string(domain) + "/";
+  if (!identity.starts_with(prefix)) return std::nullopt;
+  identity.remove_prefix(prefix.size());
+  if (identity.starts_with(kEscapedSubject)) {
+    const Result<Bytes> bytes = encoding::from_base64url(identity.substr(kEscapedSubject.size()));
+    return bytes.ok() ? std::optional(std::string(text_of(*bytes))) : std::nullopt;
+  }
+  Result<std::string> subject = bus::percent_decode(identity);
+  return subject.ok() ? std::optional(*std::move(subject)) : std::nullopt;
+}
+
 Result<Login::ConfiguredGrant> Login::parse_grant(const Value& value, const std::string& where) {
   const Value* const who = value.find("who");
   const Value* const object = value.find("object");
@@ -116,11 +115,12 @@ Result<Login::ConfiguredGrant> Login::parse_grant(const Value& value, const std:
   }
   if (!object->is_string() || object->string().empty())
     return invalid_field(where + ".object", *object, "a glob of URLs or room names");
-  Result<std::string> glob = bus::named_glob(object->string());
+  Result<GrantPattern> glob = GrantPattern::parse(object->string());
   if (!glob.ok()) return Error(Code::kMalformed, where + ".object: " + glob.error().message());
   const auto known = role->is_string() ? role_from(role->string()) : std::nullopt;
   if (!known) return invalid_field(where + ".role", *role, "reader, writer, owner or admin");
-  out.grant = {*std::move(glob), *known};
+  out.object = *std::move(glob);
+  out.role = *known;
   return out;
 }
 
@@ -130,6 +130,22 @@ Result<void> Login::parse_grants(const Value& value) {
     const std::string where = "auth.grants[" + std::to_string(grants_.size()) + "]";
     SYNCLINE_TRY_ASSIGN(grant, parse_grant(item, where));
     grants_.push_back(std::move(grant));
+  }
+  return {};
+}
+
+Result<void> Login::parse_required_claims(const Value& value) {
+  if (!value.is_object())
+    return invalid_field("auth.required_claims", value, R"(an object such as {"client_id": "ID"})");
+  const auto is_scalar = [](const Value& one) {
+    return one.is_string() || one.is_number() || one.kind() == Value::Kind::kBool;
+  };
+  for (const auto& [path, wanted] : value.members()) {
+    Value::Array accepted = wanted.is_array() ? wanted.items() : Value::Array(1, wanted);
+    if (accepted.empty() || !std::ranges::all_of(accepted, is_scalar))
+      return invalid_field("auth.required_claims." + path, wanted,
+                           "a string, a number, true or false, or a list of these");
+    required_.push_back({path, std::move(accepted)});
   }
   return {};
 }
@@ -149,6 +165,12 @@ Result<Login> Login::parse(const Value& section, std::string_view other_fields) 
     } else if (field == "domain") {
       SYNCLINE_TRY_ASSIGN(domain, parse_domain(value));
       out.domain_ = std::move(domain);
+    } else if (field == "subject_claim") {
+      if (!value.is_string() || value.string().empty())
+        return invalid_field("auth.subject_claim", value, "the name of a claim, such as \"oid\"");
+      out.subject_claim_ = value.string();
+    } else if (field == "required_claims") {
+      SYNCLINE_TRY(out.parse_required_claims(value));
     } else if (field == "grants") {
       SYNCLINE_TRY(out.parse_grants(value));
     } else {
@@ -160,43 +182,75 @@ Result<Login> Login::parse(const Value& section, std::string_view other_fields) 
   return out;
 }
 
+Result<void> Login::check_required_claims(const Value& payload) const {
+  for (const RequiredClaim& required : required_) {
+    const auto is_accepted = [&required](const Value& value) {
+      return std::ranges::find(required.accepted, value) != required.accepted.end();
+    };
+    const Value* const claim = find_claim(payload, required.path);
+    if (claim == nullptr)
+      return Error(Code::kUnauthenticated, "the token has no claim \"" + required.path +
+                                               "\", which auth.required_claims demands");
+    if (claim->is_array() ? std::ranges::none_of(claim->items(), is_accepted)
+                          : !is_accepted(*claim))
+      return Error(Code::kUnauthenticated, "the token's claim \"" + required.path + "\" is " +
+                                               encoding::write_json_short(*claim) +
+                                               ", which auth.required_claims does not accept");
+  }
+  return {};
+}
+
+Result<std::string> Login::read_identity(const Value& payload) const {
+  const std::string name = "subject (\"" + subject_claim_ + "\")";
+  const Value* const claim = find_claim(payload, subject_claim_);
+  const std::optional<std::string> subject = claim != nullptr ? text_of_claim(*claim) : "";
+  if (!subject)
+    return Error(Code::kUnauthenticated,
+                 "the token's " + name + " is not a string or a whole number");
+  if (subject->empty()) return Error(Code::kUnauthenticated, "the token has no " + name);
+  return subject_identity(domain_, *subject);
+}
+
 Result<Verified> Login::read(const Value& payload, std::int64_t now_ms,
                              const Policy& policy) const {
   SYNCLINE_TRY_ASSIGN(until_ms, read_lifetime(payload, now_ms));
   SYNCLINE_TRY(require_claim(payload, "iss", "issuer", issuers_));
   SYNCLINE_TRY(require_claim(payload, "aud", "audience", audiences_));
-  const Value* const subject = payload.find("sub");
-  if (subject != nullptr && !subject->is_string())
-    return Error(Code::kUnauthenticated, "the token's subject (\"sub\") is not a string");
-  SYNCLINE_TRY_ASSIGN(identity, subject_identity(domain_, subject ? subject->string() : ""));
+  SYNCLINE_TRY(check_required_claims(payload));
+  SYNCLINE_TRY_ASSIGN(identity, read_identity(payload));
 
   Token token;
   SYNCLINE_TRY(add_syncline_claim(payload, token));
   collect_names(payload, roles_claims_, Names::kRoles, token.roles);
   collect_names(payload, groups_claims_, Names::kGroups, token.groups);
-  add_grants(identity, token, policy);
+  SYNCLINE_TRY(add_grants(identity, payload, token, policy));
   return Verified{.identity = std::move(identity),
                   .token = std::make_shared<const Token>(std::move(token)),
                   .until_ms = until_ms};
 }
 
-void Login::add_grants(const std::string& identity, Token& token, const Policy& policy) const {
+Result<void> Login::add_grants(const std::string& identity, const Value& claims, Token& token,
+                               const Policy& policy) const {
   const auto names_bearer = [&](const Who& who) {
     return is_grantee(who, identity, token, policy);
   };
-  for (const ConfiguredGrant& configured : grants_)
-    if (std::ranges::any_of(configured.who, names_bearer)) token.grants.push_back(configured.grant);
+  const std::string subject = subject_of(domain_, identity).value_or("");
+  for (const ConfiguredGrant& configured : grants_) {
+    if (std::ranges::none_of(configured.who, names_bearer)) continue;
+    SYNCLINE_TRY_ASSIGN(globs, configured.object.expand(subject, claims));
+    // A renewed token may list the same values in another order.
+    std::ranges::sort(globs);
+    for (std::string& glob : globs) token.grants.push_back({std::move(glob), configured.role});
+  }
+  return {};
 }
 
 std::vector<std::string> Login::warnings() const {
   std::vector<std::string> out;
-  if (issuers_.empty() && audiences_.empty())
+  if (issuers_.empty() && audiences_.empty() && required_.empty())
     out.emplace_back(
         "auth has neither issuer nor audience: the hub accepts every token that these keys sign, "
         "even one for another application");
-  if (grants_.empty())
-    out.emplace_back(
-        "auth has no grants: a token opens only the objects in its own \"syncline\" claim");
   return out;
 }
 

@@ -42,6 +42,8 @@ class Verifier {
   virtual Handle fetch_key(const Claim& /*claim*/, std::function<void()> /*done*/) const {
     return {};
   }
+  /// Fails with kUnavailable while it lacks the keys for its users' tokens.
+  virtual Result<void> ready() const { return {}; }
 };
 
 /// Takes every identity at its word, and whoever gives none for anonymous. For hosts that only this

@@ -59,7 +59,7 @@ access::Subject inspected_subject(const Head& head, const bus::Message& message,
   if (token.grants.empty()) {
     const access::Login* const login = policy != nullptr ? policy->login() : nullptr;
     if (login != nullptr && login->has_grants())
-      login->add_grants(identity, token, *policy);
+      login->add_grants(identity, {}, token, *policy).or_throw();  // fails only with claims
     else
       token.grants.push_back({"**", access::Role::kWriter});
   }

@@ -8,7 +8,9 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <openssl/param_build.h>
+#include <openssl/rsa.h>
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <vector>
@@ -16,6 +18,7 @@
 #include "adapters/openssl/pem.hpp"
 #include "adapters/openssl/tuning.hpp"
 #include "encoding/base64.hpp"
+#include "encoding/json.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -35,11 +38,23 @@ using DigestContext = std::unique_ptr<EVP_MD_CTX, Freer<EVP_MD_CTX_free>>;
 using Pair = std::unique_ptr<EVP_PKEY, Freer<EVP_PKEY_free>>;
 using Ecdsa = std::unique_ptr<ECDSA_SIG, Freer<ECDSA_SIG_free>>;
 
-/// Bytes of each half of an ES256 signature, and of a coordinate.
-constexpr std::size_t kHalf = 32;
+struct Curve {
+  KeyType type;
+  std::string_view name;
+  std::string_view openssl_name;
+  /// Of a coordinate, and of each half of a signature.
+  int bytes;
+};
+constexpr std::array kCurves = {Curve{KeyType::kP256, "P-256", "prime256v1", 32},
+                                Curve{KeyType::kP384, "P-384", "secp384r1", 48},
+                                Curve{KeyType::kP521, "P-521", "secp521r1", 66}};
 
-enum class Algorithm : std::uint8_t { kHs256, kEs256, kEdDsa, kRs256 };
-constexpr std::array<std::string_view, 4> kNames{"HS256", "ES256", "EdDSA", "RS256"};
+/// Returns the curve whose `field` equals `value`, or null.
+template <typename Field, typename Wanted>
+const Curve* find_curve(Field Curve::* field, const Wanted& value) {
+  const auto* const found = std::ranges::find(kCurves, value, field);
+  return found == kCurves.end() ? nullptr : found;
+}
 
 Error malformed(const std::string& why) { return {Code::kMalformed, "a key " + why}; }
 
@@ -72,11 +87,45 @@ Pair make_pair_of(const char* type, OSSL_PARAM_BLD* builder, bool is_private) {
   return Pair(made);
 }
 
+/// `init`: OpenSSL's function for signing or for verifying. Returns null if it fails.
+DigestContext start_digest(decltype(EVP_DigestSignInit_ex)& init, const Algorithm& algorithm,
+                           EVP_PKEY* key) {
+  DigestContext context(EVP_MD_CTX_new());
+  EVP_PKEY_CTX* settings = nullptr;
+  if (init(context.get(), &settings, algorithm.digest, nullptr, nullptr, key, nullptr) != 1)
+    return nullptr;
+  if (algorithm.pss && (EVP_PKEY_CTX_set_rsa_padding(settings, RSA_PKCS1_PSS_PADDING) != 1 ||
+                        EVP_PKEY_CTX_set_rsa_pss_saltlen(settings, RSA_PSS_SALTLEN_DIGEST) != 1))
+    return nullptr;
+  return context;
+}
+
+/// A token has the two numbers of an ECDSA signature in a row, and OpenSSL has them in ASN.1.
+Bytes ecdsa_to_der(ByteView halves, const Curve& curve) {
+  const Ecdsa pair(ECDSA_SIG_new());
+  ECDSA_SIG_set0(pair.get(), BN_bin2bn(halves.data(), curve.bytes, nullptr),
+                 BN_bin2bn(halves.data() + curve.bytes, curve.bytes, nullptr));
+  Bytes der(static_cast<std::size_t>(i2d_ECDSA_SIG(pair.get(), nullptr)));
+  std::uint8_t* end = der.data();
+  i2d_ECDSA_SIG(pair.get(), &end);
+  return der;
+}
+
+Bytes ecdsa_from_der(const Bytes& der, const Curve& curve) {
+  const std::uint8_t* begin = der.data();
+  const Ecdsa pair(d2i_ECDSA_SIG(nullptr, &begin, static_cast<long>(der.size())));
+  SYNCLINE_CHECK(pair != nullptr, "OpenSSL cannot read its own signature");
+  Bytes halves(2 * static_cast<std::size_t>(curve.bytes));
+  BN_bn2binpad(ECDSA_SIG_get0_r(pair.get()), halves.data(), curve.bytes);
+  BN_bn2binpad(ECDSA_SIG_get0_s(pair.get()), halves.data() + curve.bytes, curve.bytes);
+  return halves;
+}
+
 }  // namespace
 
 struct Key::Material {
-  Algorithm algorithm = Algorithm::kHs256;
-  Bytes secret = {};  ///< of HS256
+  KeyType type = KeyType::kSecret;
+  Bytes secret = {};  ///< of KeyType::kSecret
   Pair pair = {};     ///< of the others
   bool is_private = true;
 
@@ -85,13 +134,12 @@ struct Key::Material {
   static Result<std::shared_ptr<Material>> parse(const Value& jwk);
   static Result<std::shared_ptr<Material>> parse_secret(const Value& jwk);
   static Result<std::shared_ptr<Material>> parse_rsa(const Value& jwk);
-  static Result<std::shared_ptr<Material>> parse_p256(const Value& jwk);
+  static Result<std::shared_ptr<Material>> parse_ec(const Value& jwk, const Curve& curve);
   static Result<std::shared_ptr<Material>> parse_ed25519(const Value& jwk);
   static Result<std::shared_ptr<Material>> parse_pem(const PemBlock& block);
   static Result<std::shared_ptr<Material>> parse_x5c(const Value& chain);
 
-  const EVP_MD* digest() const { return algorithm == Algorithm::kEdDsa ? nullptr : EVP_sha256(); }
-  Bytes mac(std::string_view text) const;
+  Bytes mac(const Algorithm& algorithm, std::string_view text) const;
 };
 
 Result<std::shared_ptr<Key::Material>> Key::Material::parse_secret(const Value& jwk) {
@@ -115,7 +163,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_rsa(const Value& jwk
        {"dq", OSSL_PKEY_PARAM_RSA_EXPONENT2},
        {"qi", OSSL_PKEY_PARAM_RSA_COEFFICIENT1}}};
   auto out = std::make_shared<Material>();
-  out->algorithm = Algorithm::kRs256;
+  out->type = KeyType::kRsa;
   out->is_private = jwk.find("d") != nullptr;
   const Builder builder(OSSL_PARAM_BLD_new());
   std::vector<Number> numbers;
@@ -132,32 +180,39 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_rsa(const Value& jwk
   return out;
 }
 
-Result<std::shared_ptr<Key::Material>> Key::Material::parse_p256(const Value& jwk) {
+Result<std::shared_ptr<Key::Material>> Key::Material::parse_ec(const Value& jwk,
+                                                               const Curve& curve) {
   auto out = std::make_shared<Material>();
-  out->algorithm = Algorithm::kEs256;
+  out->type = curve.type;
   SYNCLINE_TRY_ASSIGN(x, bytes_member(jwk, "x"));
   SYNCLINE_TRY_ASSIGN(y, bytes_member(jwk, "y"));
   SYNCLINE_TRY_ASSIGN(d, bytes_member(jwk, "d"));
-  if (x.size() != kHalf || y.size() != kHalf) return malformed("is not a point on P-256");
+  const Error invalid = malformed("is not a point on " + std::string(curve.name));
+  const auto size = static_cast<std::size_t>(curve.bytes);
+  // Some providers drop leading zeros, which half of all P-521 coordinates have.
+  if (x.size() + 1 == size) x.insert(x.begin(), 0);
+  if (y.size() + 1 == size) y.insert(y.begin(), 0);
+  if (x.size() != size || y.size() != size) return invalid;
   out->is_private = !d.empty();
   Bytes point{POINT_CONVERSION_UNCOMPRESSED};
   point.insert(point.end(), x.begin(), x.end());
   point.insert(point.end(), y.begin(), y.end());
   const Builder builder(OSSL_PARAM_BLD_new());
   const Number number = number_of(d);
-  OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, "prime256v1", 0);
+  OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME,
+                                  curve.openssl_name.data(), 0);
   OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(),
                                    point.size());
   if (out->is_private)
     OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_PRIV_KEY, number.get());
   out->pair = make_pair_of("EC", builder.get(), out->is_private);
-  if (!out->pair) return malformed("is not a point on P-256");
+  if (!out->pair) return invalid;
   return out;
 }
 
 Result<std::shared_ptr<Key::Material>> Key::Material::parse_ed25519(const Value& jwk) {
   auto out = std::make_shared<Material>();
-  out->algorithm = Algorithm::kEdDsa;
+  out->type = KeyType::kEd25519;
   SYNCLINE_TRY_ASSIGN(x, bytes_member(jwk, "x"));
   SYNCLINE_TRY_ASSIGN(d, bytes_member(jwk, "d"));
   out->is_private = !d.empty();
@@ -174,17 +229,18 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_pem(const PemBlock& 
   out->is_private = block.is_private_key();
   EVP_PKEY_up_ref(key.get());
   out->pair.reset(key.get());
-  std::array<char, 32> curve{};
-  EVP_PKEY_get_group_name(key.get(), curve.data(), curve.size(), nullptr);
+  std::array<char, 32> group{};
+  EVP_PKEY_get_group_name(key.get(), group.data(), group.size(), nullptr);
+  const Curve* const curve = find_curve(&Curve::openssl_name, std::string_view(group.data()));
   if (EVP_PKEY_is_a(key.get(), "RSA") && EVP_PKEY_get_bits(key.get()) >= tuning::kRsaBitsMin)
-    out->algorithm = Algorithm::kRs256;
-  else if (std::string_view(curve.data()) == "prime256v1")
-    out->algorithm = Algorithm::kEs256;
+    out->type = KeyType::kRsa;
+  else if (curve != nullptr)
+    out->type = curve->type;
   else if (EVP_PKEY_is_a(key.get(), "ED25519"))
-    out->algorithm = Algorithm::kEdDsa;
+    out->type = KeyType::kEd25519;
   else
     return malformed("must be RSA with at least " + std::to_string(tuning::kRsaBitsMin) +
-                     " bits, EC with P-256, or Ed25519");
+                     " bits, EC with P-256, P-384 or P-521, or Ed25519");
   return out;
 }
 
@@ -203,18 +259,19 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse(const Value& jwk) {
   if (const Value* const chain = jwk.find("x5c"); chain && !jwk.find("n") && !jwk.find("x"))
     return parse_x5c(*chain);
   if (type == "RSA") return parse_rsa(jwk);
-  if (type == "EC" && curve == "P-256") return parse_p256(jwk);
+  if (const Curve* const known = find_curve(&Curve::name, std::string_view(curve));
+      type == "EC" && known != nullptr)
+    return parse_ec(jwk, *known);
   if (type == "OKP" && curve == "Ed25519") return parse_ed25519(jwk);
-  return malformed(
-      "must be oct (HS256), EC with P-256 (ES256), OKP with Ed25519 (EdDSA) or RSA (RS256)");
+  return malformed("must be oct, RSA, EC with P-256, P-384 or P-521, or OKP with Ed25519");
 }
 
-Bytes Key::Material::mac(std::string_view text) const {
+Bytes Key::Material::mac(const Algorithm& algorithm, std::string_view text) const {
   Bytes out(EVP_MAX_MD_SIZE);
   unsigned size = 0;
   const ByteView bytes = view_of(text);
-  HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()), bytes.data(), bytes.size(),
-       out.data(), &size);
+  HMAC(EVP_get_digestbyname(algorithm.digest), secret.data(), static_cast<int>(secret.size()),
+       bytes.data(), bytes.size(), out.data(), &size);
   out.resize(size);
   return out;
 }
@@ -227,9 +284,13 @@ Result<Key> Key::parse(const Value& jwk) {
   out.material_ = material;
   out.id_ = text_member(jwk, "kid");
   const std::string algorithm = text_member(jwk, "alg");
-  if (!algorithm.empty() && !out.is_for(algorithm))
-    return malformed("of this type is for " + std::string(out.algorithm()) + ", not for " +
-                     algorithm);
+  if (algorithm.empty()) return out;
+  out.only_ = find_algorithm(algorithm);
+  if (out.only_ == nullptr)
+    return malformed("has the unsupported algorithm " + encoding::write_json_short(algorithm));
+  if (out.only_->key_type != material->type)
+    return malformed("of this type is for " + std::string(default_algorithm(material->type).name) +
+                     ", not for " + algorithm);
   return out;
 }
 
@@ -248,72 +309,56 @@ Result<Key> Key::from_secret(std::string_view secret) {
   return parse(Value::object({{"kty", "oct"}, {"k", encoding::to_base64url(view_of(secret))}}));
 }
 
-bool Key::is_for(std::string_view name) const {
-  // RFC 9864 names EdDSA by its curve.
-  return name == algorithm() || (name == "Ed25519" && material_->algorithm == Algorithm::kEdDsa);
+bool Key::is_secret() const { return material_->type == KeyType::kSecret; }
+
+bool Key::is_private() const { return material_->is_private; }
+
+const Algorithm& Key::signing_algorithm() const {
+  return only_ != nullptr ? *only_ : default_algorithm(material_->type);
 }
 
 bool Key::operator==(const Key& other) const {
-  if (id_ != other.id_ || material_->algorithm != other.material_->algorithm) return false;
+  if (id_ != other.id_ || only_ != other.only_ || material_->type != other.material_->type)
+    return false;
   return is_secret() ? material_->secret == other.material_->secret
                      : EVP_PKEY_eq(material_->pair.get(), other.material_->pair.get()) == 1;
 }
 
-std::string_view Key::algorithm() const {
-  return kNames[static_cast<std::size_t>(material_->algorithm)];
-}
-
-bool Key::verify(std::string_view text, ByteView signature) const {
+bool Key::verify(const Algorithm& algorithm, std::string_view text, ByteView signature) const {
   const Material& key = *material_;
-  if (key.algorithm == Algorithm::kHs256) {
-    const Bytes mac = key.mac(text);
+  if (algorithm.key_type != key.type || (only_ != nullptr && only_ != &algorithm)) return false;
+  if (is_secret()) {
+    const Bytes mac = key.mac(algorithm, text);
     return mac.size() == signature.size() && !mac.empty() &&
            CRYPTO_memcmp(mac.data(), signature.data(), mac.size()) == 0;
   }
   Bytes der;
-  if (key.algorithm == Algorithm::kEs256) {
-    // Two numbers in a row here, ASN.1 there.
-    if (signature.size() != 2 * kHalf) return false;
-    const Ecdsa pair(ECDSA_SIG_new());
-    BIGNUM* const r = BN_bin2bn(signature.data(), kHalf, nullptr);
-    BIGNUM* const s = BN_bin2bn(signature.data() + kHalf, kHalf, nullptr);
-    ECDSA_SIG_set0(pair.get(), r, s);
-    der.resize(static_cast<std::size_t>(i2d_ECDSA_SIG(pair.get(), nullptr)));
-    std::uint8_t* end = der.data();
-    i2d_ECDSA_SIG(pair.get(), &end);
+  if (const Curve* const curve = find_curve(&Curve::type, key.type)) {
+    if (std::ssize(signature) != std::ptrdiff_t{2} * curve->bytes) return false;
+    der = ecdsa_to_der(signature, *curve);
     signature = der;
   }
-  const DigestContext context(EVP_MD_CTX_new());
+  const DigestContext context = start_digest(EVP_DigestVerifyInit_ex, algorithm, key.pair.get());
   const ByteView bytes = view_of(text);
-  return EVP_DigestVerifyInit(context.get(), nullptr, key.digest(), nullptr, key.pair.get()) == 1 &&
-         EVP_DigestVerify(context.get(), signature.data(), signature.size(), bytes.data(),
-                          bytes.size()) == 1;
+  return context && EVP_DigestVerify(context.get(), signature.data(), signature.size(),
+                                     bytes.data(), bytes.size()) == 1;
 }
 
 Result<Bytes> Key::sign(std::string_view text) const {
   const Material& key = *material_;
   if (!key.is_private)
     return Error(Code::kDenied, "this key can only verify: signing needs the private key");
-  if (key.algorithm == Algorithm::kHs256) return key.mac(text);
-  const DigestContext context(EVP_MD_CTX_new());
+  if (is_secret()) return key.mac(signing_algorithm(), text);
+  const DigestContext context =
+      start_digest(EVP_DigestSignInit_ex, signing_algorithm(), key.pair.get());
   const ByteView bytes = view_of(text);
-  std::size_t size = 0;
-  Bytes out;
-  const bool signs =
-      EVP_DigestSignInit(context.get(), nullptr, key.digest(), nullptr, key.pair.get()) == 1 &&
-      EVP_DigestSign(context.get(), nullptr, &size, bytes.data(), bytes.size()) == 1 &&
-      (out.resize(size), true) &&
-      EVP_DigestSign(context.get(), out.data(), &size, bytes.data(), bytes.size()) == 1;
-  if (!signs) return Error(Code::kInternal, "OpenSSL cannot sign with this key");
+  Bytes out(static_cast<std::size_t>(EVP_PKEY_get_size(key.pair.get())));
+  std::size_t size = out.size();
+  if (!context || EVP_DigestSign(context.get(), out.data(), &size, bytes.data(), bytes.size()) != 1)
+    return Error(Code::kInternal, "OpenSSL cannot sign with this key");
   out.resize(size);
-  if (key.algorithm != Algorithm::kEs256) return out;
-  const std::uint8_t* begin = out.data();
-  const Ecdsa pair(d2i_ECDSA_SIG(nullptr, &begin, static_cast<long>(out.size())));
-  SYNCLINE_CHECK(pair != nullptr, "OpenSSL cannot read its own signature");
-  Bytes halves(2 * kHalf);
-  BN_bn2binpad(ECDSA_SIG_get0_r(pair.get()), halves.data(), kHalf);
-  BN_bn2binpad(ECDSA_SIG_get0_s(pair.get()), halves.data() + kHalf, kHalf);
-  return halves;
+  const Curve* const curve = find_curve(&Curve::type, key.type);
+  return curve != nullptr ? ecdsa_from_der(out, *curve) : out;
 }
 
 }  // namespace syncline::adapters

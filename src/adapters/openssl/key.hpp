@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "adapters/openssl/algorithm.hpp"
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "syncline/value.hpp"
@@ -20,26 +21,32 @@ class Key {
   static Result<Key> parse(const Value& jwk);
   /// The same for a PEM key or certificate. Only the key of a certificate is read.
   static Result<Key> parse_pem(const PemBlock& block, std::string id);
-  /// An HS256 key. kMalformed if `secret` is too short.
+  /// A key for the HS algorithms. kMalformed if `secret` is too short.
   static Result<Key> from_secret(std::string_view secret);
 
   /// Its name in a set; empty: it has none.
   const std::string& id() const { return id_; }
-  /// "HS256", "ES256", "EdDSA" or "RS256": its type decides, and nothing that a token says.
-  std::string_view algorithm() const;
-  /// Whether `name`, the `alg` of a token or a JWK, means its algorithm.
-  bool is_for(std::string_view name) const;
-  bool is_secret() const { return algorithm() == "HS256"; }
+  /// The algorithm with which it signs.
+  std::string_view algorithm() const { return signing_algorithm().name; }
+  bool is_secret() const;
+  /// Whether it can sign.
+  bool is_private() const;
   /// Whether both have the same ID and verify the same signatures.
   bool operator==(const Key& other) const;
 
-  bool verify(std::string_view text, ByteView signature) const;
+  /// Fails unless `algorithm` fits the key's type, and the `alg` of its JWK if it has one.
+  bool verify(const Algorithm& algorithm, std::string_view text, ByteView signature) const;
   /// kDenied: it is a public key.
   Result<Bytes> sign(std::string_view text) const;
 
  private:
   struct Material;
+
+  const Algorithm& signing_algorithm() const;
+
   std::string id_;
+  /// The `alg` of its JWK; null if it has none.
+  const Algorithm* only_ = nullptr;
   std::shared_ptr<const Material> material_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "adapters/openssl/pem.hpp"
 #include "adapters/openssl/tuning.hpp"
+#include "base/ascii.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
 #include "encoding/text_input.hpp"
@@ -17,7 +18,8 @@ Error refused(const std::string& why) { return {Code::kUnauthenticated, why}; }
 /// A part of a token that is a JSON object.
 Result<Value> read_part(std::string_view part) {
   SYNCLINE_TRY_ASSIGN(bytes, encoding::from_base64url(part));
-  SYNCLINE_TRY_ASSIGN(value, encoding::parse_json(text_of(bytes)));
+  // A numeric subject may have more digits than a double holds.
+  SYNCLINE_TRY_ASSIGN(value, encoding::parse_json(text_of(bytes), encoding::LargeNumbers::kBigInt));
   if (!value.is_object())
     return Error(Code::kMalformed, "expected a JWK or a JWK set (a JSON object)");
   return std::move(value);
@@ -26,6 +28,26 @@ Result<Value> read_part(std::string_view part) {
 std::string id_in(const Value& holder) {
   const Value* const id = holder.find("kid");
   return id != nullptr && id->is_string() ? id->string() : std::string();
+}
+
+Result<const Algorithm*> algorithm_in(const Value& header) {
+  const Value* const name = header.find("alg");
+  if (name == nullptr) return refused("the token has no algorithm (\"alg\")");
+  if (const Algorithm* const known = name->is_string() ? find_algorithm(name->string()) : nullptr)
+    return known;
+  return refused("the token has the unsupported algorithm " + encoding::write_json_short(*name) +
+                 ": expected " + std::string(kAlgorithmNames));
+}
+
+/// A provider signs these with the same keys, issuer and audience as its ID tokens (OpenID Connect
+/// Back-Channel Logout 1.0, section 2.4).
+bool is_logout_token(const Value& header, const Value& payload) {
+  const Value* const type = header.find("typ");
+  const Value* const events = payload.find("events");
+  return (type != nullptr && type->is_string() &&
+          to_lower(type->string()).ends_with("logout+jwt")) ||
+         (events != nullptr &&
+          events->find("http://schemas.openid.net/event/backchannel-logout") != nullptr);
 }
 
 bool is_certificate_map(const Value& value) {
@@ -48,6 +70,8 @@ Result<Key> read_jwk(const Value& jwk, KeySet::Secrets secrets) {
 }
 
 }  // namespace
+
+Error no_matching_key() { return refused("the token's signature matches none of this hub's keys"); }
 
 Result<KeySet> KeySet::parse(const Value& value, Secrets secrets) {
   KeySet out;
@@ -119,17 +143,19 @@ Result<Value> KeySet::read(std::string_view token) const {
   if (header->find("crit") != nullptr)
     return refused("the token has an unsupported \"crit\" header");
 
-  const Value* const algorithm = header->find("alg");
+  SYNCLINE_TRY_ASSIGN(algorithm, algorithm_in(*header));
   const Value* const id = header->find("kid");
   const std::string_view signed_text = token.substr(0, second);
   const bool valid = std::ranges::any_of(keys_, [&](const Key& key) {
-    return algorithm != nullptr && algorithm->is_string() && key.is_for(algorithm->string()) &&
-           (id == nullptr || key.id().empty() || *id == Value(key.id())) &&
-           key.verify(signed_text, *signature);
+    return (id == nullptr || key.id().empty() || *id == Value(key.id())) &&
+           key.verify(*algorithm, signed_text, *signature);
   });
-  if (!valid) return refused("the token's signature matches none of this hub's keys");
+  if (!valid) return no_matching_key();
   Result<Value> payload = read_part(token.substr(first + 1, second - first - 1));
-  return payload.ok() ? payload : Result<Value>(malformed);
+  if (!payload.ok()) return malformed;
+  if (is_logout_token(*header, *payload))
+    return refused("the token is a logout token: send an access token or an ID token");
+  return payload;
 }
 
 Result<std::string> KeySet::sign(const Value& payload) const {
@@ -149,10 +175,10 @@ Result<std::string> KeySet::sign(const Value& payload) const {
 std::optional<std::string> public_key_id(std::string_view token) {
   if (token.empty() || token.size() > tuning::kTokenBytesMax) return std::nullopt;
   const Result<Value> header = read_part(token.substr(0, token.find('.')));
-  const Value* const algorithm = header.ok() ? header->find("alg") : nullptr;
-  for (const char* supported : {"RS256", "ES256", "EdDSA", "Ed25519"})
-    if (algorithm != nullptr && *algorithm == Value(supported)) return id_in(*header);
-  return std::nullopt;
+  if (!header.ok()) return std::nullopt;
+  const Result<const Algorithm*> algorithm = algorithm_in(*header);
+  if (!algorithm.ok() || (*algorithm)->key_type == KeyType::kSecret) return std::nullopt;
+  return id_in(*header);
 }
 
 }  // namespace syncline::adapters

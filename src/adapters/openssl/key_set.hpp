@@ -32,7 +32,7 @@ class KeySet {
   const std::vector<std::string>& skipped() const { return skipped_; }
 
   /// The payload of a token that one of the keys signed. `kid` chooses among the keys that have an
-  /// ID, and the key fixes the algorithm. kUnauthenticated says why not.
+  /// ID, and the key's type limits the algorithm. kUnauthenticated says why not.
   Result<Value> read(std::string_view token) const;
   /// A token with that payload, signed by the first private key. kDenied: there is none.
   Result<std::string> sign(const Value& payload) const;
@@ -45,6 +45,9 @@ class KeySet {
   std::vector<Key> keys_;
   std::vector<std::string> skipped_;
 };
+
+/// The error of KeySet::read() for a valid token that another set may accept.
+Error no_matching_key();
 
 /// Returns the `kid`, possibly empty, of a token that claims a signature by a supported public key.
 std::optional<std::string> public_key_id(std::string_view token);

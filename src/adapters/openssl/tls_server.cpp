@@ -76,6 +76,12 @@ std::string TlsCertificate::expiry_date() const {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d", &time)};
 }
 
+std::int64_t TlsCertificate::end_ms() const {
+  std::tm time{};
+  ASN1_TIME_to_tm(not_after(context_.get()), &time);
+  return std::int64_t{timegm(&time)} * 1000;
+}
+
 bool TlsCertificate::expired() const {
   return X509_cmp_current_time(not_after(context_.get())) < 0;
 }

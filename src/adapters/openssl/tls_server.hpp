@@ -1,6 +1,7 @@
 // TLS for a hub's port.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -31,6 +32,8 @@ class TlsCertificate {
 
   /// The last day of validity, as YYYY-MM-DD.
   std::string expiry_date() const;
+  /// The end of validity, in milliseconds since 1970.
+  std::int64_t end_ms() const;
   bool expired() const;
 
  private:
@@ -49,6 +52,7 @@ class TlsNetwork final : public transport::Network {
   TlsNetwork(Executor& executor, transport::Network& network, TlsCertificate certificate)
       : executor_(executor), network_(network), certificate_(std::move(certificate)) {}
 
+  const TlsCertificate& certificate() const { return certificate_; }
   /// Applies to the streams that are accepted from now on.
   void set_certificate(TlsCertificate certificate) { certificate_ = std::move(certificate); }
 

@@ -19,16 +19,34 @@ Result<access::Verified> TokenVerifier::read(const std::string& token) const {
   if (provider_) {
     for (const KeySet* keys : {&fetched_.keys, &provider_->keys}) {
       if (keys->empty()) continue;
-      if (const Result<Value> payload = keys->read(token); payload.ok())
-        return provider_->login.read(*payload, clock_.wall_ms(), *policy_);
+      const Result<Value> payload = keys->read(token);
+      if (payload.ok()) return read_payload(*payload, &provider_->login);
+      if (payload.error().message() != no_matching_key().message()) return payload.error();
     }
   }
   const Result<Value> payload = keys_.read(token);
-  if (payload.ok()) return access::read_claims(*payload, clock_.wall_ms());
+  if (payload.ok()) return read_payload(*payload, nullptr);
   if (!fetched_.current && unknown_key(token))
     return Error(Code::kUnavailable, "keys_unavailable",
                  "cannot verify the token: the identity provider's keys are unavailable");
   return payload.error();
+}
+
+Result<access::Verified> TokenVerifier::read_payload(const Value& payload,
+                                                     const access::Login* login) const {
+  const std::int64_t now_ms = clock_.wall_ms();
+  SYNCLINE_TRY_ASSIGN(who, login != nullptr ? login->read(payload, now_ms, *policy_)
+                                            : access::read_claims(payload, now_ms));
+  if (max_age_ms_) SYNCLINE_TRY(access::limit_lifetime(payload, now_ms, *max_age_ms_, who));
+  return std::move(who);
+}
+
+Result<void> TokenVerifier::ready() const {
+  if (!provider_ || provider_->jwks_url.empty() || !fetched_.keys.empty()) return {};
+  // A provider that signs with a shared secret publishes no keys.
+  if (!provider_->keys.empty()) return {};
+  return Error(Code::kUnavailable, "keys_unavailable",
+               "the hub has no keys from auth.jwks_url yet: see its log");
 }
 
 std::optional<std::string> TokenVerifier::unknown_key(const std::string& token) const {

@@ -36,6 +36,10 @@ class TokenVerifier final : public access::Verifier {
   Result<access::Verified> verify(const access::Claim& claim) const override;
   Handle fetch_key(const access::Claim& claim, std::function<void()> done) const override;
 
+  Result<void> ready() const override;
+
+  /// See access::limit_lifetime(). It applies to all tokens.
+  void set_max_token_age(std::optional<std::int64_t> age_ms) { max_age_ms_ = age_ms; }
   void set_keys(KeySet keys) { keys_ = std::move(keys); }
   /// `policy` must outlive the verifier.
   void set_provider(std::optional<IdentityProvider> provider, const access::Policy& policy);
@@ -44,6 +48,8 @@ class TokenVerifier final : public access::Verifier {
 
  private:
   Result<access::Verified> read(const std::string& token) const;
+  /// `login`: that of the provider whose key signed `payload`; null for the hub's own tokens.
+  Result<access::Verified> read_payload(const Value& payload, const access::Login* login) const;
   /// The ID of the key that `token` names, if only a fetch can supply it.
   std::optional<std::string> unknown_key(const std::string& token) const;
 
@@ -53,6 +59,7 @@ class TokenVerifier final : public access::Verifier {
   std::optional<IdentityProvider> provider_;
   const access::Policy* policy_ = nullptr;
   FetchedKeys fetched_;
+  std::optional<std::int64_t> max_age_ms_;
 };
 
 }  // namespace syncline::adapters

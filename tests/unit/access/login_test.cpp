@@ -52,13 +52,13 @@ TEST(Login, NoTwoSubjectsHaveOneIdentity) {
       subjects.push_back(first + second);
       for (const std::string& third : pieces) subjects.push_back(first + second + third);
     }
-  std::map<std::string, std::string> subject_of;
+  std::map<std::string, std::string> subject_by_identity;
   for (const std::string& subject : subjects) {
     const std::string identity = subject_identity("local", subject).take_or_throw();
     ASSERT_EQ(*bus::identity_url(identity), identity) << "is canonical";
     ASSERT_FALSE(is_anonymous(identity));
     ASSERT_EQ(identity.find('*'), identity.npos) << "is no glob";
-    ASSERT_EQ(subject_of.emplace(identity, subject).first->second, subject) << identity;
+    ASSERT_EQ(subject_by_identity.emplace(identity, subject).first->second, subject) << identity;
   }
 }
 
@@ -99,9 +99,58 @@ TEST(Login, ConfiguredGrantsAddToTheTokensOwn) {
             Role::kOwner);
 }
 
-TEST(Login, ASubjectMustBeAString) {
-  for (const char* payload : {"{}", R"({"sub": 7})", R"({"sub": ""})", "[]"})
+TEST(Login, ASubjectIsAStringOrAWholeNumber) {
+  for (const char* payload : {"{}", R"({"sub": 7.5})", R"({"sub": 1e20})", R"({"sub": ""})", "[]"})
     EXPECT_EQ(Login().read(Value::parse(payload), 0, {}).error().code(), Code::kUnauthenticated);
+  EXPECT_EQ(Login().read(Value::parse(R"({"sub": 7})"), 0, {})->identity, "hyperty://local/7");
+  const Login other = *Login::parse(Value::parse(R"({"subject_claim": "user.id"})"));
+  EXPECT_EQ(other.read(Value::parse(R"({"sub": "a", "user": {"id": 8}})"), 0, {})->identity,
+            "hyperty://local/8");
+  EXPECT_EQ(other.read(Value::parse(R"({"sub": "a"})"), 0, {}).error().message(),
+            "the token has no subject (\"user.id\")");
+}
+
+TEST(Login, EveryRequiredClaimMustHaveAnAcceptedValue) {
+  const Login login = *Login::parse(
+      Value::parse(R"({"required_claims": {"client_id": ["a", "b"], "verified": true}})"));
+  const auto accepts = [&](const std::string& claims) {
+    return login.read(Value::parse(R"({"sub": "x", )" + claims + "}"), 0, {}).ok();
+  };
+  EXPECT_TRUE(accepts(R"("client_id": "b", "verified": true)"));
+  EXPECT_TRUE(accepts(R"("client_id": ["c", "a"], "verified": true)"));
+  EXPECT_FALSE(accepts(R"("client_id": "c", "verified": true)"));
+  EXPECT_FALSE(accepts(R"("client_id": "a", "verified": "true")"));
+  EXPECT_FALSE(accepts(R"("client_id": "a")"));
+}
+
+Strings globs_for(const std::string& object, const std::string& payload) {
+  const std::string section =
+      R"({"grants": [{"who": "*", "role": "writer", "object": ")" + object + "\"}]}";
+  Strings globs;
+  for (const Grant& grant : token_for(section, payload).grants) globs.push_back(grant.object);
+  return globs;
+}
+
+TEST(Login, PlaceholdersTakeTheSubjectAndClaims) {
+  EXPECT_EQ(globs_for("{sub}/**", R"({"sub": "auth0|1"})"), Strings{"yjs://local/auth0%7C1/**"});
+  EXPECT_EQ(
+      globs_for("comm://x.org/{claim:o.id}/{sub}", R"({"sub": 4, "o": {"id": ["b", 7, {}]}})"),
+      (Strings{"comm://x.org/7/4", "comm://x.org/b/4"}));
+  EXPECT_EQ(globs_for("{other}", R"({"sub": "a"})"), Strings{"yjs://local/%7Bother%7D"});
+}
+
+TEST(Login, AClaimIsNeverAGlobOrSeveralSegments) {
+  const auto globs = [](const std::string& org) {
+    return globs_for("orgs/{claim:org}/**", R"({"sub": "x", "org": )" + org + "}");
+  };
+  EXPECT_EQ(globs(R"("**")"), Strings{"yjs://local/orgs/%2A%2A/**"});
+  EXPECT_EQ(globs(R"("a%2Fb")"), Strings{"yjs://local/orgs/a%252Fb/**"});
+  EXPECT_EQ(globs(R"("{sub}")"), Strings{"yjs://local/orgs/%7Bsub%7D/**"});
+  for (const char* org : {R"("a/b")", R"("")", "null", "true", "{}", "[]", "1.5"})
+    EXPECT_EQ(globs(org), Strings{}) << org;
+  std::string many = "[0";
+  for (int i = 1; i <= 1000; ++i) many += "," + std::to_string(i);
+  EXPECT_THROW(globs(many + "]"), Error);
 }
 
 TEST(Login, AnInvalidSettingIsNamed) {
@@ -118,6 +167,12 @@ TEST(Login, AnInvalidSettingIsNamed) {
       {R"({"grants": [{"who": "owner", "object": "**", "role": "reader"}]})",
        "auth.grants[0].who: "},
       {R"({"grants": [{"who": "*", "object": "", "role": "reader"}]})", "auth.grants[0].object: "},
+      {R"({"grants": [{"who": "*", "object": "a/{claim:}", "role": "reader"}]})",
+       "auth.grants[0].object: "},
+      {R"({"grants": [{"who": "*", "object": "comm://{sub}/a", "role": "reader"}]})",
+       "auth.grants[0].object: "},
+      {R"({"required_claims": {"a": []}})", "auth.required_claims.a: "},
+      {R"({"subject_claim": ""})", "auth.subject_claim: "},
       {R"({"audiences": "a"})", "auth: unknown field \"audiences\""}};
   for (const auto& [section, start] : cases) {
     const Result<Login> login = Login::parse(Value::parse(section));

@@ -71,8 +71,10 @@ TEST(Tokens, TheVectorsOfTheRfcsHold) {
     EXPECT_EQ(key.algorithm(), algorithm);
     const std::size_t dot = token.rfind('.');
     const Bytes signature = *encoding::from_base64url(token.substr(dot + 1));
-    EXPECT_TRUE(key.verify(token.substr(0, dot), signature)) << algorithm;
-    EXPECT_FALSE(key.verify(token.substr(0, dot - 1), signature)) << algorithm;
+    EXPECT_TRUE(key.verify(*find_algorithm(algorithm), token.substr(0, dot), signature))
+        << algorithm;
+    EXPECT_FALSE(key.verify(*find_algorithm(algorithm), token.substr(0, dot - 1), signature))
+        << algorithm;
     if (algorithm == "EdDSA") continue;  // Its payload is no JSON.
     EXPECT_EQ(*keys(Value::parse(jwk)).read(token)->find("iss"), Value("joe")) << algorithm;
   }
@@ -111,9 +113,11 @@ TEST(Tokens, TheKeyFixesTheAlgorithm) {
   const std::string payload = coded(R"({"sub":"hyperty://x/mallory"})");
   const KeySet rsa = keys(key_of("RS256"));
   for (const char* none : {"none", "None", "NONE", "nOnE", ""})
-    EXPECT_EQ(why_not(rsa, coded(R"({"alg":")" + std::string(none) + "\"}") + "." + payload + "."),
-              kUnsigned);
-  EXPECT_EQ(why_not(rsa, coded("{}") + "." + payload + "."), kUnsigned);
+    EXPECT_TRUE(
+        why_not(rsa, coded(R"({"alg":")" + std::string(none) + "\"}") + "." + payload + ".")
+            .starts_with("the token has the unsupported algorithm \"" + std::string(none) + "\""));
+  EXPECT_EQ(why_not(rsa, coded("{}") + "." + payload + "."),
+            "the token has no algorithm (\"alg\")");
 
   // HS256 with what everybody knows of an RSA key as the secret.
   const std::string n = key_of("RS256").find("n")->string();
@@ -127,6 +131,39 @@ TEST(Tokens, TheKeyFixesTheAlgorithm) {
   const std::string right = vectors()[0].token;
   const std::string renamed = coded(R"({"alg":"HS512"})") + right.substr(right.find('.'));
   EXPECT_EQ(why_not(keys(key_of("HS256")), renamed), kUnsigned);
+}
+
+TEST(Tokens, AKeyThatNamesAnAlgorithmAcceptsNoOther) {
+  const auto named = [](const char* algorithm) {
+    Value jwk = key_of("HS256");
+    jwk.set("alg", algorithm);
+    return keys(jwk);
+  };
+  const std::string token = named("HS512").sign(Value::object()).take_or_throw();
+  EXPECT_TRUE(keys(key_of("HS256")).read(token).ok());
+  EXPECT_TRUE(named("HS512").read(token).ok());
+  EXPECT_EQ(why_not(named("HS256"), token), kUnsigned);
+}
+
+TEST(TokenVerifier, MaxTokenAgeEndsLongTokensAndRejectsEndlessOnes) {
+  test::TestExecutor clock;
+  const KeySet hub = keys(key_of("HS256"));
+  TokenVerifier verifier(hub, clock);
+  verifier.set_max_token_age(3'600'000);
+  const std::int64_t now = clock.wall_ms() / 1000;
+  /// The seconds for which the token holds; 0 if it is rejected.
+  const auto lasts = [&](Value payload) -> std::int64_t {
+    payload.set("sub", "hyperty://x/alice");
+    const auto who = verifier.verify({.identity = {}, .token = hub.sign(payload).take_or_throw()});
+    return who.ok() ? who->until_ms / 1000 - now : 0;
+  };
+  EXPECT_EQ(lasts(Value::object({{"exp", now + 60}})), 60);
+  EXPECT_EQ(lasts(Value::object({{"iat", now - 600}, {"exp", now + 86'400}})), 3000);
+  EXPECT_EQ(lasts(Value::object({{"iat", now - 3600}, {"exp", now + 60}})), 0);
+  EXPECT_EQ(lasts(Value::object({{"exp", now + 86'400}})), 0);
+  EXPECT_EQ(lasts(Value::object({{"iat", now + 86'000}, {"exp", now + 86'400}})), 0);
+  EXPECT_EQ(lasts(Value::object({{"iat", now}})), 0);
+  EXPECT_EQ(lasts(Value::object({{"iat", now}, {"exp", (now + 60) * 1000}})), 0);
 }
 
 TEST(Tokens, TheKeyIdChoosesAmongSeveral) {
@@ -181,7 +218,7 @@ TEST(Tokens, WhatIsNoKeyIsRefusedAndSaysWhy) {
     EXPECT_EQ(keys.error().code(), Code::kMalformed);
   }
   Value other = key_of("HS256");
-  other.set("alg", "HS512");
+  other.set("alg", "RS256");
   EXPECT_FALSE(KeySet::parse(other).ok());
   Value sealing = key_of("RS256");
   sealing.set("use", "enc");
