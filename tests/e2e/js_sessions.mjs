@@ -79,6 +79,22 @@ test("a token names the user of a storage, also offline", async () => {
   assert.deepEqual(await offline(() => tokenOf("alice", -600)), { text: "private" });
 });
 
+test("tokens with a numeric subject, or none, name different users offline", async () => {
+  const storage = newStorage();
+  const urls = [unique(), unique()];
+  const offline = (payload) => start({ storage, token: `e30.${Buffer.from(payload).toString("base64url")}.`, WebSocket: NoNetwork });
+  for (const [url, first, renewed, other] of [
+    [urls[0], '{"sub":9007199254740993,"exp":1}', '{"sub":9007199254740993,"exp":2}', '{"sub":9007199254740992,"exp":1}'],
+    [urls[1], '{"uid":"a","exp":1}', '{"uid":"a","exp":2}', '{"uid":"b","exp":1}'],
+  ]) {
+    const writer = offline(first);
+    await writer.open(url, { initial: { text: "private" } });
+    await writer.close();
+    assert.deepEqual((await offline(other).open(url)).toJSON(), {});
+    assert.deepEqual((await offline(renewed).open(url)).toJSON(), { text: "private" });
+  }
+});
+
 test("stored edits are not sent when the token function changes to another user", async () => {
   let [name, socket] = ["alice"];
   const Socket = function (...all) {

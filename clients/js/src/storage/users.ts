@@ -11,6 +11,8 @@ const LIST = "";
 const FIRST = "first";
 /** How many stored objects a hub at a new port is asked for. */
 const PROBES_MAX = 4;
+/** Claims that differ between two tokens of one user. */
+const PER_TOKEN_CLAIMS = ["exp", "iat", "nbf", "jti", "sid", "nonce", "auth_time", "at_hash"];
 
 interface User {
   hub: string;
@@ -177,8 +179,14 @@ function prefixOf(id: string): string {
 
 function subjectOf(token: string): string {
   try {
-    const { iss = "", sub } = JSON.parse(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/")));
-    return typeof sub === "string" ? `${iss} ${sub}` : "";
+    const payload = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
+    const claims = JSON.parse(payload);
+    const { iss = "", sub } = claims;
+    if (typeof sub === "string") return `${iss} ${sub}`;
+    // Two large numbers can parse to the same double.
+    const digits = [...payload.matchAll(/"sub"\s*:\s*(-?\d+)/g)].find((match) => Number(match[1]) === sub)?.[1];
+    // Without `sub`, the hub takes the user from a claim that only it knows.
+    return `${iss} ${digits ?? JSON.stringify(Object.entries(claims).filter(([name]) => !PER_TOKEN_CLAIMS.includes(name)))}`;
   } catch {
     return "";
   }
