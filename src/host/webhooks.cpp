@@ -9,6 +9,19 @@
 
 namespace syncline::host {
 
+Webhooks::Webhooks(Executor& executor, Clock& clock, Random& random, Host& host)
+    : executor_(executor),
+      host_(host),
+      dispatcher_(
+          {executor, clock, random, *this,
+           [this](room::ReceiverId receiver, Duration until) { share_pause(receiver, until); }}) {}
+
+void Webhooks::share_pause(room::ReceiverId receiver, Duration until) {
+  for (std::size_t shard = 0; shard < host_.bus().shards(); ++shard)
+    if (shard != host_.bus().shard())
+      host_.post(shard, [=](Host& other) { other.webhooks().dispatcher().pause(receiver, until); });
+}
+
 void Webhooks::configure(const std::vector<webhook::Receiver>& receivers,
                          transport::HttpClient* http, webhook::HmacSha256 hmac) {
   const std::size_t concurrency =

@@ -19,8 +19,7 @@ class Host;
 class Webhooks final : private webhook::Outboxes {
  public:
   /// `host` may still be under construction.
-  Webhooks(Executor& executor, Clock& clock, Random& random, Host& host)
-      : executor_(executor), host_(host), dispatcher_({executor, clock, random, *this}) {}
+  Webhooks(Executor& executor, Clock& clock, Random& random, Host& host);
 
   /// `http` must outlive the host; it may be null without receivers. REQUIRES: called on every
   /// shard, and recover() afterwards.
@@ -38,6 +37,7 @@ class Webhooks final : private webhook::Outboxes {
   void edit(const std::string& url, const room::OutboxEdit& change,
             const std::function<void(Result<void>)>& done) override;
 
+  void share_pause(room::ReceiverId receiver, Duration until);
   void scan(const std::string& after);
   void distribute(const std::vector<storage::ListEntry>& page);
   void adopt(const Found& found);

@@ -74,6 +74,8 @@ class EventRecorder {
   /// to be stored with the decision.
   virtual bool record(const std::string& url, EventKind kind, const std::string& author,
                       EventOutbox& outbox) = 0;
+  /// Called for each object that is loaded, since its former owner may have left events.
+  virtual void adopt(const std::string& url, const EventOutbox& outbox) = 0;
 
  protected:
   ~EventRecorder() = default;

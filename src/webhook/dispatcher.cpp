@@ -38,6 +38,11 @@ void Dispatcher::adopt(const std::string& url, const room::EventOutbox& outbox) 
     if (outbox.front(sender->receiver().id) != nullptr) sender->adopt(url);
 }
 
+void Dispatcher::pause(room::ReceiverId receiver, Duration until) {
+  for (const auto& sender : senders_)
+    if (sender->receiver().id == receiver) sender->pause(until);
+}
+
 std::vector<Counters> Dispatcher::counters() const {
   std::vector<Counters> all;
   for (const auto& sender : senders_) all.push_back(sender->counters());

@@ -25,7 +25,9 @@ class Dispatcher final : public room::EventRecorder {
   /// Whether `outbox` has events for a receiver that does not have `url` in its backlog.
   bool misses(const std::string& url, const room::EventOutbox& outbox) const;
   /// Adds `url` to the backlog of these receivers.
-  void adopt(const std::string& url, const room::EventOutbox& outbox);
+  void adopt(const std::string& url, const room::EventOutbox& outbox) override;
+  /// Starts no delivery to the receiver before `until`.
+  void pause(room::ReceiverId receiver, Duration until);
 
   /// One for each receiver.
   std::vector<Counters> counters() const;

@@ -28,6 +28,8 @@ struct Ports {
   Clock& clock;
   Random& random;
   Outboxes& outboxes;
+  /// Calls Dispatcher::pause() on the hub's other threads; may be null.
+  std::function<void(room::ReceiverId, Duration until)> share_pause = {};
 };
 
 /// The figures of one receiver on one thread.

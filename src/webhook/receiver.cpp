@@ -51,17 +51,8 @@ Result<void> read_url(const Value& value, Receiver& receiver) {
 }
 
 Result<void> read_secrets(const Value& value, Receiver& receiver) {
-  SYNCLINE_TRY_ASSIGN(texts, strings_of(value));
-  for (const std::string& text : texts) {
-    std::string digits = text.starts_with(kSecretPrefix) ? text.substr(kSecretPrefix.size()) : "";
-    while (digits.size() % 4 != 0) digits += '=';
-    Result<Bytes> secret = encoding::from_base64(digits);
-    if (!secret.ok() || secret->empty())
-      return invalid(
-          "expected whsec_ and a key in base64; make one with: echo whsec_$(openssl rand -base64 "
-          "32)");
-    receiver.secrets.push_back(*std::move(secret));
-  }
+  SYNCLINE_TRY_ASSIGN(secrets, parse_secrets(value));
+  receiver.secrets = std::move(secrets);
   return {};
 }
 
@@ -161,6 +152,22 @@ bool Receiver::wants(const std::string& object, EventKind kind) const {
 std::string type_of(EventKind kind) {
   if (kind == EventKind::kCreated) return "object.created";
   return kind == EventKind::kChanged ? "object.changed" : "object.deleted";
+}
+
+Result<std::vector<Bytes>> parse_secrets(const Value& value) {
+  std::vector<Bytes> secrets;
+  SYNCLINE_TRY_ASSIGN(texts, strings_of(value));
+  for (const std::string& text : texts) {
+    std::string digits = text.starts_with(kSecretPrefix) ? text.substr(kSecretPrefix.size()) : "";
+    while (digits.size() % 4 != 0) digits += '=';
+    Result<Bytes> secret = encoding::from_base64(digits);
+    if (!secret.ok() || secret->empty())
+      return invalid(
+          "expected whsec_ and a key in base64; make one with: echo whsec_$(openssl rand -base64 "
+          "32)");
+    secrets.push_back(*std::move(secret));
+  }
+  return secrets;
 }
 
 Result<std::vector<Receiver>> parse_receivers(const Value& section,

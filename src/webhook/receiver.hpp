@@ -34,6 +34,9 @@ struct Receiver {
 /// "object.created", "object.changed" or "object.deleted".
 std::string type_of(room::EventKind kind);
 
+/// Decodes one `whsec_` secret, or a list of them. Error: kMalformed, without the secret.
+Result<std::vector<Bytes>> parse_secrets(const Value& value);
+
 /// Parses the value of "webhooks", and appends to `warnings`. kMalformed names the key and the
 /// cause.
 Result<std::vector<Receiver>> parse_receivers(const Value& section,

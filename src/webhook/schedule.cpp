@@ -42,13 +42,17 @@ void Schedule::retry_now() {
   }
 }
 
-std::optional<Duration> Schedule::next_due() const {
-  if (!ready_.empty()) return Duration{0};
+bool Schedule::has_ready(Retries retries) const {
+  return !ready_.empty() && (retries == Retries::kYes || ready_.begin()->first.first == 0);
+}
+
+std::optional<Duration> Schedule::next_due(Retries retries) const {
+  if (has_ready(retries)) return Duration{0};
   if (waiting_.empty()) return std::nullopt;
   return waiting_.begin()->first.first;
 }
 
-std::optional<std::string> Schedule::take(Duration now) {
+std::optional<std::string> Schedule::take(Duration now, Retries retries) {
   while (!waiting_.empty() && waiting_.begin()->first.first <= now) {
     Entry& entry = *waiting_.extract(waiting_.begin()).mapped();
     entry.second.waits.reset();
@@ -57,7 +61,7 @@ std::optional<std::string> Schedule::take(Duration now) {
     else
       ready_.emplace(std::pair(entry.second.failures, ++arrivals_), &entry);
   }
-  if (ready_.empty()) return std::nullopt;
+  if (!has_ready(retries)) return std::nullopt;
   return ready_.extract(ready_.begin()).mapped()->first;
 }
 

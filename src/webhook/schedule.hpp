@@ -32,11 +32,13 @@ class Schedule {
   /// Ends all waits for a retry.
   void retry_now();
 
-  /// When take() may next return an object; nullopt if all objects are taken.
-  std::optional<Duration> next_due() const;
+  /// Whether objects whose last attempt failed are included.
+  enum class Retries { kNo, kYes };
+  /// When take() may next return an object; nullopt if it never would.
+  std::optional<Duration> next_due(Retries retries) const;
   /// Takes an object that is due. Objects that have failed less often come first, so that events
   /// which a receiver always rejects do not delay the others.
-  std::optional<std::string> take(Duration now);
+  std::optional<std::string> take(Duration now, Retries retries);
 
   // Each of these REQUIRES that the object is taken.
   unsigned failures(const std::string& url) const { return items_.at(url).failures; }
@@ -66,6 +68,7 @@ class Schedule {
   };
   using Entry = std::pair<const std::string, Item>;
 
+  bool has_ready(Retries retries) const;
   Duration due(const Item& item) const;
   void enqueue(Entry& entry);
 

@@ -1,31 +1,21 @@
 #include "webhook/sender.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/backoff.hpp"
 #include "storage/storage.hpp"
+#include "webhook/retry_after.hpp"
 
 namespace syncline::webhook {
-namespace {
 
-/// The wait that a response asks for, or 0. Dates are not supported.
-Duration retry_after(const transport::Response& response) {
-  if (response.status != 429 && response.status != 503) return Duration{0};
-  const std::string_view text = response.headers.find("Retry-After").value_or("");
-  std::uint32_t seconds = 0;
-  std::from_chars(text.data(), text.data() + text.size(), seconds);
-  return std::min<Duration>(std::chrono::seconds(seconds), kRetryAfterMost);
-}
-
-}  // namespace
+using Retries = Schedule::Retries;
 
 void Sender::configure(Receiver receiver, Outlet outlet) {
   receiver_ = std::move(receiver);
   outlet_ = outlet;
   failed_objects_ = pauses_ = 0;
-  paused_until_ = Duration{0};
+  retries_from_ = paused_until_ = Duration{0};
   schedule_.set_debounce(receiver_.debounce, receiver_.max_wait);
   schedule_.retry_now();
   set_timer();
@@ -45,9 +35,18 @@ void Sender::adopt(const std::string& url) {
   set_timer();
 }
 
+bool Sender::has_retry_capacity() const {
+  const auto retries = std::ranges::count_if(
+      active_, [this](const auto& delivery) { return schedule_.failures(delivery.first) > 0; });
+  return retries == 0 || (pauses_ == 0 && std::cmp_less(retries, outlet_.concurrency / 2));
+}
+
 void Sender::set_timer() {
-  const std::optional<Duration> due = schedule_.next_due();
-  if (!due || !has_capacity()) return;
+  if (!has_capacity()) return;
+  std::optional<Duration> due = schedule_.next_due(Retries::kNo);
+  if (const auto retry = schedule_.next_due(Retries::kYes); retry != due && has_retry_capacity())
+    due = std::min(due.value_or(Duration::max()), retries_from_);
+  if (!due) return;
   const Duration at = std::max(*due, paused_until_);
   if (timer_ && timer_at_ <= at) return;
   timer_at_ = at;
@@ -60,7 +59,9 @@ void Sender::set_timer() {
 void Sender::start_due() {
   const Duration now = ports_.clock.now();
   while (now >= paused_until_ && has_capacity()) {
-    const std::optional<std::string> url = schedule_.take(now);
+    const bool retries = now >= retries_from_ && has_retry_capacity();
+    const std::optional<std::string> url =
+        schedule_.take(now, retries ? Retries::kYes : Retries::kNo);
     if (!url) break;
     seal(*url);
   }
@@ -110,6 +111,7 @@ void Sender::on_response(const std::string& url, const Result<transport::Respons
   if (response.ok() && response->status / 100 == 2) {
     ++deliveries_;
     failed_objects_ = pauses_ = 0;
+    retries_from_ = Duration{0};
     return remove_event(url);
   }
   ++failures_;
@@ -149,9 +151,14 @@ void Sender::slow_down(const std::string& url, const Result<transport::Response>
   const Duration now = ports_.clock.now();
   if (schedule_.failures(url) == 0) ++failed_objects_;
   // Attempts that fail together count as one pause.
-  if (failed_objects_ >= kFailuresBeforePause && now >= paused_until_)
-    paused_until_ = now + back_off(pauses_++, kPauseMost);
-  if (response.ok()) paused_until_ = std::max(paused_until_, now + retry_after(*response));
+  if (failed_objects_ >= kFailuresBeforePause && now >= retries_from_)
+    retries_from_ = now + back_off(pauses_++, kPauseMost);
+  if (!response.ok() || (response->status != 429 && response->status != 503)) return;
+  std::optional<Duration> wait = retry_after(response->headers, ports_.clock.wall_ms());
+  if (!wait && response->status == 429) wait = kRetryFirst;
+  if (!wait) return;
+  pause(now + *wait);
+  if (ports_.share_pause) ports_.share_pause(receiver_.id, now + *wait);
 }
 
 Duration Sender::back_off(unsigned failures, Duration most) {

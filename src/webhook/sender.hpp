@@ -4,6 +4,7 @@
 // it, and remove it from the outbox. A crash between any two steps repeats the same event.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -41,6 +42,8 @@ class Sender {
   void add(const std::string& url, room::EventKind kind);
   /// Schedules the events that an earlier owner left in the object's outbox.
   void adopt(const std::string& url);
+  /// Starts no delivery before `until`.
+  void pause(Duration until) { paused_until_ = std::max(paused_until_, until); }
   bool knows(const std::string& url) const { return schedule_.contains(url); }
   Counters counters() const { return {receiver_.name, deliveries_, failures_, schedule_.size()}; }
 
@@ -51,7 +54,9 @@ class Sender {
   };
   using Step = void (Sender::*)(const std::string& url);
 
-  bool has_capacity() const { return active_.size() < (pauses_ > 0 ? 1 : outlet_.concurrency); }
+  bool has_capacity() const { return active_.size() < outlet_.concurrency; }
+  /// Retries get at most half of the capacity, so that they cannot keep healthy objects waiting.
+  bool has_retry_capacity() const;
   void set_timer();
   void start_due();
   /// Edits the object's outbox, then goes on with `next`, or retries the delivery later.
@@ -64,7 +69,7 @@ class Sender {
   void finish(const std::string& url);
   void retry(const std::string& url);
 
-  /// Pauses the receiver if it asks for that, or if it seems to be down.
+  /// Pauses the receiver if it asks for that, and its retries if it seems to be down.
   void slow_down(const std::string& url, const Result<transport::Response>& response);
   Duration back_off(unsigned failures, Duration most);
 
@@ -77,6 +82,8 @@ class Sender {
   /// Since the last success: the objects that began to fail, and the pauses that followed.
   unsigned failed_objects_ = 0;
   unsigned pauses_ = 0;
+  Duration retries_from_{0};
+  /// What the receiver has asked for.
   Duration paused_until_{0};
   Handle timer_;
   Duration timer_at_{0};

@@ -23,8 +23,8 @@ inline constexpr std::size_t kDeliveriesPerThread = 2;
 /// The wait after a failure doubles from the first to the most, less up to half of it as jitter.
 inline constexpr Duration kRetryFirst = std::chrono::seconds(1);
 inline constexpr Duration kRetryMost = std::chrono::seconds(60);
-/// So many objects that fail in a row mean that the receiver is down. Past it: one attempt at a
-/// time, with pauses of up to kPauseMost, however large the backlog is.
+/// So many objects that fail in a row mean that the receiver is down. Past it: one retry at a
+/// time, with pauses of up to kPauseMost, however large the backlog is. First attempts go on.
 inline constexpr unsigned kFailuresBeforePause = 5;
 inline constexpr Duration kPauseMost = std::chrono::seconds(30);
 /// The longest Retry-After that is obeyed. Past it: this value.

@@ -2,6 +2,7 @@
 #include <set>
 
 #include "unit/webhook/rig.hpp"
+#include "webhook/retry_after.hpp"
 
 namespace syncline::webhook {
 namespace {
@@ -92,6 +93,41 @@ TEST(WebhookDelivery, ObeysRetryAfter) {
   EXPECT_EQ(rig.types(), "created");
 }
 
+TEST(RetryAfter, ReadsSecondsAndTheThreeFormsOfADate) {
+  constexpr std::int64_t kNowMs = 1'772'357'400'000;  // 2026-03-01T09:30Z
+  const auto wait = [](const char* value, const char* date = "") {
+    transport::Headers headers;
+    headers.add("Retry-After", value);
+    headers.add("Date", date);
+    return retry_after(headers, kNowMs);
+  };
+  for (const char* value : {"90", "Sun, 01 Mar 2026 09:31:30 GMT", "Sunday, 01-Mar-26 09:31:30 GMT",
+                            "Sun Mar  1 09:31:30 2026"})
+    EXPECT_EQ(wait(value), 90s) << value;
+  EXPECT_EQ(wait("Sun, 01 Mar 2026 08:00:05 GMT", "Sun, 01 Mar 2026 08:00:00 GMT"), 5s);
+  EXPECT_EQ(wait("Sun, 01 Mar 2026 08:00:05 GMT"), 0s);
+  EXPECT_EQ(wait("99999999999999999999999"), kRetryAfterMost);
+  for (const char* value : {"", "-1", "soon", "Sun, 32 Mar 2026 09:31:30 GMT"})
+    EXPECT_EQ(wait(value), std::nullopt) << value;
+}
+
+TEST(WebhookDelivery, ManyFailingOrHangingObjectsDelayNoHealthyOne) {
+  for (const int failure : {500, Rig::kHangs}) {
+    Rig rig;
+    rig.respond = [=](const Attempt& attempt) {
+      return attempt.object().ends_with("bad") ? failure : 204;
+    };
+    for (int i = 0; i < 100; ++i) rig.create(kBoard + std::to_string(i) + "bad");
+    rig.world.run_for(3min);
+    for (std::size_t i = 1; i <= 20; ++i) {
+      rig.create(kBoard + std::to_string(i));
+      rig.world.run_for(100ms);
+      EXPECT_EQ(rig.accepted().size(), i);
+      rig.world.run_for(3s);
+    }
+  }
+}
+
 TEST(WebhookDelivery, AnEventThatIsAlwaysRejectedDelaysNoOther) {
   Rig rig;
   rig.respond = [](const Attempt& attempt) { return attempt.object() == kBoard ? 400 : 204; };
@@ -128,7 +164,8 @@ TEST(WebhookDelivery, ADeadReceiverHasOneEntryForEachOfTenThousandObjects) {
   rig.crash_and_restart();
   rig.world.run_for(1h);
   EXPECT_EQ(rig.counters(0).backlog, kObjects);
-  EXPECT_LT(rig.counters(0).failures, 200U);
+  // Each object gets a first attempt, as fast as the timeouts free the connections.
+  EXPECT_LE(rig.counters(0).failures, kDeliveriesPerHub * (1h / kAttemptTimeout));
   rig.respond = [](const Attempt&) { return 204; };
   ASSERT_TRUE(rig.world.run_until([&] { return rig.counters(0).backlog == 0; }, 5min));
   EXPECT_EQ(rig.counters(0).deliveries, kObjects + 100);

@@ -1,0 +1,16 @@
+// Reads the header Retry-After (RFC 9110, section 10.2.3).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/executor.hpp"
+#include "transport/http.hpp"
+
+namespace syncline::webhook {
+
+/// Returns the wait that the header asks for, up to kRetryAfterMost; nullopt if it is missing or
+/// invalid. A date counts from the response's own Date, or else from `now_ms`.
+std::optional<Duration> retry_after(const transport::Headers& headers, std::int64_t now_ms);
+
+}  // namespace syncline::webhook
