@@ -14,10 +14,6 @@ namespace {
 
 constexpr std::uint64_t kArchiveFormat = 1;
 
-std::string history_prefix(std::string_view incarnation) {
-  return std::string(storage::kHistoryPrefix).append(incarnation).append("/");
-}
-
 storage::Record label_record(std::string key, HistoryLabel label, const HistoryIndex* index) {
   encoding::Writer writer;
   writer.var_uint(kArchiveFormat);
@@ -32,6 +28,10 @@ storage::Record erasing_record(std::string key) {
 }
 
 }  // namespace
+
+std::string history_prefix(std::string_view incarnation) {
+  return std::string(storage::kHistoryPrefix).append(incarnation).append("/");
+}
 
 std::string history_key(std::string_view incarnation, HistorySlot slot) {
   return history_prefix(incarnation) + std::to_string(slot);

@@ -21,6 +21,8 @@ namespace syncline::room {
 /// The slot of an archive's index.
 inline constexpr HistorySlot kIndexSlot = 0;
 
+/// The start of the storage keys of all parts.
+std::string history_prefix(std::string_view incarnation);
 /// The storage key of a part. The last number is the slot.
 std::string history_key(std::string_view incarnation, HistorySlot slot);
 

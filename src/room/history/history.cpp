@@ -64,7 +64,10 @@ void History::schedule() {
 }
 
 void History::start() {
-  if (index_) return std::exchange(queue_.front().run, nullptr)();
+  if (index_) {
+    if (!measure_next()) std::exchange(queue_.front().run, nullptr)();
+    return;
+  }
   archive_.read_index(or_finish<std::optional<HistoryIndex>>([this](auto stored) {
     const std::uint64_t archived = recent_.base();
     const bool complete = stored
@@ -75,6 +78,26 @@ void History::start() {
     index_->drop_beyond(archived, named_upto_);
     start();
   }));
+}
+
+bool History::measure_next() {
+  if (retention().bytes == 0) return false;
+  const auto measure = [this](HistorySlot slot, HistoryLabel label) {
+    if (index_->sizes.contains(slot)) return false;
+    archive_.read(slot, label, [this, slot](const Result<SharedBytes>& content) {
+      if (!content.ok() && content.error().reason() == storage::kClusterFault)
+        return finish(content.error());
+      // A damaged part must not block the others.
+      index_->sizes[slot] = content.ok() ? (*content)->size() : 0;
+      start();
+    });
+    return true;
+  };
+  for (const Segment& segment : index_->segments)
+    if (measure(segment.slot, {PartKind::kSegment, segment.base})) return true;
+  return std::ranges::any_of(index_->checkpoints, [&measure](const auto& checkpoint) {
+    return measure(checkpoint.second, {PartKind::kSnapshot, checkpoint.first});
+  });
 }
 
 void History::finish(Result<Answer> result) {
@@ -119,6 +142,13 @@ void History::on_worker(std::function<Result<T>()> job, Next<T> next) {
 void History::store(std::vector<HistoryArchive::Entry> entries, HistoryIndex index,
                     std::function<void()> next) {
   named_upto_ = recent_.last();
+  for (const HistoryArchive::Entry& entry : entries) index.sizes[entry.slot] = entry.content.size();
+  if (const std::uint64_t limit = retention().bytes; limit > 0) index.drop_to_fit(limit);
+  const auto is_unused = [used = index.slots()](HistorySlot slot) {
+    return !std::ranges::binary_search(used, slot);
+  };
+  std::erase_if(entries, [&](const auto& entry) { return is_unused(entry.slot); });
+  std::erase_if(index.sizes, [&](const auto& size) { return is_unused(size.first); });
   const HistoryIndex previous = std::exchange(*index_, std::move(index));
   archive_.write(std::move(entries), *index_, previous,
                  [this, next = std::move(next)](const Result<void>& stored) {
@@ -139,6 +169,9 @@ bool History::segment_due(std::size_t snapshot_bytes) const {
   if (age_ms > 0 && versions > 1 && recent_.first_time_ms() <= ports_.clock.wall_ms() - age_ms)
     return true;
   const std::size_t bytes = recent_.bytes().size();
+  if (const std::uint64_t limit = retention().bytes;
+      limit > 0 && versions > 1 && bytes >= limit / 2)
+    return true;
   return (versions >= kSegmentVersions || bytes >= kFoldBytes) &&
          pays_for_checkpoint(versions, bytes, snapshot_bytes);
 }
@@ -183,6 +216,7 @@ void History::expire(RecentChanges::Cut cut, Done done) {
   const auto run = [this, cut] {
     HistoryIndex index = *index_;
     index.drop_before(first_needed(cut));
+    if (const std::uint64_t limit = retention().bytes; limit > 0) index.drop_to_fit(limit);
     if (index.segments.size() == index_->segments.size()) return finish(Answer());
     store({}, std::move(index), [this] { finish(Answer()); });
   };

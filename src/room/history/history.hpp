@@ -77,7 +77,9 @@ class History {
   HistoryArchive::Done<T> or_finish(Next<T> next);
   template <typename T>
   void on_worker(std::function<Result<T>()> job, Next<T> next);
-  /// Replaces the stored index.
+  /// Reads a part whose size the limit in bytes needs, then calls start(). False if there is none.
+  bool measure_next();
+  /// Replaces the stored index, less the segments that exceed the limit in bytes.
   void store(std::vector<HistoryArchive::Entry> entries, HistoryIndex index,
              std::function<void()> next);
   /// Returns the first version that `retention()` is sure to keep, from the index alone.

@@ -33,6 +33,23 @@ void HistoryIndex::drop_before(std::uint64_t version) {
   segments.erase(segments.begin(), kept);
 }
 
+void HistoryIndex::drop_to_fit(std::uint64_t bytes) {
+  if (segments.empty()) return;
+  const auto size_of = [this](HistorySlot slot) -> std::uint64_t {
+    const auto found = sizes.find(slot);
+    return found != sizes.end() ? found->second : 0;
+  };
+  const auto checkpoint_at = [&](std::uint64_t version) -> std::uint64_t {
+    const auto found = checkpoints.find(version);
+    return found != checkpoints.end() ? size_of(found->second) : 0;
+  };
+  std::uint64_t total = checkpoint_at(segments.back().last);
+  for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
+    total += size_of(segment->slot) + checkpoint_at(segment->base);
+    if (total > bytes && segment != segments.rbegin()) return drop_before(segment->last + 1);
+  }
+}
+
 void HistoryIndex::drop_beyond(std::uint64_t archived, std::uint64_t last) {
   std::erase_if(segments, [archived](const Segment& segment) { return segment.last > archived; });
   checkpoints.erase(checkpoints.upper_bound(archived), checkpoints.end());
@@ -61,6 +78,11 @@ void HistoryIndex::write(encoding::Writer& writer) const {
     writer.var_uint(static_cast<std::uint64_t>(named.time_ms));
     writer.var_uint(named.slot);
   }
+  // Earlier releases stop reading here.
+  for (const auto& [slot, bytes] : sizes) {
+    writer.var_uint(slot);
+    writer.var_uint(bytes);
+  }
 }
 
 HistoryIndex HistoryIndex::read(encoding::Reader& reader) {
@@ -85,6 +107,10 @@ HistoryIndex HistoryIndex::read(encoding::Reader& reader) {
                                        .by = std::string(reader.var_string()),
                                        .time_ms = static_cast<std::int64_t>(reader.var_uint()),
                                        .slot = reader.var_uint()});
+  }
+  while (!reader.at_end() && !reader.failed()) {
+    const HistorySlot slot = reader.var_uint();
+    index.sizes.emplace(slot, reader.var_uint());
   }
   return index;
 }

@@ -39,6 +39,8 @@ struct HistoryIndex {
   std::map<std::uint64_t, HistorySlot> checkpoints;
   /// By version.
   std::map<std::uint64_t, Named> names;
+  /// The bytes of the parts. Those that an earlier release stored are missing until they are read.
+  std::map<HistorySlot, std::uint64_t> sizes;
 
   /// The version with this name; 0 if there is none.
   std::uint64_t version_named(const std::string& name) const;
@@ -48,6 +50,9 @@ struct HistoryIndex {
 
   /// Removes the segments that end before `version`, with their checkpoints.
   void drop_before(std::uint64_t version);
+  /// Removes the oldest segments until the rest and their checkpoints have at most `bytes`. The
+  /// newest segment stays.
+  void drop_to_fit(std::uint64_t bytes);
   /// Removes what lies beyond the `archived` versions, and names beyond the version `last`. An
   /// index is ahead of its object after a crash, or in a backup of a cluster.
   void drop_beyond(std::uint64_t archived, std::uint64_t last);

@@ -12,7 +12,7 @@ namespace {
 
 constexpr double kDayMs = 24 * 60 * 60 * 1000;
 constexpr double kKeepDaysMax = 1e6;
-constexpr std::uint64_t kKeepVersionsMax = 1'000'000'000'000'000;
+constexpr std::uint64_t kKeepMax = 1'000'000'000'000'000;
 
 Error invalid_setting(const std::string& key, const std::string& expected, const Value& got) {
   return {Code::kMalformed,
@@ -35,7 +35,8 @@ Result<HistorySettings::Entry> HistorySettings::parse_entry(const Value& value,
     SYNCLINE_TRY_ASSIGN(glob, glob_setting(value, key));
     return Entry{std::move(glob)};
   }
-  SYNCLINE_TRY(encoding::check_fields(value, key, {"objects", "keep_versions", "keep_days"}));
+  SYNCLINE_TRY(
+      encoding::check_fields(value, key, {"objects", "keep_versions", "keep_days", "keep_bytes"}));
   Entry entry;
   for (const auto& [name, member] : value.members()) {
     const std::string member_key = key + "." + name;
@@ -43,9 +44,11 @@ Result<HistorySettings::Entry> HistorySettings::parse_entry(const Value& value,
       SYNCLINE_TRY_ASSIGN(glob, glob_setting(member, member_key));
       entry.glob = std::move(glob);
     } else if (name == "keep_versions") {
-      SYNCLINE_TRY_ASSIGN(versions,
-                          encoding::read_whole_number(member, member_key, 1, kKeepVersionsMax));
+      SYNCLINE_TRY_ASSIGN(versions, encoding::read_whole_number(member, member_key, 1, kKeepMax));
       entry.retention.versions = versions;
+    } else if (name == "keep_bytes") {
+      SYNCLINE_TRY_ASSIGN(bytes, encoding::read_whole_number(member, member_key, 1, kKeepMax));
+      entry.retention.bytes = bytes;
     } else {
       const double number = member.is_number() ? member.number() : 0;
       if (number <= 0 || number > kKeepDaysMax)

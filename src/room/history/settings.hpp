@@ -11,14 +11,16 @@
 
 namespace syncline::room {
 
-/// A version expires when it passes either limit; 0 means none. The newest version and named ones
+/// A version expires when it passes any limit; 0 means none. The newest version and named ones
 /// never expire.
 struct Retention {
   std::uint64_t versions = 0;
   /// Counts from the time at which the next version replaced it.
   std::int64_t age_ms = 0;
+  /// Of the archived segments and their checkpoints.
+  std::uint64_t bytes = 0;
 
-  bool limited() const { return versions > 0 || age_ms > 0; }
+  bool limited() const { return versions > 0 || age_ms > 0 || bytes > 0; }
   /// The oldest version that `versions` keeps if the newest is `last`.
   std::uint64_t first_kept(std::uint64_t last) const {
     return versions > 0 && last > versions ? last - versions + 1 : 1;
@@ -28,7 +30,8 @@ struct Retention {
 /// Value type. The default gives no object a history.
 class HistorySettings {
  public:
-  /// Reads a list of globs and {objects, keep_versions, keep_days}. kMalformed names the key.
+  /// Reads a list of globs and {objects, keep_versions, keep_days, keep_bytes}. kMalformed names
+  /// the key.
   static Result<HistorySettings> parse(const Value& section);
 
   /// The retention of the first entry that matches; null if none does.

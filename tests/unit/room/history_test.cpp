@@ -289,6 +289,31 @@ TEST_F(HistoryTest, KeepVersionsExpiresOldVersionsButNotNamedOnes) {
   EXPECT_EQ(read_at("draft"), with_n(2));
 }
 
+TEST_F(HistoryTest, KeepBytesBoundsTheArchiveButKeepsNamedVersions) {
+  create();
+  put("n", 2);
+  name(2, "draft");
+  for (int i = 0; i < 8; ++i) write_segment();
+  const std::size_t limit = archive_bytes() / 2;
+  // Release 0.2 stored no sizes.
+  HistoryIndex index = HistoryPart::decode(parts().begin()->second).value()->index;
+  ASSERT_FALSE(std::exchange(index.sizes, {}).empty());
+  HistoryArchive archive(storage_, table_->find(kBoard)->head().origin());
+  archive.write({}, index, index, [](const Result<void>&) {});
+  run();
+  restart();
+  configure(R"([{"objects": "**", "keep_bytes": )" + std::to_string(limit) + "}]");
+  for (int i = 0; i < 3; ++i) {
+    write_segment();
+    EXPECT_LE(archive_bytes(), limit + 1000);
+    EXPECT_GT(archive_bytes(), limit / 2);
+  }
+  const std::uint64_t first = list()["first"].as<std::uint64_t>();
+  EXPECT_EQ(read_at(first - 1)["reason"], "no_version");
+  EXPECT_EQ(read_at(first).find("reason"), nullptr);
+  EXPECT_EQ(read_at("draft"), with_n(2));
+}
+
 TEST_F(HistoryTest, KeepDaysKeepsEveryStateOfThatPeriod) {
   configure(R"([{"objects": "**", "keep_days": 2.5}])");
   create();
