@@ -1,8 +1,11 @@
 syncline_layer(host SOURCES
+  authorization_backend.cpp
+  authorizer.cpp
   frame_cache.cpp
   hocuspocus.cpp
   host.cpp
   intake.cpp
+  logins.cpp
   loopback_connector.cpp
   quota_gate.cpp
   quota_settings.cpp

@@ -22,6 +22,8 @@ struct ClusterCounters {
   std::size_t objects_owned = 0;
   /// Objects that were claimed from a hub that had stopped or died.
   std::uint64_t takeovers = 0;
+  /// Objects that were handed to a new hub.
+  std::uint64_t moves = 0;
   /// Bus messages sent to other hubs, and the NATS messages that carried or confirmed them.
   std::uint64_t messages_forwarded = 0;
   std::uint64_t frames_sent = 0;

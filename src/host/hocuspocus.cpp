@@ -10,6 +10,7 @@
 #include "bus/address.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
+#include "host/logins.hpp"
 #include "host/tuning.hpp"
 
 namespace syncline::host {
@@ -210,7 +211,7 @@ void HocuspocusSocket::take_token(const std::string& name, std::string token) {
   const std::shared_ptr<Document> document = found->second;
   document->sent_token = true;
   Result<access::Verified> who =
-      ports_.verifier.verify({.identity = outside_.identity, .token = token});
+      ports_.logins.verify({.identity = outside_.identity, .token = token});
   if (!who.ok()) {
     // As on /sync, the old token holds until it expires.
     log_rejection(name, "rejected a new token: " + who.error().message());

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bus/address.hpp"
+#include "host/authorizer.hpp"
 #include "host/hocuspocus.hpp"
 #include "host/sync_api_session.hpp"
 #include "host/tuning.hpp"
@@ -20,7 +21,9 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       random_(random),
       rejections_(executor, "sync"),
       brake_(executor, clock),
+      logins_(executor, options.verifier ? *options.verifier : local_),
       bus_(options.shard, options.group ? options.group->size() : 1),
+      authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_)),
       shard_(executor, *this, bus_, *backlog_,
              options.group ? options.group : std::make_shared<ShardGroup>(std::vector{&executor})),
       webhooks_(std::make_unique<Webhooks>(executor, clock, random, *this)),
@@ -42,6 +45,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
              .bus = bus_,
              .gate = gate_,
              .verifier = options.verifier ? *options.verifier : local_,
+             .logins = logins_,
              .frames = frames_,
              .backlog = *backlog_,
              .uploads = shard_.group().uploads(),
@@ -60,6 +64,12 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
 }
 
 Host::~Host() = default;
+
+Result<void> Host::ready() const {
+  if (const Result<void> writable = rooms_.writable(); !writable.ok())
+    return Error(Code::kUnavailable, "storage", writable.error().message());
+  return ports_.verifier.ready();
+}
 
 void Host::accept(std::unique_ptr<transport::Connection> connection, access::Claim outside) {
   accept_with(ports_, std::move(connection), std::move(outside));
@@ -123,7 +133,7 @@ YSession* Host::accept_y(std::unique_ptr<transport::Connection> connection, YReq
     return nullptr;
   };
   if (shutting_down_) return refuse(transport::kCloseRestart, "shutting down");
-  const Result<access::Verified> who = ports_.verifier.verify(request.claim);
+  const Result<access::Verified> who = verify(request.claim);
   if (!who.ok()) {
     const std::string& why = who.error().message();
     rejections_.warning(
@@ -177,7 +187,8 @@ void Host::verify_again() {
   for (const auto& [id, session] : sessions_) {
     const access::Verified& who = session->who();
     if (who.token == nullptr) continue;
-    const Result<access::Verified> now = verify({.identity = {}, .token = who.proof});
+    const Result<access::Verified> now =
+        ports_.verifier.verify({.identity = {}, .token = who.proof});
     if (!now.ok() && now.error().code() != Code::kUnavailable)
       session->close(4401, "the token is not valid any more");
     else if (!now.ok() || now->identity != who.identity || *now->token != *who.token)
@@ -193,7 +204,8 @@ void Host::collect_statistics(std::function<void(const std::vector<HostStatistic
     shard_.post(shard, [id, shard, home = bus_.shard()](Host& other) {
       HostStatistics statistics{.sessions = other.sessions(),
                                 .objects_loaded = other.rooms_.loaded(),
-                                .counters = other.counters_};
+                                .counters = other.counters_,
+                                .logins_rejected = other.logins_.rejected()};
       if (other.cluster_ != nullptr) statistics.cluster = other.cluster_->counters();
       statistics.webhooks = other.webhooks_->dispatcher().counters();
       if (const Quotas* quotas = other.quotas();

@@ -14,6 +14,7 @@
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/cluster_member.hpp"
+#include "host/logins.hpp"
 #include "host/quotas.hpp"
 #include "host/reconnect_brake.hpp"
 #include "host/session.hpp"
@@ -28,6 +29,7 @@
 
 namespace syncline::host {
 
+class Authorizer;
 class SyncApiSession;
 class Webhooks;
 
@@ -63,6 +65,7 @@ struct HostStatistics {
   std::size_t sessions = 0;
   std::size_t objects_loaded = 0;
   room::Counters counters;
+  std::uint64_t logins_rejected = 0;
   std::optional<ClusterCounters> cluster = {};
   std::vector<webhook::Counters> webhooks = {};
   /// Of the whole hub; only in the first shard's, and only if quotas are set.
@@ -91,9 +94,9 @@ class Host {
 
   std::size_t sessions() const { return sessions_.size(); }
   /// Who a claim is of; kUnauthenticated where it proves nothing.
-  Result<access::Verified> verify(const access::Claim& claim) const {
-    return ports_.verifier.verify(claim);
-  }
+  Result<access::Verified> verify(const access::Claim& claim) { return logins_.verify(claim); }
+  /// Fails with kUnavailable while the host cannot store changes or verify tokens.
+  Result<void> ready() const;
   /// See access::Verifier::fetch_key().
   Handle fetch_key(const access::Claim& claim, std::function<void()> done) const {
     return ports_.verifier.fetch_key(claim, std::move(done));
@@ -110,6 +113,7 @@ class Host {
   ClusterMember* cluster() { return cluster_; }
   /// May be null.
   Quotas* quotas() { return ports_.quotas; }
+  Authorizer& authorizer() { return *authorizer_; }
   Webhooks& webhooks() { return *webhooks_; }
   /// See Shard::post().
   void post(std::size_t shard, std::function<void(Host&)> task) {
@@ -157,7 +161,9 @@ class Host {
   log::Throttle rejections_;
   ReconnectBrake brake_;
   access::LocalVerifier local_;
+  Logins logins_;
   bus::Bus bus_;
+  const std::unique_ptr<Authorizer> authorizer_;
   Shard shard_;
   SessionGate gate_;
   FrameCache frames_;

@@ -19,6 +19,7 @@
 
 namespace syncline::host {
 
+class Logins;
 class Quotas;
 
 /// Lets through to a session what rooms say, and nothing that asks it for something.
@@ -34,6 +35,8 @@ struct SessionPorts {
   bus::Bus& bus;
   const SessionGate& gate;
   const access::Verifier& verifier;
+  /// For the credentials that a client presents.
+  Logins& logins;
   FrameCache& frames;
   room::Backlog& backlog;
   UploadBudget& uploads;

@@ -12,6 +12,7 @@
 #include "bus/codec.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
+#include "host/logins.hpp"
 #include "host/tuning.hpp"
 #include "transport/tuning.hpp"
 
@@ -166,7 +167,7 @@ void SyncApiSession::greet(bus::Body body) {
                                 " of the sync-api, not " + std::to_string(hello->version)});
     return;
   }
-  Result<access::Verified> who = ports_.verifier.verify(claim_in(*hello));
+  Result<access::Verified> who = ports_.logins.verify(claim_in(*hello));
   if (!who.ok()) {
     log_rejection("rejected the hello of a sync-api client", who.error().message());
     refuse(hello->request, who.error());
@@ -202,7 +203,7 @@ bool SyncApiSession::admit(bus::RequestId hello) {
 /// The identity stays; a new token takes the old one's place.
 void SyncApiSession::greet_again(const bus::Hello& hello) {
   if (who_.token != nullptr && !hello.token.empty()) {
-    Result<access::Verified> who = ports_.verifier.verify(claim_in(hello));
+    Result<access::Verified> who = ports_.logins.verify(claim_in(hello));
     if (!who.ok()) return refuse(hello.request, who.error());
     if (who->identity != who_.identity)
       return refuse(hello.request,
@@ -357,8 +358,19 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   // The room counts a new subscription's updates anew, on a new channel; the old one ends here. An
   // object that exists is not created, and whoever follows it goes on.
   if (kind == Asked::Kind::kFollow && !std::holds_alternative<bus::Create>(body)) end_channel(to);
+  const bool may_take_long =
+      std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body);
   asked_.emplace(request, Asked{.kind = kind, .url = to});
+  if (may_take_long) report_progress(request, ports_.clock.now() + tuning::kProgressMost);
   post(to, std::move(body));
+}
+
+void SyncApiSession::report_progress(bus::RequestId request, Duration until) {
+  asked_.at(request).progress =
+      ports_.executor.after(tuning::kProgressEvery, [this, request, until] {
+        if (ports_.clock.now() < until) report_progress(request, until);
+        send(bus::Provisional{.request = request});
+      });
 }
 
 void SyncApiSession::post(const std::string& to, bus::Body body) {

@@ -50,6 +50,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
     enum class Kind { kOther, kFollow, kUnsubscribe };
     Kind kind = Kind::kOther;
     std::string url;
+    Handle progress = {};
   };
 
   void on_message(ByteView message) override;
@@ -74,6 +75,8 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void take_unsubscribe(const bus::Unsubscribe& unsubscribe);
   void ask(std::string to, Asked::Kind kind, bus::Body body);
   void ask_object(bus::Body body, Asked::Kind kind);
+  /// Keeps the client from timing the request out while the room works on it.
+  void report_progress(bus::RequestId request, Duration until);
   void post(const std::string& to, bus::Body body);
   /// Whether we keep up, for those who tell us something.
   void tell_flow(bool congested);

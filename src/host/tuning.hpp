@@ -133,4 +133,24 @@ inline constexpr Duration kWebhookScanPeriod = seconds(60);
 /// From the word to shut down to the last connection's end. Past it: the rest is dropped.
 inline constexpr Duration kShutdownTimeout = seconds(8);
 
+/// How often a client hears that its create or edit is still in progress, and for how long. Past
+/// it: the client's request times out.
+inline constexpr Duration kProgressEvery = seconds(5);
+inline constexpr Duration kProgressMost = std::chrono::minutes(30);
+
+// ---- auth.authorize_url
+
+/// The default of `authorize_cache`: how long a user keeps a permission that the backend withdraws.
+inline constexpr Duration kPermissionCache = seconds(60);
+/// A denial holds only briefly, since a user who was just given access tries at once.
+inline constexpr Duration kDenialCache = seconds(3);
+inline constexpr Duration kAuthorizationFailureCache = seconds(1);
+/// Well below a client's request timeout. Past it: 503.
+inline constexpr Duration kAuthorizationTimeout = seconds(5);
+/// Requests in flight for one identity on one thread: as many as one session may have open. Past
+/// it: 503.
+inline constexpr std::size_t kQuestionsPerIdentity = kRequestsMax;
+/// How often expired answers are removed.
+inline constexpr Duration kAuthorizationSweep = seconds(10);
+
 }  // namespace syncline::host::tuning

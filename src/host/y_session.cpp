@@ -90,8 +90,14 @@ void YSession::close(std::uint16_t code, const std::string& reason) {
 void YSession::renew(access::Verified who) {
   if (who.identity != who_.identity)
     return close(transport::kCloseRestart, "the new token has another identity: reconnect");
-  if (access::role_on(who.token.get(), request_.url) == access::Role::kNone)
+  const auto covers = [this](const access::Verified& bearer) {
+    return access::role_on(bearer.token.get(), request_.url) != access::Role::kNone;
+  };
+  if (covers(who_) && !covers(who))
     return close(4403, "the new token grants no access to " + request_.url);
+  // The subscription rests on an answer of auth.authorize_url, which is no longer needed.
+  if (!covers(who_) && covers(who))
+    return close(transport::kCloseRestart, "the new token has different grants: reconnect");
   who_ = std::move(who);
   expiry_.watch(who_.until_ms);
   if (state_ == State::kOpen) post(bus::Hello{});
@@ -280,7 +286,8 @@ void YSession::deliver(const bus::Message& message) {
   } else if (const auto* lacks = std::get_if<bus::Lacks>(&message.body)) {
     send(y::encode_sync(y::Sync::kStep1, lacks->state_vector));
   } else if (const auto* unsubscribed = std::get_if<bus::Unsubscribed>(&message.body)) {
-    if (unsubscribed->reason == "shutdown" || unsubscribed->reason == "created") {
+    if (unsubscribed->reason == "shutdown" || unsubscribed->reason == "created" ||
+        unsubscribed->reason == "moved") {
       close(transport::kCloseRestart, unsubscribed->reason);
     } else {
       end_with({unsubscribed->code, unsubscribed->reason, unsubscribed->reason});

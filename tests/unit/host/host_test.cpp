@@ -60,6 +60,19 @@ TEST_F(HostTest, TheThreeFlowsOfTheSeed) {
   EXPECT_EQ(mine.unacknowledged() + theirs.unacknowledged(), 0u);
 }
 
+TEST_F(HostTest, ACreationThatTakesMinutesDoesNotTimeOut) {
+  const auto alice = hyperty(kAlice);
+  host_.bus().hold_object_messages();
+  std::optional<bool> created;
+  alice->syncer->create("comm://example.org/slow", Value::object(), {},
+                        [&](const auto& result) { created = result.ok(); });
+  for (int second = 0; second < 300; ++second) executor_.advance(std::chrono::seconds(1));
+  EXPECT_EQ(created, std::nullopt);
+  host_.bus().release_object_messages();
+  settle();
+  EXPECT_EQ(created, true);
+}
+
 TEST_F(HostTest, ByDefaultOnlyTheOwnerWrites) {
   const auto alice = hyperty(kAlice);
   const auto bob = hyperty(kBob);
