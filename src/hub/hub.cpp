@@ -72,7 +72,8 @@ Result<void> check_listen(const std::string& listen, bool authenticates) {
 
 Hub::Hub(Executor& executor, Clock& clock, Random& random, transport::Network& network,
          host::Host& host, HubOptions options)
-    : host_(host),
+    : clock_(clock),
+      host_(host),
       network_(network),
       options_(std::move(options)),
       server_(executor, *this,
@@ -100,7 +101,7 @@ Result<void> Hub::start(std::vector<Hub*> others) {
   } else if (open) {
     log::warning("hub",
                  "no authentication: clients can claim any identity; use --auth to require tokens");
-  } else if (!server_.loopback_only() && !options_.encrypted) {
+  } else if (!server_.loopback_only() && !options_.certificate_end_ms) {
     log::warning("hub",
                  "nothing is encrypted on this port, including tokens: use --tls-cert and "
                  "--tls-key, or a TLS proxy");
@@ -156,6 +157,7 @@ std::optional<Response> Hub::refuse_body(const Request& head, std::size_t bytes,
 }
 
 void Hub::add_headers(const transport::Headers& request, bool complete, Response& response) {
+  options_.http_errors->count(response.status);
   response.headers.add("Vary", "Origin");
   const auto origin = request.find("Origin");
   // Without the complete head the origin may be unknown. Such a response has no private content.
@@ -186,10 +188,9 @@ Response Hub::answer(const Request& request) const {
   }
   if (request.path == "/healthz") return Response::json(200, R"({"status":"ok"})");
   if (request.path == "/readyz") {
-    if (const Result<void> writable = host_.rooms().writable(); !writable.ok())
-      return error_response(503, {Code::kUnavailable, "storage", writable.error().message()});
-    return ready_ ? Response::json(200, R"({"status":"ready"})")
-                  : error_response(503, {Code::kUnavailable, "shutting down"});
+    const Result<void> ready = readiness();
+    return ready.ok() ? Response::json(200, R"({"status":"ready"})")
+                      : error_response(503, ready.error());
   }
   // handle() answers it, unless refuse_body() finds a large body.
   if (request.path == "/metrics")
@@ -197,10 +198,22 @@ Response Hub::answer(const Request& request) const {
   return page_response(request, options_.pages.at(request.path));
 }
 
+Result<void> Hub::readiness() const {
+  SYNCLINE_TRY(host_.ready());
+  if (options_.certificate_end_ms && options_.certificate_end_ms() <= clock_.wall_ms())
+    return Error(Code::kUnavailable, "certificate_expired",
+                 "the TLS certificate has expired: replace it, and send SIGHUP");
+  if (!ready_) return Error(Code::kUnavailable, "shutting down");
+  return {};
+}
+
 void Hub::send_metrics(Respond respond) {
-  host_.collect_statistics([totals = options_.totals, respond = std::move(respond)](
+  PortStatistics port{.connections = options_.totals->connections,
+                      .http_errors = options_.http_errors->totals()};
+  if (options_.certificate_end_ms) port.certificate_end_ms = options_.certificate_end_ms();
+  host_.collect_statistics([port = std::move(port), respond = std::move(respond)](
                                const std::vector<host::HostStatistics>& shards) {
-    const std::string text = metrics_text(shards, totals->connections);
+    const std::string text = metrics_text(shards, port);
     respond(Response::of(200, kMetricsType, share(Bytes(text.begin(), text.end()))));
   });
 }

@@ -11,6 +11,7 @@
 
 #include "base/executor.hpp"
 #include "host/host.hpp"
+#include "hub/http_errors.hpp"
 #include "hub/limits.hpp"
 #include "hub/rest.hpp"
 #include "transport/server.hpp"
@@ -33,13 +34,15 @@ struct HubOptions {
   /// Origins whose pages may connect besides those of this machine, or, with tokens, of this hub.
   std::vector<std::string> origins = {};
   Limits limits = {};
-  /// Whether the network's listeners use TLS.
-  bool encrypted = false;
+  /// Returns when the port's TLS certificate expires, in milliseconds since 1970. Null without TLS.
+  /// Only the hub that listens calls it.
+  std::function<std::int64_t()> certificate_end_ms = {};
   /// Writes a debug line for each request.
   bool logs_requests = false;
   /// Shared by the hubs of all threads, so that the limits hold for them together.
   std::shared_ptr<transport::WebSocketTotals> totals =
       std::make_shared<transport::WebSocketTotals>();
+  std::shared_ptr<HttpErrors> http_errors = std::make_shared<HttpErrors>();
 };
 
 /// Checks HubOptions::listen as far as possible without listening. Errors: as for Hub::start().
@@ -78,6 +81,7 @@ class Hub final : private transport::RequestHandler {
   /// The 403 for a request whose Origin or Host is not allowed, which is also logged.
   std::optional<transport::Response> reject_origin(const transport::Request& request);
   transport::Response answer(const transport::Request& request) const;
+  Result<void> readiness() const;
   void send_metrics(Respond respond);
   /// Accepts a connection of Yjs clients.
   transport::Upgrade accept_yjs(
@@ -86,6 +90,7 @@ class Hub final : private transport::RequestHandler {
   transport::Upgrade open_sync(const transport::Request& request);
   transport::Upgrade open_room(const transport::Request& request, std::string_view room);
 
+  const Clock& clock_;
   host::Host& host_;
   transport::Network& network_;
   const HubOptions options_;

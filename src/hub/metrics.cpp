@@ -67,6 +67,8 @@ void add_cluster_metrics(MetricsPage& page, const Shards& shards) {
   page.add(total(&ClusterCounters::objects_owned));
   page.begin("cluster_takeovers_total", "counter", "Objects claimed from stopped or dead hubs.");
   page.add(total(&ClusterCounters::takeovers));
+  page.begin("cluster_moves_total", "counter", "Objects handed to a new hub.");
+  page.add(total(&ClusterCounters::moves));
   page.begin("cluster_forwarded_messages_total", "counter", "Messages sent to other hubs.");
   page.add(total(&ClusterCounters::messages_forwarded));
   page.begin("cluster_frames_total", "counter", "NATS messages that carried or confirmed them.");
@@ -98,15 +100,26 @@ void add_quota_metrics(MetricsPage& page, const host::QuotaCounters& counters) {
   page.add(counters.identities);
 }
 
+void add_port_metrics(MetricsPage& page, const Shards& shards, const PortStatistics& port) {
+  page.begin("logins_rejected_total", "counter", "Requests and connections without a valid token.");
+  page.add(sum_over(shards, &host::HostStatistics::logins_rejected));
+  page.begin("http_errors_total", "counter", "HTTP responses with a status of 400 or more.");
+  for (const auto& [status, count] : port.http_errors)
+    page.add(count, "{status=\"" + std::to_string(status) + "\"}");
+  if (!port.certificate_end_ms) return;
+  page.begin("tls_certificate_expiry_timestamp_seconds", "gauge", "When the certificate expires.");
+  page.add(static_cast<double>(*port.certificate_end_ms) / 1000);
+}
+
 }  // namespace
 
-std::string metrics_text(const Shards& shards, std::size_t connections) {
+std::string metrics_text(const Shards& shards, const PortStatistics& port) {
   const auto total = [&](std::uint64_t room::Counters::* counter) {
     return sum_over(shards, [counter](const auto& shard) { return shard.counters.*counter; });
   };
   MetricsPage page;
   page.begin("connections", "gauge", "Open WebSockets.");
-  page.add(connections);
+  page.add(port.connections);
   page.begin("sessions", "gauge", "Programs and documents that these connections are for.");
   page.add(sum_over(shards, &host::HostStatistics::sessions));
   page.begin("objects_loaded", "gauge", "Objects in memory.");
@@ -140,6 +153,7 @@ std::string metrics_text(const Shards& shards, std::size_t connections) {
   page.begin("thread_updates_total", "counter", "Updates that the rooms of each thread accepted.");
   for (std::size_t i = 0; i < shards.size(); ++i)
     page.add(shards[i].counters.updates, thread_label(i));
+  add_port_metrics(page, shards, port);
   if (shards.front().cluster) add_cluster_metrics(page, shards);
   if (!shards.front().webhooks.empty()) add_webhook_metrics(page, shards);
   if (shards.front().quotas) add_quota_metrics(page, *shards.front().quotas);

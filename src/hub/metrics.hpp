@@ -3,6 +3,9 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,7 +15,16 @@ namespace syncline::hub {
 
 inline constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
 
-/// `shards`: one for each thread. `connections`: open WebSockets.
-std::string metrics_text(const std::vector<host::HostStatistics>& shards, std::size_t connections);
+struct PortStatistics {
+  /// Open WebSockets.
+  std::size_t connections = 0;
+  /// By status.
+  std::map<int, std::uint64_t> http_errors = {};
+  std::optional<std::int64_t> certificate_end_ms = {};
+};
+
+/// `shards`: one for each thread.
+std::string metrics_text(const std::vector<host::HostStatistics>& shards,
+                         const PortStatistics& port);
 
 }  // namespace syncline::hub

@@ -1,5 +1,6 @@
 #include "hub/rest_call.hpp"
 
+#include "host/authorizer.hpp"
 #include "hub/responses.hpp"
 #include "hub/tuning.hpp"
 
@@ -41,6 +42,12 @@ void RestCall::send(bus::Body message, std::shared_ptr<const bus::Precondition> 
               [this, next = std::move(next)](Result<bus::Body> reply) {
                 if (!answered()) next(std::move(reply));
               });
+}
+
+bool RestCall::may_have_writer_role() const {
+  const access::Role role = access::role_on(caller_.token.get(), to_);
+  return role == access::Role::kNone ? ports_.host.authorizer().enabled()
+                                     : role >= access::Role::kWriter;
 }
 
 void RestCall::answer(transport::Response response) {

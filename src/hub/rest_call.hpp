@@ -52,6 +52,8 @@ class RestCall {
 
   /// The hub's groups and roles; may be null.
   const access::Policy* policy() const { return ports_.host.rooms().policy(); }
+  /// Whether the caller's token, or the backend that is yet to be asked, may let it write.
+  bool may_have_writer_role() const;
   /// Sets the warnings that a successful answer will carry.
   void warn(RestWarnings warnings) { warnings_ = std::move(warnings); }
 

@@ -120,7 +120,7 @@ Result<void> import_update(RestCall& call, const RestRequest& request) {
   Bytes update = request.http.body;
   if (v2) {
     // A few bytes of format 2 can expand to millions of structs, so check the token first.
-    if (access::role_on(call.caller().token.get(), request.url) < access::Role::kWriter)
+    if (!call.may_have_writer_role())
       return Error(Code::kDenied, "denied",
                    call.caller().identity + " may not write to " + request.url +
                        ": its token does not grant the writer role");
