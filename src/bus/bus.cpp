@@ -63,7 +63,7 @@ void Bus::set_resolver(Receiver resolver) {
 
 std::size_t Bus::shard_of(const Address& address) const {
   if (shards_ == 1 || is_remote(address)) return shard_;
-  if (is_object(address)) return std::hash<Address>{}(address) % shards_;
+  if (is_object(address)) return shard_of_object(address, shards_);
   std::size_t number = 0;
   std::from_chars(address.data() + (address.find(':') + 1), address.data() + address.size(),
                   number);

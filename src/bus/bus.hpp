@@ -38,6 +38,11 @@ class Interceptor {
   virtual bool intercept(Message& message) = 0;
 };
 
+/// The shard of an object on a hub with so many shards.
+inline std::size_t shard_of_object(const Address& url, std::size_t shards) {
+  return std::hash<Address>{}(url) % shards;
+}
+
 using Receiver = std::function<void(Message)>;
 /// Takes a message that has several recipients, without copying it.
 using SharedReceiver = std::function<void(const Message&)>;

@@ -1,4 +1,5 @@
 syncline_layer(cluster SOURCES
+  balancer.cpp
   calls.cpp
   catalog.cpp
   cluster_storage.cpp
@@ -11,5 +12,7 @@ syncline_layer(cluster SOURCES
   object_log.cpp
   peers.cpp
   records.cpp
+  reserve.cpp
   router.cpp
+  stream_watch.cpp
   streams.cpp)

@@ -41,6 +41,12 @@ struct Topic {
   std::string key;
 };
 
+/// Of one replica.
+struct StreamUsage {
+  std::uint64_t bytes = 0;
+  std::optional<std::uint64_t> limit = {};
+};
+
 struct StreamEntry {
   /// Ascends within a stream, from 1.
   std::uint64_t sequence = 0;
@@ -69,8 +75,14 @@ class Broker {
   virtual bool starting() const = 0;
   /// Fails while there is no connection.
   virtual Result<void> status() const = 0;
-  /// Checks the server, creates the missing streams and checks the existing ones.
+  /// Checks the server and the existing streams, and creates the missing ones. Fails if a stream
+  /// for objects is missing while another has had entries.
   virtual void prepare(std::vector<StreamSpec> streams, Done<void> done) = 0;
+  /// Checks that a stream still exists and answers. Error: fault(), or kNotFound.
+  virtual void check(const StreamSpec& stream, Done<StreamUsage> done) = 0;
+  /// Estimates how many more bytes the account and the servers allow one replica of all streams.
+  /// The figure may be kStatisticsAge old. Nullopt: no limit is known.
+  virtual void measure_free_space(Done<std::optional<std::uint64_t>> done) = 0;
   /// A collision-resistant hash of `text`, as lower-case hexadecimal digits.
   virtual std::string digest(std::string_view text) const = 0;
 

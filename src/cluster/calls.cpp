@@ -107,6 +107,17 @@ bool Calls::defer(const bus::Message& reply) {
   return request->deferred = true;
 }
 
+std::optional<bus::Message> Calls::misrouted(const bus::Message& reply) {
+  const auto* const refused = std::get_if<bus::Refused>(&reply.body);
+  if (refused == nullptr || refused->rule != kNotOwnerRule || refused->code != Code::kUnavailable)
+    return std::nullopt;
+  Caller* const caller = find(reply.from, reply.to);
+  if (caller == nullptr) return std::nullopt;
+  const auto request = answered_by(caller->requests, reply);
+  if (request == caller->requests.end()) return std::nullopt;
+  return request->message;
+}
+
 void Calls::forget_namings(Duration time) {
   while (!namings_.empty() && namings_.front().first < time) namings_.pop_front();
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,6 +17,10 @@
 
 namespace syncline::cluster {
 
+/// The `rule` of a rejection by a hub that does not own the object. A method's handler can choose
+/// a reason, but no rule.
+inline constexpr const char* kNotOwnerRule = "cluster:not_owner";
+
 /// Value type. The addresses of callers are those on their own hub.
 class Calls {
  public:
@@ -26,6 +31,9 @@ class Calls {
   /// If `reply` rejects a request because its hub is stopping, keeps the request for that hub's
   /// successor and returns true.
   bool defer(const bus::Message& reply);
+  /// If `reply` says that the called hub does not own the object, returns the request, which the
+  /// caller must route again.
+  std::optional<bus::Message> misrouted(const bus::Message& reply);
 
   /// Whether a subscription to `url`, or a request to it, is open.
   bool uses(const std::string& url) const { return objects_.contains(url); }

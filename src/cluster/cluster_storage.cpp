@@ -9,13 +9,16 @@
 namespace syncline::cluster {
 
 ClusterStorage::ClusterStorage(Streams& streams, Hooks hooks)
-    : context_{.streams = streams, .is_alive = std::move(hooks.is_alive)},
+    : context_{.streams = streams,
+               .is_alive = std::move(hooks.is_alive),
+               .holds_lease = std::move(hooks.holds_lease)},
       health_(std::move(hooks.health)),
       catalog_(streams) {}
 
 ObjectLog& ClusterStorage::log_of(const std::string& url) {
   Known& known = objects_.try_emplace(url, context_, url).first->second;
   known.used = true;
+  if (storage::is_history_key(url)) history_keys_.insert(url);
   return known.log;
 }
 
@@ -43,11 +46,42 @@ std::vector<std::string> ClusterStorage::known_objects() const {
   return urls;
 }
 
-void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use) {
+void ClusterStorage::hand_over(const std::string& url, const std::string& history_prefix,
+                               Endpoint successor, Done<void> done) {
+  const auto left = std::make_shared<std::size_t>(1);
+  const Done<void> proceed = [this, url, left, successor = std::move(successor),
+                              done = std::move(done)](const Result<void>&) {
+    if (--*left > 0) return;
+    log_of(url).hand_over(successor, [this, done](const Result<void>& handed) {
+      if (handed.ok()) ++moves_;
+      done(handed);
+    });
+  };
+  for (auto key = history_keys_.lower_bound(history_prefix);
+       key != history_keys_.end() && key->starts_with(history_prefix); ++key) {
+    ++*left;
+    log_of(*key).hand_over(std::nullopt, proceed);
+  }
+  proceed({});
+}
+
+void ClusterStorage::remove_blank_claims() {
+  for (auto& [url, known] : objects_)
+    if (known.log.idle()) known.log.remove_if_blank();
+}
+
+void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use,
+                           BlankClaims blank_claims) {
   for (auto at = objects_.begin(); at != objects_.end();) {
     Known& known = at->second;
     const bool keeps = std::exchange(known.used, false) || !known.log.idle() || in_use(at->first);
-    at = keeps ? std::next(at) : objects_.erase(at);
+    if (keeps) {
+      ++at;
+      continue;
+    }
+    if (blank_claims == BlankClaims::kRemove) known.log.remove_if_blank();
+    history_keys_.erase(at->first);
+    at = objects_.erase(at);
   }
 }
 
@@ -106,8 +140,7 @@ void ClusterStorage::list(const std::string& glob, const std::string& after, std
   const auto proceed = scope_.bind([this, waiting] {
     if (--waiting->left > 0) return;
     if (!context_.self.hub.empty()) return catalog_.list(std::move(waiting->query));
-    const Result<void> health = writable();
-    waiting->query.done(health.ok() ? fault("this hub has left its cluster") : health.error());
+    waiting->query.done(fault("this hub is not a member of its cluster: see its log"));
   });
   for (const auto& [url, count] : appending_) {
     if (waiting->query.exact() && url != glob) continue;

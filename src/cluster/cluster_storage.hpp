@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -20,6 +21,7 @@ class ClusterStorage final : public storage::Storage {
   struct Hooks {
     /// See LogContext.
     std::function<void(const std::string& hub, Done<bool>)> is_alive;
+    std::function<bool()> holds_lease = {};
     /// Answers writable(); may be null.
     std::function<Result<void>()> health = {};
   };
@@ -36,11 +38,21 @@ class ClusterStorage final : public storage::Storage {
   void locate(const std::string& url, bool create, Done<std::optional<Endpoint>> done);
   bool owns(const std::string& url) const;
   std::vector<std::string> known_objects() const;
+  /// Makes `successor` the owner of `url`, once the pending writes of the object and of the keys
+  /// that begin with `history_prefix` have ended. After a failure either hub may own it.
+  void hand_over(const std::string& url, const std::string& history_prefix, Endpoint successor,
+                 Done<void> done);
+
+  /// What becomes of the claim of an object that was never written.
+  enum class BlankClaims { kKeep, kRemove };
   /// Frees the state of the objects that are not `in_use` and had no call since the last sweep. The
-  /// hub still owns them.
-  void sweep(const std::function<bool(const std::string& url)>& in_use);
+  /// hub still owns them, unless it removes their claim.
+  void sweep(const std::function<bool(const std::string& url)>& in_use, BlankClaims blank_claims);
+  /// REQUIRES: no room is open.
+  void remove_blank_claims();
   std::size_t objects_owned() const;
   std::uint64_t takeovers() const { return context_.takeovers; }
+  std::uint64_t moves() const { return moves_; }
 
   storage::Ticket append(std::vector<storage::Record> records,
                          std::function<void(Result<storage::Ticket>)> on_durable) override;
@@ -65,10 +77,13 @@ class ClusterStorage final : public storage::Storage {
   LogContext context_;
   const std::function<Result<void>()> health_;
   std::unordered_map<std::string, Known> objects_;
+  /// Those keys of `objects_` that are parts of a history.
+  std::set<std::string> history_keys_;
   /// The number of open appends of each object that has some.
   std::unordered_map<std::string, std::size_t> appending_;
   Catalog catalog_;
   storage::Ticket last_ticket_ = 0;
+  std::uint64_t moves_ = 0;
   CallbackScope scope_;
 };
 

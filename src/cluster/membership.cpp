@@ -39,25 +39,50 @@ void Membership::join() {
   writing_ = true;
   broker_.prepare(all_streams(), scope_.bind([this](const Result<void>& prepared) {
     if (!prepared.ok()) return fail_join(prepared.error());
-    const std::string id = process_ + '-' + std::to_string(++attempts_);
-    broker_.append(
-        {kHubsStream, id}, encode_hub({id, threads_}), {.expected = 0},
-        scope_.bind([this, id, sent_at = clock_.now()](const Result<std::uint64_t>& stored) {
-          if (!stored.ok()) {
-            if (stored.error().code() == Code::kUnavailable) former_.push_back(id);
-            return fail_join(stored.error());
-          }
-          self_ = id;
-          failure_.reset();
-          polled_upto_ = 0;
-          for (const std::string& former : std::exchange(former_, {})) {
-            gone_.emplace(former, sent_at);
-            evict(former, std::nullopt);
-          }
-          renewed(*stored, sent_at);
-          poll();
-        }));
+    broker_.last(restore_marker(),
+                 scope_.bind([this](const Result<std::optional<StreamEntry>>& marker) {
+                   if (!marker.ok()) return fail_join(marker.error());
+                   if (!*marker) return register_id();
+                   fail_join(
+                       fault("a restore of this cluster is not finished: wait for it, or "
+                             "repeat the same `syncline restore` to resume it"));
+                 }));
   }));
+}
+
+void Membership::register_id() {
+  const std::string id = process_ + '-' + std::to_string(++attempts_);
+  joined_at_ = clock_.now();
+  append(id, own_record(id), 0, [this, id](const Result<std::uint64_t>& stored) {
+    if (!stored.ok()) {
+      if (stored.error().code() == Code::kUnavailable) former_.push_back(id);
+      return fail_join(stored.error());
+    }
+    self_ = id;
+    failure_.reset();
+    polled_upto_ = 0;
+    for (const std::string& former : std::exchange(former_, {})) {
+      gone_.emplace(former, joined_at_);
+      evict(former, std::nullopt);
+    }
+    renewed(*stored, joined_at_);
+    poll();
+  });
+}
+
+Bytes Membership::own_record(const std::string& id) const {
+  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}});
+}
+
+void Membership::append(const std::string& hub, const Bytes& record,
+                        std::optional<std::uint64_t> expected, Done<std::uint64_t> done) {
+  broker_.append({kHubsStream, hub}, record, {.expected = expected},
+                 scope_.bind([this, bytes = record.size(),
+                              done = std::move(done)](Result<std::uint64_t> stored) {
+                   if (!stored.ok() && stored.error().code() == Code::kInternal && on_full_)
+                     on_full_(kHubsStream, bytes, stored.error());
+                   done(std::move(stored));
+                 }));
 }
 
 void Membership::fail_join(const Error& error) {
@@ -69,14 +94,14 @@ void Membership::fail_join(const Error& error) {
 
 void Membership::renew() {
   writing_ = true;
-  broker_.append({kHubsStream, self_}, encode_hub({self_, threads_}), {.expected = sequence_},
-                 scope_.bind([this, sent_at = clock_.now()](const Result<std::uint64_t>& stored) {
-                   if (stored.ok()) return renewed(*stored, sent_at);
-                   if (stored.error().code() == Code::kConflict)
-                     return look_up(self_, [this] { writing_ = false; });
-                   writing_ = false;
-                   renewal_error_ = stored.error().message();
-                 }));
+  append(self_, own_record(self_), sequence_,
+         [this, sent_at = clock_.now()](const Result<std::uint64_t>& stored) {
+           if (stored.ok()) return renewed(*stored, sent_at);
+           if (stored.error().code() == Code::kConflict)
+             return look_up(self_, [this] { writing_ = false; });
+           writing_ = false;
+           renewal_error_ = stored.error().message();
+         });
 }
 
 void Membership::renewed(std::uint64_t sequence, Duration sent_at) {
@@ -170,7 +195,10 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
   }
   const auto [other, added] = others_.try_emplace(record.hub);
   if (!added && sequence <= other->second.sequence) return;
-  other->second = {.threads = record.threads, .sequence = sequence, .seen_at = clock_.now()};
+  other->second = {.threads = record.threads,
+                   .sequence = sequence,
+                   .seen_at = clock_.now(),
+                   .load = record.load};
   if (!added) return;
   log::info("cluster", "hub " + record.hub + " is a member");
   publish();
@@ -180,7 +208,10 @@ void Membership::publish() {
   const auto view = std::make_shared<View>();
   view->self = self_;
   view->lease_end = renewed_at_ + kLease;
-  for (const auto& [hub, other] : others_) view->hubs.emplace(hub, other.threads);
+  for (const auto& [hub, other] : others_) {
+    view->hubs.emplace(hub, other.threads);
+    if (other.load) view->loads.emplace(hub, *other.load);
+  }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;
   on_view_(view);

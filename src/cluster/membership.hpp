@@ -17,6 +17,7 @@
 #include "base/callback_scope.hpp"
 #include "cluster/broker.hpp"
 #include "cluster/records.hpp"
+#include "cluster/streams.hpp"
 
 namespace syncline::cluster {
 
@@ -28,10 +29,15 @@ struct View {
   Duration lease_end{0};
   /// The other live hubs, and their numbers of threads.
   std::map<std::string, std::size_t> hubs;
+  /// The loads of those that report one.
+  std::map<std::string, HubLoad> loads;
   /// Hubs that have left or were evicted recently.
   std::set<std::string> gone;
   /// Why this hub is not a member; nullopt while joining may still succeed at once.
   std::optional<Error> failure;
+
+  /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
+  bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
 };
 
 /// One for each hub. Thread: the executor of its broker.
@@ -45,6 +51,9 @@ class Membership {
 
   /// Call it every kTick.
   void tick();
+  /// Sets the number of objects that the next renewal reports.
+  void set_load(std::size_t objects) { load_ = objects; }
+  void set_on_full(Streams::OnFull on_full) { on_full_ = std::move(on_full); }
   /// Applies a record that another hub has sent ahead of the next poll.
   void apply(const HubRecord& record) { apply(record, 0); }
   /// Evicts `hub` even if it renews its lease.
@@ -59,9 +68,15 @@ class Membership {
     std::uint64_t sequence = 0;
     Duration seen_at{0};
     bool evicting = false;
+    std::optional<HubLoad> load = {};
   };
 
   void join();
+  void register_id();
+  Bytes own_record(const std::string& id) const;
+  /// Appends to the key of `hub`, and reports a full stream.
+  void append(const std::string& hub, const Bytes& record, std::optional<std::uint64_t> expected,
+              Done<std::uint64_t> done);
   void fail_join(const Error& error);
   void renew();
   void renewed(std::uint64_t sequence, Duration sent_at);
@@ -78,8 +93,11 @@ class Membership {
   const std::string process_;
   const std::size_t threads_;
   const OnView on_view_;
+  Streams::OnFull on_full_;
+  std::size_t load_ = 0;
 
   std::string self_;
+  Duration joined_at_{0};
   std::uint64_t attempts_ = 0;
   /// Ids of this hub that others may still take for alive.
   std::vector<std::string> former_;

@@ -1,9 +1,11 @@
 #include "cluster/node.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 #include "base/log.hpp"
+#include "cluster/balancer.hpp"
 #include "host/host.hpp"
 #include "host/webhooks.hpp"
 
@@ -20,8 +22,12 @@ Node::Node(Executor& executor, const Clock& clock, std::unique_ptr<Broker> broke
       streams_(executor, clock, *broker_, where.inbox()),
       storage_(streams_, {.is_alive = [this](const std::string& hub,
                                              Done<bool> done) { is_alive(hub, std::move(done)); },
+                          .holds_lease = [this] { return holds_lease(); },
                           .health = [this] { return health(); }}),
-      full_streams_(*broker_) {}
+      full_streams_(*broker_),
+      reserve_(clock, *broker_, [this](const Result<std::uint64_t>& space) { share_space(space); }),
+      stream_watch_(clock, *broker_,
+                    [this](const StreamUsages& usages) { reserve_.update(usages); }) {}
 
 Handle Node::attach(host::Host& host) {
   host_ = &host;
@@ -29,12 +35,18 @@ Handle Node::attach(host::Host& host) {
     if (membership_) membership_->apply(record);
   });
   router_.emplace(host.rooms(), storage_, *peers_);
-  if (host.bus().shard() == 0)
+  const auto on_full = [this](const std::string& stream, std::size_t bytes, const Error& error) {
+    post(0, [=](Node& first) { first.full_streams_.add(stream, bytes, error); });
+  };
+  streams_.set_on_full(on_full);
+  streams_.set_allowance(0);
+  streams_.set_on_used_up([this] { post(0, [](Node& first) { first.stream_watch_.check(); }); });
+  if (host.bus().shard() == 0) {
     membership_.emplace(clock_, *broker_, process_, host.bus().shards(),
                         [this](const std::shared_ptr<const View>& view) { publish(view); });
-  streams_.set_on_full([this](const std::string& stream, std::size_t bytes, const Error& error) {
-    post(0, [=](Node& first) { first.full_streams_.add(stream, bytes, error); });
-  });
+    membership_->set_on_full(on_full);
+    loads_.resize(host.bus().shards());
+  }
   tick_timer_ = executor_.after(kTick, [this] { tick(); });
   return Handle([this] {
     for (Handle* const timer : {&tick_timer_, &refresh_timer_, &drain_timer_}) timer->reset();
@@ -57,10 +69,42 @@ void Node::tick() {
   // Without a connection, a stalled link is this hub's own fault.
   for (const std::string& hub : peers_->tick())
     if (broker_->status().ok()) post(0, [hub](Node& first) { first.membership_->expel(hub); });
+  if (const std::size_t load = host_->rooms().loaded(); std::exchange(reported_load_, load) != load)
+    post(0, [load, shard = host_->bus().shard()](Node& first) { first.loads_[shard] = load; });
   if (!membership_) return;
+  balance();
   membership_->tick();
   full_streams_.probe(clock_.now());
+  stream_watch_.tick(!view_->self.empty());
   log_health();
+}
+
+void Node::share_space(const Result<std::uint64_t>& space) {
+  const std::size_t shards = host_->bus().shards();
+  std::size_t threads = shards;
+  for (const auto& [hub, count] : view_->hubs) threads += count;
+  Result<std::uint64_t> allowance = space;
+  // Half, because the sizes of the streams lack the appends that are on their way.
+  if (allowance.ok()) *allowance = *allowance / (2 * threads) + 1;
+  for (std::size_t shard = 0; shard < shards; ++shard)
+    post(shard, [allowance](Node& node) { node.streams_.set_allowance(allowance); });
+}
+
+void Node::balance() {
+  const std::size_t load = std::accumulate(loads_.begin(), loads_.end(), std::size_t{0});
+  membership_->set_load(load);
+  if (clock_.now() < balance_at_ || !health().ok()) return;
+  const std::optional<MoveBatch> batch = next_move_batch(*view_, load);
+  if (!batch) return;
+  balance_at_ = clock_.now() + kMoveEvery;
+  // Each thread gives in proportion to its load.
+  std::size_t seen = host_->rooms().ports().random.next() % load;
+  for (std::size_t shard = 0; shard < loads_.size(); ++shard) {
+    seen += loads_[shard] * batch->objects;
+    if (const std::size_t count = seen / load; count > 0)
+      post(shard, [hub = batch->hub, count](Node& node) { node.move_objects(hub, count); });
+    seen %= load;
+  }
 }
 
 void Node::publish(const std::shared_ptr<const View>& view) {
@@ -106,15 +150,16 @@ void Node::claim(const std::string& url, Done<bool> done) {
 Result<void> Node::health() const {
   SYNCLINE_TRY(broker_->status());
   if (view_->failure) return *view_->failure;
-  if (view_->self.empty()) return fault("this hub is joining its cluster");
-  if (clock_.now() >= view_->lease_end)
+  if (is_joining()) return fault("this hub is joining its cluster");
+  SYNCLINE_TRY(full_streams_.status());
+  if (!holds_lease())
     return fault("this hub cannot renew its lease: JetStream has no quorum, or is overloaded");
-  return full_streams_.status();
+  SYNCLINE_TRY(stream_watch_.status());
+  return reserve_.status();
 }
 
 void Node::log_health() {
-  const bool joining = view_->self.empty() && !view_->failure;
-  if (joining || on_left_) return;
+  if ((is_joining() && !view_->failure) || on_left_) return;
   const Result<void> state = health();
   const std::string line = state.ok() ? "ready as hub " + view_->self : state.error().message();
   if (line == std::exchange(logged_health_, line)) return;
@@ -125,6 +170,7 @@ host::ClusterCounters Node::counters() const {
   return {.hubs = view_->self.empty() ? 0 : view_->hubs.size() + 1,
           .objects_owned = storage_.objects_owned(),
           .takeovers = storage_.takeovers(),
+          .moves = storage_.moves(),
           .messages_forwarded = peers_->messages_sent(),
           .frames_sent = peers_->frames_sent(),
           .appends = streams_.append_durations()};
@@ -134,6 +180,7 @@ host::ClusterCounters Node::counters() const {
 
 void Node::leave(std::function<void()> done) {
   on_left_ = std::move(done);
+  if (view_->all_can_move()) storage_.remove_blank_claims();
   drain(clock_.now() + kDrainTimeout);
 }
 

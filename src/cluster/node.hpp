@@ -6,12 +6,15 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cluster/cluster_storage.hpp"
 #include "cluster/full_streams.hpp"
 #include "cluster/membership.hpp"
 #include "cluster/peers.hpp"
+#include "cluster/reserve.hpp"
 #include "cluster/router.hpp"
+#include "cluster/stream_watch.hpp"
 #include "host/cluster_member.hpp"
 
 namespace syncline::cluster {
@@ -33,12 +36,25 @@ class Node final : public host::ClusterMember {
   void claim(const std::string& url, Done<bool> done) override;
   host::ClusterCounters counters() const override;
 
+  /// Empty while this hub is not a member.
+  const std::string& hub_id() const { return view_->self; }
+  /// See Router::move_objects().
+  void move_objects(const std::string& hub, std::size_t count) {
+    router_->move_objects(hub, count);
+  }
+
  private:
   /// Runs `task` on the node of thread `shard`.
   void post(std::size_t shard, std::function<void(Node&)> task);
   void tick();
   /// Takes a view from the membership. First thread only.
   void publish(const std::shared_ptr<const View>& view);
+  /// Gives each thread its part of the space that is left. First thread only.
+  void share_space(const Result<std::uint64_t>& space);
+  /// Hands a batch of objects to a new hub, if one needs them. First thread only.
+  void balance();
+  bool is_joining() const { return view_->self.empty() || (membership_ && !reserve_.measured()); }
+  bool holds_lease() const { return clock_.now() < view_->lease_end; }
   void is_alive(const std::string& hub, Done<bool> done);
   Result<void> health() const;
   void log_health();
@@ -52,7 +68,13 @@ class Node final : public host::ClusterMember {
   const std::string process_;
   Streams streams_;
   ClusterStorage storage_;
+  /// The next five are used on the first thread only.
   FullStreams full_streams_;
+  Reserve reserve_;
+  StreamWatch stream_watch_;
+  /// The objects in memory on each thread.
+  std::vector<std::size_t> loads_;
+  Duration balance_at_{0};
   std::shared_ptr<const View> view_ = std::make_shared<View>();
 
   host::Host* host_ = nullptr;
@@ -61,6 +83,8 @@ class Node final : public host::ClusterMember {
   std::optional<Membership> membership_;
   /// The view that was published last; `view_` follows in a later turn.
   std::shared_ptr<const View> published_ = view_;
+  /// The last load that this thread has reported.
+  std::size_t reported_load_ = 0;
   Handle tick_timer_;
   Handle refresh_timer_;
   Handle drain_timer_;

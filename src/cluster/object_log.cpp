@@ -44,6 +44,10 @@ void ObjectLog::fold(SnapshotRecord record, Bytes snapshot, Done<void> done) {
   enqueue(Fold{std::move(record), std::move(snapshot), std::move(done)});
 }
 
+void ObjectLog::hand_over(std::optional<Endpoint> successor, Done<void> done) {
+  enqueue(HandOver{std::move(successor), std::move(done)});
+}
+
 void ObjectLog::after_earlier(std::function<void()> done) { enqueue(Barrier{std::move(done)}); }
 
 void ObjectLog::enqueue(Operation operation) {
@@ -76,6 +80,7 @@ void ObjectLog::start() {
   using Loaded = Result<std::optional<storage::Stored>>;
   Operation& next = queue_.front();
   if (std::holds_alternative<Barrier>(next)) return answer<Barrier>();
+  if (const auto* const request = std::get_if<HandOver>(&next)) return write_hand_over(*request);
   if (const auto* const request = std::get_if<Locate>(&next))
     return acquire(request->create, [this](auto owner) { answer<Locate>(std::move(owner)); });
   if (std::holds_alternative<Load>(next))
@@ -142,40 +147,71 @@ void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
     if (!chunk.ok() && chunk.error().code() != Code::kMalformed) return done(chunk.error());
     // The load reports the damage.
     if (!chunk.ok()) return claim({.position = (*newest)->sequence}, done);
-    const LogRange range{chunk->header.obsolete_upto, (*newest)->sequence};
-    const Endpoint& owner = chunk->header.owner;
-    if (owner == context_.self) {
-      if (unsettled_) return claim(range, done);
-      range_ = range;
-      owned_ = true;
-      return done(std::optional(owner));
-    }
-    context_.is_alive(owner.hub, scope_.bind([this, range, owner, done](const Result<bool>& alive) {
-      if (!alive.ok()) return done(alive.error());
-      if (*alive) return done(std::optional(owner));
-      claim(range, [this, done](Result<std::optional<Endpoint>> winner) {
-        if (owned_ && !storage::is_history_key(url_)) ++context_.takeovers;
-        done(std::move(winner));
-      });
-    }));
+    const ChunkHeader& header = chunk->header;
+    const std::uint64_t position = (*newest)->sequence;
+    // Its writer may be removing such a claim right now, so nothing may depend on it.
+    const bool blank = chunk->content.empty() && header.previous == header.obsolete_upto;
+    const LogRange range{blank ? position : header.obsolete_upto, position};
+    if (header.owner != context_.self) return take_over(header.owner, range, done);
+    if (unsettled_ || blank) return claim(range, done);
+    range_ = range;
+    owned_ = true;
+    done(std::optional(header.owner));
+  }));
+}
+
+void ObjectLog::take_over(const Endpoint& owner, LogRange range,
+                          const Done<std::optional<Endpoint>>& done) {
+  // A history belongs to the owner of its object, and only that hub asks for it.
+  if (storage::is_history_key(url_))
+    return !context_.holds_lease || context_.holds_lease() ? claim(range, done)
+                                                           : done(std::optional(owner));
+  context_.is_alive(owner.hub, scope_.bind([this, range, owner, done](const Result<bool>& alive) {
+    if (!alive.ok()) return done(alive.error());
+    if (*alive) return done(std::optional(owner));
+    claim(range, [this, done](Result<std::optional<Endpoint>> winner) {
+      if (owned_) ++context_.takeovers;
+      done(std::move(winner));
+    });
   }));
 }
 
 void ObjectLog::claim(LogRange range, Done<std::optional<Endpoint>> done) {
-  const ChunkHeader header{
-      .owner = context_.self, .previous = range.position, .obsolete_upto = range.obsolete_upto};
   unsettled_ = true;
-  streams_.append(
-      topics_.log, encode_chunk({header, {}}), range.position,
-      scope_.bind([this, range, done = std::move(done)](const Result<std::uint64_t>& stored) {
-        if (!stored.ok() && stored.error().code() == Code::kConflict) return acquire(true, done);
-        if (!stored.ok()) return done(stored.error());
-        range_ = {range.obsolete_upto, *stored};
-        owned_ = true;
-        unsettled_ = false;
-        blank_ = range.position == 0;
-        done(std::optional(context_.self));
-      }));
+  append_claim(context_.self, range,
+               [this, range, done = std::move(done)](const Result<std::uint64_t>& stored) {
+                 if (!stored.ok() && stored.error().code() == Code::kConflict)
+                   return acquire(true, done);
+                 if (!stored.ok()) return done(stored.error());
+                 blank_ = range.position == range.obsolete_upto;
+                 range_ = {blank_ ? *stored : range.obsolete_upto, *stored};
+                 owned_ = true;
+                 unsettled_ = false;
+                 done(std::optional(context_.self));
+               });
+}
+
+void ObjectLog::append_claim(const Endpoint& owner, LogRange range, Done<std::uint64_t> done) {
+  const ChunkHeader header{
+      .owner = owner, .previous = range.position, .obsolete_upto = range.obsolete_upto};
+  streams_.append(topics_.log, encode_chunk({header, {}}), range.position, IfFull::kUseReserve,
+                  scope_.bind(std::move(done)));
+}
+
+void ObjectLog::write_hand_over(const HandOver& request) {
+  const bool was_owned = owned_;
+  release();
+  if (!request.successor) return answer<HandOver>(Result<void>());
+  if (!was_owned) return answer<HandOver>(taken_over(url_));
+  append_claim(*request.successor, range_, [this](const Result<std::uint64_t>& stored) {
+    answer<HandOver>(stored.ok() ? Result<void>() : stored.error());
+  });
+}
+
+void ObjectLog::remove_if_blank() {
+  if (!blank_) return;
+  release();
+  streams_.purge(topics_.log, range_.position + 1);
 }
 
 // ---- reading ----
@@ -248,7 +284,10 @@ void ObjectLog::write_appends() {
     release();
     fail_writes(unknown_outcome(indexed.error()));
   };
+  // Deletions and changes of rights go on while the storage is full.
+  const bool adds_content = last_seq || (!summary_.exists && !resets);
   commit(share(writer.take()), 0, resets ? previous : range_.obsolete_upto,
+         adds_content ? IfFull::kReject : IfFull::kUseReserve,
          [this, head = std::move(head), last_seq, resets, previous,
           on_indexed](const Result<void>& stored) mutable {
            if (!stored.ok()) return fail_writes(stored.error());
@@ -275,6 +314,7 @@ void ObjectLog::write_fold(Fold& fold) {
     const ByteView rest = ByteView(fold.snapshot).subspan(offset);
     const ByteView chunk = rest.first(std::min(rest.size(), kChunkBytes));
     return streams_.append(topics_.snapshots, {chunk.begin(), chunk.end()}, std::nullopt,
+                           IfFull::kReject,
                            scope_.bind([this, &fold](const Result<std::uint64_t>& stored) {
                              if (!stored.ok()) return answer<Fold>(stored.error());
                              fold.record.sequences.push_back(*stored);
@@ -290,7 +330,7 @@ void ObjectLog::write_fold(Fold& fold) {
   };
   const auto kept = std::ranges::find_if_not(summary_.commits, dropped);
   commit(share(writer.take()), 0, kept == summary_.commits.end() ? range_.position : kept->previous,
-         [this, &record, dropped](const Result<void>& stored) {
+         IfFull::kUseReserve, [this, &record, dropped](const Result<void>& stored) {
            if (!stored.ok()) return answer<Fold>(stored);
            const bool replaces = std::exchange(summary_.upto, record.upto) > 0;
            std::erase_if(summary_.commits, dropped);
@@ -303,7 +343,7 @@ void ObjectLog::write_fold(Fold& fold) {
 }
 
 void ObjectLog::commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto,
-                       Done<void> done) {
+                       IfFull if_full, Done<void> done) {
   const ByteView rest = ByteView(*bytes).subspan(offset);
   const bool last = rest.size() <= kChunkBytes;
   const Chunk chunk{{.owner = context_.self,
@@ -314,8 +354,8 @@ void ObjectLog::commit(SharedBytes bytes, std::size_t offset, std::uint64_t obso
                     last ? rest : rest.first(kChunkBytes)};
   blank_ = false;
   streams_.append(
-      topics_.log, encode_chunk(chunk), range_.position,
-      scope_.bind([this, bytes, offset, obsolete_upto, last,
+      topics_.log, encode_chunk(chunk), range_.position, if_full,
+      scope_.bind([this, bytes, offset, obsolete_upto, if_full, last,
                    done = std::move(done)](const Result<std::uint64_t>& stored) {
         if (!stored.ok()) {
           const Error& error = stored.error();
@@ -325,7 +365,7 @@ void ObjectLog::commit(SharedBytes bytes, std::size_t offset, std::uint64_t obso
         }
         range_.position = *stored;
         owned_ = true;
-        if (!last) return commit(bytes, offset + kChunkBytes, obsolete_upto, done);
+        if (!last) return commit(bytes, offset + kChunkBytes, obsolete_upto, if_full, done);
         // The commit itself stays, so the topic is never empty for a stale creator.
         if (std::exchange(range_.obsolete_upto, obsolete_upto) != obsolete_upto)
           streams_.purge(topics_.log, obsolete_upto + 1);
@@ -344,7 +384,7 @@ void ObjectLog::write_index(Done<void> done) {
     const Result<IndexRecord> other = decode_index((*newest)->bytes);
     other.ok() && other->position >= range_.position ? done({}) : write_index(done);
   };
-  streams_.append(topics_.index, encode_index(record), index_sequence_,
+  streams_.append(topics_.index, encode_index(record), index_sequence_, IfFull::kUseReserve,
                   scope_.bind([this, on_newest, done](const Result<std::uint64_t>& stored) {
                     if (!stored.ok() && stored.error().code() == Code::kConflict)
                       return streams_.last(topics_.index, scope_.bind(on_newest));

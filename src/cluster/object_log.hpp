@@ -25,6 +25,8 @@ struct LogContext {
   Streams& streams;
   /// Tells whether another hub lives; may call back at once.
   std::function<void(const std::string& hub, Done<bool>)> is_alive;
+  /// Whether this hub's lease is valid now; null: always.
+  std::function<bool()> holds_lease = {};
   /// Its hub is empty while this hub is not a member.
   Endpoint self = {};
   std::uint64_t takeovers = 0;
@@ -46,6 +48,11 @@ class ObjectLog {
   void append(std::vector<storage::Record> records, Done<void> done);
   void fold(SnapshotRecord record, Bytes snapshot, Done<void> done);
 
+  /// Gives up the object after the operations that were started before. With `successor`, it
+  /// appends a claim in that hub's name. After a failure either hub may own the object.
+  void hand_over(std::optional<Endpoint> successor, Done<void> done);
+  /// Removes the claim of an object that was never written. REQUIRES: idle().
+  void remove_if_blank();
   /// Calls `done` when the operations that were started before have ended.
   void after_earlier(std::function<void()> done);
   /// Gives up the object, and fails all operations at once.
@@ -74,7 +81,11 @@ class ObjectLog {
   struct Barrier {
     std::function<void()> done;
   };
-  using Operation = std::variant<Locate, Load, Append, Fold, Barrier>;
+  struct HandOver {
+    std::optional<Endpoint> successor;
+    Done<void> done;
+  };
+  using Operation = std::variant<Locate, Load, Append, Fold, Barrier, HandOver>;
   using Operations = std::list<Operation>;
 
   /// What writes need to know of the content.
@@ -103,15 +114,20 @@ class ObjectLog {
   void report(Operations operations, const Result<void>& result);
 
   void acquire(bool create, Done<std::optional<Endpoint>> done);
+  /// Continues acquire() for an object whose newest entry names another owner.
+  void take_over(const Endpoint& owner, LogRange range, const Done<std::optional<Endpoint>>& done);
   void claim(LogRange range, Done<std::optional<Endpoint>> done);
+  void append_claim(const Endpoint& owner, LogRange range, Done<std::uint64_t> done);
   void release();
+  void write_hand_over(const HandOver& request);
   void read(Done<std::optional<storage::Stored>> done);
   void check_index(Done<void> done);
 
   void write_appends();
   void write_fold(Fold& fold);
   /// Stores a commit from `offset` on. With its last chunk, `obsolete_upto` takes effect.
-  void commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto, Done<void> done);
+  void commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto, IfFull if_full,
+              Done<void> done);
   void write_index(Done<void> done);
 
   LogContext& context_;
@@ -123,7 +139,7 @@ class ObjectLog {
   bool owned_ = false;
   /// An append of this log may still arrive, so only a new claim makes the position certain.
   bool unsettled_ = false;
-  /// The log has nothing but this hub's claim.
+  /// The log has nothing but claims. They count as obsolete, so they can be removed at any time.
   bool blank_ = false;
   LogRange range_;
   Content content_ = Content::kUnread;

@@ -155,6 +155,11 @@ void Peers::receive(ByteView bytes) {
 
 void Peers::deliver(const Endpoint& from, Peer& peer, bus::Message message) {
   if (peer.outgoing.defer(message)) return;
+  if (std::optional<bus::Message> request = peer.outgoing.misrouted(message)) {
+    peer.outgoing.add_reply(message);
+    on_moved_(message.from, from);
+    return ports_.bus.send(*std::move(request));
+  }
   if (std::holds_alternative<bus::Internal>(message.body))
     message.to = recipient_of_internal(message, ports_.bus.shard());
   peer.outgoing.add_reply(message);

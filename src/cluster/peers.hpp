@@ -35,6 +35,10 @@ class Peers {
   /// Tells `hub` of a change of membership before its next poll would. The message may be lost.
   void announce(const std::string& hub, const HubRecord& record);
 
+  /// `on_moved` is told when `former` turns out not to own `url`.
+  using OnMoved = std::function<void(const std::string& url, const Endpoint& former)>;
+  void set_on_moved(OnMoved on_moved) { on_moved_ = std::move(on_moved); }
+
   /// Call it every kTick. Returns the hubs whose links have stalled.
   std::set<std::string> tick();
   /// Whether a session of this hub has something open at `url`, which `owner` owns.
@@ -64,6 +68,7 @@ class Peers {
   const room::Ports& ports_;
   Broker& broker_;
   const std::function<void(const HubRecord&)> on_record_;
+  OnMoved on_moved_;
   std::shared_ptr<const View> view_ = std::make_shared<View>();
   std::map<Endpoint, Peer> peers_;
   std::set<Endpoint> unflushed_;

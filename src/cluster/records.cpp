@@ -39,6 +39,8 @@ std::vector<StreamSpec> all_streams() {
   return streams;
 }
 
+Topic restore_marker() { return {log_stream(0), "restore"}; }
+
 ObjectTopics::ObjectTopics(const std::string& digest)
     : log{log_stream(std::stoi(digest.substr(0, 2), nullptr, 16) % kLogStreams), digest},
       snapshots{log.stream, digest + "-snapshot"},
@@ -151,6 +153,10 @@ Bytes encode_hub(const HubRecord& record) {
   writer.var_uint(kFormat);
   writer.var_string(record.hub);
   writer.var_uint(record.threads);
+  if (record.load) {
+    writer.var_uint(record.load->objects);
+    writer.u8(record.load->is_new ? 1 : 0);
+  }
   return writer.take();
 }
 
@@ -160,6 +166,7 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   HubRecord record;
   record.hub = reader.var_string();
   record.threads = reader.var_uint();
+  if (!reader.at_end()) record.load = HubLoad{reader.var_uint(), reader.u8() != 0};
   return unless_failed(reader, std::move(record));
 }
 

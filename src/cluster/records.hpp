@@ -25,6 +25,9 @@ inline constexpr const char* kIndexStream = "index";
 
 std::vector<StreamSpec> all_streams();
 
+/// Has an entry from the start of a restore until its end. No hub joins meanwhile.
+Topic restore_marker();
+
 /// Where one object is stored.
 struct ObjectTopics {
   /// `digest`: Broker::digest() of the object's URL.
@@ -95,11 +98,20 @@ Result<IndexRecord> decode_index(ByteView bytes);
 
 // ---- membership ----
 
+struct HubLoad {
+  /// Objects in memory.
+  std::size_t objects = 0;
+  /// The hub has joined recently, and takes objects from the others.
+  bool is_new = false;
+};
+
 /// A renewal of a hub's lease, or its end.
 struct HubRecord {
   std::string hub;
   /// 0: the hub has left or was evicted. That is final.
   std::size_t threads = 0;
+  /// Missing in announcements, and in the records of release 0.2.
+  std::optional<HubLoad> load = {};
 };
 
 Bytes encode_hub(const HubRecord& record);

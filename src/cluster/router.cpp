@@ -8,6 +8,7 @@
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
 #include "room/gate.hpp"
+#include "room/history/archive.hpp"
 #include "room/internal.hpp"
 
 namespace syncline::cluster {
@@ -43,6 +44,11 @@ bool needs_claim(const bus::Message& message) {
 Router::Router(room::RoomTable& table, ClusterStorage& storage, Peers& peers)
     : table_(table), ports_(table.ports()), storage_(storage), peers_(peers) {
   ports_.bus.set_gateway(this);
+  peers_.set_on_moved([this](const std::string& url, const Endpoint& former) {
+    if (const auto found = routes_.find(url);
+        found != routes_.end() && found->second.owner == former)
+      routes_.erase(found);
+  });
 }
 
 Router::~Router() { ports_.bus.set_gateway(nullptr); }
@@ -120,13 +126,11 @@ bool Router::route(const std::string& url, bus::Message& message) {
   }
   const bool owned = storage_.owns(url);
   if (owned && holds_lease()) return false;
-  if (const auto found = routes_.find(url); found != routes_.end()) {
+  // Another hub takes this one for the owner. It may be right, if the object was handed over.
+  if (const auto found = routes_.find(url);
+      found != routes_.end() && !bus::is_remote(message.from)) {
     found->second.used = true;
-    // The sender has not learned yet that this hub was evicted.
-    if (bus::is_remote(message.from))
-      reject(std::move(message), fault(url + " has moved to another hub: try again"));
-    else
-      peers_.send(found->second.owner, message);
+    peers_.send(found->second.owner, message);
     return true;
   }
   if (!owned && needs_subscription(message)) {
@@ -182,14 +186,27 @@ void Router::located(const std::string& url, bool create,
     return locate(url, true);
   // A room from before the lookup may be out of date.
   table_.abandon(url, fault(url + " was reloaded; the change may still have been stored"));
-  if (found && (*owner)->hub != view_->self && !view_->gone.contains((*owner)->hub))
+  const bool elsewhere =
+      found && (*owner)->hub != view_->self && !view_->gone.contains((*owner)->hub);
+  if (elsewhere)
     routes_.insert_or_assign(url, Route{**owner});
+  else
+    routes_.erase(url);
   for (bus::Message& message : release(url)) {
     if (found || needs_subscription(message))
-      ports_.bus.send(std::move(message));
+      resume(std::move(message), elsewhere ? &**owner : nullptr);
     else
       reject(std::move(message), owner.ok() ? room::missing(url) : owner.error());
   }
+}
+
+void Router::resume(bus::Message message, const Endpoint* owner) {
+  if (owner == nullptr || !bus::is_remote(message.from) || needs_subscription(message))
+    return ports_.bus.send(std::move(message));
+  // A table gets no rejections, so its messages take the way through this hub.
+  if (is_internal(message)) return peers_.send(*owner, message);
+  ports_.bus.refuse(message, fault(message.to + " has moved to another hub: try again"),
+                    kNotOwnerRule);
 }
 
 void Router::reject(bus::Message message, const Error& error) {
@@ -200,6 +217,29 @@ void Router::reject(bus::Message message, const Error& error) {
 }
 
 // ---- changes of the cluster ----
+
+void Router::move_objects(const std::string& hub, std::size_t count) {
+  const auto target = view_->hubs.find(hub);
+  if (!holds_lease() || target == view_->hubs.end() || target->second == 0) return;
+  std::vector<std::string> urls = table_.movable();
+  std::erase_if(urls,
+                [this](const auto& url) { return waiting_.contains(url) || !storage_.owns(url); });
+  for (; count > 0 && !urls.empty(); --count) {
+    std::swap(urls[ports_.random.next() % urls.size()], urls.back());
+    const std::string url = std::move(urls.back());
+    urls.pop_back();
+    // Closing one room can end another, such as its subdocument.
+    const room::Room* const room = table_.find(url);
+    if (room == nullptr) continue;
+    const Endpoint successor{hub, bus::shard_of_object(url, target->second)};
+    const std::string history = room::history_prefix(room->head().origin().incarnation);
+    waiting_[url].locating = true;
+    table_.give_away(url, scope_.bind([this, url, history, successor] {
+      storage_.hand_over(url, history, successor,
+                         scope_.bind([this, url](const Result<void>&) { locate(url, false); }));
+    }));
+  }
+}
 
 void Router::set_view(std::shared_ptr<const View> view) {
   const std::shared_ptr<const View> before = std::exchange(view_, std::move(view));
@@ -242,7 +282,10 @@ void Router::tick() {
 
 void Router::sweep() {
   sweep_at_ = ports_.clock.now() + kRouteIdle;
-  storage_.sweep([this](const std::string& url) { return table_.is_open(url); });
+  using BlankClaims = ClusterStorage::BlankClaims;
+  storage_.sweep(
+      [this](const std::string& url) { return table_.is_open(url) || waiting_.contains(url); },
+      view_->all_can_move() ? BlankClaims::kRemove : BlankClaims::kKeep);
   for (auto at = routes_.begin(); at != routes_.end();) {
     Route& route = at->second;
     const bool keeps = std::exchange(route.used, false) || peers_.uses(route.owner, at->first);

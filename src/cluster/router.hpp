@@ -31,6 +31,9 @@ class Router final : public bus::Gateway {
   void set_view(std::shared_ptr<const View> view);
   /// Call it every kTick.
   void tick();
+  /// Starts to hand up to `count` objects, chosen at random, to `hub`. Their messages wait here
+  /// until that has ended.
+  void move_objects(const std::string& hub, std::size_t count);
   /// Whether no message waits here.
   bool idle() const { return waiting_.empty(); }
 
@@ -58,6 +61,8 @@ class Router final : public bus::Gateway {
   std::vector<bus::Message> release(const std::string& url);
   void locate(const std::string& url, bool create);
   void located(const std::string& url, bool create, const Result<std::optional<Endpoint>>& owner);
+  /// Passes on a message that has waited. `owner`: null unless that is another hub.
+  void resume(bus::Message message, const Endpoint* owner);
   void reject(bus::Message message, const Error& error);
   void give_up_objects();
   void sweep();

@@ -1,5 +1,6 @@
 #include "cluster/streams.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -50,7 +51,7 @@ void Streams::cancel() {
 }
 
 void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected,
-                     Done<std::uint64_t> done) {
+                     IfFull if_full, Done<std::uint64_t> done) {
   struct Append {
     Topic topic;
     Bytes bytes;
@@ -65,17 +66,31 @@ void Streams::append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expe
              clock_.now()});
   run<std::uint64_t>(
       appends_,
-      [this, append](Done<std::uint64_t> attempt_done) {
+      [this, append, if_full](Done<std::uint64_t> attempt_done) {
+        if (if_full == IfFull::kReject && append->attempts == 0)
+          if (const Result<void> spent = spend(append->bytes.size()); !spent.ok())
+            return executor_.post([done = std::move(attempt_done), spent] { done(spent.error()); });
         ++append->attempts;
         broker_.append(append->topic, append->bytes, append->options, std::move(attempt_done));
       },
       [this, append, done = std::move(done)](Result<std::uint64_t> stored) {
         if (stored.ok()) append_durations_.add(clock_.now() - append->started);
-        if (stored.ok() || stored.error().code() != Code::kInternal) return done(std::move(stored));
+        if (stored.ok() || stored.error().code() != Code::kInternal || append->attempts == 0)
+          return done(std::move(stored));
         if (on_full_) on_full_(append->topic.stream, append->bytes.size(), stored.error());
         // An attempt that timed out may be what filled the stream.
         done(append->attempts == 1 ? stored.error() : fault(stored.error().message()));
       });
+}
+
+Result<void> Streams::spend(std::size_t bytes) {
+  if (!allowance_.ok()) return allowance_.error();
+  if (*allowance_ == 0) {
+    on_used_up_();
+    return fault("this hub cannot find out how much space NATS has left");
+  }
+  *allowance_ -= std::min<std::uint64_t>(*allowance_, bytes);
+  return {};
 }
 
 void Streams::last(Topic topic, Done<std::optional<StreamEntry>> done) {

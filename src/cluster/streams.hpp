@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <limits>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +16,9 @@
 #include "room/counters.hpp"
 
 namespace syncline::cluster {
+
+/// What an append does when only the reserve is left (reserve.hpp).
+enum class IfFull { kReject, kUseReserve };
 
 /// Every operation is retried for kPatience, and then fails with fault(). Thread: the executor.
 class Streams {
@@ -30,7 +34,7 @@ class Streams {
 
   /// Stores `bytes` at most once. Only the error {kInternal, "storage"} means that they were not
   /// stored: after kConflict, an earlier attempt may have been the cause.
-  void append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected,
+  void append(Topic topic, Bytes bytes, std::optional<std::uint64_t> expected, IfFull if_full,
               Done<std::uint64_t> done);
   void last(Topic topic, Done<std::optional<StreamEntry>> done);
   /// Returns the topic's entries from sequence `from` up to `upto`, and possibly later ones.
@@ -44,6 +48,10 @@ class Streams {
   bool idle() const { return open_ == 0; }
   /// `on_full` is told of each append that a stream rejects.
   void set_on_full(OnFull on_full) { on_full_ = std::move(on_full); }
+  /// Limits the appends with IfFull::kReject until the next call; an error rejects them all. One
+  /// append may exceed the allowance. Later ones call `on_used_up`, and wait. Unlimited at first.
+  void set_allowance(Result<std::uint64_t> bytes) { allowance_ = std::move(bytes); }
+  void set_on_used_up(std::function<void()> on_used_up) { on_used_up_ = std::move(on_used_up); }
   const room::Durations& append_durations() const { return append_durations_; }
 
  private:
@@ -74,6 +82,8 @@ class Streams {
   template <typename T>
   void attempted(const std::shared_ptr<Operation<T>>& operation, Result<T> result);
   static void start_waiting(Lane& lane);
+  /// Takes `bytes` from the allowance. Error: fault() if that is used up.
+  Result<void> spend(std::size_t bytes);
   void read_more(const std::shared_ptr<Reading>& reading);
   /// Fails instead of returning an empty batch from a replica that lags.
   void read_batch(const Topic& topic, std::uint64_t from, Done<EntryBatch> done);
@@ -88,6 +98,8 @@ class Streams {
   std::size_t open_ = 0;
   std::uint64_t last_id_ = 0;
   OnFull on_full_;
+  Result<std::uint64_t> allowance_ = std::numeric_limits<std::uint64_t>::max();
+  std::function<void()> on_used_up_;
   room::Durations append_durations_;
   CallbackScope scope_;
 };

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "base/executor.hpp"
 
@@ -40,6 +41,31 @@ inline constexpr std::size_t kLookupsInFlight = 64;
 inline constexpr std::size_t kReadsInFlight = 8;
 /// A hub forgets the owner of an object that it has not used for this long.
 inline constexpr Duration kRouteIdle = std::chrono::seconds(30);
+
+/// How often each stream is checked. One that fails for kLease makes the hub unready.
+inline constexpr Duration kStreamCheckEvery = std::chrono::seconds(2);
+
+// ---- the reserve
+
+/// The part of a limit that content may not use, within the bounds. The lower bound holds one chunk
+/// of each of two threads, and is lowered to a quarter of a smaller limit.
+inline constexpr std::uint64_t kReserveShare = 20;
+inline constexpr std::uint64_t kReserveBytesMin = 2 * kChunkBytes;
+inline constexpr std::uint64_t kReserveBytesMax = std::uint64_t{1} << 30;
+/// NATS servers tell each other their usage every 10 s.
+inline constexpr Duration kStatisticsAge = std::chrono::seconds(12);
+/// How often the free space is measured. Near the limit, that is once in kStatisticsAge.
+inline constexpr Duration kMeasureEvery = std::chrono::minutes(30);
+
+// ---- moves
+
+/// How long after joining a hub takes objects from the others.
+inline constexpr Duration kNewHubTime = std::chrono::minutes(2);
+/// The time between two batches, in which the hubs learn each other's new loads.
+inline constexpr Duration kMoveEvery = std::chrono::seconds(2);
+/// A new hub gets its share in about so many batches, of at least kMoveBatchMin objects each.
+inline constexpr std::size_t kMoveBatches = 15;
+inline constexpr std::size_t kMoveBatchMin = 2;
 
 // ---- links
 

@@ -27,6 +27,7 @@ class Calls {
   /// Passes a handler's answer on. If it grants a join request, returns that request instead.
   std::optional<bus::Message> answer(const bus::Message& message, const bus::Answer& answer);
 
+  bool idle() const { return pending_.empty(); }
   /// Fails the pending calls of a member that has left.
   void remove_handler(MemberId id);
   /// Fails the pending calls of the handlers that no longer own the object.

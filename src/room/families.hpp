@@ -37,6 +37,7 @@ class Families {
   void join(const Room& room);
   void leave(const std::string& url);
 
+  bool is_watched(const Origin& parent) const { return watchers_.contains(parent); }
   /// Sends the rights of `room` to the tables that watch it.
   void publish(const Room& room);
   /// Handles WatchRights, UnwatchRights and ParentRights.

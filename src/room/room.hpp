@@ -100,6 +100,8 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   /// Nobody subscribed, nothing under way.
   bool idle() const;
+  /// Whether closing it now would fail no request. Appends and subscriptions may be open.
+  bool between_requests() const;
   /// May be forgotten when idle: the storage has it, or nothing was ever written.
   bool unloadable() const { return state_.head.durable; }
   /// The storage has its head, durably.
@@ -107,9 +109,9 @@ class Room final : public std::enable_shared_from_this<Room>,
 
   /// Stores a snapshot, if anything was logged since the last one, then calls `done`.
   void fold(std::function<void()> done);
-  /// Takes nothing any more (503 "shutdown"); tells the members; calls `done` when everything
-  /// decided is durable.
-  void close(std::function<void()> done);
+  /// Takes nothing any more (503 "shutdown"); tells the members the `reason`; calls `done` when
+  /// everything decided is durable.
+  void close(const char* reason, std::function<void()> done);
 
   /// Ends the room as a failed append does, because another hub may own the object.
   void abandon(const Error& error) { log_.fail(error); }

@@ -125,13 +125,21 @@ bool Room::idle() const {
          life_ == Life::kOpen && history_.idle();
 }
 
-void Room::close(std::function<void()> done) {
-  when_free([this, done = std::move(done)] {
-    SYNCLINE_CHECK(!on_closed_, "a room is closed once");
+bool Room::between_requests() const {
+  return life_ == Life::kOpen && jobs_.free() && !log_.folding() && calls_.idle() &&
+         history_.idle();
+}
+
+void Room::close(const char* reason, std::function<void()> done) {
+  when_free([this, reason, done = std::move(done)] {
     if (life_ == Life::kOpen) life_ = Life::kClosing;
-    on_closed_ = done;
-    log_.outputs().push(ActionOutput{[this] {
-      end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = "shutdown"});
+    // The hub may stop while the room closes for a move.
+    on_closed_ = [earlier = std::move(on_closed_), done] {
+      if (earlier) earlier();
+      done();
+    };
+    log_.outputs().push(ActionOutput{[this, reason] {
+      end_members(bus::Unsubscribed{.code = Code::kUnavailable, .reason = reason});
       if (auto closed = std::exchange(on_closed_, nullptr)) closed();
     }});
   });

@@ -67,6 +67,26 @@ void RoomTable::abandon(const std::string& url, const Error& error) {
     std::shared_ptr(found->second.room)->abandon(error);
 }
 
+std::vector<std::string> RoomTable::movable() const {
+  std::vector<std::string> urls;
+  if (closing_) return urls;
+  for (const auto& [url, loaded] : rooms_) {
+    const Room& room = *loaded.room;
+    // The tables that watch a parent would not hear of its rights any more.
+    if (room.unloadable() && room.between_requests() && !families_.is_watched(room.head().origin()))
+      urls.push_back(url);
+  }
+  return urls;
+}
+
+void RoomTable::give_away(const std::string& url, std::function<void()> done) {
+  const std::shared_ptr<Room> room = rooms_.at(url).room;
+  room->close("moved", [this, url, done = std::move(done)] {
+    detach(url);
+    done();
+  });
+}
+
 // ---- the directory and the other tables --------------------------------------------------------
 
 Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
@@ -229,6 +249,7 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   if (loading_.at(url).outdated) return start_load(url);
   Loading loading = std::move(loading_.extract(url).mapped());
   const std::shared_ptr<Room> room = attach(std::move(state));
+  if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
   for (const auto& named : loading.named) join_family(*room, *named);
   on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
   for (auto& task : loading.tasks) with_room(room->url(), std::move(task));
@@ -372,7 +393,7 @@ void RoomTable::close(std::function<void()> done) {
   // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.
   const bool folds = ports_.bus.gateway() == nullptr;
   for (const std::shared_ptr<Room>& room : rooms)
-    room->close([barrier, folds, weak = std::weak_ptr(room)] {
+    room->close("shutdown", [barrier, folds, weak = std::weak_ptr(room)] {
       if (const auto alive = weak.lock(); alive && folds) alive->fold([barrier] {});
     });
 }

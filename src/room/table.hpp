@@ -42,6 +42,12 @@ class RoomTable final : private RoomEvents {
   /// members subscribe again, and a load in progress starts over.
   void abandon(const std::string& url, const Error& error);
 
+  /// The objects in memory that can change their hub now.
+  std::vector<std::string> movable() const;
+  /// Closes and unloads a room, whose members subscribe again. Calls `done`, possibly at once, when
+  /// its changes are stored. REQUIRES: it is movable, and gets no more messages.
+  void give_away(const std::string& url, std::function<void()> done);
+
   /// Rooms in memory.
   std::size_t loaded() const { return rooms_.size(); }
   /// nullptr where the object is not in memory.

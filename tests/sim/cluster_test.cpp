@@ -5,6 +5,7 @@
 #include <deque>
 #include <set>
 
+#include "cluster/balancer.hpp"
 #include "cluster/node.hpp"
 #include "host/host.hpp"
 #include "sim/nats.hpp"
@@ -89,11 +90,11 @@ class SimulatedHubs {
   void run() { world.run_for(milliseconds(900)); }
 
   /// A session on the bus of hub `i`.
-  BusClient& client(std::size_t i, const char* identity) {
+  BusClient& client(std::size_t i, const char* identity, bool plain = false) {
     bus::Bus& bus = hub(i).hosts.back().bus();
     ++clients_;
-    return hub(i).clients.emplace_back(bus, bus.local_address("test", clients_), identity,
-                                       clients_);
+    return hub(i).clients.emplace_back(bus, bus.local_address("test", clients_), identity, clients_,
+                                       plain);
   }
   void create(BusClient& owner, const char* access, const std::string& url = kBoard) {
     owner.send(url, bus::Create{.request = 100, .url = url, .access = access});
@@ -106,6 +107,12 @@ class SimulatedHubs {
     reader.subscribe(url);
     run();
     return reader.has<bus::Subscribed>();
+  }
+
+  /// Makes hub `from` hand all its objects to hub `to`, if both run.
+  void move_objects(std::size_t from, std::size_t to) {
+    if (from == to || members_[from].expired() || members_[to].expired()) return;
+    for (cluster::Node& part : hub(from).parts) part.move_objects(hub(to).parts[0].hub_id(), 100);
   }
 
   simulation::World world;
@@ -304,6 +311,153 @@ TEST_F(Cluster, AnIdleObjectIsForgottenAndReopenedWithoutANewClaim) {
   EXPECT_EQ(hub(0).total(&host::ClusterCounters::takeovers), 0U);
 }
 
+// ---- full storage, missing streams and blank claims ----
+
+TEST_F(Cluster, FullStorageStopsOnlyTheWritingOfContent) {
+  const std::string large = "comm://example.org/large";
+  BusClient& filler = client(2, kAlice);
+  create(filler, "open", large);
+  nats.bytes_max = 4'000'000;
+  world.run_for(2 * cluster::kStatisticsAge);
+  const auto add = [&](int i) {
+    filler.inbox.clear();
+    filler.send(large,
+                bus::Edit{.request = 8,
+                          .url = large,
+                          .ops = {{"set", "/" + std::to_string(i), std::string(100'000, 'x')}}});
+    run();
+    return filler.has<bus::Done>();
+  };
+  for (int i = 0; add(i);) ASSERT_LT(++i, 50);
+  // The other hubs must leave the reserve alone.
+  for (int i = 0; i < 30; ++i) {
+    bob_.send(kBoard,
+              bus::Edit{.request = 8,
+                        .url = kBoard,
+                        .ops = {{"set", "/" + std::to_string(i), std::string(100'000, 'x')}}});
+    world.run_for(seconds(1));
+  }
+  for (std::size_t i = 0; i < kHubs; ++i) {
+    EXPECT_NE(hub(i).hosts[0].rooms().writable().error().message().find("is full"),
+              std::string::npos);
+    EXPECT_EQ(hub(i).parts[0].counters().hubs, kHubs);
+  }
+
+  // A takeover and a restart need the reserve.
+  nodes[0]->crash();
+  nodes[0]->restart();
+  world.run_for(kTakeover);
+  BusClient& reader = client(0, kBob);
+  ASSERT_TRUE(subscribe(reader));
+  EXPECT_NE(reader.json().find(R"("a":1)"), std::string::npos);
+
+  filler.inbox.clear();
+  filler.send(large, bus::Delete{.request = 9, .url = large});
+  world.run_for(2 * cluster::kStreamCheckEvery);
+  EXPECT_TRUE(filler.has<bus::Done>());
+  for (std::size_t i = 0; i < kHubs; ++i) EXPECT_TRUE(hub(i).ready());
+  reader.set("c", 3);
+  run();
+  EXPECT_TRUE(reader.has<bus::Ack>());
+}
+
+TEST_F(Cluster, AHubIsNotReadyWhileAStreamIsMissing) {
+  nats.missing = {"log3"};
+  world.run_for(2 * cluster::kStreamCheckEvery);
+  EXPECT_EQ(hub(1).hosts[0].rooms().writable().error().message(), "log3 is missing");
+  nats.missing.clear();
+  world.run_for(2 * cluster::kStreamCheckEvery);
+  EXPECT_TRUE(hub(1).ready());
+}
+
+TEST_F(Cluster, ARoomThatWasNeverWrittenLeavesNothingBehind) {
+  const std::string url = "yjs://local/looked-at";
+  const auto open = [&](std::size_t i) -> BusClient& {
+    BusClient& visitor = client(i, kAlice, true);
+    visitor.send(url, bus::Subscribe{.request = 1, .url = url, .create_open = true});
+    run();
+    EXPECT_TRUE(visitor.has<bus::Subscribed>());
+    return visitor;
+  };
+  const Nats::Entries& log = nats.entries(cluster::ObjectTopics(Nats::digest(url)).log);
+  for (BusClient* const visitor : {&open(0), &open(1)}) visitor->send(url, bus::Unsubscribe{});
+  EXPECT_EQ(log.size(), 1U);
+  world.run_for(4 * cluster::kRouteIdle);
+  EXPECT_TRUE(log.empty());
+
+  // A write may meet the removal of the claim before it.
+  BusClient& writer = open(2);
+  const std::uint64_t claim = log.begin()->first;
+  writer.update(writer.make([](crdt::Map data) { data.set("a", Value(1)); }), false, url);
+  run();
+  nats.entries(cluster::ObjectTopics(Nats::digest(url)).log).erase(claim);
+  nodes[2]->crash();
+  world.run_for(kTakeover);
+  EXPECT_EQ(open(1).json(), R"({"a":1})");
+}
+
+// ---- moves ----
+
+TEST(Balancer, ANewHubGetsItsShareInBatchesWithinAMinute) {
+  for (const std::size_t load : {std::size_t{6}, std::size_t{100}, std::size_t{100'000}}) {
+    std::array<std::size_t, 3> loads{load, load, 0};
+    for (Duration time{0}; time < seconds(50); time += cluster::kMoveEvery) {
+      const std::array<std::size_t, 3> reported = loads;
+      for (std::size_t i = 0; i < 2; ++i) {
+        cluster::View view;
+        view.self = "self";
+        view.hubs = {{"old", 1}, {"new", 1}};
+        view.loads = {{"old", {reported[1 - i], false}}, {"new", {reported[2], true}}};
+        const auto batch = cluster::next_move_batch(view, loads[i]);
+        if (!batch) continue;
+        EXPECT_LE(batch->objects, std::max<std::size_t>(2, load / 20));
+        loads[i] -= batch->objects;
+        loads[2] += batch->objects;
+        view.loads.erase("old");
+        EXPECT_FALSE(cluster::next_move_batch(view, load))
+            << "a hub of an earlier release is a member";
+      }
+    }
+    EXPECT_GE(loads[2] * 100, load * 2 / 3 * 80);
+    EXPECT_LE(loads[2], load * 2 / 3);
+  }
+}
+
+TEST(ClusterMoves, ARestartedHubTakesItsShareAndNoRequestFails) {
+  constexpr std::size_t kObjects = 30;
+  SimulatedHubs hubs;
+  hubs.world.run_for(cluster::kNewHubTime);
+  const auto url_of = [](std::size_t i) { return "comm://example.org/" + std::to_string(i); };
+  for (std::size_t i = 0; i < kObjects; ++i)
+    hubs.create(hubs.client(i % 2, kAlice), "open", url_of(i));
+  EXPECT_EQ(hubs.hub(2).total(&host::ClusterCounters::objects_owned), 0U) << "it is no longer new";
+  hubs.nodes[2]->crash();
+  hubs.nodes[2]->restart();
+
+  const std::array editors{&hubs.client(0, kBob), &hubs.client(1, kBob), &hubs.client(2, kBob)};
+  bus::RequestId request = 0;
+  for (int round = 0; round < 240; ++round) {
+    for (std::size_t i = 0; i < kObjects; ++i) {
+      ++request;
+      editors[hubs.world.random().below(kHubs)]->send(
+          url_of(i), bus::Edit{.request = request,
+                               .url = url_of(i),
+                               .ops = {{"set", "/" + std::to_string(round), 1}}});
+      hubs.world.run_for(milliseconds(8));
+    }
+  }
+  hubs.run();
+  std::size_t done = 0;
+  for (BusClient* const editor : editors) done += editor->take_all<bus::Done>().size();
+  EXPECT_EQ(done, request) << "SYNCLINE_SEED=" << hubs.world.seed();
+  EXPECT_NEAR(static_cast<double>(hubs.hub(2).total(&host::ClusterCounters::objects_owned)), 10, 2);
+  for (std::size_t i = 0; i < kObjects; ++i) {
+    editors[0]->send(url_of(i), bus::Read{.request = 1, .url = url_of(i)});
+    hubs.run();
+    EXPECT_EQ(editors[0]->take_one<bus::ValueReply>().value.members().size(), 240U);
+  }
+}
+
 // ---- random faults ----
 
 constexpr const char* kLedger = "comm://example.org/ledger";
@@ -373,7 +527,8 @@ std::function<void()> start_fault(SimulatedHubs& hubs) {
   }
 }
 
-void run_random_faults(std::uint64_t seed) {
+/// With `moves`, hubs hand the two objects to each other all the time.
+void run_random_faults(std::uint64_t seed, bool moves) {
   using Object = sync::Syncer::Object;
   SimulatedHubs hubs(seed);
   std::deque<Writer> writers;
@@ -391,6 +546,7 @@ void run_random_faults(std::uint64_t seed) {
   const auto write_for = [&](Duration time) {
     for (const Duration end = hubs.world.now() + time; hubs.world.now() < end;) {
       writers[random.below(writers.size())].write();
+      if (moves && random.chance(0.3)) hubs.move_objects(random.below(kHubs), random.below(kHubs));
       // Faults often begin while a write is on its way.
       hubs.world.run_for(random.between({}, random.chance(0.5) ? milliseconds(20) : seconds(3)));
     }
@@ -422,7 +578,13 @@ void run_random_faults(std::uint64_t seed) {
 }
 
 TEST(ClusterFaults, NoAcknowledgedWriteIsLostOrAppliedTwice) {
-  test::for_each_sim_seed({.seconds = 10, .cost = 4}, run_random_faults);
+  test::for_each_sim_seed({.seconds = 10, .cost = 4},
+                          [](std::uint64_t seed) { run_random_faults(seed, false); });
+}
+
+TEST(ClusterFaults, NorWhileObjectsMove) {
+  test::for_each_sim_seed({.seconds = 10, .cost = 4},
+                          [](std::uint64_t seed) { run_random_faults(seed, true); });
 }
 
 }  // namespace

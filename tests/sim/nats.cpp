@@ -26,9 +26,23 @@ class Nats::Client final : public cluster::Broker {
   void prepare(std::vector<cluster::StreamSpec>, cluster::Done<void> done) override {
     request<void>([] { return Result<void>(); }, std::move(done));
   }
-  std::string digest(std::string_view text) const override {
-    return std::to_string(simulation::SeededRandom(0).fork(text).next());
+  void check(const cluster::StreamSpec& stream, cluster::Done<cluster::StreamUsage> done) override {
+    request<cluster::StreamUsage>(
+        [&nats = nats_, name = stream.name]() -> Result<cluster::StreamUsage> {
+          if (nats.missing.contains(name)) return Error(Code::kNotFound, name + " is missing");
+          return cluster::StreamUsage{bytes_in(nats.streams_[name])};
+        },
+        std::move(done));
   }
+  void measure_free_space(cluster::Done<std::optional<std::uint64_t>> done) override {
+    request<std::optional<std::uint64_t>>(
+        [&nats = nats_]() -> std::optional<std::uint64_t> {
+          if (!nats.bytes_max) return std::nullopt;
+          return *nats.bytes_max - nats.bytes_stored();
+        },
+        std::move(done));
+  }
+  std::string digest(std::string_view text) const override { return Nats::digest(text); }
 
   void append(const Topic& topic, ByteView bytes, const cluster::AppendOptions& options,
               cluster::Done<std::uint64_t> done) override {
@@ -131,6 +145,23 @@ std::unique_ptr<cluster::Broker> Nats::connect(simulation::Node& node, const std
   return std::make_unique<Client>(*this, node, inbox);
 }
 
+std::string Nats::digest(std::string_view text) {
+  return std::to_string(simulation::SeededRandom(0).fork(text).next());
+}
+
+std::size_t Nats::bytes_in(const Stream& stream) {
+  std::size_t total = 0;
+  for (const auto& [key, stored] : stream.keys)
+    for (const auto& [sequence, bytes] : stored) total += bytes.size();
+  return total;
+}
+
+std::size_t Nats::bytes_stored() const {
+  std::size_t total = 0;
+  for (const auto& [name, stream] : streams_) total += bytes_in(stream);
+  return total;
+}
+
 void Nats::release_held() {
   holds = nullptr;
   for (const auto& apply : std::exchange(held_, {})) apply();
@@ -152,6 +183,7 @@ Result<std::uint64_t> Nats::append(const Topic& topic, const Bytes& bytes,
   if (options.expected && *options.expected != (stored.empty() ? 0 : stored.rbegin()->first))
     return Error(Code::kConflict, "wrong last sequence");
   if (full && !stream.latest_only) return storage::storage_error("the stream is full");
+  SYNCLINE_CHECK(!bytes_max || bytes_stored() + bytes.size() <= *bytes_max, "NATS is full");
   if (stream.latest_only) stored.clear();
   stored.emplace(++stream.last, bytes);
   if (!options.id.empty()) stream.ids.emplace(options.id, stream.last);

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,6 +24,7 @@ class Nats {
   /// A broker for a process on `node`.
   std::unique_ptr<cluster::Broker> connect(simulation::Node& node, const std::string& inbox);
 
+  static std::string digest(std::string_view text);
   /// The entries of one key, by sequence.
   using Entries = std::map<std::uint64_t, Bytes>;
   Entries& entries(const cluster::Topic& topic) { return streams_[topic.stream].keys[topic.key]; }
@@ -36,6 +38,11 @@ class Nats {
   bool quorum = true;
   /// Whether the log streams reject appends.
   bool full = false;
+  /// The limit of all streams together. Crossing it stops real servers for good, and the test.
+  std::optional<std::size_t> bytes_max;
+  std::size_t bytes_stored() const;
+  /// Streams that were deleted.
+  std::set<std::string> missing;
   /// If it returns true for an append, that append stays in the network until release_held().
   std::function<bool(const cluster::Topic&)> holds;
   void release_held();
@@ -49,6 +56,7 @@ class Nats {
     std::map<std::string, std::uint64_t> ids;
   };
 
+  static std::size_t bytes_in(const Stream& stream);
   Result<std::uint64_t> append(const cluster::Topic& topic, const Bytes& bytes,
                                const cluster::AppendOptions& options);
   std::vector<cluster::StreamEntry> select(const cluster::Topic& topic, std::uint64_t from);

@@ -129,7 +129,8 @@ TEST(NatsBroker, OfTwoWritersThatExpectTheSameSequenceOneWins) {
   for (std::uint64_t round = 0, last = 0; round < 100; ++round) {
     std::vector<Result<std::uint64_t>> results;
     for (Connection* const writer : {&one, &other})
-      writer->streams.append(topic, {1}, last, [&](auto result) { results.push_back(result); });
+      writer->streams.append(topic, {1}, last, cluster::IfFull::kReject,
+                             [&](auto result) { results.push_back(result); });
     ASSERT_TRUE(one.executor.run_until([&] { return one.streams.idle(); }, kDeadline));
     ASSERT_TRUE(other.executor.run_until([&] { return other.streams.idle(); }, kDeadline));
     ASSERT_NE(results[0].ok(), results[1].ok());

@@ -1,0 +1,30 @@
+#include "cluster/balancer.hpp"
+
+#include <algorithm>
+
+#include "cluster/tuning.hpp"
+
+namespace syncline::cluster {
+
+std::optional<MoveBatch> next_move_batch(const View& view, std::size_t load) {
+  if (!view.all_can_move()) return std::nullopt;
+  std::size_t total = load;
+  const std::pair<const std::string, HubLoad>* least = nullptr;
+  for (const auto& other : view.loads) {
+    total += other.second.objects;
+    if (other.second.is_new && (least == nullptr || other.second.objects < least->second.objects))
+      least = &other;
+  }
+  const std::size_t others = view.loads.size();
+  const std::size_t share = total / (others + 1);
+  // A move interrupts an object's clients, so a small difference is not worth one.
+  const std::size_t tolerance = 1 + share / 10;
+  if (least == nullptr || load <= share || least->second.objects + tolerance >= share)
+    return std::nullopt;
+  const std::size_t surplus = load - share;
+  const std::size_t pace =
+      std::max(kMoveBatchMin, std::max(share / others, surplus) / kMoveBatches + 1);
+  return MoveBatch{least->first, std::min({pace, surplus, share - least->second.objects})};
+}
+
+}  // namespace syncline::cluster

@@ -1,0 +1,74 @@
+#include "cluster/reserve.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "cluster/tuning.hpp"
+#include "storage/contents.hpp"
+
+namespace syncline::cluster {
+namespace {
+
+/// The bytes of content that may be added to `used`.
+std::uint64_t space_below(std::uint64_t limit, std::uint64_t used) {
+  const std::uint64_t reserve =
+      std::clamp(limit / kReserveShare, std::min(kReserveBytesMin, limit / 4), kReserveBytesMax);
+  return limit - reserve - std::min(used, limit - reserve);
+}
+
+Error storage_full(const std::string& what) {
+  return storage::storage_error(what + " is full: delete objects, raise its limits or add storage");
+}
+
+}  // namespace
+
+void Reserve::update(const StreamUsages& usages) {
+  const Duration now = clock_.now();
+  usages_ = usages;
+  Sample total{now, 0};
+  for (const auto& [name, usage] : usages) total.bytes += usage.bytes;
+  totals_.push_back(total);
+  while (totals_.front().time + kStatisticsAge < now) totals_.pop_front();
+
+  // The first measurement had no earlier sizes to go by, so it is repeated soon.
+  const bool soon =
+      measurements_ < 2 || (limit_ && space_below(*limit_, total.bytes) < *limit_ / kReserveShare);
+  if (!measuring_ &&
+      (measurements_ == 0 || now >= measured_at_ + (soon ? kStatisticsAge : kMeasureEvery)))
+    measure();
+  if (measurements_ > 0) on_space_(space());
+}
+
+void Reserve::measure() {
+  measuring_ = true;
+  broker_.measure_free_space(scope_.bind([this](const Result<std::optional<std::uint64_t>>& free) {
+    measuring_ = false;
+    measured_at_ = clock_.now();
+    if (free.ok() || measurements_ == 0) measurements_ = std::min(measurements_ + 1, 2);
+    if (free.ok()) limit_ = *free;
+    // The servers may not have counted the latest writes yet.
+    if (free.ok() && limit_) *limit_ += std::ranges::min(totals_, {}, &Sample::bytes).bytes;
+    on_space_(space());
+  }));
+}
+
+Result<std::uint64_t> Reserve::space() const {
+  // NATS has set the `max_bytes` of such streams aside, so it is not part of the free space.
+  const bool all_limited = std::ranges::all_of(
+      usages_, [](const auto& stream) { return stream.second.limit.has_value(); });
+  std::uint64_t space = limit_ && !all_limited ? space_below(*limit_, totals_.back().bytes)
+                                               : std::numeric_limits<std::uint64_t>::max();
+  if (space == 0) return storage_full("the NATS storage");
+  for (const auto& [name, usage] : usages_) {
+    if (usage.limit) space = std::min(space, space_below(*usage.limit, usage.bytes));
+    if (space == 0) return storage_full("the cluster's NATS stream " + name);
+  }
+  return space;
+}
+
+Result<void> Reserve::status() const {
+  const Result<std::uint64_t> left = space();
+  return left.ok() ? Result<void>() : left.error();
+}
+
+}  // namespace syncline::cluster
