@@ -7,7 +7,9 @@
 #include <cstdlib>
 #include <mutex>
 #include <optional>
+#include <set>
 
+#include "adapters/nats/tls_tunnel.hpp"
 #include "base/log.hpp"
 #include "cluster/broker.hpp"
 #include "cluster/tuning.hpp"
@@ -62,7 +64,12 @@ void log_server_error(natsConnection* connection, natsSubscription*, natsStatus 
                             (text != nullptr && *text != 0 ? text : natsStatus_GetText(status)));
 }
 
-natsStatus set_security(natsOptions* target, const NatsOptions& options, const NatsServer& server) {
+bool uses_tls(const NatsOptions& options, const NatsServer& server) {
+  return server.tls || !options.ca_file.empty() || !options.certificate_file.empty();
+}
+
+natsStatus set_credentials(natsOptions* target, const NatsOptions& options,
+                           const NatsServer& server) {
   natsStatus status = NATS_OK;
   if (!server.password.empty())
     status = natsOptions_SetUserInfo(target, server.user.c_str(), server.password.c_str());
@@ -71,9 +78,11 @@ natsStatus set_security(natsOptions* target, const NatsOptions& options, const N
   if (status == NATS_OK && !options.credentials_file.empty())
     status =
         natsOptions_SetUserCredentialsFromFiles(target, options.credentials_file.c_str(), nullptr);
-  if (status == NATS_OK &&
-      (server.tls || !options.ca_file.empty() || !options.certificate_file.empty()))
-    status = natsOptions_SetSecure(target, true);
+  return status;
+}
+
+natsStatus set_tls(natsOptions* target, const NatsOptions& options) {
+  natsStatus status = natsOptions_SetSecure(target, true);
   if (status == NATS_OK && !options.ca_file.empty())
     status = natsOptions_LoadCATrustedCertificates(target, options.ca_file.c_str());
   if (status == NATS_OK && !options.certificate_file.empty())
@@ -83,12 +92,14 @@ natsStatus set_security(natsOptions* target, const NatsOptions& options, const N
 }
 
 /// The error's code is kUnavailable if the server did not answer, and kDenied if it did.
-Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server) {
+/// `tunnel` may be null.
+Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server,
+                          const std::shared_ptr<TlsTunnel>& tunnel) {
   natsOptions* made = nullptr;
   natsStatus status = natsOptions_Create(&made);
   const std::unique_ptr<natsOptions, void (*)(natsOptions*)> settings(made, natsOptions_Destroy);
   if (status == NATS_OK) {
-    natsOptions_SetName(made, "syncline");
+    natsOptions_SetName(made, (tunnel ? "syncline " + tunnel->password() : "syncline").c_str());
     natsOptions_SetAllowReconnect(made, false);
     natsOptions_SetTimeout(made, kConnectTimeoutMs);
     natsOptions_SetPingInterval(made, kPingIntervalMs);
@@ -97,9 +108,11 @@ Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server) 
     // Otherwise a flusher thread delays each message by a millisecond.
     natsOptions_SetSendAsap(made, true);
     natsOptions_SetErrorHandler(made, log_server_error, nullptr);
-    status = natsOptions_SetURL(made, ("nats://" + server.address).c_str());
+    status = natsOptions_SetURL(
+        made, ("nats://" + (tunnel ? tunnel->address() : server.address)).c_str());
   }
-  if (status == NATS_OK) status = set_security(made, options, server);
+  if (status == NATS_OK) status = set_credentials(made, options, server);
+  if (status == NATS_OK && !tunnel && uses_tls(options, server)) status = set_tls(made, options);
   natsConnection* connection = nullptr;
   if (status == NATS_OK) status = natsConnection_Connect(&connection, made);
 
@@ -112,10 +125,20 @@ Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server) 
                                     "token in --cluster, or --cluster-credentials");
   if (status != NATS_OK)
     return Error(Code::kDenied, "cannot connect to " + where + ": " + describe_status(status));
-  Socket socket(connection, natsConnection_Destroy);
+  Socket socket(connection, [tunnel](natsConnection* closed) { natsConnection_Destroy(closed); });
   if (natsConnection_GetMaxPayload(connection) < kPayloadBytesMin)
     return Error(Code::kDenied, where + " has too small a max_payload: set it to 1MB or more");
   return socket;
+}
+
+Result<Socket> connect_with_tls_first(const NatsOptions& options, const NatsServer& server) {
+  auto tunnel = TlsTunnel::open(options, server, std::chrono::milliseconds(kConnectTimeoutMs));
+  if (tunnel.ok()) return connect_to(options, server, *std::move(tunnel));
+  const Error& error = tunnel.error();
+  return Error(error.code(),
+               error.code() == Code::kUnavailable
+                   ? "cannot reach NATS at " + server.address
+                   : "cannot connect to NATS at " + server.address + ": " + error.message());
 }
 
 }  // namespace
@@ -168,8 +191,23 @@ class NatsConnection::Dialer {
   void report(const Error& error) {
     post([failure = cluster::fault(error.message())](State& state) {
       state.failure = failure;
-      if (std::exchange(state.socket, nullptr)) state.events.on_lost(failure);
+      if (std::exchange(state.socket, nullptr)) state.events.on_lost();
     });
+  }
+
+  /// A server with `handshake_first` stays silent until the client starts TLS.
+  Result<Socket> dial(const NatsServer& server) {
+    if (!tls_first_.contains(server.address)) {
+      Result<Socket> socket = connect_to(options_, server, nullptr);
+      if (socket.ok() || socket.error().code() != Code::kUnavailable || !uses_tls(options_, server))
+        return socket;
+    }
+    Result<Socket> socket = connect_with_tls_first(options_, server);
+    if (socket.ok())
+      tls_first_.insert(server.address);
+    else
+      tls_first_.erase(server.address);
+    return socket;
   }
 
   /// Uses each server that accepts, until its connection ends. Returns the most telling error if
@@ -179,7 +217,7 @@ class NatsConnection::Dialer {
     bool connected = false;
     for (const NatsServer& server : options_.servers) {
       if (stopping()) break;
-      const Result<Socket> socket = connect_to(options_, server);
+      const Result<Socket> socket = dial(server);
       if (socket.ok()) {
         connected = true;
         serve(*socket);
@@ -233,6 +271,8 @@ class NatsConnection::Dialer {
   const NatsOptions options_;
   const std::string subject_;
   const std::weak_ptr<State> state_;
+  /// The addresses of the servers that have wanted TLS first.
+  std::set<std::string> tls_first_;
   std::mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ = false;

@@ -39,7 +39,7 @@ class NatsConnection {
   struct Events {
     std::function<void(NatsMessage)> on_message;
     /// No reply to an earlier request will arrive.
-    std::function<void(const Error&)> on_lost;
+    std::function<void()> on_lost;
   };
 
   /// Starts to connect, and subscribes to `subject`. `executor` must outlive it.

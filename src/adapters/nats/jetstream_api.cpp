@@ -1,5 +1,6 @@
 #include "adapters/nats/jetstream_api.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdlib>
 
@@ -19,6 +20,19 @@ constexpr std::uint64_t kNoResponders = 503;
 constexpr const char* kFormatKey = "syncline_format";
 /// Covers all attempts of one append. The server keeps each id in memory for this long.
 constexpr Duration kDuplicateWindow = cluster::kPatience + std::chrono::seconds(6);
+
+/// With `max_bytes_required`, a stream gets this part of the account, or of kAccountBytesDefault
+/// if that is unlimited. All together take less than half, so a restored cluster fits beside them.
+constexpr std::uint64_t kStreamShare = 20;
+constexpr std::uint64_t kAccountBytesDefault = 4'000'000'000;
+constexpr std::uint64_t kHubsStreamBytes = 1 << 20;
+
+/// NATS writes "no limit" as -1 or 0.
+std::optional<std::uint64_t> limit_in(const Value& holder, std::string_view name) {
+  const Value* const limit = holder.find(name);
+  if (limit == nullptr || !limit->is_number() || limit->number() <= 0) return std::nullopt;
+  return static_cast<std::uint64_t>(limit->number());
+}
 
 Error jetstream_off() {
   return fault(
@@ -80,6 +94,40 @@ Result<void> check_server(const Reply& account) {
   SYNCLINE_TRY(account.outcome());
   if (account.number("api", "level") >= kApiLevelMin) return {};
   return fault("the NATS server is too old and could lose data: upgrade it to 2.14 or later");
+}
+
+AccountLimits limits_of(const Reply& account, std::uint64_t replicas) {
+  // A tier's limit counts one replica. That of a whole account counts all, as the usage does.
+  const Value& tier = account.at("tiers", "R" + std::to_string(replicas));
+  const Value* const of_tier = tier.find("limits");
+  const Value& limits = of_tier != nullptr ? *of_tier : account.at("limits");
+  const Value* const required = limits.find("max_bytes_required");
+  AccountLimits out{.bytes = limit_in(limits, "max_storage"),
+                    .used = of_tier != nullptr ? limit_in(tier, "storage").value_or(0)
+                                               : account.number("storage"),
+                    .stream_bytes = limit_in(limits, "storage_max_stream_bytes"),
+                    .max_bytes_required = required != nullptr && *required == Value(true)};
+  if (out.bytes && of_tier == nullptr) *out.bytes /= replicas;
+  out.used /= replicas;
+  return out;
+}
+
+std::optional<std::uint64_t> required_max_bytes(const cluster::StreamSpec& spec,
+                                                const AccountLimits& limits) {
+  if (!limits.max_bytes_required) return std::nullopt;
+  std::uint64_t bytes = limits.bytes.value_or(kAccountBytesDefault) / kStreamShare;
+  if (spec.name == cluster::kHubsStream) bytes = std::min(bytes, kHubsStreamBytes);
+  return std::min(bytes, limits.stream_bytes.value_or(bytes));
+}
+
+cluster::StreamUsage usage_of(const Reply& info) {
+  return {info.number("state", "bytes"), limit_in(info.at("config"), "max_bytes")};
+}
+
+Error missing_stream(const std::string& name) {
+  return {Code::kNotFound, "the NATS stream " + name +
+                               " is missing, and its objects with it: restore a backup under "
+                               "another --cluster-name"};
 }
 
 Value stream_config(const cluster::StreamSpec& spec, const std::string& name,

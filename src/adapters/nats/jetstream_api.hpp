@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,7 +13,10 @@
 namespace syncline::adapters::jetstream {
 
 /// Values of `err_code`.
+inline constexpr std::uint64_t kNoPeers = 10005;
 inline constexpr std::uint64_t kNoMessage = 10037;
+inline constexpr std::uint64_t kNoStorage = 10047;
+inline constexpr std::uint64_t kNameInUse = 10058;
 inline constexpr std::uint64_t kNoStream = 10059;
 inline constexpr std::uint64_t kNotClustered = 10074;
 
@@ -38,6 +42,22 @@ class Reply {
 
 /// Checks the reply to `$JS.API.INFO`.
 Result<void> check_server(const Reply& account);
+
+/// What an account allows streams with some number of replicas.
+struct AccountLimits {
+  /// Of all streams together, counting one replica of each.
+  std::optional<std::uint64_t> bytes;
+  std::uint64_t used = 0;
+  std::optional<std::uint64_t> stream_bytes;
+  bool max_bytes_required = false;
+};
+/// Reads the reply to `$JS.API.INFO`.
+AccountLimits limits_of(const Reply& account, std::uint64_t replicas);
+/// The `max_bytes` of a new stream; nullopt unless the account requires one.
+std::optional<std::uint64_t> required_max_bytes(const cluster::StreamSpec& spec,
+                                                const AccountLimits& limits);
+cluster::StreamUsage usage_of(const Reply& info);
+Error missing_stream(const std::string& name);
 
 Value stream_config(const cluster::StreamSpec& spec, const std::string& name,
                     const std::string& subjects, int replicas);

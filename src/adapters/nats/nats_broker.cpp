@@ -2,10 +2,12 @@
 
 #include <openssl/sha.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <utility>
 
+#include "adapters/nats/free_space.hpp"
 #include "cluster/tuning.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
@@ -27,6 +29,20 @@ constexpr std::uint64_t kEndOfBatch = 204;
 constexpr std::uint64_t kNothingFound = 404;
 /// The last token of the subject of messages between hubs. That of a reply is its request's number.
 constexpr const char* kFrameTag = "frame";
+constexpr const char* kProbeStream = "probe";
+
+/// These errors reach clients, so they name no server.
+Error no_connection() { return fault("the hub has no connection to NATS: see its log"); }
+
+/// Returns a callback for each of `count` operations. After the last, `done` gets the first error.
+Done<void> after_all(std::size_t count, Done<void> done) {
+  const auto state = std::make_shared<std::pair<std::size_t, Result<void>>>(count, Result<void>());
+  return [state, done = std::move(done)](const Result<void>& result) {
+    auto& [left, outcome] = *state;
+    if (outcome.ok()) outcome = result;
+    if (--left == 0) done(outcome);
+  };
+}
 
 }  // namespace
 
@@ -39,7 +55,7 @@ NatsBroker::NatsBroker(Executor& executor, const Clock& clock, NatsOptions optio
       reply_prefix_(prefix_ + "to." + inbox + '.'),
       connection_(executor, std::move(options), reply_prefix_ + '*',
                   {.on_message = [this](NatsMessage message) { receive(std::move(message)); },
-                   .on_lost = [this](const Error& why) { fail_requests(Duration::max(), why); }}) {}
+                   .on_lost = [this] { fail_requests(Duration::max(), no_connection()); }}) {}
 
 std::string NatsBroker::stream_name(const std::string& stream) const {
   return "syncline_" + cluster_name_ + '_' + stream;
@@ -71,8 +87,10 @@ void NatsBroker::request(const std::string& subject, const NatsConnection::Heade
   const std::uint64_t id = ++last_request_;
   const Result<void> sent =
       connection_.publish(subject, reply_prefix_ + std::to_string(id), headers, bytes);
-  if (!sent.ok())
-    return executor_.post(scope_.bind([done = std::move(done), sent] { done(sent.error()); }));
+  if (!sent.ok()) {
+    const Error error = connection_.status().ok() ? sent.error() : no_connection();
+    return executor_.post(scope_.bind([done = std::move(done), error] { done(error); }));
+  }
   pending_.emplace(id,
                    Pending{clock_.now() + kRequestTimeout, std::move(done), std::move(on_entry)});
   if (!deadline_timer_) watch_deadlines();
@@ -120,39 +138,91 @@ void NatsBroker::send(const std::string& inbox, ByteView bytes) {
 // ---- setting up ----
 
 void NatsBroker::prepare(std::vector<cluster::StreamSpec> streams, Done<void> done) {
+  const auto create = [this, done](const Result<std::vector<cluster::StreamSpec>>& missing) {
+    if (!missing.ok()) return done(missing.error());
+    if (missing->empty()) return done({});
+    const Done<void> created = after_all(missing->size(), done);
+    for (const cluster::StreamSpec& spec : *missing) create_stream(spec, kReplicas, created);
+  };
   request("$JS.API.INFO", {}, {},
-          [this, streams = std::move(streams),
-           done = std::move(done)](const Result<NatsMessage>& account) {
-            const Result<void> usable = jetstream::check_server(Reply(account, {}));
-            if (!usable.ok()) return done(usable);
-            const auto left = std::make_shared<std::size_t>(streams.size());
-            const auto outcome = std::make_shared<Result<void>>();
-            for (const cluster::StreamSpec& spec : streams) {
-              prepare_stream(spec, [left, outcome, done](const Result<void>& prepared) {
-                if (outcome->ok()) *outcome = prepared;
-                if (--*left == 0) done(*outcome);
-              });
-            }
+          [this, streams = std::move(streams), create](const Result<NatsMessage>& account) {
+            const Result<void> usable = jetstream::check_server(account_.emplace(account, ""));
+            usable.ok() ? find_missing(streams, create) : create(usable.error());
           });
 }
 
-void NatsBroker::prepare_stream(const cluster::StreamSpec& spec, Done<void> done) {
-  // An existing stream keeps the limits, replicas and placement that its operator chose.
-  call("INFO", spec.name, {}, [this, spec, done = std::move(done)](const Reply& info) {
-    if (info.error_code() == jetstream::kNoStream) return create_stream(spec, kReplicas, done);
-    done(jetstream::check_stream(spec, stream_name(spec.name), info));
-  });
+void NatsBroker::find_missing(const std::vector<cluster::StreamSpec>& streams,
+                              Done<std::vector<cluster::StreamSpec>> done) {
+  struct Found {
+    std::vector<cluster::StreamSpec> missing;
+    bool used = false;
+  };
+  const auto found = std::make_shared<Found>();
+  const Done<void> inspected =
+      after_all(streams.size(), [this, found, done = std::move(done)](const Result<void>& checked) {
+        if (!checked.ok()) return done(checked.error());
+        // An empty replacement would make the names of the lost objects free for anyone.
+        for (const cluster::StreamSpec& spec : found->missing)
+          if (found->used && spec.name != cluster::kHubsStream)
+            return done(jetstream::missing_stream(stream_name(spec.name)));
+        done(std::move(found->missing));
+      });
+  for (const cluster::StreamSpec& spec : streams) {
+    // An existing stream keeps the limits, replicas and placement that its operator chose.
+    call("INFO", spec.name, {}, [this, spec, found, inspected](const Reply& info) {
+      if (spec.name != cluster::kHubsStream && info.number("state", "last_seq") > 0)
+        found->used = true;
+      if (info.error_code() != jetstream::kNoStream) return inspected(inspect(spec, info));
+      found->missing.push_back(spec);
+      inspected({});
+    });
+  }
 }
 
 void NatsBroker::create_stream(const cluster::StreamSpec& spec, int replicas, Done<void> done) {
-  const std::string name = stream_name(spec.name);
-  call("CREATE", spec.name,
-       jetstream::stream_config(spec, name, subject_of({spec.name, "*"}), replicas),
-       [this, spec, name, replicas, done = std::move(done)](const Reply& created) {
+  Value config = jetstream::stream_config(spec, stream_name(spec.name),
+                                          subject_of({spec.name, "*"}), replicas);
+  const jetstream::AccountLimits limits =
+      jetstream::limits_of(*account_, static_cast<std::uint64_t>(replicas));
+  if (const auto bytes = jetstream::required_max_bytes(spec, limits))
+    config.set("max_bytes", *bytes);
+  call("CREATE", spec.name, config,
+       [this, spec, replicas, done = std::move(done)](const Reply& created) {
          if (created.error_code() == jetstream::kNotClustered && replicas > 1)
            return create_stream(spec, 1, done);
-         done(jetstream::check_stream(spec, name, created));
+         done(inspect(spec, created));
        });
+}
+
+Result<void> NatsBroker::inspect(const cluster::StreamSpec& spec, const Reply& info) {
+  SYNCLINE_TRY(jetstream::check_stream(spec, stream_name(spec.name), info));
+  replicas_ = std::max<std::uint64_t>(info.number("config", "num_replicas"), 1);
+  return {};
+}
+
+void NatsBroker::check(const cluster::StreamSpec& stream, Done<cluster::StreamUsage> done) {
+  call("INFO", stream.name, {}, [this, stream, done = std::move(done)](const Reply& info) {
+    const std::string name = stream_name(stream.name);
+    if (info.error_code() == jetstream::kNoStream) return done(jetstream::missing_stream(name));
+    // A replica answers in place of a leader.
+    if (info.at("cluster").is_object() && !info.at("cluster", "leader").is_string())
+      return done(fault("the NATS stream " + name + " has no leader"));
+    const Result<void> usable = inspect(stream, info);
+    usable.ok() ? done(jetstream::usage_of(info)) : done(usable.error());
+  });
+}
+
+void NatsBroker::measure_free_space(Done<std::optional<std::uint64_t>> done) {
+  const ProbeCall probe = [this](const std::string& operation, const Value& body, OnReply next) {
+    call(operation, kProbeStream, body, std::move(next));
+  };
+  request("$JS.API.INFO", {}, {},
+          [this, probe, done = std::move(done)](const Result<NatsMessage>& message) {
+            const Reply account(message, {});
+            if (!account.outcome().ok()) return done(account.outcome().error());
+            search_free_space(probe, stream_name(kProbeStream),
+                              jetstream::limits_of(account, replicas_), done);
+          });
 }
 
 // ---- streams ----

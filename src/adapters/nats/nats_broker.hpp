@@ -8,7 +8,9 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "adapters/nats/connection.hpp"
 #include "adapters/nats/jetstream_api.hpp"
@@ -26,6 +28,8 @@ class NatsBroker final : public cluster::Broker {
   bool starting() const override { return connection_.starting(); }
   Result<void> status() const override { return connection_.status(); }
   void prepare(std::vector<cluster::StreamSpec> streams, cluster::Done<void> done) override;
+  void check(const cluster::StreamSpec& stream, cluster::Done<cluster::StreamUsage> done) override;
+  void measure_free_space(cluster::Done<std::optional<std::uint64_t>> done) override;
   std::string digest(std::string_view text) const override;
   void append(const cluster::Topic& topic, ByteView bytes, const cluster::AppendOptions& options,
               cluster::Done<std::uint64_t> done) override;
@@ -56,7 +60,10 @@ class NatsBroker final : public cluster::Broker {
   std::string stream_name(const std::string& stream) const;
   std::string subject_of(const cluster::Topic& topic) const;
   std::string filter_of(const cluster::Topic& topic) const;
-  void prepare_stream(const cluster::StreamSpec& spec, cluster::Done<void> done);
+  /// Checks the reply that describes a stream, and notes its replicas.
+  Result<void> inspect(const cluster::StreamSpec& spec, const jetstream::Reply& info);
+  void find_missing(const std::vector<cluster::StreamSpec>& streams,
+                    cluster::Done<std::vector<cluster::StreamSpec>> done);
   void create_stream(const cluster::StreamSpec& spec, int replicas, cluster::Done<void> done);
 
   void request(const std::string& subject, const NatsConnection::Headers& headers, ByteView bytes,
@@ -74,6 +81,10 @@ class NatsBroker final : public cluster::Broker {
   const std::string prefix_;
   const std::string reply_prefix_;
   std::function<void(ByteView)> receiver_;
+  /// The last reply to `$JS.API.INFO`.
+  std::optional<jetstream::Reply> account_;
+  /// Of the stream that was inspected last.
+  std::uint64_t replicas_ = 1;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_request_ = 0;
   Handle deadline_timer_;
