@@ -1,2 +1,3 @@
 syncline_layer(server SOURCES
-  auth_section.cpp cluster_copy.cpp configuration.cpp files.cpp hub_keys.cpp hub_process.cpp reload.cpp)
+  auth_section.cpp cluster_backup.cpp cluster_copier.cpp cluster_restore.cpp configuration.cpp
+  files.cpp hub_keys.cpp hub_process.cpp reload.cpp)

@@ -4,7 +4,9 @@
 #include <filesystem>
 
 #include "base/ascii.hpp"
+#include "base/duration_text.hpp"
 #include "encoding/fields.hpp"
+#include "encoding/json.hpp"
 #include "encoding/text_input.hpp"
 #include "hub/front_door.hpp"
 #include "server/files.hpp"
@@ -12,9 +14,10 @@
 namespace syncline::server {
 namespace {
 
-std::string read_jwks_url(const Value& value) {
-  const auto invalid = [](const std::string& why) {
-    return Error(Code::kMalformed, "auth.jwks_url: " + why);
+/// Reads a URL whose answers decide who gets in.
+std::string read_trusted_url(const Value& value, const std::string& field) {
+  const auto invalid = [&field](const std::string& why) {
+    return Error(Code::kMalformed, "auth." + field + ": " + why);
   };
   const std::string url = value.is_string() ? value.string() : "";
   const std::string lower = to_lower(url);
@@ -52,6 +55,40 @@ adapters::Key read_secret(const Value& value) {
   return *std::move(key);
 }
 
+std::int64_t read_seconds(const Value& value, const std::string& field) {
+  const std::string text = value.is_string() ? value.string() : encoding::write_json(value) + "s";
+  if (const std::optional<std::int64_t> seconds = parse_duration_seconds(text)) return *seconds;
+  throw encoding::invalid_field("auth." + field, value,
+                                R"(seconds above 0, or a duration such as "90s", "15m" or "8h")");
+}
+
+/// Reads the fields that begin with "authorize_".
+std::optional<host::AuthorizationSettings> read_authorization(const Value& section) {
+  const Value* const url = section.find("authorize_url");
+  const Value* const secret = section.find("authorize_secret");
+  const Value* const cache = section.find("authorize_cache");
+  if (url == nullptr && secret == nullptr && cache == nullptr) return std::nullopt;
+  if (url == nullptr) throw Error(Code::kMalformed, "auth: missing field \"authorize_url\"");
+  if (secret == nullptr)
+    throw Error(Code::kMalformed,
+                "auth: missing field \"authorize_secret\"; make one with: echo whsec_$(openssl "
+                "rand -base64 32)");
+  Result<std::vector<Bytes>> secrets = webhook::parse_secrets(*secret);
+  if (!secrets.ok())
+    throw Error(Code::kMalformed, "auth.authorize_secret: " + secrets.error().message());
+  host::AuthorizationSettings settings{read_trusted_url(*url, "authorize_url"),
+                                       *std::move(secrets)};
+  if (cache != nullptr)
+    settings.cache = std::chrono::seconds(read_seconds(*cache, "authorize_cache"));
+  return settings;
+}
+
+/// The fields that apply to the hub's own tokens too.
+bool is_general(std::string_view field) {
+  return field == "max_token_age" || field == "authorize_url" || field == "authorize_secret" ||
+         field == "authorize_cache";
+}
+
 }  // namespace
 
 adapters::KeySet read_key_file(const std::string& path, access::Warnings& warnings) {
@@ -61,27 +98,43 @@ adapters::KeySet read_key_file(const std::string& path, access::Warnings& warnin
   for (const std::string& line : encoding::repeated_key_warnings(text_of(content)))
     warnings.push_back(path + ": " + line);
   for (const std::string& line : keys->skipped()) warnings.push_back(path + ": " + line);
+  if (std::ranges::any_of(keys->keys(), &adapters::Key::is_private))
+    if (const auto warning = exposure_warning(path)) warnings.push_back(path + ": " + *warning);
   return *std::move(keys);
 }
 
-adapters::IdentityProvider read_auth_section(const Value& section, const std::string& config_path,
-                                             access::Warnings& warnings) {
+void read_auth_section(const Value& section, const std::string& config_path,
+                       access::Warnings& warnings, Settings& out) {
   if (!section.is_object()) throw Error(Code::kMalformed, "auth: expected a JSON object");
-  adapters::IdentityProvider provider;
+  if (const Value* const age = section.find("max_token_age"))
+    out.max_token_age_ms = read_seconds(*age, "max_token_age") * 1000;
+  out.authorization = read_authorization(section);
+  if (!section.members().empty() &&
+      std::ranges::all_of(section.members(), is_general, &Value::Member::first))
+    return;
+
+  adapters::IdentityProvider& provider = out.provider.emplace();
   Value claims = Value::object();
   for (const auto& [field, value] : section.members()) {
     if (field == "jwks_url")
-      provider.jwks_url = read_jwks_url(value);
+      provider.jwks_url = read_trusted_url(value, field);
     else if (field == "key_files")
       add_key_files(value, config_path, provider.keys, warnings);
     else if (field == "secret")
       provider.keys.add(read_secret(value));
-    else
+    else if (!is_general(field))
       claims.set(field, value);
   }
-  provider.login = access::Login::parse(claims, "jwks_url, key_files, secret, ").take_or_throw();
+  provider.login = access::Login::parse(claims,
+                                        "jwks_url, key_files, secret, max_token_age, "
+                                        "authorize_url, authorize_secret, authorize_cache, ")
+                       .take_or_throw();
   for (std::string& warning : provider.login.warnings()) warnings.push_back(std::move(warning));
-  return provider;
+  if (out.authorization)
+    out.authorization->domain = provider.login.domain();
+  else if (!provider.login.has_grants())
+    warnings.emplace_back(
+        "auth has no grants: a token opens only the objects in its own \"syncline\" claim");
 }
 
 }  // namespace syncline::server

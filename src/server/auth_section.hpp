@@ -4,17 +4,18 @@
 #include <string>
 
 #include "access/warnings.hpp"
-#include "adapters/openssl/token_verifier.hpp"
+#include "server/settings.hpp"
 
 namespace syncline::server {
 
-/// Reads a file of JSON Web Keys or PEM. Adds skipped keys and repeated JSON keys to `warnings`.
+/// Reads a file of JSON Web Keys or PEM. Adds skipped keys, repeated JSON keys and unsafe
+/// permissions to `warnings`.
 /// Throws Error kNotFound or kMalformed. All messages name the file.
 adapters::KeySet read_key_file(const std::string& path, access::Warnings& warnings);
 
 /// Reads the section and the key files that it names, relative to `config_path`. Throws Error
 /// kMalformed, which names the field. No message has the secret.
-adapters::IdentityProvider read_auth_section(const Value& section, const std::string& config_path,
-                                             access::Warnings& warnings);
+void read_auth_section(const Value& section, const std::string& config_path,
+                       access::Warnings& warnings, Settings& out);
 
 }  // namespace syncline::server

@@ -28,7 +28,7 @@ struct Section {
 constexpr std::array kSections = {
     Section{"auth",
             [](const Value& value, const Reading& reading, Settings& out) {
-              out.provider = read_auth_section(value, reading.path, reading.warnings);
+              read_auth_section(value, reading.path, reading.warnings, out);
             }},
     Section{"history",
             [](const Value& value, const Reading&, Settings& out) {
@@ -72,6 +72,10 @@ void read_sections(const Value& file, const Reading& reading, Settings& out) {
                   "unknown field " + hub::quote(key) + ": expected one of " + known_keys());
   }
   out.policy = access::Policy::parse(policy).take_or_throw();
+  const Value* const auth = file.find("auth");
+  if (!out.webhooks.empty() || out.authorization ||
+      (auth != nullptr && auth->find("secret") != nullptr))
+    if (const auto warning = exposure_warning(reading.path)) reading.warnings.push_back(*warning);
   if (out.provider) out.policy.set_login(std::make_shared<access::Login>(out.provider->login));
 }
 

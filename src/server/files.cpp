@@ -32,4 +32,13 @@ Bytes read_file(const std::string& path) {
   return {bytes.begin(), bytes.end()};
 }
 
+std::optional<std::string> exposure_warning(const std::string& path) {
+  using std::filesystem::perms;
+  std::error_code error;
+  const std::filesystem::file_status status = std::filesystem::status(path, error);
+  if (!is_regular_file(status) || (status.permissions() & perms::others_read) == perms::none)
+    return std::nullopt;
+  return "all users can read the secret in this file: restrict it with `chmod 640`";
+}
+
 }  // namespace syncline::server

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <iosfwd>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,8 @@ Error file_error(const std::string& verb, const std::string& path);
 std::string read_all(std::istream& in);
 /// Throws Error kNotFound.
 Bytes read_file(const std::string& path);
+/// Returns a warning, without the path, if all users may read this file of secrets.
+std::optional<std::string> exposure_warning(const std::string& path);
 
 /// Parses the JSON file at `path` and returns what `interpret` makes of its value. Stores the
 /// file's repeated keys in `warnings`. Throws Error kNotFound, or kMalformed for any other error.

@@ -15,8 +15,8 @@ const access::Verifier& HubKeys::add_thread(adapters::AsioExecutor& executor,
   return threads_.back().verifier;
 }
 
-void HubKeys::set(const adapters::KeySet& keys,
-                  const std::optional<adapters::IdentityProvider>& provider) {
+void HubKeys::set(const Settings& settings) {
+  const std::optional<adapters::IdentityProvider>& provider = settings.provider;
   const std::string url = provider ? provider->jwks_url : "";
   {
     const Executor::Guard guard = first().enter();
@@ -30,7 +30,8 @@ void HubKeys::set(const adapters::KeySet& keys,
   // A client that is cut off may come back on any thread, so all get the keys first.
   for (Thread& thread : threads_) {
     const Executor::Guard guard = thread.executor.enter();
-    thread.verifier.set_keys(keys);
+    thread.verifier.set_keys(*settings.keys);
+    thread.verifier.set_max_token_age(settings.max_token_age_ms);
     thread.verifier.set_provider(provider, thread.policy);
   }
   for (Thread& thread : threads_) {

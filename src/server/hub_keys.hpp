@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "adapters/asio/executor.hpp"
-#include "adapters/openssl/token_verifier.hpp"
+#include "server/settings.hpp"
 
 namespace syncline::server {
 
@@ -26,8 +26,9 @@ class HubKeys {
   const access::Verifier& add_thread(adapters::AsioExecutor& executor, const access::Policy& policy,
                                      std::function<void()> verify_again);
 
-  /// Replaces the hub's own keys and the provider, also for connected clients.
-  void set(const adapters::KeySet& keys, const std::optional<adapters::IdentityProvider>& provider);
+  /// Replaces the hub's own keys and the provider, also for connected clients. REQUIRES:
+  /// `settings` has keys.
+  void set(const Settings& settings);
   /// Ends fetching.
   void stop();
 

@@ -4,6 +4,7 @@
 
 #include "adapters/openssl/hmac.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
+#include "host/authorizer.hpp"
 #include "host/webhooks.hpp"
 #include "storage/memory.hpp"
 #include "sync/replica_store.hpp"
@@ -28,7 +29,8 @@ HubProcess::HubProcess(HubProcessOptions options)
       signals_ = std::make_unique<adapters::SignalWatch>(first().executor(), options.on_signal);
     }
     options.hub.limits = options.settings.limits;
-    options.hub.encrypted = options.settings.certificate.has_value();
+    if (options.settings.certificate)
+      options.hub.certificate_end_ms = [this] { return tls_->certificate().end_ms(); };
     if (options.data) open_data(*options.data);
     open(options);
   } catch (...) {
@@ -104,7 +106,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .shard = shard,
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
                           .quotas = &quotas_});
-    if (options.http_client) thread.webhook_client = options.http_client(executor);
+    if (options.http_client) thread.http_client = options.http_client(executor);
     thread.hub = std::make_unique<hub::Hub>(executor, executor, thread.runtime.random(), *network,
                                             *thread.host, options.hub);
     if (shard > 0) others.push_back(thread.hub.get());
@@ -131,11 +133,13 @@ void HubProcess::apply(const Settings& settings) {
     thread.policy = settings.policy;
     thread.history = settings.history;
     thread.host->rooms().renew_rights();
-    thread.host->webhooks().configure(settings.webhooks, thread.webhook_client.get(),
+    thread.host->webhooks().configure(settings.webhooks, thread.http_client.get(),
                                       adapters::hmac_sha256);
+    thread.host->authorizer().configure(settings.authorization, thread.http_client.get(),
+                                        adapters::hmac_sha256);
   }
   // After the policy, because grants may name its groups.
-  if (settings.keys) keys_.set(*settings.keys, settings.provider);
+  if (settings.keys) keys_.set(settings);
   const Executor::Guard guard = first().enter();
   threads_.front().host->webhooks().recover();
   if (settings.certificate) tls_->set_certificate(*settings.certificate);
@@ -160,7 +164,7 @@ void HubProcess::tear_down() {
     const Executor::Guard guard = thread.runtime.enter();
     thread.hub.reset();
     thread.host.reset();
-    thread.webhook_client.reset();
+    thread.http_client.reset();
     peer_.reset();
     thread.cluster.reset();
     // The last one blocks until what was appended is stored.

@@ -30,7 +30,7 @@ struct HubProcessOptions {
   std::function<std::unique_ptr<transport::HttpClient>(Executor&)> http_client = {};
   /// Threads for rooms and sessions. REQUIRES: at least 1; exactly 1 without `data` or `cluster`.
   std::size_t threads = 1;
-  /// Its limits replace those of `hub`. REQUIRES: `http_client`, if it has webhooks.
+  /// Its limits replace those of `hub`. REQUIRES: `http_client`, if it names a URL to call.
   Settings settings = {};
   /// Makes it a peer. REQUIRES: one thread, no keys.
   std::optional<PeerOptions> peer = std::nullopt;
@@ -75,7 +75,7 @@ class HubProcess {
     room::HistorySettings history;
     std::unique_ptr<storage::Storage> storage;
     std::unique_ptr<host::ClusterMember> cluster;
-    std::unique_ptr<transport::HttpClient> webhook_client;
+    std::unique_ptr<transport::HttpClient> http_client;
     std::unique_ptr<host::Host> host;
     std::unique_ptr<hub::Hub> hub;
     bool stopped = false;

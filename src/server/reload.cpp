@@ -25,6 +25,8 @@ adapters::TlsCertificate load_certificate(const SettingsFiles& files) {
       .certificates = {"--tls-cert " + *files.tls_cert, text_of(certificates)},
       .key = {"--tls-key " + *files.tls_key, text_of(key)}};
   adapters::TlsCertificate certificate = adapters::TlsCertificate::parse(pem).take_or_throw();
+  if (const auto warning = exposure_warning(*files.tls_key))
+    log::warning("hub", pem.key.name + ": " + *warning);
   if (certificate.expired())
     log::warning("hub", pem.certificates.name + ": the certificate expired on " +
                             certificate.expiry_date() + ", so clients will reject it");
@@ -51,6 +53,10 @@ Settings load_settings(const SettingsFiles& files) {
       provider->keys = std::exchange(*settings.keys, {});
     }
   }
+  if (!settings.keys && (settings.max_token_age_ms || settings.authorization))
+    throw Error(
+        Code::kMalformed,
+        files.config + ": auth: no keys: set jwks_url, key_files or secret, or pass --auth");
   if (files.tls_cert) settings.certificate = load_certificate(files);
   return settings;
 }

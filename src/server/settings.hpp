@@ -7,6 +7,7 @@
 #include "access/policy.hpp"
 #include "adapters/openssl/tls_server.hpp"
 #include "adapters/openssl/token_verifier.hpp"
+#include "host/authorization_backend.hpp"
 #include "host/quota_settings.hpp"
 #include "hub/limits.hpp"
 #include "room/history/settings.hpp"
@@ -28,6 +29,9 @@ struct Settings {
   std::optional<adapters::KeySet> keys = std::nullopt;
   /// The section "auth". REQUIRES: `keys`.
   std::optional<adapters::IdentityProvider> provider = std::nullopt;
+  /// Also from that section, but for all tokens. Both REQUIRE `keys`.
+  std::optional<std::int64_t> max_token_age_ms = std::nullopt;
+  std::optional<host::AuthorizationSettings> authorization = std::nullopt;
   /// Makes the port speak TLS.
   std::optional<adapters::TlsCertificate> certificate = std::nullopt;
 };

@@ -108,6 +108,13 @@ Result<Findings> check_database(const std::string& file, const VerifyObject& ver
   return std::move(findings);
 }
 
+std::size_t count_objects(const std::string& file) {
+  Result<Database> database = open_for_inspection(file);
+  if (!database.ok()) return 0;
+  const Result<Findings> findings = salvage(*database, [](Salvaged&) { return Result<void>(); });
+  return findings.ok() ? findings->objects : 0;
+}
+
 Result<Replacement> repair_database(const std::string& file) {
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   SYNCLINE_TRY(lock.extend_to(file));
@@ -132,6 +139,10 @@ Result<Findings> back_up_database(const std::string& file, const std::string& ba
     return Error(Code::kConflict, "exists",
                  file + " is damaged, so the earlier backup " + backup +
                      " was not replaced; choose another file name, and run `syncline check`");
+  if (replaces && findings.objects == 0 && count_objects(target) > 0)
+    return Error(Code::kConflict, "exists",
+                 "the source has no objects, so the earlier backup " + backup +
+                     " was not replaced; check --data or --cluster, or choose another file name");
   SYNCLINE_TRY(copy.move_to(target));
   return std::move(findings);
 }

@@ -20,6 +20,9 @@ Result<std::string> find_database(const std::string& path);
 /// Reads all of `file` and changes nothing. A hub may be using it.
 Result<Findings> check_database(const std::string& file, const VerifyObject& verify);
 
+/// Reads all of `file`, and returns how many objects it has; 0 if it is not readable.
+std::size_t count_objects(const std::string& file);
+
 struct Replacement {
   Findings findings;
   /// The new name of the previous database; empty if there was none.
@@ -30,8 +33,9 @@ struct Replacement {
 Result<Replacement> repair_database(const std::string& file);
 
 /// Writes one consistent state of `file`, which a hub may be using, to `backup`. Damaged objects
-/// are marked as such in the backup. An existing file is replaced only if it is an earlier backup
-/// and no damage was found; otherwise the error is {kConflict, "exists"}.
+/// are marked as such in the backup. An existing file is replaced only if it is an earlier backup,
+/// no damage was found, and `file` has objects unless the backup has none either. Otherwise the
+/// error is {kConflict, "exists"}.
 Result<Findings> back_up_database(const std::string& file, const std::string& backup);
 
 /// Makes `backup` the database of the data directory, which is created if necessary, and keeps the
