@@ -103,9 +103,9 @@ class BulkImport {
     return true;
   }
 
-  /// Waits until at least one upload has finished.
+  /// Waits until an upload has finished, or the progress should be shown again.
   void collect(Client& hub) {
-    hub.runtime()->wait([this] { return !reports_->finished.empty(); }, Duration::max());
+    hub.runtime()->wait([this] { return !reports_->finished.empty(); }, std::chrono::seconds(1));
     std::vector<UploadReports::Finished> finished;
     {
       const Executor::Guard guard = hub.runtime()->enter();

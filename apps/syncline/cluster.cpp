@@ -3,6 +3,8 @@
 #include <fstream>
 
 #include "adapters/nats/nats_broker.hpp"
+#include "adapters/sqlite/maintenance.hpp"
+#include "base/log.hpp"
 #include "cluster/node.hpp"
 #include "forms.hpp"
 
@@ -30,6 +32,25 @@ std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& argume
   options.certificate_file = arguments.certificate;
   options.key_file = arguments.key;
   return options;
+}
+
+std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& arguments) {
+  if (!arguments.data_named) return nats_options_of(arguments);
+  if (arguments.named) throw Usage{"give either a data directory or --cluster, not both"};
+  ClusterAccess without_environment = arguments;
+  without_environment.servers.reset();
+  return nats_options_of(without_environment);
+}
+
+void warn_of_unused_data(const Hub& arguments) {
+  const Result<std::string> file = adapters::find_database(arguments.data);
+  if (const std::size_t count = file.ok() ? adapters::count_objects(*file) : 0; count > 0)
+    log::warning("hub", "the data directory " + arguments.data + " has " + std::to_string(count) +
+                            (count == 1 ? " object" : " objects") +
+                            " that a hub in a cluster does not serve: to move them, use `syncline "
+                            "backup --data` and `syncline restore --cluster`");
+  else if (arguments.cluster.data_named && !arguments.cluster.named)
+    log::warning("hub", "--data is ignored, because SYNCLINE_CLUSTER is set");
 }
 
 void use_cluster(const adapters::NatsOptions& nats, server::HubProcessOptions& options) {

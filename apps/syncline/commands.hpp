@@ -49,6 +49,10 @@ struct ClusterAccess {
   std::string ca;
   std::string certificate;
   std::string key;
+  /// `servers` comes from --cluster, not from the environment.
+  bool named = false;
+  /// The command line names a data directory or a file.
+  bool data_named = false;
 };
 
 struct Hub {
@@ -100,6 +104,7 @@ struct Check {
   std::string data;
   bool repair = false;
   bool json = false;
+  ClusterAccess cluster;
 };
 struct Backup {
   std::string file;

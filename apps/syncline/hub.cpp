@@ -97,7 +97,10 @@ int serve(const Hub& arguments) {
     print("ok: the configuration is valid\n");
     return kDone;
   }
-  if (nats) use_cluster(*nats, options);
+  if (nats) {
+    warn_of_unused_data(arguments);
+    use_cluster(*nats, options);
+  }
   raise_file_limit(settings.limits.connections, options.threads);
   server::log_certificate(settings);
   const auto hub =

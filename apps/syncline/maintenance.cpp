@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "room/object_state.hpp"
 #include "storage/history_keys.hpp"
 #include "sync/kept.hpp"
+#include "temporary_directory.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -122,29 +124,16 @@ adapters::Findings check_file(const std::string& file) {
   return findings;
 }
 
-}  // namespace
-
-int run(const Check& arguments) {
-  const std::string file = database_at(arguments.data);
-  adapters::Findings findings = check_file(file);
-  if (arguments.repair && !findings.clean()) {
-    const adapters::Replacement repaired = adapters::repair_database(file).take_or_throw();
-    note("rebuilt " + file + "; the previous file is kept as " + repaired.previous);
-    for (const std::string& loss : repaired.findings.problems) note(loss);
-    findings = check_file(file);
-  } else if (std::error_code failed; std::filesystem::exists(file + ".damaged", failed)) {
-    note("this database was repaired earlier; `syncline check " + file +
-         ".damaged` shows the damage at that time");
-  }
-
-  if (arguments.json) {
-    print(json_text(findings_as_json(file, findings)));
+/// `name` is a file, or describes a cluster.
+int report_check(const std::string& name, const adapters::Findings& findings, bool json) {
+  if (json) {
+    print(json_text(findings_as_json(name, findings)));
   } else {
     print_findings(findings);
-    if (findings.clean()) print("ok: " + count_of_objects(findings.objects) + " in " + file + "\n");
+    if (findings.clean()) print("ok: " + count_of_objects(findings.objects) + " in " + name + "\n");
   }
   if (findings.clean()) return kDone;
-  std::string summary = file + ": " + std::to_string(findings.damaged.size()) + " of " +
+  std::string summary = name + ": " + std::to_string(findings.damaged.size()) + " of " +
                         count_of_objects(findings.objects) + " damaged";
   if (!findings.problems.empty())
     summary +=
@@ -156,14 +145,46 @@ int run(const Check& arguments) {
   return kFailed;
 }
 
+adapters::Findings check_cluster(const adapters::NatsOptions& nats) {
+  const TemporaryDirectory scratch;
+  const std::string copy = scratch.path() + "/syncline.db";
+  std::vector<adapters::DamagedObject> unreadable = read_cluster(nats, copy);
+  adapters::Findings findings = check_file(copy);
+  findings.objects += unreadable.size();
+  std::ranges::move(unreadable, std::back_inserter(findings.damaged));
+  return findings;
+}
+
+}  // namespace
+
+int run(const Check& arguments) {
+  if (const auto nats = cluster_to_maintain(arguments.cluster)) {
+    if (arguments.repair)
+      throw Usage{"--repair works on a file, not on a cluster: name it with --data DIR"};
+    return report_check(describe_cluster(*nats), check_cluster(*nats), arguments.json);
+  }
+  const std::string file = database_at(arguments.data);
+  adapters::Findings findings = check_file(file);
+  if (arguments.repair && !findings.clean()) {
+    const adapters::Replacement repaired = adapters::repair_database(file).take_or_throw();
+    note("rebuilt " + file + "; the previous file is kept as " + repaired.previous);
+    for (const std::string& loss : repaired.findings.problems) note(loss);
+    findings = check_file(file);
+  } else if (std::error_code failed; std::filesystem::exists(file + ".damaged", failed)) {
+    note("this database was repaired earlier; `syncline check " + file +
+         ".damaged` shows the damage at that time");
+  }
+  return report_check(file, findings, arguments.json);
+}
+
 int run(const Backup& arguments) {
-  if (const auto nats = nats_options_of(arguments.cluster))
+  if (const auto nats = cluster_to_maintain(arguments.cluster))
     return back_up_cluster(*nats, arguments.file);
   const std::string file = database_at(arguments.data);
   const auto findings = adapters::back_up_database(file, arguments.file).take_or_throw();
   print_findings(findings);
   print("backed up " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
-        arguments.file + "\n");
+        arguments.file + "\nsource: " + file + "\n");
   if (findings.clean()) return kDone;
   complain(file +
            " is damaged, so the backup is incomplete; keep your earlier backups, and run "
@@ -172,7 +193,7 @@ int run(const Backup& arguments) {
 }
 
 int run(const Restore& arguments) {
-  if (const auto nats = nats_options_of(arguments.cluster))
+  if (const auto nats = cluster_to_maintain(arguments.cluster))
     return restore_cluster(*nats, arguments.file);
   const std::string backup = adapters::find_database(arguments.file).take_or_throw();
   ObjectDecoder decoder;
@@ -187,7 +208,7 @@ int run(const Restore& arguments) {
   const adapters::Findings& findings = restored.findings;
   print_findings(findings);
   print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
-        arguments.data + "\n");
+        arguments.data + "\nsource: " + backup + "\n");
   if (restored.previous.empty()) return kDone;
   note("the previous database is kept as " + restored.previous +
        "; owners and access rules are now those of the backup, so review them");

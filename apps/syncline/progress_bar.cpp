@@ -3,15 +3,21 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <condition_variable>
 #include <cstdio>
 #include <cstdlib>
+#include <mutex>
 #include <string_view>
 #include <utility>
+
+#include "terminal.hpp"
 
 namespace syncline::command {
 namespace {
 
 constexpr const char* kEraseLine = "\r\x1b[K";
+constexpr std::chrono::seconds kLineEvery{10};
 
 bool stderr_can_redraw() {
   const char* const term = std::getenv("TERM");
@@ -26,12 +32,19 @@ std::size_t stderr_columns() {
 }  // namespace
 
 ProgressBar::ProgressBar(std::size_t total, std::string unit)
-    : total_(total), unit_(std::move(unit)), enabled_(total > 0 && stderr_can_redraw()) {}
+    : total_(total), unit_(std::move(unit)), redraws_(stderr_can_redraw()) {}
 
 void ProgressBar::show(std::size_t done) {
   constexpr std::size_t kCells = 24;
   const Clock::time_point now = Clock::now();
-  if (!enabled_ || (visible_ && now - drawn_ < std::chrono::milliseconds(100))) return;
+  if (total_ == 0) return;
+  done = std::min(done, total_);
+  if (!redraws_) {
+    if (now - drawn_ < kLineEvery) return;
+    drawn_ = now;
+    return note(std::to_string(done) + " of " + std::to_string(total_) + " " + unit_);
+  }
+  if (visible_ && now - drawn_ < std::chrono::milliseconds(100)) return;
   const std::size_t filled = kCells * done / total_;
   std::string line = "[" + std::string(filled, '#') + std::string(kCells - filled, '-') + "] " +
                      std::to_string(done) + "/" + std::to_string(total_) + " " + unit_;
@@ -50,5 +63,16 @@ void ProgressBar::show(std::size_t done) {
 void ProgressBar::clear() {
   if (std::exchange(visible_, false)) std::fputs(kEraseLine, stderr);
 }
+
+StillWorking::StillWorking(std::string what)
+    : thread_([what = std::move(what)](const std::stop_token& stop) {
+        std::mutex mutex;
+        std::condition_variable_any stopped;
+        std::unique_lock lock(mutex);
+        const auto is_stopped = [&stop] { return stop.stop_requested(); };
+        for (auto time = kLineEvery; !stopped.wait_for(lock, stop, kLineEvery, is_stopped);
+             time += kLineEvery)
+          note("still " + what + " after " + std::to_string(time.count()) + " s");
+      }) {}
 
 }  // namespace syncline::command

@@ -1,9 +1,10 @@
-// A progress bar on standard error, drawn only if that is a terminal.
+// Shows progress on standard error: a bar on a terminal, and a line now and then elsewhere.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <string>
+#include <thread>
 
 namespace syncline::command {
 
@@ -25,10 +26,20 @@ class ProgressBar {
 
   std::size_t total_;
   std::string unit_;
-  bool enabled_;
+  bool redraws_;
   bool visible_ = false;
   Clock::time_point start_ = Clock::now();
-  Clock::time_point drawn_;
+  Clock::time_point drawn_ = start_;
+};
+
+/// Says every ten seconds that a call which blocks is still running, until it is destroyed.
+class StillWorking {
+ public:
+  /// `what`: such as "importing notes.yjs".
+  explicit StillWorking(std::string what);
+
+ private:
+  std::jthread thread_;
 };
 
 }  // namespace syncline::command

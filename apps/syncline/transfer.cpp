@@ -10,6 +10,7 @@
 #include "encoding/text_input.hpp"
 #include "forms.hpp"
 #include "history.hpp"
+#include "progress_bar.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -111,6 +112,7 @@ int run(const Import& arguments) {
   const CreateOptions options{
       .access = access_to_have(arguments.access.empty() ? "owner" : arguments.access)};
   const Bytes content = read_file(arguments.file);
+  const StillWorking progress("importing " + arguments.file);
   if (!format) format = format_of_content(arguments.file, content);
   if (*format == Format::kJson) {
     const Value tree = tree_of(arguments.file, content);

@@ -6,10 +6,11 @@ namespace {
 
 constexpr const char* kDefaultListen = "127.0.0.1:4455";
 
-CLI::Option* add_hub_data(CLI::App& sub, std::string& data) {
+CLI::Option* add_hub_data(CLI::App& sub, std::string& data, ClusterAccess& cluster) {
   data = environment("SYNCLINE_HUB_DATA", "./syncline-data");
   return sub
       .add_option("--data", data, "Data directory [$SYNCLINE_HUB_DATA, else ./syncline-data]")
+      ->each([&cluster](const std::string&) { cluster.data_named = true; })
       ->type_name("DIR");
 }
 
@@ -20,7 +21,8 @@ void add_cluster(CLI::App& sub, ClusterAccess& to) {
   if (std::string servers = environment("SYNCLINE_CLUSTER", ""); !servers.empty())
     to.servers = std::move(servers);
   add("--cluster", to.servers, "URL,...",
-      "NATS servers that hold the data in place of --data [$SYNCLINE_CLUSTER]");
+      "NATS servers that hold the data in place of --data [$SYNCLINE_CLUSTER]")
+      ->each([&to](const std::string&) { to.named = true; });
   add("--cluster-name", to.name, "NAME", "Separates clusters on the same servers [default]");
   add("--cluster-credentials", to.credentials, "FILE", "NATS credentials file (JWT and seed)");
   add("--cluster-ca", to.ca, "FILE", "CA certificates that sign those of the NATS servers");
@@ -38,7 +40,7 @@ void add_hub(CommandLine& line) {
   sub.add_option("--listen", to.listen,
                  "Address to listen on; port 0 picks a free port [" + to.listen + "]")
       ->type_name("ADDRESS:PORT");
-  add_hub_data(sub, to.data);
+  add_hub_data(sub, to.data, to.cluster);
   sub.add_option("--origin", to.origins,
                  "Web origin that may connect, in addition to loopback; repeatable")
       ->type_name("ORIGIN")
@@ -66,19 +68,21 @@ void add_check(CommandLine& line) {
   auto [sub, to] = line.add<Check>("check", "Find damage in a hub's data, also while it runs",
                                    "  syncline check --data /var/lib/syncline\n"
                                    "  syncline check backup.db");
-  CLI::Option* const data = add_hub_data(sub, to.data);
+  CLI::Option* const data = add_hub_data(sub, to.data, to.cluster);
   sub.add_option("PATH", to.data, "A data directory, a backup or a client's data file")
+      ->each([&cluster = to.cluster](const std::string&) { cluster.data_named = true; })
       ->excludes(data);
   sub.add_flag("--repair", to.repair,
                "Rebuild a damaged file from its readable objects; stop the hub first");
   add_json(sub, to.json);
+  add_cluster(sub, to.cluster);
 }
 
 void add_backup(CommandLine& line) {
   auto [sub, to] = line.add<Backup>("backup", "Copy a hub's data to a file, also while it runs",
                                     "  syncline backup backup.db --data /var/lib/syncline");
   sub.add_option("FILE", to.file, "The file to write; an earlier backup is replaced")->required();
-  add_hub_data(sub, to.data);
+  add_hub_data(sub, to.data, to.cluster);
   add_cluster(sub, to.cluster);
 }
 
@@ -86,7 +90,7 @@ void add_restore(CommandLine& line) {
   auto [sub, to] = line.add<Restore>("restore", "Replace a stopped hub's data with a backup",
                                      "  syncline restore backup.db --data /var/lib/syncline");
   sub.add_option("FILE", to.file, "The backup")->required();
-  add_hub_data(sub, to.data);
+  add_hub_data(sub, to.data, to.cluster);
   add_cluster(sub, to.cluster);
 }
 
