@@ -10,6 +10,7 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates /tmp/syncline_*.deb \
  && rm -rf /tmp/syncline_*.deb /var/lib/apt/lists/* \
  && useradd --uid 4455 --user-group --no-create-home --shell /usr/sbin/nologin syncline \
+ && chgrp syncline /etc/syncline/hub.json \
  && install -d -m 700 -o syncline -g syncline /var/lib/syncline
 
 USER 4455:4455

@@ -37,7 +37,8 @@ test("the packages declare their dependencies, and their files belong to root", 
   for (const deb of Object.values(debs)) {
     assert.ok(output(installed, ["--version"]).includes(field(deb, "Version")));
     for (const line of output("dpkg-deb", ["--contents", deb]).trimEnd().split("\n")) {
-      assert.match(line, /^[-d]rw.r-.r-. root\/root /);
+      // The files in /etc may hold secrets.
+      assert.match(line, /^-.* \.\/etc\//.test(line) ? /^-rw-r----- root\/root / : /^[-d]rw.r-.r-. root\/root /);
     }
   }
 });
