@@ -49,7 +49,7 @@ test("the migration guide leads from Hocuspocus to a hub", async (t) => {
 
   // What the team has already.
   file("operator.jwt", await token("operator-1", ["operator"]));
-  file("editor/login.js", `export const getAccessToken = async () => "${await token("auth0|ann", [])}"`);
+  file("editor/login.js", `export const getAccessToken = async () => "${await token("auth0|ann", ["editor"])}"`);
   file("editor/index.html", '<div id="editor"></div><script type="module" src="main.js"></script>');
   await shell(`cp "${DATABASE}" hocuspocus.sqlite; cp "${tls.cert}" fullchain.pem; cp "${tls.key}" privkey.pem
                export SSL_CERT_FILE="${tls.cert}" NODE_EXTRA_CA_CERTS="${tls.cert}"`);

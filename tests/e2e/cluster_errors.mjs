@@ -1,7 +1,7 @@
 // A hub whose NATS is missing, unsuitable, protected or full. The tests mostly wait, so they overlap.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -46,7 +46,9 @@ async function rejects(hub, reason) {
   await notReady(hub, reason);
   const response = await create(hub);
   assert.equal(response.status, 503);
-  assert.match((await response.json()).error.message, reason);
+  // Only the operator learns the addresses of the servers.
+  const { message } = (await response.json()).error;
+  assert.match(message, /NATS at/.test(hub.stderr) ? /^the hub has no connection to NATS: see its log$/ : reason);
 }
 
 async function accepts(hub) {
@@ -88,11 +90,14 @@ describe("a hub in a cluster", { concurrency: true }, () => {
     assert.equal((await waiting).status, 204);
   });
 
-  it("has a valid example configuration for NATS", () => {
-    const env = { NATS_NAME: "nats-1", NATS_HUB_PASSWORD: "secret" };
+  it("has a valid example configuration for NATS, with monitoring and protected routes", () => {
+    const routes = [1, 2, 3].map((i) => [`NATS_ROUTE_${i}`, `nats://route:other@127.0.0.${i}:6222`]);
+    const env = { NATS_NAME: "nats-1", NATS_HUB_PASSWORD: "secret", NATS_ROUTE_PASSWORD: "other", ...Object.fromEntries(routes) };
     const file = fileURLToPath(new URL("../../packaging/nats/nats.conf", import.meta.url));
-    const { status, stderr } = spawnSync(findServer().path, ["-t", "--config", file], { env, encoding: "utf8" });
-    assert.equal(status, 0, stderr);
+    const check = (given) => spawnSync(findServer().path, ["-t", "--config", file], { env: given, encoding: "utf8" });
+    assert.equal(check(env).status, 0, check(env).stderr);
+    assert.match(check({ ...env, NATS_ROUTE_PASSWORD: undefined }).stderr, /NATS_ROUTE_PASSWORD/);
+    assert.match(readFileSync(file, "utf8"), /^http: 127\.0\.0\.1:8222$/m);
   });
 
   it("rejects a server that is too old", async (t) => {
@@ -127,19 +132,25 @@ describe("a hub in a cluster", { concurrency: true }, () => {
     await accepts(await member(t, url, ["--cluster-credentials", file]));
   });
 
-  it("verifies the server's certificate, and presents its own", async (t) => {
-    const [key, certificate] = ["key.pem", "certificate.pem"].map((name) => join(temporaryDirectory(), name));
-    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=nats".split(" ");
-    const names = ["-addext", "subjectAltName=DNS:localhost"];
-    execFileSync("openssl", [...request, ...names, "-keyout", key, "-out", certificate], { stdio: "ignore" });
-    const config = `tls { cert_file: "${certificate}", key_file: "${key}", ca_file: "${certificate}", verify: true }`;
-    const { port } = await server(t, { host: "127.0.0.1", port: -1, config });
-    const own = ["--cluster-cert", certificate, "--cluster-key", key];
-    const trust = ["--cluster-ca", certificate];
-    await rejects(await member(t, `tls://localhost:${port}`, own), /cannot connect to NATS.*certificate/);
-    await rejects(await member(t, `tls://127.0.0.1:${port}`, [...own, ...trust]), /cannot connect to NATS/);
-    await accepts(await member(t, `tls://localhost:${port}`, [...own, ...trust]));
-  });
+  for (const first of [false, true]) {
+    it(`verifies the server's certificate, and presents its own (handshake_first: ${first})`, async (t) => {
+      const [key, certificate] = ["key.pem", "certificate.pem"].map((name) => join(temporaryDirectory(), name));
+      const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=nats".split(" ");
+      const names = ["-addext", "subjectAltName=DNS:localhost"];
+      execFileSync("openssl", [...request, ...names, "-keyout", key, "-out", certificate], { stdio: "ignore" });
+      const config = `tls { cert_file: "${certificate}", key_file: "${key}", ca_file: "${certificate}", verify: true, handshake_first: ${first} }`;
+      const { port } = await server(t, { host: "127.0.0.1", port: -1, config });
+      const own = ["--cluster-cert", certificate, "--cluster-key", key];
+      const trust = ["--cluster-ca", certificate];
+      await rejects(await member(t, `tls://localhost:${port}`, own), /cannot connect to NATS.*certificate/);
+      await rejects(await member(t, `tls://127.0.0.1:${port}`, [...own, ...trust]), /cannot connect to NATS/);
+      const hub = await member(t, `tls://localhost:${port}`, [...own, ...trust]);
+      await accepts(hub);
+      assert.equal((await write(hub, "large", "x".repeat(3_000_000))).status, 204);
+      const backup = await run(["backup", join(temporaryDirectory(), "b.db"), "--cluster", `tls://localhost:${port}`, ...own, ...trust]);
+      assert.equal(backup.status, 0, backup.stderr);
+    });
+  }
 
   it("acknowledges nothing that a full stream rejects, and recovers when there is space", async (t) => {
     const nats = await server(t);
@@ -154,7 +165,7 @@ describe("a hub in a cluster", { concurrency: true }, () => {
     let response;
     for (let i = 0; (response = await write(hub, `key${i}`, value)).ok; ++i) stored[`key${i}`] = value;
     assert.match((await response.json()).error.message, /could not be stored/);
-    await notReady(hub, /syncline_default_log\d is full/);
+    await notReady(hub, /log\d is full/);
     assert.equal(Object.keys(stored).length, 4);
     assert.deepEqual(await (await data(hub, "")).json(), stored);
     await limit(-1);

@@ -17,7 +17,8 @@ if (obstacle) skipAll(obstacle);
 
 const UPDATES = Number(process.env.SYNCLINE_LEDGER_UPDATES ?? 3000);
 const FAULTS = Number(process.env.SYNCLINE_LEDGER_FAULTS ?? 6);
-const ROOMS = ["one", "two", "three", "four", "five", "six"];
+/** Enough that a hub which returns gets some of them from the others. */
+const ROOMS = Array.from({ length: 9 }, (_, i) => `room${i}`);
 const WRITERS_PER_ROOM = 2;
 const IN_FLIGHT = 16;
 /** Milliseconds after which a client gives up a silent hub, and tries another. */
@@ -156,6 +157,8 @@ async function runRound(round) {
   const seconds = Math.round((Date.now() - started) / 1000);
   for (const cure of cures) await cure();
   await ready(...hubs);
+  // The hub joins under a new ID, and objects move to it under load.
+  await until(async () => (await hubs[hub].metric("cluster_objects_owned")) >= 2, "objects to move", RECOVERY);
   console.log(`hub ${hub}: ${hubKind}, server ${server}: ${serverKind}; writes resumed after ${seconds} s`);
 }
 

@@ -12,6 +12,8 @@ import { temporaryDirectory } from "./support.mjs";
 
 const KEY_TYPES = {
   RS256: ["rsa", { modulusLength: 2048 }],
+  ES384: ["ec", { namedCurve: "P-384" }],
+  ES512: ["ec", { namedCurve: "P-521" }],
   ES256: ["ec", { namedCurve: "P-256" }],
   EdDSA: ["ed25519"],
   Ed25519: ["ed25519"],
@@ -34,7 +36,7 @@ export function signToken({ alg, kid, privateKey }, claims, header = {}) {
 /** Writes text or bytes, or anything else as JSON, to a new file. Returns its path. */
 export function writeTemporary(content, name = "file") {
   const path = join(temporaryDirectory(), name);
-  writeFileSync(path, typeof content === "string" || Buffer.isBuffer(content) ? content : JSON.stringify(content));
+  writeFileSync(path, typeof content === "string" || Buffer.isBuffer(content) ? content : JSON.stringify(content), { mode: 0o600 });
   return path;
 }
 

@@ -47,6 +47,7 @@ export async function openRoom(t, hub, room, protocols, options = {}) {
   const socket = new WebSocket(`${hub.url}/y/${room}`, protocols, options);
   t.after(() => socket.terminate());
   socket.closed = new Promise((resolve) => socket.on("close", resolve));
+  socket.on("close", (_, reason) => (socket.closeReason = String(reason)));
   socket.on("open", () => socket.send(Uint8Array.of(0, 0, 1, 0)));
   await within(Promise.race([once(socket, "message"), socket.closed]), `answer from ${room}`);
   return socket;

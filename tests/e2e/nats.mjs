@@ -40,11 +40,11 @@ let hosts = 0;
 const loopbackHost = () => `127.${100 + ((process.pid >> 8) % 150)}.${process.pid & 255}.${++hosts}`;
 
 export class NatsServer {
-  /** `config`: more of its configuration file. `through`: a program that starts it. */
-  constructor({ host = loopbackHost(), port = CLIENT_PORT, config = "", jetstream = true, program, through = [] } = {}) {
+  /** `config`: more of its configuration file, and `storage` of its section "jetstream". `through`: a program that starts it. */
+  constructor({ host = loopbackHost(), port = CLIENT_PORT, config = "", jetstream = true, storage = "", program, through = [] } = {}) {
     const directory = temporaryDirectory();
     const file = join(directory, "nats.conf");
-    const store = jetstream ? `jetstream { store_dir: "${directory}" }` : "";
+    const store = jetstream ? `jetstream { store_dir: "${directory}"\n${storage} }` : "";
     writeFileSync(file, `server_name: "${host}"\nhost: "${host}"\nport: ${port}\n${store}\n${config}\n`);
     Object.assign(this, { host, words: [...through, program ?? current.path, "--config", file] });
     this.#setPort(port);
@@ -98,12 +98,12 @@ export class NatsServer {
 }
 
 /** Starts three servers as one JetStream cluster. `places` has `{ host, through }` for each. */
-export async function startNats(places = [0, 1, 2].map(() => ({ host: loopbackHost() }))) {
+export async function startNats(places = [0, 1, 2].map(() => ({ host: loopbackHost() })), options = {}) {
   const routes = places.map(({ host }) => `"nats://${host}:${ROUTE_PORT}"`);
   const started = await Promise.all(
     places.map((place) => {
       const config = `cluster { name: test, listen: "${place.host}:${ROUTE_PORT}", routes: [${routes}] }`;
-      return new NatsServer({ ...place, config }).start();
+      return new NatsServer({ ...options, ...place, config }).start();
     }),
   );
   await until(() => started.every(({ log }) => log.includes("metadata leader")), "a JetStream leader", RECOVERY);

@@ -61,7 +61,7 @@ export function hocuspocus(t, url, name, { doc = new Y.Doc(), Provider = Hocuspo
 export function tokenIssuer() {
   const secret = randomBytes(32);
   const keyFile = join(temporaryDirectory(), "key.json");
-  writeFileSync(keyFile, JSON.stringify({ kty: "oct", k: secret.toString("base64url") }));
+  writeFileSync(keyFile, JSON.stringify({ kty: "oct", k: secret.toString("base64url") }), { mode: 0o600 });
   const tokenOf = (name, role = "writer", seconds = 600) => {
     const claims = {
       sub: `hyperty://example.org/${name}`,

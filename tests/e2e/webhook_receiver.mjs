@@ -13,13 +13,13 @@ export const newSecret = () => `whsec_${randomBytes(32).toString("base64")}`;
 
 /** Writes a hub's configuration, and returns the file's path. */
 export function writeConfig(content, path = join(temporaryDirectory(), "hub.json")) {
-  writeFileSync(path, JSON.stringify(content));
+  writeFileSync(path, JSON.stringify(content), { mode: 0o600 });
   return path;
 }
 
 /**
  * Starts a receiver that ends with the test `t`. `config` is its entry for "webhooks". It answers
- * with `status`, or never if that is 0. `attempts` has all requests with a valid signature, and
+ * with `status` and `headers`, or never if that is 0. `attempts` has all requests with a valid signature, and
  * `events` the accepted ones, each as its payload with an `id`.
  */
 export async function startReceiver(t) {
@@ -35,7 +35,7 @@ export async function startReceiver(t) {
     }
     receiver.attempts.push(event);
     if (receiver.status === 204) receiver.events.push(event);
-    if (receiver.status !== 0) response.writeHead(receiver.status).end();
+    if (receiver.status !== 0) response.writeHead(receiver.status, receiver.headers).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
