@@ -13,6 +13,7 @@ syncline_layer(host SOURCES
   reconnect_brake.cpp
   session.cpp
   shard.cpp
+  subdocument_grants.cpp
   sync_api_session.cpp
   upload.cpp
   webhooks.cpp

@@ -36,10 +36,14 @@ void Authorizer::configure(std::optional<AuthorizationSettings> settings,
 }
 
 bool Authorizer::intercept(bus::Message& message) {
-  if (!message.token || !bus::is_object(message.to) || bus::is_remote(message.from) ||
-      bus_.shard_of(message.from) != bus_.shard() ||
-      access::role_on(message.token.get(), message.to) != Role::kNone)
+  if (subdocuments_.take_release() || !message.token || !bus::is_object(message.to) ||
+      bus::is_remote(message.from) || bus_.shard_of(message.from) != bus_.shard())
     return false;
+  return authorize(message) || subdocuments_.hold(message);
+}
+
+bool Authorizer::authorize(bus::Message& message) {
+  if (access::role_on(message.token.get(), message.to) != Role::kNone) return false;
   const Key key{message.from, message.to};
   if (const auto waiting = held_.find(key); waiting != held_.end()) {
     waiting->second.push_back(std::move(message));

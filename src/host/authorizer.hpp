@@ -13,6 +13,7 @@
 
 #include "bus/bus.hpp"
 #include "host/authorization_backend.hpp"
+#include "host/subdocument_grants.hpp"
 
 namespace syncline::host {
 
@@ -51,6 +52,8 @@ class Authorizer final : private bus::Interceptor {
 
   bus::Address unalias(bus::Address url) const override { return url; }
   bool intercept(bus::Message& message) override;
+  /// Returns true if it has taken the message.
+  bool authorize(bus::Message& message);
   /// Returns false if the message was rejected.
   bool apply(const Answer& answer, bus::Message& message);
   void hold(const Key& key, bus::Message message);
@@ -62,6 +65,7 @@ class Authorizer final : private bus::Interceptor {
   const Clock& clock_;
   bus::Bus& bus_;
   AuthorizationBackend backend_;
+  SubdocumentGrants subdocuments_{bus_, backend_};
   bool installed_ = false;
   /// Messages that wait for the backend, in their order.
   std::map<Key, std::vector<bus::Message>> held_;

@@ -8,6 +8,7 @@ import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { Webhook } from "standardwebhooks";
 import { WebSocket } from "ws";
+import * as Y from "yjs";
 import { signToken, writeTemporary } from "./identity_provider.mjs";
 import { rest, startLoginHub } from "./login_support.mjs";
 import { hocuspocus, until, yWebsocket } from "./providers.mjs";
@@ -116,6 +117,28 @@ test("open editors follow the backend's changes, and lose no edit in its outage"
   await holds(board, () => board.mayWrite === "none", "the loss of the right to write");
   delete backend.roles.bob;
   await until(() => editors[0].closes.includes(4403), "the end of access");
+});
+
+test("a subdocument inherits its parent's rules if the backend lets its author write it", async (t) => {
+  const backend = await startBackend(t, { "auth0|alice": "writer", bob: "writer" });
+  const hub = await startLoginHub(t, backend.auth);
+  assert.equal((await rest(hub, alice, "POST", "", { url: "diary", access: "private" })).status, 201);
+  const editor = yWebsocket(t, hub.url, "diary", { token: alice });
+  const data = editor.doc.getMap("data");
+  const add = (guid) => {
+    data.set(guid, new Y.Doc({ guid }));
+    data.set("last", guid);
+  };
+  const stored = (guid) => until(async () => (await read(hub, alice, "diary")).body.last === guid, `the edit after ${guid}`);
+  add("monday");
+  await stored("monday");
+  assert.equal((await read(hub, bob, "monday")).status, 403);
+
+  backend.failure = (response) => response.writeHead(500).end();
+  add("tuesday");
+  await until(() => editor.closes.includes(1013), "the outage to end the subscription");
+  backend.failure = null;
+  await stored("tuesday");
 });
 
 test("incomplete or unsafe settings are named", async () => {
