@@ -149,6 +149,10 @@ describe("a hub in a cluster", { concurrency: true }, () => {
       assert.equal((await write(hub, "large", "x".repeat(3_000_000))).status, 204);
       const backup = await run(["backup", join(temporaryDirectory(), "b.db"), "--cluster", `tls://localhost:${port}`, ...own, ...trust]);
       assert.equal(backup.status, 0, backup.stderr);
+
+      // This server gives up on a silent client before the client does.
+      const impatient = await server(t, { host: "127.0.0.1", port: -1, config: config.replace("verify", "timeout: 1, verify") });
+      await accepts(await member(t, `tls://localhost:${impatient.port}`, [...own, ...trust]));
     });
   }
 

@@ -91,6 +91,9 @@ natsStatus set_tls(natsOptions* target, const NatsOptions& options) {
   return status;
 }
 
+/// The reason of the error if the server closed the connection without an explanation.
+constexpr const char* kHungUp = "hung_up";
+
 /// The error's code is kUnavailable if the server did not answer, and kDenied if it did.
 /// `tunnel` may be null.
 Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server,
@@ -119,6 +122,9 @@ Result<Socket> connect_to(const NatsOptions& options, const NatsServer& server,
   const std::string where = "NATS at " + server.address;
   if (status == NATS_NO_SERVER || status == NATS_TIMEOUT)
     return Error(Code::kUnavailable, "cannot reach " + where);
+  if (status == NATS_CONNECTION_CLOSED || status == NATS_IO_ERROR)
+    return Error(Code::kDenied, kHungUp,
+                 "cannot connect to " + where + ": " + describe_status(status));
   if (status == NATS_CONNECTION_AUTH_FAILED)
     return Error(Code::kDenied, where +
                                     " rejects the credentials: check the user and password or "
@@ -195,19 +201,23 @@ class NatsConnection::Dialer {
     });
   }
 
-  /// A server with `handshake_first` stays silent until the client starts TLS.
+  /// A server with `handshake_first` stays silent until the client starts TLS. Either side may give
+  /// up first.
   Result<Socket> dial(const NatsServer& server) {
+    std::optional<Error> hung_up;
     if (!tls_first_.contains(server.address)) {
       Result<Socket> socket = connect_to(options_, server, nullptr);
-      if (socket.ok() || socket.error().code() != Code::kUnavailable || !uses_tls(options_, server))
-        return socket;
+      if (socket.ok() || !uses_tls(options_, server)) return socket;
+      if (socket.error().reason() == kHungUp) hung_up = socket.error();
+      if (!hung_up && socket.error().code() != Code::kUnavailable) return socket;
     }
     Result<Socket> socket = connect_with_tls_first(options_, server);
-    if (socket.ok())
+    if (socket.ok()) {
       tls_first_.insert(server.address);
-    else
-      tls_first_.erase(server.address);
-    return socket;
+      return socket;
+    }
+    tls_first_.erase(server.address);
+    return hung_up.value_or(socket.error());
   }
 
   /// Uses each server that accepts, until its connection ends. Returns the most telling error if
