@@ -290,7 +290,7 @@ void ObjectLog::write_appends() {
          adds_content ? IfFull::kReject : IfFull::kUseReserve,
          [this, head = std::move(head), last_seq, resets, previous,
           on_indexed](const Result<void>& stored) mutable {
-           if (!stored.ok()) return fail_writes(stored.error());
+           if (!stored.ok()) return abandon_commit(previous, stored.error());
            if (resets) {
              summary_ = {};
              streams_.purge(topics_.snapshots, range_.position);
@@ -301,6 +301,18 @@ void ObjectLog::write_appends() {
            if (head) summary_.head = std::move(*head);
            write_index(on_indexed);
          });
+}
+
+/// The next snapshot or deletion frees the chunks of an unfinished commit, but neither comes for an
+/// object that does not exist.
+void ObjectLog::abandon_commit(std::uint64_t previous, const Error& error) {
+  if (summary_.exists || !owned_ || range_.position == previous) return fail_writes(error);
+  const std::uint64_t last = range_.position;
+  claim({last, last}, [this, last, error](const Result<std::optional<Endpoint>>& owner) {
+    if (!owner.ok()) release();
+    if (blank_) streams_.purge(topics_.log, last + 1);
+    fail_writes(error);
+  });
 }
 
 /// Stores the next chunk of the snapshot, or, after the last, the commit that refers to them.

@@ -124,6 +124,8 @@ class ObjectLog {
   void check_index(Done<void> done);
 
   void write_appends();
+  /// Fails the writes of a commit that began after the position `previous`.
+  void abandon_commit(std::uint64_t previous, const Error& error);
   void write_fold(Fold& fold);
   /// Stores a commit from `offset` on. With its last chunk, `obsolete_upto` takes effect.
   void commit(SharedBytes bytes, std::size_t offset, std::uint64_t obsolete_upto, IfFull if_full,

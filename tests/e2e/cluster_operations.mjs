@@ -104,6 +104,16 @@ describe("a cluster", { concurrency: true }, () => {
     await survivesFullStorage(t, nats.url);
   });
 
+  it("frees the space of an object that did not fit", async (t) => {
+    const nats = await server(t, { storage: "max_file_store: 6MB" });
+    const hub = await member(t, nats.url);
+    await ready(hub);
+    assert.equal(await status(hub, "POST", "", { url: "large", data: { text: blob(8_000_000) } }), 500);
+    await until(async () => (await nats.request("$JS.API.INFO")).storage < 100_000, "the space to be freed", RECOVERY);
+    await until(async () => (await status(hub, "POST", "", { url: "large", data: { n: 1 } })) === 201, "a smaller object", RECOVERY);
+    assert.deepEqual(await (await call(hub, "GET", "/large/data")).json(), { n: 1 });
+  });
+
   const account = (limits) => ({ config: `accounts { A { jetstream { ${limits} }, users: [{ user: a, password: a }] } }\nno_auth_user: a` });
 
   it("does the same in a full account", async (t) => survivesFullStorage(t, (await server(t, account("max_file: 2MB"))).url));
