@@ -132,7 +132,8 @@ test("a subdocument inherits its parent's rules if the backend lets its author w
   const stored = (guid) => until(async () => (await read(hub, alice, "diary")).body.last === guid, `the edit after ${guid}`);
   add("monday");
   await stored("monday");
-  assert.equal((await read(hub, bob, "monday")).status, 403);
+  const stranger = yWebsocket(t, hub.url, "monday", { token: bob });
+  await until(() => stranger.closes.includes(4403), "the parent's rules to keep Bob out");
 
   backend.failure = (response) => response.writeHead(500).end();
   add("tuesday");
