@@ -20,7 +20,9 @@ syncline_layer(ssb SOURCES
   blob_store.cpp
   blob_transfer.cpp
   classic.cpp
+  feed_comparison.cpp
   feed_store.cpp
+  guests.cpp
   history_streams.cpp
   invite_redemption.cpp
   lan.cpp

@@ -4,6 +4,7 @@
 
 #include "ssb/blob_exchange.hpp"
 #include "ssb/ebt.hpp"
+#include "ssb/feed_comparison.hpp"
 #include "ssb/feed_store.hpp"
 #include "ssb/history_streams.hpp"
 #include "ssb/invite_redemption.hpp"
@@ -125,6 +126,13 @@ Blobs& Classic::blobs() { return impl_->blobs; }
 bool Classic::caught_up(const PublicKey& peer, const PublicKey& feed) const {
   const std::optional<Sequence> remote = impl_->ebt.remote_sequence(peer, feed_id(feed));
   return remote && *remote <= impl_->feeds.sequence(feed);
+}
+
+Handle Classic::compare(Connection& connection, const PublicKey& feed,
+                        std::function<void(Result<RemoteFeed>)> done) {
+  return Handle(
+      [comparison = std::make_shared<FeedComparison>(
+           connection, impl_->feeds, feed, std::move(done))]() mutable { comparison.reset(); });
 }
 
 Handle Classic::accept_invite(const Invite& invite, std::function<void(Result<void>)> done) {

@@ -31,10 +31,14 @@ class Classic {
   Feeds& feeds();
   Blobs& blobs();
 
-  /// True once `peer` has stated the length of its copy of `feed`, and ours is at least as long. A
-  /// restored backup forks its own feed if it publishes before that, so wait for it with a pub.
-  /// A peer without EBT never states a length.
+  /// True once `peer` has stated the length of its copy of `feed` by EBT, and ours is at least as
+  /// long.
   bool caught_up(const PublicKey& peer, const PublicKey& feed) const;
+  /// Compares a followed feed with the peer's copy, and fetches the newer messages. A restored
+  /// backup forks its own feed if it publishes before that. `done` runs once, in a later turn,
+  /// unless the handle ends first. It fails if the peer does not serve createHistoryStream.
+  Handle compare(Connection& connection, const PublicKey& feed,
+                 std::function<void(Result<RemoteFeed>)> done);
 
   /// Redeems a pub's invite, follows the pub, and publishes the customary `contact` and `pub`
   /// messages. The caller then dials `invite.pub`. If the pub follows this feed already, nothing is

@@ -170,7 +170,7 @@ bool EbtSession::push_batch(const LogId& log, Link& state) {
   Bytes bytes;
   std::vector<std::size_t> sizes;
   while (state.sent + sizes.size() < readable && sizes.size() < count_max) {
-    const ByteView entry = context_.logs.read(log, state.sent + sizes.size() + 1);
+    const ByteView entry = context_.logs.read(peer(), log, state.sent + sizes.size() + 1);
     if (entry.empty() || (!sizes.empty() && bytes.size() + entry.size() > tuning::kBatchBytes))
       break;
     bytes.insert(bytes.end(), entry.begin(), entry.end());

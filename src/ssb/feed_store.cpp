@@ -82,6 +82,32 @@ std::vector<PublicKey> FeedStore::followed() const {
   return keys;
 }
 
+void FeedStore::reset(const PublicKey& feed, const PublicKey& source,
+                      std::function<void(Result<void>)> done) {
+  if (std::exchange(writing_, true))
+    return node_.environment().executor.post(scope_.bind([done = std::move(done)] {
+      done(Error(Code::kUnavailable, "busy", "the feeds are being stored; try again"));
+    }));
+  storage_.append({{.object = stored_name(kFeedPrefix, feed),
+                    .kind = storage::RecordKind::kReset,
+                    .bytes = Bytes(1, kFeedFormat)}},
+                  scope_.bind([this, feed, source,
+                               done = std::move(done)](const Result<storage::Ticket>& stored) {
+                    writing_ = false;
+                    schedule_write();
+                    if (!stored.ok()) return done(stored.error());
+                    Feed& held = feeds_.at(feed_id(feed));
+                    for (const std::string& json : held.messages) bytes_ -= json.size();
+                    held = {.key = feed, .head_durable = true, .only_source = source};
+                    events_.on_reset(feed_id(feed), 0);
+                    done({});
+                    if (feed != node_.options().keys.public_key) return;
+                    for (const Publication& publication : std::exchange(publications_, {}))
+                      if (publication.done)
+                        publication.done(Error(Code::kConflict, "the feed was reset"));
+                  }));
+}
+
 Sequence FeedStore::sequence(const PublicKey& feed) const {
   const auto found = feeds_.find(feed_id(feed));
   return found == feeds_.end() ? 0 : found->second.durable;
@@ -96,8 +122,9 @@ Handle FeedStore::observe(std::function<void(const Message&)> observer) {
   return observers_.add(std::move(observer));
 }
 
-bool FeedStore::wants(const PublicKey&, const LogId& log) const {
-  return !resting_ && feeds_.contains(log);
+bool FeedStore::wants(const PublicKey& peer, const LogId& log) const {
+  const auto found = feeds_.find(log);
+  return !resting_ && found != feeds_.end() && found->second.only_source.value_or(peer) == peer;
 }
 
 bool FeedStore::is_author(const PublicKey& peer, const LogId& log) const {
@@ -105,7 +132,7 @@ bool FeedStore::is_author(const PublicKey& peer, const LogId& log) const {
   return found != feeds_.end() && found->second.key == peer;
 }
 
-ByteView FeedStore::read(const LogId& log, Sequence position) {
+ByteView FeedStore::read(const PublicKey&, const LogId& log, Sequence position) {
   return view_of(feeds_.at(log).messages.at(position - 1));
 }
 

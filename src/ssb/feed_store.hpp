@@ -19,7 +19,7 @@ class FeedStore final : public Feeds, public Logs {
   struct Events {
     /// A feed was loaded or followed, or has grown.
     std::function<void(const LogId&, Sequence)> on_advanced;
-    /// A failed write has cut a feed back.
+    /// A failed write or reset() has cut a feed back.
     std::function<void(const LogId&, Sequence)> on_reset;
     /// There is more to fetch: a new feed is followed, or the rest after a failed write is over.
     std::function<void()> on_wants_changed;
@@ -34,6 +34,8 @@ class FeedStore final : public Feeds, public Logs {
   void publish(Value content, std::function<void(Result<Message>)> done) override;
   void follow(const PublicKey& feed) override;
   std::vector<PublicKey> followed() const override;
+  void reset(const PublicKey& feed, const PublicKey& source,
+             std::function<void(Result<void>)> done) override;
   Sequence sequence(const PublicKey& feed) const override;
   Message message(const PublicKey& feed, Sequence sequence) const override;
   Handle observe(std::function<void(const Message&)> observer) override;
@@ -41,7 +43,7 @@ class FeedStore final : public Feeds, public Logs {
   bool offers(const PublicKey&, const LogId& log) const override { return feeds_.contains(log); }
   bool wants(const PublicKey& peer, const LogId& log) const override;
   bool is_author(const PublicKey& peer, const LogId& log) const override;
-  ByteView read(const LogId& log, Sequence sequence) override;
+  ByteView read(const PublicKey&, const LogId& log, Sequence sequence) override;
   Appended append(const PublicKey& peer, const LogId& log, Sequence first,
                   std::span<const ByteView> entries) override;
 
@@ -57,6 +59,7 @@ class FeedStore final : public Feeds, public Logs {
     FeedTip tip;
     Sequence durable = 0;
     bool head_durable = false;
+    std::optional<PublicKey> only_source = {};
   };
   struct Publication {
     Message message;

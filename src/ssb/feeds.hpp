@@ -9,6 +9,13 @@
 
 namespace syncline::ssb {
 
+/// Another peer's copy of a feed.
+struct RemoteFeed {
+  Sequence length = 0;
+  /// Its message at `length` differs from ours. It may have more.
+  bool forked = false;
+};
+
 /// Shows only durable messages. Callbacks run in a later turn. Thread: the node's executor.
 class Feeds {
  public:
@@ -21,6 +28,10 @@ class Feeds {
   /// fetches it from other peers.
   virtual void follow(const PublicKey& feed) = 0;
   virtual std::vector<PublicKey> followed() const = 0;
+  /// Drops the messages of a followed feed, which has forked. Until the next start, it is then
+  /// fetched only from `source`. Errors: kUnavailable "busy", and those of the storage.
+  virtual void reset(const PublicKey& feed, const PublicKey& source,
+                     std::function<void(Result<void>)> done) = 0;
 
   /// The number of messages held of `feed`.
   virtual Sequence sequence(const PublicKey& feed) const = 0;

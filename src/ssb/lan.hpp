@@ -10,12 +10,23 @@
 
 namespace syncline::ssb {
 
+enum class AnnouncementForm {
+  /// As ssb-lan and version 0.2 send it. All use one nonce, and a peer's never changes.
+  kStock,
+  /// With a random nonce, and the signature encrypted too.
+  kFresh,
+};
+struct Announcement {
+  Address address;
+  AnnouncementForm form = AnnouncementForm::kStock;
+};
+
 /// Returns the address, encrypted with the network key and signed by `keys`.
-Bytes encode_announcement(const Crypto& crypto, const Key& network_key, const KeyPair& keys,
-                          const Address& address);
+Bytes encode_announcement(Crypto& crypto, const Key& network_key, const KeyPair& keys,
+                          const Announcement& announcement);
 /// Errors: kMalformed, kUnauthenticated (another network, or a wrong signature).
-Result<Address> decode_announcement(const Crypto& crypto, const Key& network_key,
-                                    ByteView datagram);
+Result<Announcement> decode_announcement(const Crypto& crypto, const Key& network_key,
+                                         ByteView datagram);
 
 /// Announces a node, and dials the peers that it discovers for as long as they announce themselves.
 /// REQUIRES: the node outlives it. Thread: the node's executor.
@@ -35,6 +46,8 @@ class Lan {
     Address address;
     Duration last_seen{};
     Handle dialing;
+    /// It has been heard only in the stock form.
+    bool stock = true;
   };
 
   /// Returns whether there was a subnet to announce on.

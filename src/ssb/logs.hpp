@@ -39,10 +39,10 @@ class Logs {
   /// Whether `peer` writes the log. Its author is the preferred source, which saves hops.
   virtual bool is_author(const PublicKey& peer, const LogId& log) const = 0;
 
-  /// Returns an entry up to the sequence given to Ebt::advance(). The view must stay valid until
-  /// the next call on the store. If the entry must be loaded first, return an empty view and call
-  /// Ebt::refresh() later.
-  virtual ByteView read(const LogId& log, Sequence sequence) = 0;
+  /// Returns an entry for `peer`, up to the sequence given to Ebt::advance(). The view must stay
+  /// valid until the next call on the store. An empty view pauses the log, until Ebt::refresh() or
+  /// until the peer states a new length.
+  virtual ByteView read(const PublicKey& peer, const LogId& log, Sequence sequence) = 0;
 
   /// Verifies and stores consecutive entries of a wanted log. `first` follows the last accepted
   /// entry. Call Ebt::advance() once they may be passed on. The views end with the call.

@@ -6,6 +6,7 @@
 #include "base/log.hpp"
 #include "base/log_throttle.hpp"
 #include "ssb/dialer.hpp"
+#include "ssb/guests.hpp"
 #include "ssb/keys.hpp"
 #include "ssb/registry.hpp"
 #include "ssb/rpc_connection.hpp"
@@ -21,6 +22,12 @@ void set_nested(Value& object, std::string_view path, std::string_view text) {
   Value group = found != nullptr && found->is_object() ? *found : Value::object();
   set_nested(group, path.substr(dot + 1), text);
   object.set(path.substr(0, dot), std::move(group));
+}
+
+Handle add_method(Methods& methods, const std::string& name, Method method) {
+  const bool added = methods.emplace(name, std::move(method)).second;
+  SYNCLINE_CHECK(added, "a muxrpc method is served twice");
+  return Handle([&methods, name] { methods.erase(name); });
 }
 
 }  // namespace
@@ -64,15 +71,14 @@ class Node::Impl {
   }
 
   Handle serve(const std::string& name, Method method) {
-    const bool added = methods_.emplace(name, std::move(method)).second;
-    SYNCLINE_CHECK(added, "a muxrpc method is served twice");
-    return Handle([this, name] { methods_.erase(name); });
+    return add_method(methods_, name, std::move(method));
   }
 
   const Environment environment;
   const NodeOptions options;
   Registry<NodeEvents> watchers;
   std::map<PublicKey, std::shared_ptr<RpcConnection>> connections;
+  Guests guests{environment, options.frame_bytes_max};
 
  private:
   /// A closed connection that is still sending its queue.
@@ -91,14 +97,22 @@ class Node::Impl {
     if (handshakes_.size() == tuning::kHandshakesMax) handshakes_.pop_front();
     const std::string endpoint = stream->peer();
     const auto entry = handshakes_.emplace(handshakes_.end());
+    const auto is_guest = std::make_shared<bool>(false);
+    const auto lets_in = [this, is_guest](const PublicKey& peer) {
+      if (accepts(peer)) return true;
+      *is_guest =
+          peer != options.keys.public_key && options.accept_guest && options.accept_guest(peer);
+      return *is_guest;
+    };
     *entry = std::make_unique<PendingConnection>(
         environment.executor, environment.crypto,
         HandshakeOptions{.network_key = options.network_key,
                          .keys = options.keys,
                          .one_time_secret = environment.crypto.random<Key>(),
-                         .accept = [this](const PublicKey& peer) { return accepts(peer); }},
-        std::move(stream), [this, entry, endpoint](Result<SecuredStream> secured) {
+                         .accept = lets_in},
+        std::move(stream), [this, entry, endpoint, is_guest](Result<SecuredStream> secured) {
           handshakes_.erase(entry);
+          if (secured.ok() && *is_guest) return guests.add(std::move(*secured));
           if (secured.ok()) return adopt(std::move(*secured));
           const std::string& fault = secured.error().message();
           rejections_.warning(endpoint.substr(0, endpoint.rfind(':')) + fault,
@@ -196,6 +210,15 @@ Handle Node::serve_call(const std::string& method, CallHandler handler) {
 Handle Node::serve_stream(const std::string& method, StreamType type, StreamHandler handler) {
   return impl_->serve(method, {.stream = std::move(handler),
                                .type = type == StreamType::kSource ? "source" : "duplex"});
+}
+
+Handle Node::serve_guest_call(const std::string& method, CallHandler handler) {
+  return add_method(impl_->guests.methods(), method, {.call = std::move(handler), .type = "async"});
+}
+
+Handle Node::serve_guest_stream(const std::string& method, StreamHandler handler) {
+  return add_method(impl_->guests.methods(), method,
+                    {.stream = std::move(handler), .type = "duplex"});
 }
 
 Connection* Node::find(const PublicKey& peer) const {

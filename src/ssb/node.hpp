@@ -30,6 +30,9 @@ struct NodeOptions {
   /// Decides whether a peer that dialed us and proved its key may connect. Empty: every peer may.
   /// The keys that dial() was given are always accepted.
   std::function<bool(const PublicKey&)> accept;
+  /// Decides whether a peer that `accept` rejects may connect as a guest. Empty: none may. A guest
+  /// can call only the methods for guests, and is not reported or listed as a connection.
+  std::function<bool(const PublicKey&)> accept_guest = {};
   /// The largest binary frame, and so the largest log entry. A larger one closes the connection.
   std::size_t frame_bytes_max = tuning::kFrameBytesMax;
 };
@@ -71,6 +74,10 @@ class Node {
   /// Serves a method while the handle lives. REQUIRES: it is not served already.
   Handle serve_call(const std::string& method, CallHandler handler);
   Handle serve_stream(const std::string& method, StreamType type, StreamHandler handler);
+
+  /// The same for guests. Their connection is valid until its calls and streams have ended.
+  Handle serve_guest_call(const std::string& method, CallHandler handler);
+  Handle serve_guest_stream(const std::string& method, StreamHandler handler);
 
   /// Returns the connection to `peer`, or null.
   Connection* find(const PublicKey& peer) const;

@@ -17,6 +17,11 @@ inline constexpr Duration kHandshakeTimeout = std::chrono::seconds(10);
 inline constexpr std::size_t kHandshakesMax = 128;
 /// Connections of a node. Past it, peers that the node does not dial are rejected.
 inline constexpr std::size_t kConnectionsMax = 512;
+/// Guests of a node. Past it the oldest is dropped.
+inline constexpr std::size_t kGuestsMax = 32;
+/// A guest is dropped if it sends less than kGuestBytesMin in this time.
+inline constexpr Duration kGuestPeriod = std::chrono::seconds(15);
+inline constexpr std::size_t kGuestBytesMin = 16'384;
 /// The delay before redialing doubles from the first to the second value. It starts over after a
 /// connection that lasted kRedialMax.
 inline constexpr Duration kRedialMin = std::chrono::milliseconds(100);

@@ -35,7 +35,7 @@ struct Gossiper : TestNode, Logs {
     if (added) entry->second = keys_of(entry->first).public_key;
     return peer == entry->second;
   }
-  ByteView read(const LogId& log, Sequence sequence) override {
+  ByteView read(const PublicKey&, const LogId& log, Sequence sequence) override {
     return withholds ? ByteView() : view_of(contents.at(log).at(sequence - 1));
   }
   Appended append(const PublicKey&, const LogId& log, Sequence first,
