@@ -23,7 +23,7 @@ std::vector<peer::Hash> apply_entries(const peer::PublicKey& owner,
   ledger.settle();
   ledger.take_applied();
   ledger.take_log_changes();
-  SYNCLINE_CHECK(std::ranges::is_sorted(ledger.summarize().covered), "an invalid checkpoint");
+  SYNCLINE_CHECK(std::ranges::is_sorted(ledger.summarize(0).covered), "an invalid checkpoint");
   std::vector<peer::Hash> applied;
   for (const peer::Entry* entry : ledger.applied()) applied.push_back(entry->hash);
   return applied;
@@ -45,10 +45,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
   const std::vector<peer::Hash> forward = apply_entries(owner, *entries);
   std::ranges::reverse(*entries);
-  // An honest checkpoint covers all that the checkpoints behind it cover; a fuzzed one may not.
-  const bool comparable = std::ranges::count_if(*entries, [](const peer::Entry& entry) {
-                            return entry.as<peer::Checkpoint>() != nullptr;
-                          }) <= 1;
+  // An honest checkpoint covers all that the checkpoints behind it cover; a fuzzed one may not. One
+  // that passes entries or loses its force drops them, and peers then fetch them again.
+  std::size_t checkpoints = 0;
+  for (const peer::Entry& entry : *entries)
+    if (const auto* checkpoint = entry.as<peer::Checkpoint>())
+      checkpoints += checkpoint->heads.empty() && entry.issuer() == nullptr ? 1U : 2U;
+  const bool comparable = checkpoints <= 1;
   SYNCLINE_CHECK(apply_entries(owner, *entries) == forward || !comparable, "the order matters");
   return 0;
 }

@@ -15,6 +15,8 @@ using encoding::Reader;
 using encoding::Writer;
 
 constexpr std::uint8_t kEntryVersion = 1;
+/// Of a control entry with an Authority.
+constexpr std::uint8_t kAuthorityVersion = 2;
 /// Keeps a signature from being valid in the handshake or in a classic feed.
 constexpr std::string_view kSignatureDomain = "syncline entry\n";
 /// For lists that only the size of the entry limits.
@@ -49,16 +51,19 @@ bool check_signature(const ssb::Crypto& crypto, ByteView header, const PublicKey
 
 // ---- writing ----
 
-void write_position(Writer& out, const Position& position) {
-  out.raw(position.log.grant);
-  out.raw(position.log.session);
-  out.var_uint(position.sequence);
-}
-
 void write_sealed_key(Writer& out, const SealedKey& key) {
   out.raw(key.member);
   out.var_uint(key.id);
   out.raw(key.box);
+}
+
+void write_authority(Writer& out, const Authority& authority) {
+  out.u8(authority.issuer ? 1 : 0);
+  if (authority.issuer) {
+    out.raw(authority.issuer->member);
+    out.raw(authority.issuer->grant);
+  }
+  write_arrays(out, authority.removals);
 }
 
 void write_body(Writer& out, const EntryBody& body) {
@@ -76,19 +81,15 @@ void write_body(Writer& out, const EntryBody& body) {
     write_arrays(out, revoke->heads);
   } else if (const auto* checkpoint = std::get_if<Checkpoint>(&body)) {
     write_list(out, checkpoint->logs, write_position);
-    write_arrays(out, checkpoint->covered);
+    // Listing the heads twice marks them in a way that peers of version 0.2 accept.
+    std::vector<Fingerprint> listed;
+    std::ranges::merge(checkpoint->covered, checkpoint->heads, std::back_inserter(listed));
+    write_arrays(out, listed);
     out.var_uint(checkpoint->key);
   }
 }
 
 // ---- reading ----
-
-Position read_position(Reader& in) {
-  const Position position{{read_array<Hash>(in), read_array<decltype(LogId::session)>(in)},
-                          in.var_uint()};
-  if (position.sequence == 0) in.fail("a sequence number is 0");
-  return position;
-}
 
 SealedKey read_sealed_key(Reader& in) {
   return {read_array<PublicKey>(in), in.var_uint(), read_array<decltype(SealedKey::box)>(in)};
@@ -102,16 +103,30 @@ Data read_data(Reader& in) {
   return data;
 }
 
+Authority read_authority(Reader& in) {
+  Authority authority;
+  if (in.u8() != 0) authority.issuer = {read_array<PublicKey>(in), read_array<Hash>(in)};
+  authority.removals = read_list(in, kAnyCount, read_array<Fingerprint>);
+  if (!std::ranges::is_sorted(authority.removals)) in.fail("the removals are not sorted");
+  return authority;
+}
+
 Grant read_grant(Reader& in) {
   const Grant grant{read_array<PublicKey>(in), static_cast<Role>(in.u8())};
-  if (grant.role != Role::kReader && grant.role != Role::kWriter) in.fail("unknown role");
+  if (grant.role < Role::kReader || grant.role > Role::kOwner) in.fail("unknown role");
   return grant;
 }
 
 Checkpoint read_checkpoint(Reader& in) {
-  Checkpoint checkpoint{read_list(in, kAnyCount, read_position),
-                        read_list(in, kAnyCount, read_array<Fingerprint>), in.var_uint()};
-  if (!std::ranges::is_sorted(checkpoint.covered)) in.fail("the fingerprints are not sorted");
+  Checkpoint checkpoint{.logs = read_list(in, kAnyCount, read_position)};
+  const std::vector<Fingerprint> listed = read_list(in, kAnyCount, read_array<Fingerprint>);
+  checkpoint.key = in.var_uint();
+  if (!std::ranges::is_sorted(listed)) in.fail("the fingerprints are not sorted");
+  for (const Fingerprint& fingerprint : listed) {
+    const bool repeated = !checkpoint.covered.empty() && checkpoint.covered.back() == fingerprint;
+    (repeated ? checkpoint.heads : checkpoint.covered).push_back(fingerprint);
+  }
+  if (checkpoint.heads.size() > checkpoint.logs.size()) in.fail("more heads than logs");
   return checkpoint;
 }
 
@@ -148,13 +163,21 @@ struct SignedHeader {
 SignedHeader read_signed_header(Reader& in) {
   const std::size_t begin = in.position();
   SignedHeader read;
-  if (in.u8() != kEntryVersion) in.fail("unknown version");
+  const std::uint8_t version = in.u8();
   const std::uint8_t kind = in.u8();
+  const bool has_authority = version == kAuthorityVersion && kind >= kGrant && kind <= kCheckpoint;
+  if (version != kEntryVersion && !has_authority) in.fail("unknown version: upgrade this peer");
   if (kind != kData) {
     read.header.url = in.var_string();
     read.header.keys = read_list(in, kAnyCount, read_sealed_key);
   }
+  if (has_authority) read.header.authority = read_authority(in);
   read.header.body = read_body(in, kind);
+  if (auto* revoke = std::get_if<Revoke>(&read.header.body); revoke != nullptr && has_authority)
+    revoke->upheld = read_list(in, kAnyCount, read_array<Hash>);
+  if (const auto* grant = std::get_if<Grant>(&read.header.body);
+      grant != nullptr && grant->role == Role::kOwner && (!has_authority || read.header.issuer()))
+    in.fail("only the founder names owners");
   if (carries_payload(kind_of(read.header.body))) read.payload_hash = read_array<Hash>(in);
   in.raw(sizeof(ssb::Signature));
   read.bytes = in.since(begin);
@@ -196,13 +219,15 @@ Entry sign_entry(const ssb::Crypto& crypto, const ssb::KeyPair& signer, Header h
                  ByteView payload) {
   const Kind kind = kind_of(header.body);
   Writer out;
-  out.u8(kEntryVersion);
+  out.u8(header.authority ? kAuthorityVersion : kEntryVersion);
   out.u8(kind);
   if (kind != kData) {
     out.var_string(header.url);
     write_list(out, header.keys, write_sealed_key);
   }
+  if (header.authority) write_authority(out, *header.authority);
   write_body(out, header.body);
+  if (kind == kRevoke && header.authority) write_arrays(out, std::get<Revoke>(header.body).upheld);
   if (carries_payload(kind)) out.raw(crypto.blake2b(payload));
   out.raw(crypto.sign(signed_message(out.bytes()), signer));
   const std::size_t header_bytes = out.size();

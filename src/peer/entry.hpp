@@ -4,6 +4,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <variant>
@@ -16,9 +17,11 @@
 namespace syncline::peer {
 
 using ssb::Sequence;
-/// Names an object key. A newer key has a larger id.
+/// Names an object key. The bits above kRandomKeyBits are one more than the keys that its maker
+/// had.
 using KeyId = std::uint64_t;
-/// The start of an entry's hash. It is all that remains of a pruned entry.
+inline constexpr int kRandomKeyBits = 32;
+/// The start of an entry's hash.
 using Fingerprint = std::array<std::uint8_t, 8>;
 Fingerprint fingerprint_of(const Hash& hash);
 
@@ -47,6 +50,9 @@ struct SealedKey {
   std::array<std::uint8_t, sizeof(ssb::Key) + ssb::kSealBytes> box{};
 };
 
+/// A sealed key with this id holds no key. It names the ticket that a grant has used up.
+inline constexpr KeyId kTicketMark = 0;
+
 /// The payload is an encrypted Yjs update, or encrypted nothing.
 struct Data {
   LogId log;
@@ -66,6 +72,8 @@ struct Revoke {
   /// How far the owner had applied the logs of those grants, and the last entries of these logs.
   std::vector<Position> cut;
   std::vector<Hash> heads;
+  /// The control entries under those grants that stay valid. Only in version 2.
+  std::vector<Hash> upheld;
 };
 /// Carries only sealed keys.
 struct Keys {};
@@ -74,6 +82,9 @@ struct Checkpoint {
   std::vector<Position> logs;
   std::vector<Fingerprint> covered;  ///< ascending
   KeyId key = 0;
+  /// The last entry of each of the first `logs`, ascending and also in `covered`. If there are any,
+  /// `covered` may leave out older entries, and the checkpoint *passes* all that `logs` reach.
+  std::vector<Fingerprint> heads;
 };
 struct Delete {};
 /// Holds two signed headers for one position. It has no signature of its own.
@@ -84,12 +95,32 @@ struct Fork {
 /// The index of an alternative, plus one, is its kind in the format.
 using EntryBody = std::variant<Data, Create, Grant, Revoke, Keys, Checkpoint, Delete, Fork>;
 
+/// A member other than the founder that signs a control entry, and the grant that lets it.
+struct Issuer {
+  PublicKey member{};
+  Hash grant{};
+};
+
+/// The fields that version 2 adds to a control entry.
+struct Authority {
+  /// Empty for the founder.
+  std::optional<Issuer> issuer;
+  /// The removals that the signer knew, ascending.
+  std::vector<Fingerprint> removals;
+};
+
 /// The fields that an author chooses.
 struct Header {
   EntryBody body;
-  /// These two are empty for Data and Fork. All other kinds are signed by the owner.
+  /// These three are empty for Data and Fork.
   std::string url = {};
   std::vector<SealedKey> keys = {};
+  std::optional<Authority> authority = {};
+
+  /// Null if the founder signs the entry, or it is no control entry.
+  const Issuer* issuer() const {
+    return authority && authority->issuer ? &*authority->issuer : nullptr;
+  }
 };
 
 /// Value type; copies share their bytes.

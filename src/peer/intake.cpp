@@ -31,23 +31,52 @@ struct Inspection {
 
   void keep(Entry entry) {
     const bool content = !entry.is_control() || !membership().created();
-    if (entry.size > (content ? allowance.content : allowance.control))
-      return reject(
-          {Code::kTooLarge, "quota",
-           "the quota of " + identity_of(membership().owner()) + " on this relay is full"});
+    if (entry.size > (content ? allowance.content : allowance.control)) {
+      result.over_quota = true;
+      return reject(quota_error(membership().founder()));
+    }
     allowance.content -= std::min(allowance.content, entry.size);
     allowance.control -= std::min(allowance.control, entry.size);
     ++result.added;
     add(std::move(entry));
   }
 
+  /// Returns false after it has dealt with an entry whose signer has no right to make it.
+  bool check_issuer(Entry& entry, const Issuer& issuer) {
+    const Grant* const grant = membership().find_grant(issuer.grant);
+    const Role needed = entry.as<Keys>() != nullptr ? Role::kWriter : Role::kOwner;
+    if (grant == nullptr) {
+      result.postponed.push_back(std::move(entry));
+    } else if (grant->member != issuer.member || grant->role < needed) {
+      reject({Code::kDenied, identity_of(issuer.member) + " has no grant for such an entry"});
+    } else if (!membership().is_valid(entry) && count_void() >= tuning::kVoidEntriesMax) {
+      reject({Code::kTooLarge, "the object has too many entries of removed members"});
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+  std::size_t count_void() const {
+    return static_cast<std::size_t>(std::ranges::count_if(ledger.controls(), [&](const Hash& hash) {
+      return !membership().is_valid(*ledger.find(hash));
+    }));
+  }
+
+  /// A void entry is kept too, since writers may have used its grant or its key.
   void take_control(Entry entry) {
     if (ledger.find(entry.hash) != nullptr) return void(++result.known);
     if (entry.url != url) return reject({Code::kDenied, "the entry belongs to another object"});
-    if (!is_signed_by(crypto, entry, membership().owner()))
-      return reject_forgery(membership().owner());
-    if (membership().deleted() && entry.as<Checkpoint>() != nullptr) return;
-    keep(std::move(entry));
+    const Issuer* const issuer = entry.issuer();
+    const PublicKey signer = *membership().signer_of(entry);
+    if (!is_signed_by(crypto, entry, signer)) return reject_forgery(signer);
+    if (issuer != nullptr && !check_issuer(entry, *issuer)) return;
+    if (entry.as<Checkpoint>() == nullptr) return keep(std::move(entry));
+    ledger.settle();
+    if (membership().deleted()) return;
+    if (ledger.would_count(entry)) return keep(std::move(entry));
+    ledger.ignore(entry.hash);
+    result.postponed.push_back(std::move(entry));
   }
 
   void take_proof(Entry proof) {
@@ -106,6 +135,7 @@ struct Inspection {
         }
         look_for_fork(entry);
         ledger.would_count(entry) ? keep(std::move(entry)) : entries.push_back(std::move(entry));
+        ledger.settle();
       }
       std::ranges::reverse(entries);
     }
@@ -113,13 +143,25 @@ struct Inspection {
   }
 };
 
+/// Puts each control entry behind those that can authorize it or make it void.
+int rank_of(const Entry& entry) {
+  if (entry.as<Checkpoint>() != nullptr) return 3;
+  return entry.issuer() == nullptr ? 0 : entry.as<Keys>() == nullptr ? 1 : 2;
+}
+
 }  // namespace
+
+Error quota_error(const PublicKey& founder) {
+  return {Code::kTooLarge, "quota",
+          "the quota of " + identity_of(founder) + " on this relay is full"};
+}
 
 Intake take_in(const ssb::Crypto& crypto, const std::string& url, Ledger& ledger,
                std::vector<Entry> entries, Allowance allowance, FunctionRef<void(Entry)> add) {
   Inspection inspection{crypto, url, ledger, allowance, add};
-  inspection.result.known =
-      std::erase_if(entries, [&](const Entry& entry) { return ledger.knows(entry.hash); });
+  inspection.result.known = std::erase_if(entries, [&](const Entry& entry) {
+    return entry.is_control() ? !ledger.lacks(entry.hash) : ledger.knows(entry.hash);
+  });
   std::vector<Entry> controls;
   std::vector<Entry> proofs;
   std::vector<Entry> data;
@@ -127,6 +169,7 @@ Intake take_in(const ssb::Crypto& crypto, const std::string& url, Ledger& ledger
     const bool is_proof = entry.as<Fork>() != nullptr;
     (is_proof ? proofs : entry.is_control() ? controls : data).push_back(std::move(entry));
   }
+  std::ranges::stable_sort(controls, {}, rank_of);
   for (Entry& entry : controls) inspection.take_control(std::move(entry));
   ledger.settle();
   for (Entry& proof : proofs) inspection.take_proof(std::move(proof));

@@ -30,7 +30,11 @@ struct Intake {
   std::size_t rejected = 0;
   /// Why the first of these was rejected: kUnauthenticated (forged), kDenied or kTooLarge.
   std::optional<Error> error;
+  bool over_quota = false;
 };
+
+/// {kTooLarge, "quota"}
+Error quota_error(const PublicKey& founder);
 
 /// Verifies `entries` of the object at `url`, in any order. Calls `add` for each one that is to be
 /// kept, and for the proof of each fork that they reveal; `add` must pass it to `ledger`.

@@ -31,6 +31,10 @@ void Ledger::add(Entry entry) {
     return;
   }
   data_bytes_ += node.entry.size;
+  // Naming a former owner's checkpoint puts it in force.
+  stale_ = stale_ || std::ranges::any_of(data->parents, [this](const Hash& parent) {
+             return controls_.contains(parent) && !membership_.is_valid(*find(parent));
+           });
   if (stale_) return;
   Log& log = logs_[data->log];
   log.entries.emplace(data->sequence, &node);
@@ -43,9 +47,22 @@ void Ledger::add(Entry entry) {
 
 void Ledger::add_key(KeyId key) { stale_ = keys_.insert(key).second || stale_; }
 
+void Ledger::drop(const Hash& hash) {
+  const std::size_t size = nodes_.extract(hash).mapped().entry.size;
+  bytes_ -= size;
+  if (controls_.erase(hash) == 0) data_bytes_ -= size;
+  pruned_ = stale_ = true;
+}
+
+void Ledger::ignore(const Hash& hash) {
+  if (ignored_.size() >= tuning::kIgnoredCheckpointsMax) ignored_.erase(ignored_.begin());
+  ignored_.insert(hash);
+}
+
 void Ledger::settle() {
-  if (!std::exchange(stale_, false)) return;
+  if (!stale_) return;
   prune();
+  stale_ = has_unlinked_ = false;
   index_logs();
   tips_ = missing_ = frontier_ = {};
   waiting_.clear();
@@ -57,52 +74,53 @@ void Ledger::settle() {
     if (const Data* data = node.entry.as<Data>(); data != nullptr && within_limit(*data))
       tips_.insert(hash);
   }
-  for (Node* checkpoint : checkpoints_) count(checkpoint->entry.hash);
+  for (const Entry* checkpoint : coverage_.checkpoints()) count(checkpoint->hash);
   for (const Hash& hash : std::vector(tips_.begin(), tips_.end())) count(hash);
   for (const Hash& control : controls_) {
-    const auto* const revoke = find(control)->as<Revoke>();
-    if (revoke == nullptr || membership_.deleted()) continue;
-    for (const Hash& head : revoke->heads) {
-      tips_.erase(head);
-      count(head);
-    }
+    const Entry& entry = *find(control);
+    if (entry.as<Revoke>() != nullptr && !membership_.deleted() && membership_.is_valid(entry))
+      count_heads(*entry.as<Revoke>());
   }
   for (auto& [hash, node] : nodes_)
     if (node.shown && !node.applied) unapplied_.push_back(&node);
 }
 
-/// A member that cannot read a checkpoint yet still needs the entries behind it. A relay does not.
-void Ledger::find_checkpoints() {
-  checkpoints_.clear();
-  for (const Hash& control : controls_) {
-    Node& node = nodes_.at(control);
-    const auto* checkpoint = node.entry.as<Checkpoint>();
-    if (checkpoint != nullptr && (keys_.empty() || keys_.contains(checkpoint->key)))
-      checkpoints_.push_back(&node);
+void Ledger::count_heads(const Revoke& revoke) {
+  const bool passed = std::ranges::all_of(revoke.cut, [this](const Position& last) {
+    return last.sequence <= coverage_.reach(last.log).passed;
+  });
+  for (const Hash& head : revoke.heads) {
+    if (passed && !nodes_.contains(head)) continue;
+    tips_.erase(head);
+    count(head);
   }
 }
 
 void Ledger::prune() {
-  find_checkpoints();
-  std::vector<Hash> dropped;
+  std::vector<const Entry*> entries;
+  std::set<Hash> shown;
   for (const auto& [hash, node] : nodes_) {
-    const bool content = !node.entry.is_control() || node.entry.as<Checkpoint>() != nullptr;
-    if (content && (membership_.deleted() || covers(hash))) dropped.push_back(hash);
+    entries.push_back(&node.entry);
+    const Data* const data = node.entry.as<Data>();
+    if (node.shown && data != nullptr && data->sequence > membership_.limit(data->log))
+      shown.insert(hash);
   }
-  for (const Hash& hash : dropped) {
-    const std::size_t size = nodes_.extract(hash).mapped().entry.size;
-    bytes_ -= size;
-    if (controls_.erase(hash) == 0) data_bytes_ -= size;
-    pruned_ = true;
+  Pruning plan = plan_pruning({membership_, entries, keys_, shown});
+  for (const Hash& hash : plan.covered) drop(hash);
+  for (const Hash& hash : plan.passed) {
+    unproven_ = unproven_ || nodes_.at(hash).shown;
+    if (controls_.contains(hash)) ignore(hash);
+    drop(hash);
   }
-  find_checkpoints();
+  // The checkpoint that made the others outdated has lost its force.
+  if (plan.coverage.checkpoints().empty()) ignored_.clear();
+  coverage_ = std::move(plan.coverage);
+  outdated_ = std::move(plan.outdated);
 }
 
 void Ledger::index_logs() {
   for (auto& [id, log] : logs_) log = {.reported = log.reported};
-  for (const Node* checkpoint : checkpoints_)
-    for (const auto& [id, sequence] : checkpoint->entry.as<Checkpoint>()->logs)
-      logs_[id].base = std::max(logs_[id].base, sequence);
+  for (const auto& [id, reach] : coverage_.logs()) logs_[id].base = reach.listed;
   for (const auto& [hash, node] : nodes_)
     if (const Data* data = node.entry.as<Data>())
       logs_[data->log].entries.emplace(data->sequence, &node);
@@ -121,14 +139,14 @@ void Ledger::count(const Hash& hash) {
   const auto visit = [&](const Hash& named) {
     const auto found = nodes_.find(named);
     if (found == nodes_.end()) {
-      if (!covers(named)) missing_.insert(named);
+      if (!coverage_.covers(named)) missing_.insert(named);
     } else if (!std::exchange(found->second.counts, true)) {
       counted.push_back(&found->second);
     }
   };
   visit(hash);
   for (std::size_t i = 0; i < counted.size(); ++i) {
-    for (const Hash& parent : parents_of(counted[i]->entry)) {
+    for (const Hash& parent : awaited_parents(counted[i]->entry)) {
       tips_.erase(parent);
       visit(parent);
     }
@@ -139,7 +157,7 @@ void Ledger::count(const Hash& hash) {
 void Ledger::try_apply(Node& first) {
   const auto is_done = [this](const Hash& parent) {
     const auto found = nodes_.find(parent);
-    return found == nodes_.end() ? covers(parent) : found->second.applied;
+    return found == nodes_.end() ? coverage_.covers(parent) : found->second.applied;
   };
   for (std::vector<Node*> ready{&first}; !ready.empty();) {
     Node& node = *ready.back();
@@ -149,7 +167,7 @@ void Ledger::try_apply(Node& first) {
     const auto* const checkpoint = entry.as<Checkpoint>();
     if (node.applied || (data == nullptr && checkpoint == nullptr)) continue;
     if (!keys_.contains(data != nullptr ? data->key : checkpoint->key)) continue;
-    const std::span<const Hash> parents = parents_of(entry);
+    const std::span<const Hash> parents = awaited_parents(entry);
     while (node.next_parent < parents.size() && is_done(parents[node.next_parent]))
       ++node.next_parent;
     if (node.next_parent < parents.size()) {
@@ -159,7 +177,8 @@ void Ledger::try_apply(Node& first) {
     node.applied = true;
     if (!node.shown) unshown_.push_back(&node);
     for (const Hash& parent : parents) frontier_.erase(parent);
-    frontier_.insert(entry.hash);
+    if (!outdated_.contains(entry.hash)) frontier_.insert(entry.hash);
+    has_unlinked_ = has_unlinked_ || parents.size() < parents_of(entry).size();
     const auto [begin, end] = waiting_.equal_range(entry.hash);
     for (auto child = begin; child != end; ++child) ready.push_back(child->second);
     waiting_.erase(begin, end);
@@ -168,14 +187,17 @@ void Ledger::try_apply(Node& first) {
 
 // ---- the held entries ----
 
-bool Ledger::covers(const Hash& hash) const {
-  return std::ranges::any_of(checkpoints_, [&](const Node* checkpoint) {
-    return std::ranges::binary_search(checkpoint->entry.as<Checkpoint>()->covered,
-                                      fingerprint_of(hash));
-  });
+/// A checkpoint of version 0.2 does not state its heads, so its successors cannot keep them.
+std::span<const Hash> Ledger::awaited_parents(const Entry& entry) const {
+  const Data* const data = entry.as<Data>();
+  if (data == nullptr || data->sequence == 1) return parents_of(entry);
+  const Coverage::Reach reach = coverage_.reach(data->log);
+  const bool forgotten =
+      reach.passed == data->sequence - 1 && !reach.head && !knows(data->parents.front());
+  return parents_of(entry).subspan(forgotten ? 1 : 0);
 }
 
-/// An entry that a checkpoint has passed without covering it is on another branch of its log.
+/// An entry that a checkpoint reaches without covering it is old, or on another branch of its log.
 bool Ledger::within_limit(const Data& data) const {
   const auto log = logs_.find(data.log);
   return data.sequence <= membership_.limit(data.log) &&
@@ -195,7 +217,11 @@ const Entry* Ledger::find(const Position& position) const {
 }
 
 bool Ledger::would_count(const Entry& entry) const {
-  return missing_.contains(entry.hash) || within_limit(*entry.as<Data>());
+  if (missing_.contains(entry.hash)) return true;
+  if (const Data* data = entry.as<Data>()) return within_limit(*data);
+  if (!membership_.is_valid(entry)) return false;
+  return (!coverage_.covers(entry.hash) && !coverage_.passes(*entry.as<Checkpoint>())) ||
+         std::ranges::any_of(missing_, [&](const Hash& hash) { return covers(entry, hash); });
 }
 
 bool Ledger::has_successor(const Entry& entry) const {
@@ -229,16 +255,39 @@ std::vector<const Entry*> Ledger::entries() const {
 
 std::size_t Ledger::checkpoint_bytes() const {
   std::size_t sum = 0;
-  for (const Node* checkpoint : checkpoints_) sum += checkpoint->entry.size;
+  for (const Entry* checkpoint : coverage_.checkpoints()) sum += checkpoint->size;
   return sum;
+}
+
+std::vector<const Entry*> Ledger::uncounted(const PublicKey& author) const {
+  const auto is_own = [&](const LogId& id) {
+    const PublicKey* const writer = membership_.author_of(id);
+    return writer != nullptr && *writer == author;
+  };
+  std::vector<const Entry*> found;
+  for (const Hash& control : controls_) {
+    const Node& node = nodes_.at(control);
+    const auto* const checkpoint = node.entry.as<Checkpoint>();
+    if (checkpoint != nullptr && !membership_.is_valid(node.entry) && !node.counts &&
+        std::ranges::any_of(checkpoint->logs, [&](const Position& last) {
+          return is_own(last.log) && last.sequence > length(last.log);
+        }))
+      found.push_back(&node.entry);
+  }
+  for (const auto& [id, log] : logs_) {
+    if (!is_own(id)) continue;
+    for (auto held = log.entries.upper_bound(log.length); held != log.entries.end(); ++held)
+      if (!held->second->counts) found.push_back(&held->second->entry);
+  }
+  return found;
 }
 
 // ---- the state ----
 
 std::vector<const Entry*> Ledger::applied() const {
   std::vector<const Entry*> order;
-  for (const Node* checkpoint : checkpoints_)
-    if (checkpoint->applied) order.push_back(&checkpoint->entry);
+  for (const Hash& control : controls_)
+    if (const Node& node = nodes_.at(control); node.applied) order.push_back(&node.entry);
   std::map<const Entry*, std::size_t> blockers;
   std::multimap<const Entry*, const Entry*> children;
   std::map<Hash, const Entry*> ready;
@@ -262,22 +311,33 @@ std::vector<const Entry*> Ledger::applied() const {
   return order;
 }
 
-Checkpoint Ledger::summarize() const {
-  Checkpoint summary;
+Checkpoint Ledger::summarize(std::size_t fingerprints_max) const {
+  std::vector<std::pair<std::optional<Fingerprint>, Position>> ends;
   for (const auto& [id, log] : logs_) {
-    Sequence last = log.base;
+    std::pair end(coverage_.reach(id).head, Position{id, log.base});
     for (const auto& [sequence, node] : log.entries)
-      if (node->applied) last = std::max(last, sequence);
-    if (last > 0) summary.logs.push_back({id, last});
+      if (node->applied && sequence > end.second.sequence)
+        end = {fingerprint_of(node->entry.hash), {id, sequence}};
+    if (end.second.sequence > 0) ends.push_back(end);
+  }
+  std::ranges::stable_sort(ends, {},
+                           [](const auto& end) { return std::pair(!end.first, end.first); });
+  Checkpoint summary;
+  for (const auto& [head, last] : ends) {
+    summary.logs.push_back(last);
+    if (head) summary.heads.push_back(*head);
   }
   std::vector<Fingerprint>& covered = summary.covered;
-  for (const auto& [hash, node] : nodes_)
+  for (const Entry* checkpoint : coverage_.checkpoints())
+    std::ranges::copy(checkpoint->as<Checkpoint>()->covered, std::back_inserter(covered));
+  if (covered.size() > fingerprints_max && !summary.heads.empty()) covered = summary.heads;
+  for (const auto& [hash, node] : nodes_) {
     if (node.applied) covered.push_back(fingerprint_of(hash));
-  for (const Node* checkpoint : checkpoints_) {
-    const std::vector<Fingerprint>& earlier = checkpoint->entry.as<Checkpoint>()->covered;
-    const auto middle = covered.insert(covered.end(), earlier.begin(), earlier.end());
-    std::inplace_merge(covered.begin(), middle, covered.end());
+    if (!node.counts || node.applied) continue;
+    for (const Hash& parent : parents_of(node.entry))
+      if (coverage_.covers(parent)) covered.push_back(fingerprint_of(parent));
   }
+  std::ranges::sort(covered);
   covered.erase(std::unique(covered.begin(), covered.end()), covered.end());
   return summary;
 }
@@ -298,6 +358,12 @@ Revoke Ledger::cut(const PublicKey& member, std::vector<Hash> grants) const {
     if (last > 0) revoke.cut.push_back({id, last});
     revoke.heads.insert(revoke.heads.end(), heads.begin(), heads.end());
   }
+  for (const Hash& control : controls_) {
+    const Entry& entry = *find(control);
+    if (entry.issuer() != nullptr && std::ranges::count(revoke.grants, entry.issuer()->grant) > 0 &&
+        membership_.is_valid(entry))
+      revoke.upheld.push_back(control);
+  }
   return revoke;
 }
 
@@ -314,8 +380,10 @@ std::vector<Hash> Ledger::retracted() const {
   std::set<Hash> heads;
   for (const Node* node : unapplied_)
     if (!node->applied) heads.insert(node->entry.hash);
+  // A void checkpoint is in force only if a writer names it directly.
   for (const Node* node : unapplied_)
-    for (const Hash& parent : parents_of(node->entry)) heads.erase(parent);
+    for (const Hash& parent : parents_of(node->entry))
+      if (!controls_.contains(parent)) heads.erase(parent);
   return {heads.begin(), heads.end()};
 }
 

@@ -10,7 +10,7 @@
 #include <set>
 #include <vector>
 
-#include "peer/membership.hpp"
+#include "peer/pruning.hpp"
 
 namespace syncline::peer {
 
@@ -20,11 +20,11 @@ struct LogChanges {
   std::vector<Position> cut;
 };
 
-/// Movable. After a control entry or a key was added, only add(), add_key(), find() and
-/// membership() may be called until settle().
+/// Movable. After add(), add_key() or drop(), only those, find() and membership() may be called
+/// until settle().
 class Ledger {
  public:
-  explicit Ledger(const PublicKey& owner) : membership_(owner) {}
+  explicit Ledger(const PublicKey& founder) : membership_(founder) {}
   Ledger(Ledger&&) = default;
   Ledger& operator=(Ledger&&) = default;
 
@@ -32,6 +32,10 @@ class Ledger {
   void add(Entry entry);
   /// Declares that payloads under `key` can be read.
   void add_key(KeyId key);
+  /// Removes a data entry or checkpoint that does not count.
+  void drop(const Hash& hash);
+  /// Remembers an outdated checkpoint that was not added, so that it is not requested again.
+  void ignore(const Hash& hash);
   /// Evaluates all entries again if that is needed, and prunes those that a checkpoint covers.
   void settle();
 
@@ -40,10 +44,18 @@ class Ledger {
   const Entry* find(const Hash& hash) const;
   /// Returns one of the entries at `position`, or null.
   const Entry* find(const Position& position) const;
-  /// True if the entry is held or was pruned.
-  bool knows(const Hash& hash) const { return nodes_.contains(hash) || covers(hash); }
-  /// Whether a data entry would count if it were added.
+  /// True if the entry is held, covered or ignored.
+  bool knows(const Hash& hash) const {
+    return nodes_.contains(hash) || coverage_.covers(hash) || ignored_.contains(hash);
+  }
+  /// Whether to request a control entry. An outdated checkpoint may cover a missing entry.
+  bool lacks(const Hash& control) const {
+    return missing_.empty() ? !knows(control) : !nodes_.contains(control);
+  }
+  /// Whether a data entry or checkpoint would count if it were added.
   bool would_count(const Entry& entry) const;
+  /// Whether a checkpoint holds the content at the entry's position.
+  bool is_passed(const Data& data) const { return peer::is_passed(data, coverage_, membership_); }
   /// True if the successor of a data entry is held, which proves that the entry is authentic.
   bool has_successor(const Entry& entry) const;
 
@@ -61,27 +73,36 @@ class Ledger {
   std::size_t data_entries() const { return nodes_.size() - controls_.size(); }
   std::size_t data_bytes() const { return data_bytes_; }
   std::size_t checkpoint_bytes() const;
+  /// The held data entries of `author` that do not count, each log in order. Before them come the
+  /// void checkpoints that have replaced such entries.
+  std::vector<const Entry*> uncounted(const PublicKey& author) const;
 
   /// The applied entries that no applied entry names.
   const std::set<Hash>& frontier() const { return frontier_; }
   /// The applied entries in an order that depends only on their set: the checkpoints, then always
   /// the entry with the lowest hash among those whose parents are done.
   std::vector<const Entry*> applied() const;
-  /// The content of a checkpoint of the current state, without its key.
-  Checkpoint summarize() const;
-  /// A revocation of `grants` that keeps all applied entries.
+  /// The content of a checkpoint of the current state, without its key. It takes over the earlier
+  /// fingerprints unless there are more than `fingerprints_max`.
+  Checkpoint summarize(std::size_t fingerprints_max) const;
+  /// True if an entry continues a log whose last entry the checkpoints have forgotten. Peers of
+  /// version 0.2 cannot apply it until a checkpoint covers it.
+  bool has_unlinked() const { return has_unlinked_; }
+  /// A revocation of `grants` that keeps all applied entries and all valid control entries.
   Revoke cut(const PublicKey& member, std::vector<Hash> grants) const;
 
   /// Returns the entries that were applied since the last call, parents first. They are *shown*
   /// from then on.
   std::vector<const Entry*> take_applied();
-  /// The shown entries that are no longer applied, without those that others of them name.
+  /// The shown entries that are no longer applied, without the data entries that others name.
   std::vector<Hash> retracted() const;
   /// Marks all retracted entries as not shown.
   void forget_retracted();
   LogChanges take_log_changes();
   /// Returns whether entries were dropped since the last call.
   bool take_pruned() { return std::exchange(pruned_, false); }
+  /// Returns whether shown entries were dropped that no fingerprint proves to be in a checkpoint.
+  bool take_unproven() { return std::exchange(unproven_, false); }
 
   /// Drops the large payloads that no room still has to receive. Returns whether there were any.
   bool evict_payloads();
@@ -105,10 +126,11 @@ class Ledger {
     std::multimap<Sequence, const Node*> entries;
   };
 
-  bool covers(const Hash& hash) const;
   bool within_limit(const Data& data) const;
-  void find_checkpoints();
+  /// The parents that have to be applied or covered first.
+  std::span<const Hash> awaited_parents(const Entry& entry) const;
   void prune();
+  void count_heads(const Revoke& revoke);
   void index_logs();
   void extend(const LogId& id, Log& log);
   /// Makes the entry count, and with it all that it names.
@@ -121,12 +143,16 @@ class Ledger {
   std::set<Hash> controls_;
   std::set<KeyId> keys_;
   bool stale_ = false;
+  std::set<Hash> ignored_;
   bool pruned_ = false;
+  bool unproven_ = false;
   std::size_t bytes_ = 0;
   std::size_t data_bytes_ = 0;
 
   // All of the following is derived from the above.
-  std::vector<Node*> checkpoints_;
+  Coverage coverage_;
+  std::set<Hash> outdated_;
+  bool has_unlinked_ = false;
   std::map<LogId, Log> logs_;
   std::set<LogId> changed_logs_;
   std::set<Hash> tips_;

@@ -22,6 +22,8 @@ inline constexpr std::size_t kParentsMax = 16'384;
 inline constexpr std::size_t kMembersMax = 1000;
 /// The forked logs of an object. Further proofs are rejected.
 inline constexpr std::size_t kForksMax = 1000;
+/// The control entries of an object whose signer has lost its grant. Further ones are rejected.
+inline constexpr std::size_t kVoidEntriesMax = 1000;
 
 // Storage.
 
@@ -29,6 +31,13 @@ inline constexpr std::size_t kForksMax = 1000;
 /// they are larger than it. The cost of checkpoints is thus in proportion to what is written.
 inline constexpr std::size_t kCheckpointEntries = 2048;
 inline constexpr std::size_t kCheckpointBytes = std::size_t{4} << 20;
+/// A co-owner waits this much longer, so that it makes no checkpoint while the founder does.
+inline constexpr std::size_t kCoOwnerPercent = 125;
+/// A checkpoint keeps one earlier fingerprint for this many bytes of its state. Past it, it forgets
+/// them, and a peer that was away sends the older checkpoint along with its edits.
+inline constexpr std::size_t kStateBytesPerFingerprint = 32;
+/// The outdated checkpoints of an object that are remembered. Further ones are fetched again.
+inline constexpr std::size_t kIgnoredCheckpointsMax = 16;
 /// After an object has been unused for this long, its payloads are left to the store.
 inline constexpr Duration kEvictAfter = std::chrono::seconds(60);
 /// A payload of at most this size is no larger than its header, and stays in memory.
@@ -64,6 +73,46 @@ inline constexpr std::size_t kPendingHashesMax = 200'000;
 inline constexpr std::size_t kPredecessorsMax = 256;
 /// An answer is sent once it has this size.
 inline constexpr std::size_t kAnswerBytes = std::size_t{1} << 20;
+/// A larger entry travels in parts of kPartBytes, so that its download can resume.
+inline constexpr std::size_t kWholeEntryBytesMax = std::size_t{256} << 10;
+inline constexpr std::size_t kPartBytes = std::size_t{32} << 10;
+/// The entries that are partly here, and their full size. Further downloads wait.
+inline constexpr std::size_t kDownloadBytesMax = std::size_t{128} << 20;
+/// The downloads that are open or waiting. Further offers are ignored.
+inline constexpr std::size_t kDownloadsMax = 4096;
+/// Another neighbour may take over a download that has made no progress for this long.
+inline constexpr Duration kPartTimeout = std::chrono::seconds(20);
+/// The period of log lines about a download, and of signs of life to clients that wait.
+inline constexpr Duration kProgressPeriod = std::chrono::seconds(5);
+/// The least time between two requests for a receipt, unless a program waits for one.
+inline constexpr Duration kClaimPeriod = std::chrono::milliseconds(200);
+/// The default time that a program waits for a receipt.
+inline constexpr Duration kReceiptTimeout = std::chrono::seconds(30);
+/// Receipts are stored after this time. A crash makes the peer ask for them again.
+inline constexpr Duration kReceiptSaveDelay = std::chrono::seconds(1);
+
+// Presence and events through relays.
+
+/// Presence is repeated with this period, and ends after three periods of silence.
+inline constexpr Duration kPresencePeriod = std::chrono::seconds(10);
+/// A message whose time differs more from this peer's clock counts as replayed.
+inline constexpr Duration kSealedAgeMax = std::chrono::minutes(10);
+/// The messages that a relay remembers, so that relays which mirror each other pass each on once.
+inline constexpr std::size_t kForwardedMax = 4096;
+
+// Connections.
+
+/// An unknown peer that had none of this peer's objects is rejected for this long.
+inline constexpr Duration kStrangerPause = std::chrono::minutes(10);
+/// The keys that are remembered as strangers, or with their instances. Past it, some are forgotten.
+inline constexpr std::size_t kRememberedKeysMax = 4096;
+/// The addresses of other members that are remembered, and that are dialed for one object.
+inline constexpr std::size_t kContactsMax = 256;
+inline constexpr std::size_t kContactsDialedMax = 8;
+/// The time between a change of the connections and dialing other members.
+inline constexpr Duration kContactDelay = std::chrono::seconds(1);
+/// The warnings in `syncline peers`. Further ones are only logged.
+inline constexpr std::size_t kWarningsMax = 100;
 
 // Fetching and joining.
 
@@ -73,12 +122,18 @@ inline constexpr Duration kFetchTimeout = std::chrono::seconds(5);
 inline constexpr Duration kPubFetchTimeout = std::chrono::seconds(12);
 /// A fetch is complete if nothing was announced and nothing has arrived for this long,
 inline constexpr Duration kFetchQuiet = std::chrono::seconds(2);
-/// or if announced entries have stopped arriving for this long.
+/// and has failed if less than kFetchProgressBytes of announced entries arrive in this time.
 inline constexpr Duration kFetchStall = std::chrono::seconds(20);
+/// Pings alone stay below this.
+inline constexpr std::size_t kFetchProgressBytes = 1024;
+/// A fetch that takes longer is recorded, so that a restart does not show the object half empty.
+inline constexpr Duration kFetchRecordDelay = std::chrono::milliseconds(500);
 /// The requests that wait for fetches. Past it: 503 "busy".
 inline constexpr std::size_t kHeldRequestsMax = 10'000;
 /// The time for the owner to redeem a ticket.
 inline constexpr Duration kJoinTimeout = std::chrono::seconds(10);
+/// The requests to join that a relay passes on at once. Past it: 503 "busy".
+inline constexpr std::size_t kForwardedJoinsMax = 256;
 /// The tickets that an owner remembers. Past it, the oldest becomes invalid.
 inline constexpr std::size_t kTicketsMax = 1000;
 /// A ticket with more text or addresses is malformed.
@@ -91,8 +146,15 @@ inline constexpr std::size_t kTicketAddressesMax = 16;
 inline constexpr Duration kPublishInterval = std::chrono::seconds(5);
 /// A writer also publishes other members' entries that no feed has carried for this long.
 inline constexpr Duration kRepublishAfter = std::chrono::seconds(15);
-/// The time for a pub to send the newer messages of the own feed, before any is appended.
+/// The time for a pub that does not serve createHistoryStream to send newer messages of the own
+/// feed.
 inline constexpr Duration kOwnFeedQuiet = std::chrono::seconds(2);
+/// After the start, nothing is appended for this long while one of the pubs has not answered.
+inline constexpr Duration kPubPatience = std::chrono::seconds(15);
+/// A pub is asked whether it has the newest messages after this time, which doubles up to the
+/// second.
+inline constexpr Duration kPubCheckFirst = std::chrono::milliseconds(500);
+inline constexpr Duration kPubCheckMost = std::chrono::seconds(30);
 /// Entries up to this size travel in the message itself, more in blobs of kBlobBytes.
 inline constexpr std::size_t kInlineBytesMax = 5400;
 inline constexpr std::size_t kBlobBytes = std::size_t{4} << 20;

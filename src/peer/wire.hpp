@@ -1,4 +1,4 @@
-// Fixed-size arrays and counted lists, as the formats of this layer write them.
+// The fields that several formats of this layer share.
 #pragma once
 
 #include <algorithm>
@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "encoding/lib0.hpp"
+#include "peer/entry.hpp"
+#include "ssb/address.hpp"
 
 namespace syncline::peer {
 
@@ -38,6 +40,29 @@ template <typename Arrays>
 void write_arrays(encoding::Writer& out, const Arrays& arrays) {
   out.var_uint(arrays.size());
   for (const auto& array : arrays) out.raw(array);
+}
+
+inline void write_position(encoding::Writer& out, const Position& position) {
+  out.raw(position.log.grant);
+  out.raw(position.log.session);
+  out.var_uint(position.sequence);
+}
+
+inline Position read_position(encoding::Reader& in) {
+  const Position position{{read_array<Hash>(in), read_array<decltype(LogId::session)>(in)},
+                          in.var_uint()};
+  if (position.sequence == 0) in.fail("a sequence number is 0");
+  return position;
+}
+
+inline void write_address(encoding::Writer& out, const ssb::Address& address) {
+  out.var_string(address.to_string());
+}
+
+inline ssb::Address read_address(encoding::Reader& in) {
+  Result<ssb::Address> address = ssb::parse_address(in.var_string());
+  if (!address.ok()) in.fail("invalid address");
+  return address.ok() ? std::move(*address) : ssb::Address();
 }
 
 }  // namespace syncline::peer

@@ -51,7 +51,7 @@ void send_forgery(TemporaryPeer& forger, const TemporaryPeer& victim, const std:
     const peer::Ledger& ledger = core.objects().find(url)->ledger();
     const peer::Membership& members = ledger.membership();
     for (const peer::LogId& log : ledger.logs()) {
-      if (*members.author_of(log) != members.owner()) continue;
+      if (*members.author_of(log) != members.founder()) continue;
       const peer::Entry& last = *ledger.find(peer::Position{log, ledger.length(log)});
       const peer::Data next{log, ledger.length(log) + 1, {last.hash}, last.as<peer::Data>()->key};
       const peer::Entry forged =

@@ -16,6 +16,8 @@
 namespace syncline::peer {
 namespace {
 
+constexpr std::size_t kKeepAll = ~std::size_t{0};
+
 /// One peer's entries and keys.
 struct Holder {
   Holder(ssb::Crypto& its_crypto, std::uint8_t seed)
@@ -62,9 +64,12 @@ class Counting : public ::testing::Test {
  protected:
   Counting() {
     owner.add(owner.author.create());
-    owner.add(owner.author.grant(bob.keys.public_key, Role::kWriter).value());
-    owner.add(owner.author.grant(carol.keys.public_key, Role::kWriter).value());
-    owner.add(owner.author.grant(reader.keys.public_key, Role::kReader).value());
+    owner.add(
+        owner.author.grant(owner.ledger.membership(), bob.keys.public_key, Role::kWriter).value());
+    owner.add(owner.author.grant(owner.ledger.membership(), carol.keys.public_key, Role::kWriter)
+                  .value());
+    owner.add(owner.author.grant(owner.ledger.membership(), reader.keys.public_key, Role::kReader)
+                  .value());
     for (Holder* member : {&bob, &carol, &reader}) member->learn_from(owner);
   }
 
@@ -137,7 +142,8 @@ TEST_F(Counting, ARestoredOwnerReplacesKeysThatRevokedMembersKnow) {
   kick(bob);
   restored.add(restored.author.revoke(restored.ledger, carol.keys.public_key, Role::kReader));
   restored.learn_from(owner);
-  restored.add(restored.author.complete_keys(restored.ledger.membership()).value());
+  EXPECT_FALSE(restored.author.safe_key(restored.ledger.membership()));
+  restored.add(restored.author.renew_key(restored.ledger.membership()));
   EXPECT_FALSE(restored.author.complete_keys(restored.ledger.membership()));
   const Entry later = restored.write();
   for (Holder* member : {&bob, &carol, &reader}) {
@@ -170,7 +176,7 @@ TEST_F(Counting, ACheckpointPrunesOnlyTheBranchThatItCovers) {
   const Entry covered = bob.write();
   const Entry twin = twin_of(covered);
   owner.receive({covered});
-  owner.add(owner.author.checkpoint(owner.ledger, view_of("state")));
+  owner.add(owner.author.checkpoint(owner.ledger, view_of("state"), kKeepAll));
   EXPECT_EQ(owner.ledger.data_entries(), 0U);
   EXPECT_TRUE(owner.ledger.knows(covered.hash));
   carol.receive({twin});
@@ -186,15 +192,30 @@ TEST_F(Counting, ConcurrentCheckpointsAreBothAppliedUntilOneCoversThem) {
   restored.learn_from(owner);
   for (Holder* copy : {&owner, &restored}) {
     copy->write();
-    copy->add(copy->author.checkpoint(copy->ledger, view_of("state")));
+    copy->add(copy->author.checkpoint(copy->ledger, view_of("state"), kKeepAll));
     reader.learn_from(*copy);
   }
   EXPECT_EQ(reader.applied().size(), 2U);
   owner.learn_from(restored);
-  const Entry merged = owner.add(owner.author.checkpoint(owner.ledger, view_of("state")));
+  const Entry merged = owner.add(owner.author.checkpoint(owner.ledger, view_of("state"), kKeepAll));
   reader.learn_from(owner);
   reader.learn_from(restored);
   EXPECT_EQ(reader.applied(), std::vector{merged.hash});
+}
+
+TEST_F(Counting, ALogContinuesAfterItsLastEntryInAnOldCheckpointIsForgotten) {
+  bob.write();
+  owner.learn_from(bob);
+  Checkpoint old = owner.ledger.summarize(kKeepAll);
+  old.heads.clear();
+  old.key = owner.author.safe_key(owner.ledger.membership()).value();
+  owner.add(sign_entry(*crypto, owner.keys, {old, owner.url}, view_of("state")));
+  owner.write();
+  owner.add(owner.author.checkpoint(owner.ledger, view_of("state"), 0));
+  const Entry next = bob.write();
+  owner.receive({next});
+  EXPECT_TRUE(owner.applies(next));
+  EXPECT_TRUE(owner.ledger.has_unlinked());
 }
 
 TEST_F(Counting, AChangedEntryInsideARunIsRejected) {
@@ -220,7 +241,10 @@ TEST_F(Counting, AReaderCannotWriteAndAWriterCannotGrant) {
   data.log.grant = owner.ledger.membership().grants_of(reader.keys.public_key, Role::kReader)[0];
   EXPECT_EQ(carol.receive({sign_entry(*crypto, reader.keys, {data})}).added, 0U);
   EXPECT_EQ(
-      carol.receive({bob.author.grant(reader.keys.public_key, Role::kWriter).value()}).rejected,
+      carol
+          .receive({bob.author.grant(bob.ledger.membership(), reader.keys.public_key, Role::kWriter)
+                        .value()})
+          .rejected,
       1U);
 }
 
@@ -231,7 +255,8 @@ TEST_F(Counting, TheOrderOfArrivalDoesNotMatter) {
     Holder& writer = *writers[random.below(3)];
     if (random.chance(0.4)) writer.learn_from(*writers[random.below(3)]);
     if (writer.author.can_write(writer.ledger)) all.push_back(writer.write());
-    if (step == 20) all.push_back(owner.add(owner.author.checkpoint(owner.ledger, view_of("s"))));
+    if (step == 20)
+      all.push_back(owner.add(owner.author.checkpoint(owner.ledger, view_of("s"), kKeepAll)));
     if (step == 30) {
       const Entry branch = bob.write();
       all.insert(all.end(),
