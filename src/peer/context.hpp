@@ -8,6 +8,7 @@
 #include "base/log_throttle.hpp"
 #include "peer/names.hpp"
 #include "peer/tuning.hpp"
+#include "peer/warnings.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::room {
@@ -41,6 +42,9 @@ struct Context {
   room::RoomTable* rooms = nullptr;
   /// Logs what other peers send wrongly.
   log::Throttle rejections{executor, "peer"};
+  Warnings warnings = {};
+  /// Set while pubs carry the entries. A feed repeats old entries, so checkpoints forget none.
+  bool uses_pubs = false;
 
   const PublicKey& self() const { return keys.public_key; }
 };

@@ -13,7 +13,7 @@ Error unsupported(const std::string& feature, const std::string& advice) {
 }
 
 Error unsupported_rules() {
-  return unsupported("access rules", "use `syncline invite URL IDENTITY --role reader|writer`");
+  return unsupported("access rules", "use `syncline invite URL IDENTITY --role ROLE`");
 }
 
 Result<void> check_update_size(std::size_t bytes) {
@@ -65,14 +65,15 @@ Result<bool> Gateway::handle(bus::Message& message) {
   }
   if (auto* subscribe = std::get_if<bus::Subscribe>(&message.body)) subscribe->create_open = false;
   Object* const object = objects_.find(message.to);
-  if (owner != context_.self() && !fetcher_.is_here(message.to)) {
+  if (std::holds_alternative<bus::Delete>(message.body) && object != nullptr &&
+      (object->damaged() || object->membership().is_former(context_.self()))) {
+    object->discard(reply_to(message));
+  } else if (owner != context_.self() && !fetcher_.is_here(message.to)) {
     SYNCLINE_TRY(hold(message));
   } else if (const auto* invite = std::get_if<bus::Invite>(&message.body)) {
     SYNCLINE_TRY(change_member(message, invite->identity, Role::kReader));
   } else if (const auto* kick = std::get_if<bus::Kick>(&message.body)) {
     SYNCLINE_TRY(change_member(message, kick->identity, Role::kNone));
-  } else if (std::holds_alternative<bus::Delete>(message.body) && object && object->damaged()) {
-    objects_.discard(*object, reply_to(message));
   } else {
     return false;
   }
@@ -103,11 +104,12 @@ Result<void> Gateway::hold(const bus::Message& message) {
   if (std::holds_alternative<bus::Unsubscribe>(message.body) && !fetcher_.is_fetching(message.to))
     return room::unsubscribed(message.to);
   ++held_;
-  prolong(message);
-  fetcher_.fetch(message.to, [this, message](const Result<void>& fetched) {
-    --held_;
-    fetched.ok() ? bus().send(message) : bus().refuse(message, fetched.error());
-  });
+  fetcher_.fetch(message.to,
+                 [this, message, progress = prolong(message)](const Result<void>& fetched) {
+                   progress->reset();
+                   --held_;
+                   fetched.ok() ? bus().send(message) : bus().refuse(message, fetched.error());
+                 });
   return {};
 }
 
@@ -124,13 +126,15 @@ Result<void> Gateway::change_member(const bus::Message& message, const std::stri
 }
 
 void Gateway::run_command(const bus::Message& message, const bus::Execute& request) {
-  prolong(message);
-  execute_(request.method, request.parameters, [this, message](Result<Value> result) {
-    if (!result.ok()) return bus().refuse(message, result.error());
-    bus().send({.from = message.to,
-                .to = message.from,
-                .body = bus::ValueReply{bus::request_of(message.body), std::move(*result)}});
-  });
+  execute_(
+      request.method, request.parameters,
+      [this, message, progress = prolong(message)](Result<Value> result) {
+        progress->reset();
+        if (!result.ok()) return bus().refuse(message, result.error());
+        bus().send({.from = message.to,
+                    .to = message.from,
+                    .body = bus::ValueReply{bus::request_of(message.body), std::move(*result)}});
+      });
 }
 
 Done<> Gateway::reply_to(const bus::Message& message) const {
@@ -141,11 +145,21 @@ Done<> Gateway::reply_to(const bus::Message& message) const {
   };
 }
 
-void Gateway::prolong(const bus::Message& message) const {
-  if (message.plain) return;
-  bus().send({.from = message.to,
-              .to = message.from,
-              .body = bus::Provisional{bus::request_of(message.body)}});
+std::shared_ptr<Handle> Gateway::prolong(const bus::Message& message) const {
+  auto timer = std::make_shared<Handle>();
+  if (!message.plain)
+    send_progress({.from = message.to,
+                   .to = message.from,
+                   .body = bus::Provisional{bus::request_of(message.body)}},
+                  *timer);
+  return timer;
+}
+
+void Gateway::send_progress(const bus::Message& notice, Handle& timer) const {
+  timer = context_.executor.after(tuning::kProgressPeriod, [this, notice, &timer] {
+    if (bus().attached(notice.to)) send_progress(bus::Message(notice), timer);
+  });
+  bus().send(notice);
 }
 
 }  // namespace syncline::peer

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 
 #include "bus/bus.hpp"
 #include "peer/fetcher.hpp"
@@ -39,7 +40,9 @@ class Gateway final : public bus::Interceptor {
   Result<void> change_member(const bus::Message& message, const std::string& identity, Role role);
   /// Returns a callback that answers `message` with Done or an error.
   Done<> reply_to(const bus::Message& message) const;
-  void prolong(const bus::Message& message) const;
+  /// Tells the sender now and then that its request goes on, while the handle lives.
+  std::shared_ptr<Handle> prolong(const bus::Message& message) const;
+  void send_progress(const bus::Message& notice, Handle& timer) const;
 
   Context& context_;
   Objects& objects_;

@@ -5,6 +5,8 @@
 
 #include "base/log.hpp"
 #include "crdt/update.hpp"
+#include "peer/role_change.hpp"
+#include "peer/undone_edits.hpp"
 
 namespace syncline::peer {
 
@@ -44,9 +46,18 @@ void Object::loaded(StoredObject stored) {
   stored_head_ = std::move(stored.head);
   if (stored_head_) view_.adopt(*stored_head_);
   view_.update_head(membership());
+  warn_of_undone_edits(*this, context_.self());
   observer_(*this, {.logs = ledger_.take_log_changes(), .reloaded = true});
   if (ledger_.evict_payloads()) evicted_ = true;
   schedule_commit();
+}
+
+void Object::discard(Done<> done) {
+  loading_ = true;
+  abort({Code::kGone, "this peer's copy of " + url_ + " was deleted"});
+  store_.discard([this, done = std::move(done)](const Result<void>& dropped) {
+    load([done, dropped] { done(dropped); });
+  });
 }
 
 void Object::mark_damaged(const Error& error) {
@@ -58,12 +69,12 @@ void Object::mark_damaged(const Error& error) {
 
 void Object::abort(const Error& error) {
   scope_.cancel();
-  commit_posted_ = conflict_ = rewrite_due_ = evicted_ = false;
+  commit_posted_ = conflict_ = reload_due_ = rewrite_due_ = evicted_ = false;
   payload_waiters_.clear();
   Change change{.reloaded = true};
   for (const LogId& log : ledger_.logs()) change.logs.cut.push_back({log, 0});
   ledger_ = Ledger(owner_of(url_).value());
-  author_.abandon_log();
+  author_.forget();
   for (const Batch& batch :
        {std::exchange(committing_, std::nullopt).value_or(Batch()), std::exchange(next_, {})}) {
     for (const Done<>& done : batch.writes) done(error);
@@ -113,16 +124,32 @@ void Object::add(Entry entry) {
   if (entry.is_control()) next_.change.controls.push_back(entry.hash);
   if (const Fork* fork = entry.as<Fork>())
     log::warning("peer", url_ + ": " + identity_of(*membership().author_of(fork->at.log)) +
-                             " has forked a log at entry " + std::to_string(fork->at.sequence));
+                             " has forked a log at entry " + std::to_string(fork->at.sequence) +
+                             ", as a copy of a running machine does; stop the copy");
+  if (const Data* data = entry.as<Data>()) look_for_copy(*data);
   author_.learn_keys(entry, ledger_);
   ledger_.add(std::move(entry));
   schedule_commit();
+}
+
+/// A restored peer also receives its own entries, but none that follow what it has written since.
+void Object::look_for_copy(const Data& data) {
+  if (author_.writes_to(data.log) || *membership().author_of(data.log) != context_.self()) return;
+  for (const Hash& name : data.parents)
+    if (const Entry* parent = ledger_.find(name);
+        parent != nullptr && !parent->is_control() && author_.writes_to(parent->as<Data>()->log))
+      context_.warnings.raise_copy("it has written " + url_);
 }
 
 void Object::add_own(Entry entry) {
   next_.own.insert(entry.hash);
   add(std::move(entry));
   ledger_.settle();
+}
+
+void Object::append(ByteView update) {
+  if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
+  add_own(author_.write(ledger_, update));
 }
 
 Intake Object::receive(std::vector<Entry> entries, Allowance allowance) {
@@ -160,26 +187,32 @@ void Object::create(const room::Head& head) {
   add_own(author_.create());
 }
 
-Result<void> Object::set_role(const PublicKey& member, Role role) {
+Result<void> Object::set_role(const PublicKey& member, Role role, const PublicKey* ticket) {
   if (!ready()) return Error(Code::kUnavailable, "storage", url_ + " cannot be stored; try again");
-  if (membership().deleted()) return Error(Code::kGone, url_ + " was deleted");
-  if (this->role() != Role::kOwner)
-    return Error(Code::kDenied, "only the owner of " + url_ + " can change its members");
   const Role before = membership().role_of(member);
-  if (before == Role::kOwner)
-    return Error(Code::kConflict, "owner", identity_of(member) + " owns " + url_);
-  if (before == Role::kNone && role == Role::kNone && !membership().is_former(member))
-    return Error(Code::kNotFound, identity_of(member) + " is not a member of " + url_);
-  if (before == role) return {};
-  if (before == Role::kNone && membership().members().size() >= tuning::kMembersMax)
-    return Error(Code::kTooLarge,
-                 "an object can have at most " + std::to_string(tuning::kMembersMax) + " members");
-  if (role != Role::kNone) {
-    SYNCLINE_TRY_ASSIGN(grant, author_.grant(member, role));
-    add_own(std::move(grant));
+  SYNCLINE_TRY(check_role_change(url_, membership(), context_.self(), member, role));
+  // Removing a former member again also ends the grants that this peer has not seen.
+  if (before == role && role != Role::kNone && ticket == nullptr) return {};
+  // A former co-owner may have passed the keys on, so its demotion starts with a removal.
+  const bool removes = role == Role::kNone || (before == Role::kOwner && role < before);
+  if (removes) add_own(author_.revoke(ledger_, member, Role::kReader));
+  if (role == Role::kNone) return {};
+  SYNCLINE_TRY_ASSIGN(grant, author_.grant(membership(), member, role, ticket));
+  add_own(std::move(grant));
+  if (role < before && !removes) add_own(author_.revoke(ledger_, member, Role::kWriter));
+  return {};
+}
+
+Result<void> Object::replace_undone(Bytes update) {
+  std::vector<Hash> undone;
+  for (const Entry* entry : ledger_.uncounted(context_.self())) undone.push_back(entry->hash);
+  if (!update.empty()) {
+    SYNCLINE_TRY(sign_updates({std::move(update)}));
+    reload_due_ = true;
   }
-  if (role < before)
-    add_own(author_.revoke(ledger_, member, role == Role::kNone ? Role::kReader : Role::kWriter));
+  for (const Hash& hash : undone) ledger_.drop(hash);
+  ledger_.settle();
+  schedule_commit();
   return {};
 }
 
@@ -201,10 +234,13 @@ void Object::commit() {
   // Naming the entries that this peer has shown keeps a revocation or a fork from undoing them.
   while (!ledger_.retracted().empty() && author_.can_write(ledger_)) {
     const std::vector<Hash> before = ledger_.retracted();
-    add_own(author_.write(ledger_, {}));
+    append({});
     if (ledger_.retracted() == before) break;
   }
-  if (role() == Role::kOwner && author_.can_write(ledger_) && !write_failed_) maintain();
+  if (role() == Role::kOwner && author_.can_write(ledger_) && !write_failed_) {
+    if (!next_.change.controls.empty() || next_.entries.empty()) maintain_members();
+    maintain_checkpoint();
+  }
 
   commit_posted_ = false;
   Batch& batch = committing_.emplace(std::exchange(next_, {}));
@@ -253,28 +289,42 @@ Result<void> Object::sign_updates(std::vector<Bytes> updates) {
     for (std::size_t bytes = rest[0].size(); count < rest.size(); ++count)
       if ((bytes += rest[count].size()) > tuning::kMergeBytes) break;
     if (count == 1) {
-      add_own(author_.write(ledger_, rest[0]));
+      append(rest[0]);
     } else if (const Result<Bytes> merged = crdt::merge_updates_v1(rest.first(count));
                merged.ok()) {
-      add_own(author_.write(ledger_, *merged));
+      append(*merged);
     } else {
-      for (const Bytes& update : rest.first(count)) add_own(author_.write(ledger_, update));
+      for (const Bytes& update : rest.first(count)) append(update);
     }
     rest = rest.subspan(count);
   }
   return {};
 }
 
-void Object::maintain() {
-  if (!next_.change.controls.empty() || next_.entries.empty())
-    if (std::optional<Entry> keys = author_.complete_keys(membership())) add_own(std::move(*keys));
-  const std::size_t bytes = ledger_.data_bytes();
-  const bool due = (ledger_.data_entries() >= context_.options.checkpoint_entries ||
-                    bytes >= context_.options.checkpoint_bytes) &&
-                   bytes >= std::max(ledger_.checkpoint_bytes(), checkpoint_again_at_);
+void Object::maintain_members() {
+  // Peers of version 0.2 end only the grants that a revocation lists.
+  if (!membership().has_co_owners())
+    for (auto& [member, grants] : membership().unlisted_grants())
+      add_own(author_.revoke_grants(ledger_, member, std::move(grants)));
+  if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
+  if (std::optional<Entry> keys = author_.complete_keys(membership())) add_own(std::move(*keys));
+}
+
+void Object::maintain_checkpoint() {
+  const std::size_t percent =
+      context_.self() == membership().founder() ? 100 : tuning::kCoOwnerPercent;
+  const std::size_t entries = ledger_.data_entries() * 100 / percent;
+  const std::size_t bytes = ledger_.data_bytes() * 100 / percent;
+  const bool has_grown = (entries >= context_.options.checkpoint_entries ||
+                          bytes >= context_.options.checkpoint_bytes) &&
+                         bytes >= ledger_.checkpoint_bytes();
+  const bool due = (has_grown || ledger_.has_unlinked()) && bytes >= checkpoint_again_at_;
   if (!due || !need_payloads()) return;
+  if (!author_.safe_key(membership())) add_own(author_.renew_key(membership()));
   const Bytes state = view_.encode_state(ledger_);
-  Entry checkpoint = author_.checkpoint(ledger_, state);
+  const bool forgets = has_grown && !context_.uses_pubs;
+  Entry checkpoint = author_.checkpoint(
+      ledger_, state, forgets ? state.size() / tuning::kStateBytesPerFingerprint : ~std::size_t{0});
   // Members prune what a checkpoint covers, so they must be able to decode it.
   if (checkpoint.size <= tuning::kEntryBytesMax && crdt::decode_update_v1(state).ok()) {
     add_own(std::move(checkpoint));
@@ -289,7 +339,13 @@ Delivery Object::prepare_delivery(const Batch& batch) {
   Delivery delivery;
   const bool rebuilds = std::exchange(conflict_, false) || !ledger_.retracted().empty();
   ledger_.forget_retracted();
-  if (rebuilds) view_.renew_incarnation();
+  if (rebuilds) {
+    view_.renew_incarnation();
+    warn_of_undone_edits(*this, context_.self());
+  }
+  // If a checkpoint lacks content that the room has shown, its clients bring that back.
+  const bool reloads = ledger_.take_unproven() || reload_due_;
+  reload_due_ = false;
   if (batch.change.affects_members()) {
     view_.update_head(membership());
     const room::Head& head = view_.head();
@@ -304,7 +360,7 @@ Delivery Object::prepare_delivery(const Batch& batch) {
     delivery.end = room::ReplicaEnd::kDeleted;
   } else if (rebuilds && role() != Role::kNone) {
     delivery.end = room::ReplicaEnd::kRebuild;
-  } else if (rebuilds || !std::ranges::all_of(applied, &Entry::has_payload)) {
+  } else if (rebuilds || reloads || !std::ranges::all_of(applied, &Entry::has_payload)) {
     delivery.end = room::ReplicaEnd::kReload;
   } else if (batch.reads.empty() && view_.is_open()) {
     delivery.updates = view_.decrypt(ledger_, applied);
@@ -317,7 +373,7 @@ void Object::finish_commit() {
   const bool changed = !batch.entries.empty();
   // Scheduled first, because the callbacks below may add more work.
   if (!next_.entries.empty() || !next_.writes.empty() || !next_.waiters.empty() || conflict_ ||
-      ((rewrite_due_ || !next_.reads.empty()) && !evicted_))
+      reload_due_ || ((rewrite_due_ || !next_.reads.empty()) && !evicted_))
     schedule_commit();
   // A room that is being loaded gets its state from this commit or a later one.
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();

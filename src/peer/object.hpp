@@ -1,4 +1,4 @@
-// Object: one replicated object on this peer. It takes entries from the room, the owner's commands
+// Object: one replicated object on this peer. It takes entries from the room, an owner's commands
 // and other peers, stores them in group commits, and then tells the room and the network.
 //
 // The ledger is ahead of the disk by the commit in progress and the next one. If a commit fails,
@@ -44,12 +44,14 @@ class Object {
 
   /// Reads the entries from the store. If that fails, the object stays damaged().
   void load(std::function<void()> done);
-  /// Drops a damaged object from the store.
-  void discard(Done<> done) { store_.discard(std::move(done)); }
+  /// Drops this peer's copy, and leaves the object without entries.
+  void discard(Done<> done);
 
   const std::string& url() const { return url_; }
   const ObjectId& id() const { return id_; }
   const Ledger& ledger() const { return ledger_; }
+  const Author& author() const { return author_; }
+  const RoomView& view() const { return view_; }
   const Membership& membership() const { return ledger_.membership(); }
   Role role() const { return membership().role_of(context_.self()); }
   bool loading() const { return loading_; }
@@ -75,13 +77,17 @@ class Object {
   /// Answers with nothing if the object is not created.
   void read(Done<std::optional<storage::Stored>> done);
   void write(std::vector<Bytes> updates, Done<> done);
-  /// These two are followed by write(). REQUIRES: ready(), and this peer is the owner.
+  /// These two are followed by write(). REQUIRES: ready(), and this peer is the founder.
   void create(const room::Head& head);
   void remove() { add_own(author_.remove()); }
 
-  /// Gives `member` a role, or revokes it with Role::kNone. Errors: kDenied unless this peer is the
-  /// owner; kMalformed, kNotFound, kConflict, kGone, kTooLarge, kUnavailable.
-  Result<void> set_role(const PublicKey& member, Role role);
+  /// Gives `member` a role, or removes it with Role::kNone. `ticket` is the key of the ticket that
+  /// it has used, or null. Errors: those of check_role_change(); kMalformed, kUnavailable.
+  Result<void> set_role(const PublicKey& member, Role role, const PublicKey* ticket = nullptr);
+
+  /// Drops the own entries that do not count. If `update` is not empty, writes it in their place.
+  /// REQUIRES: ready(). Errors: kDenied, kTooLarge.
+  Result<void> replace_undone(Bytes update);
 
  private:
   /// The work of one commit.
@@ -101,13 +107,17 @@ class Object {
   bool storage_works() const { return context_.storage.writable().ok(); }
   void add(Entry entry);
   void add_own(Entry entry);
+  /// Adds a data entry. REQUIRES: Author::can_write().
+  void append(ByteView update);
+  void look_for_copy(const Data& data);
   void loaded(StoredObject stored);
 
   void schedule_commit();
   void commit();
   Result<void> sign_updates(std::vector<Bytes> updates);
-  /// The owner's entries that no command asks for: keys and checkpoints.
-  void maintain();
+  // An owner's entries that no command asks for.
+  void maintain_members();
+  void maintain_checkpoint();
   Delivery prepare_delivery(const Batch& batch);
   /// Returns true if all payloads are here. Otherwise loads them, and then commits again.
   bool need_payloads();
@@ -137,6 +147,8 @@ class Object {
   std::optional<room::Head> stored_head_;
   /// The room has to be rebuilt from the entries.
   bool conflict_ = false;
+  /// The same, but its clients keep their copies.
+  bool reload_due_ = false;
   /// The store holds entries that are pruned.
   bool rewrite_due_ = false;
   /// After a checkpoint that was too large: the data bytes at which to try again.

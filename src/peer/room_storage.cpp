@@ -28,7 +28,7 @@ storage::Ticket RoomStorage::append(std::vector<storage::Record> records,
 
 void RoomStorage::take_head(Object& object, const room::Head& head) const {
   const Membership& membership = object.membership();
-  if (!object.ready() || membership.owner() != context_.self() || membership.deleted()) return;
+  if (!object.ready() || membership.founder() != context_.self() || membership.deleted()) return;
   if (head.deleted_ms) return object.remove();
   if (membership.created()) return;
   object.create(head);

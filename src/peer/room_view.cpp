@@ -12,9 +12,9 @@ namespace {
 constexpr std::uint64_t kFirstSeqMax = std::uint64_t{1} << 48;
 
 /// "Anyone" is a local client here, and all of those act as the local peer.
-access::Rules rules_for(Role role, const std::string& self) {
+access::Rules rules_for(Role role, const std::string& self, const std::string& founder) {
   if (role == Role::kNone) return access::Rules::closed();
-  if (role != Role::kWriter) return access::Rules::owner();
+  if (role == Role::kReader || self == founder) return access::Rules::owner();
   const auto allow = [](Value actions, Value who) {
     return Value::object(
         {{"effect", "allow"}, {"actions", std::move(actions)}, {"who", std::move(who)}});
@@ -46,10 +46,11 @@ void RoomView::adopt(const room::Head& head) {
 
 void RoomView::update_head(const Membership& membership) {
   const std::string self = identity_of(context_.self());
-  head_.rules = rules_for(membership.role_of(context_.self()), self);
+  head_.rules = rules_for(membership.role_of(context_.self()), self, head_.owner);
   head_.invited.clear();
   for (const auto& [member, role] : membership.members())
-    if (role != Role::kOwner) head_.invited.push_back({identity_of(member), head_.owner, false});
+    if (member != membership.founder())
+      head_.invited.push_back({identity_of(member), head_.owner, false});
   head_.kicked.clear();
   if (membership.is_former(context_.self())) head_.kicked.emplace(self, "");
   head_.deleted_ms = membership.deleted()

@@ -41,7 +41,7 @@ class RoomView {
   void renew_incarnation();
 
   bool is_open() const;
-  /// Skips entries without an update. REQUIRES: the entries are applied and have their payloads.
+  /// Skips entries without an update. REQUIRES: the entries have their payloads.
   std::vector<bus::Part> decrypt(const Ledger& ledger, std::span<const Entry* const> entries) const;
   // These two merge all applied entries. REQUIRES: they have their payloads.
   /// Returns the state as a Yjs update.
