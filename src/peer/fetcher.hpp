@@ -1,4 +1,6 @@
 // Fetcher: obtains an object that is not here yet, and tells when its state is worth showing.
+//
+// It waits for as long as bytes arrive from a neighbour whose answer is outstanding.
 #pragma once
 
 #include <functional>
@@ -14,18 +16,24 @@ namespace syncline::peer {
 /// Thread: the context's executor.
 class Fetcher {
  public:
-  /// `ask` requests an object from all sources. It returns how long they may take to offer it, or
-  /// nothing if there are none.
-  using Ask = std::function<std::optional<Duration>(const std::string& url)>;
+  struct Sources {
+    /// Requests an object from all sources. Returns how long they may take to offer it, or nothing
+    /// if there are none.
+    std::function<std::optional<Duration>(const std::string& url)> ask;
+    /// The pubs that are sending entries of the object.
+    std::function<std::set<PublicKey>(const ObjectId&)> busy_pubs;
+  };
 
-  Fetcher(Context& context, Objects& objects, Links& links, Ask ask);
+  Fetcher(Context& context, Objects& objects, Settings& settings, Links& links, ssb::Node& node,
+          Sources sources);
 
   /// False if requests for the object have to wait for fetch(). REQUIRES: a valid URL.
   bool is_here(const std::string& url) const;
   bool is_fetching(const std::string& url) const {
     return fetches_.contains(object_id(context_.crypto, url));
   }
-  /// Calls `done` in a later turn, in the order of these calls. Error: kNotFound.
+  /// Calls `done` in a later turn, in the order of these calls. Errors: kNotFound; kUnavailable
+  /// "incomplete" if the download has stalled.
   void fetch(const std::string& url, Done<> done);
 
  private:
@@ -33,23 +41,36 @@ class Fetcher {
     std::string url;
     Handle wanted;
     std::vector<Done<>> waiters;
-    /// The entries that the first neighbour to offer the object announced, and that are not here.
-    std::optional<std::set<Hash>> expected;
+    /// The neighbour that has offered the object, and the entries of its Have that are not here.
+    std::optional<PublicKey> source;
+    std::set<Hash> expected;
+    Duration asked_at{};
+    /// For each neighbour that has not read the request yet, a call that was sent behind it.
+    std::map<PublicKey, Handle> unanswered;
+    /// The bytes that each awaited neighbour had sent when the timer started.
+    std::map<PublicKey, std::uint64_t> received;
     /// The time for a source to offer the object; 0 if there is no source.
     Duration patience{};
     Handle timer;
+    Handle record;
   };
 
   /// Whether this peer has the object as a member, or as a former one.
   bool is_usable(const Object* object) const;
-  void on_have(const Have& have);
+  void await_answer(Fetch& fetch, const PublicKey& neighbour);
+  void on_have(const PublicKey& neighbour, const Have& have);
   /// Finishes the fetch if it is complete, or else restarts its timer.
   void check(const ObjectId& id);
+  void expire(const ObjectId& id);
+  Result<void> outcome(const Fetch& fetch) const;
   void finish(ObjectId id);
 
   Context& context_;
   Objects& objects_;
-  const Ask ask_;
+  Settings& settings_;
+  Links& links_;
+  ssb::Node& node_;
+  const Sources sources_;
   std::map<ObjectId, Fetch> fetches_;
 };
 

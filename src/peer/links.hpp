@@ -9,9 +9,12 @@
 
 #include "peer/messages.hpp"
 #include "peer/objects.hpp"
+#include "peer/settings.hpp"
 #include "ssb/node.hpp"
 
 namespace syncline::peer {
+
+inline constexpr const char* kControlMethod = "syncline.control";
 
 /// Each callback may be empty.
 struct LinkEvents {
@@ -26,7 +29,8 @@ struct LinkEvents {
 class Links {
  public:
   /// `trusted`: the keys that are offered all objects if they say that they are relays.
-  Links(Context& context, Objects& objects, ssb::Node& node, std::set<PublicKey> trusted);
+  Links(Context& context, Objects& objects, const Settings& settings, ssb::Node& node,
+        std::set<PublicKey> trusted);
 
   /// The callbacks must stay valid while tasks run.
   void watch(LinkEvents events) { watchers_.push_back(std::move(events)); }
@@ -35,6 +39,9 @@ class Links {
   std::vector<PublicKey> neighbours() const;
   bool is_open(const PublicKey& neighbour) const { return find(neighbour) != nullptr; }
   bool is_relay(const PublicKey& neighbour) const;
+  /// The neighbour's instance; empty if it speaks only version 1 of the stream.
+  std::optional<Instance> instance_of(const PublicKey& neighbour) const;
+  bool is_current(const PublicKey& neighbour) const { return instance_of(neighbour).has_value(); }
   bool congested(const PublicKey& neighbour) const;
   /// Does nothing if the link is not open.
   void send(const PublicKey& neighbour, const Message& message);
@@ -47,17 +54,23 @@ class Links {
  private:
   struct Link {
     std::unique_ptr<ssb::Channel> channel;
-    std::optional<Hello> hello;
+    std::optional<Hello> hello = {};
+    /// The dialer learns from the other side's hello which version to use in its own.
+    bool dialed = false;
   };
 
   const Link* find(const PublicKey& neighbour) const;
-  void attach(const PublicKey& neighbour, std::unique_ptr<ssb::Channel> channel);
+  void attach(const PublicKey& neighbour, Link link);
+  void greet(ssb::Channel& channel, bool current) const;
+  bool trusts(const PublicKey& relay, const Object& object) const;
   void receive(const PublicKey& neighbour, ByteView bytes);
   void close(const PublicKey& neighbour);
 
   Context& context_;
   Objects& objects_;
+  const Settings& settings_;
   const std::set<PublicKey> trusted_;
+  const Instance instance_;
   std::map<PublicKey, Link> links_;
   std::vector<LinkEvents> watchers_;
   Handle serving_;

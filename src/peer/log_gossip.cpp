@@ -19,10 +19,14 @@ LogGossip::LogGossip(Context& context, Objects& objects, Links& links, ssb::Node
       ebt_(node, *this, ssb::binary_ebt_format()) {
   objects.observe([this](Object& object, const Change& change) { on_changed(object, change); });
   // What is offered depends on the neighbour's hello, which precedes this on both sides.
-  links.watch({.on_open = [this](const PublicKey& neighbour) {
-    if (ssb::Connection* connection = node_.find(neighbour); connection && connection->dialed())
-      ebt_.start(*connection);
-  }});
+  links.watch({.on_open =
+                   [this](const PublicKey& neighbour) {
+                     if (ssb::Connection* connection = node_.find(neighbour);
+                         connection && connection->dialed())
+                       ebt_.start(*connection);
+                   },
+               .on_closed = [this](const PublicKey& neighbour) { offered_.erase(neighbour); }});
+  objects.on_room([this](const ObjectId& object) { refresh(object); });
 }
 
 void LogGossip::on_changed(Object& object, const Change& change) {
@@ -61,11 +65,16 @@ bool LogGossip::is_author(const PublicKey& peer, const ssb::LogId& id) const {
   return author != nullptr && *author == peer;
 }
 
-ByteView LogGossip::read(const ssb::LogId& id, Sequence sequence) {
+ByteView LogGossip::read(const PublicKey& peer, const ssb::LogId& id, Sequence sequence) {
   const auto found = locate(id);
   const Entry* const entry =
       found ? found->object->ledger().find(Position{found->log, sequence}) : nullptr;
   if (entry == nullptr) return {};
+  if (entry->size > tuning::kWholeEntryBytesMax && links_.is_current(peer)) {
+    if (std::exchange(offered_[peer][id], sequence) != sequence)
+      links_.send(peer, Offer{found->object->url(), entry->hash, entry->size});
+    return {};
+  }
   if (entry->has_payload()) return *entry->bytes;
   if (const ObjectId object = found->object->id(); loading_.insert(object).second)
     found->object->with_payloads([this, object] {

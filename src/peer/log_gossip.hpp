@@ -27,7 +27,7 @@ class LogGossip final : private ssb::Logs {
   bool offers(const PublicKey& peer, const ssb::LogId& id) const override;
   bool wants(const PublicKey& peer, const ssb::LogId& id) const override;
   bool is_author(const PublicKey& peer, const ssb::LogId& id) const override;
-  ByteView read(const ssb::LogId& id, Sequence sequence) override;
+  ByteView read(const PublicKey& peer, const ssb::LogId& id, Sequence sequence) override;
   ssb::Appended append(const PublicKey& peer, const ssb::LogId& id, Sequence first,
                        std::span<const ByteView> entries) override;
   void on_duplicate(const PublicKey& peer, const ssb::LogId& id, Sequence sequence,
@@ -50,6 +50,8 @@ class LogGossip final : private ssb::Logs {
   /// The objects whose payloads are being loaded for a neighbour.
   std::set<ObjectId> loading_;
   std::map<ObjectId, Handle> retries_;
+  /// The large entry at which each log has paused for each neighbour.
+  std::map<PublicKey, std::map<ssb::LogId, Sequence>> offered_;
 };
 
 }  // namespace syncline::peer

@@ -36,16 +36,11 @@ Object& Objects::open(const std::string& url) {
   if (!object) {
     object = std::make_unique<Object>(context_, url, [this](Object& changed, const Change& change) {
       for (const Object::Observer& observer : observers_) observer(changed, change);
+      if (change.affects_members()) notify_if_room(changed.membership().founder());
     });
-    by_owner_.emplace(object->membership().owner(), object.get());
+    by_owner_.emplace(object->membership().founder(), object.get());
   }
   return *object;
-}
-
-void Objects::discard(Object& object, Done<> done) {
-  object.discard([&object, done = std::move(done)](const Result<void>& dropped) {
-    dropped.ok() ? object.load([done] { done({}); }) : done(dropped);
-  });
 }
 
 Handle Objects::want(const std::string& url) {
@@ -61,16 +56,21 @@ bool Objects::relays(const PublicKey& owner) const {
 
 bool Objects::accepts(const std::string& url) const {
   const Result<PublicKey> owner = owner_of(url);
+  return owner.ok() && (relays(*owner) || is_involved_in(url));
+}
+
+bool Objects::is_involved_in(const std::string& url) const {
+  const Result<PublicKey> owner = owner_of(url);
   if (!owner.ok()) return false;
   const ObjectId id = object_id(context_.crypto, url);
   const Object* const object = find(id);
   const bool involved = object != nullptr && (object->role() != Role::kNone ||
                                               object->membership().is_former(context_.self()));
-  return involved || *owner == context_.self() || relays(*owner) || wanted_.contains(id);
+  return involved || *owner == context_.self() || wanted_.contains(id);
 }
 
 bool Objects::replicates(const Object& object) const {
-  return object.ready() && (object.role() != Role::kNone || relays(object.membership().owner()));
+  return object.ready() && (object.role() != Role::kNone || relays(object.membership().founder()));
 }
 
 bool Objects::knows_member(const PublicKey& key) const {
@@ -80,17 +80,57 @@ bool Objects::knows_member(const PublicKey& key) const {
   });
 }
 
-Allowance Objects::allowance_for(const Object& object) const {
-  const PublicKey& owner = object.membership().owner();
-  const bool asked_for = object.role() != Role::kNone || wanted_.contains(object.id());
-  if (asked_for || owner == context_.self()) return {};
+// ---- a relay's quota ----
+
+std::size_t Objects::bytes_of(const PublicKey& founder) const {
   std::size_t used = 0;
-  const auto [begin, end] = by_owner_.equal_range(owner);
+  const auto [begin, end] = by_owner_.equal_range(founder);
   for (auto owned = begin; owned != end; ++owned) used += owned->second->ledger().bytes();
+  return used;
+}
+
+Allowance Objects::allowance_for(const std::string& url) const {
+  const PublicKey founder = owner_of(url).value();
+  const ObjectId id = object_id(context_.crypto, url);
+  const Object* const object = find(id);
+  const bool asked_for =
+      (object != nullptr && object->role() != Role::kNone) || wanted_.contains(id);
+  if (asked_for || founder == context_.self()) return {};
+  const std::size_t used = bytes_of(founder);
   const std::size_t quota = context_.options.quota_bytes;
   return {.content = quota - std::min(used, quota),
           .control = 2 * quota - std::min(used, 2 * quota)};
 }
+
+bool Objects::has_room(const std::string& url, std::size_t bytes, const PublicKey& source) {
+  if (bytes <= allowance_for(url).control) return true;
+  report(url, source, quota_error(owner_of(url).value()));
+  note_starved(url);
+  return false;
+}
+
+void Objects::note_starved(const std::string& url) {
+  const PublicKey founder = owner_of(url).value();
+  if (!by_owner_.contains(founder)) return;
+  Starved& starved = starved_[founder];
+  if (starved.objects.size() < tuning::kItemsMax)
+    starved.objects.insert(object_id(context_.crypto, url));
+  starved.bytes = std::max(starved.bytes, bytes_of(founder));
+}
+
+void Objects::notify_if_room(const PublicKey& founder) {
+  const auto found = starved_.find(founder);
+  if (found == starved_.end()) return;
+  const std::size_t used = bytes_of(founder);
+  // Only a checkpoint or a deletion frees space, and other entries may have come before it.
+  const bool freed = used < std::max(found->second.bytes, context_.options.quota_bytes);
+  if (!freed) return;
+  const auto starved = starved_.extract(found);
+  for (const ObjectId& id : starved.mapped().objects)
+    for (const auto& observer : room_observers_) observer(id);
+}
+
+// ---- input ----
 
 std::optional<Intake> Objects::receive(const std::string& url, std::vector<Entry> entries,
                                        const PublicKey& source) {
@@ -99,10 +139,11 @@ std::optional<Intake> Objects::receive(const std::string& url, std::vector<Entry
   const bool is_new = find(url) == nullptr;
   Object& object = open(url);
   if (!object.can_receive()) return std::nullopt;
-  Intake intake = object.receive(std::move(entries), allowance_for(object));
+  Intake intake = object.receive(std::move(entries), allowance_for(url));
   if (intake.error) report(url, source, *intake.error);
+  if (intake.over_quota) note_starved(url);
   if (is_new && intake.added == 0) {
-    const auto [begin, end] = by_owner_.equal_range(object.membership().owner());
+    const auto [begin, end] = by_owner_.equal_range(object.membership().founder());
     by_owner_.erase(std::find_if(begin, end, [&](const auto& of) { return of.second == &object; }));
     objects_.erase(ObjectId(object.id()));
   }

@@ -29,18 +29,25 @@ class Objects {
   Object* find(const std::string& url) const { return find(object_id(context_.crypto, url)); }
   /// Adds the object if it is not here. REQUIRES: `url` is valid for owner_of().
   Object& open(const std::string& url);
-  /// Drops a damaged object.
-  void discard(Object& object, Done<> done);
 
   /// Accepts the object at `url` from other peers while the handle lives.
   Handle want(const std::string& url);
   const std::map<ObjectId, std::string>& wanted() const { return wanted_; }
+  /// Whether this peer has founded the object at `url`, is or was its member, or wants it.
+  bool is_involved_in(const std::string& url) const;
   /// Whether control entries for `url` are accepted.
   bool accepts(const std::string& url) const;
   /// Whether this peer takes in and passes on the object's data, as a member or as a relay.
   bool replicates(const Object& object) const;
   /// Whether `key` is or was a member of any object.
   bool knows_member(const PublicKey& key) const;
+
+  /// Whether a relay's quota has room for an entry of this size. If not, it logs that.
+  bool has_room(const std::string& url, std::size_t bytes, const PublicKey& source);
+  /// Reports each object whose entries exceeded the quota, once space has been freed.
+  void on_room(std::function<void(const ObjectId&)> observer) {
+    room_observers_.push_back(std::move(observer));
+  }
 
   /// Verifies and adds entries, and logs rejected ones as coming from `source`. Returns nothing if
   /// the object is not accepted, or cannot take entries now.
@@ -55,13 +62,25 @@ class Objects {
  private:
   void load_after(const std::string& after, Done<> done);
   bool relays(const PublicKey& owner) const;
-  Allowance allowance_for(const Object& object) const;
+  std::size_t bytes_of(const PublicKey& founder) const;
+  Allowance allowance_for(const std::string& url) const;
+  void note_starved(const std::string& url);
+  void notify_if_room(const PublicKey& founder);
+
+  /// The objects of one founder that lack entries because of the quota.
+  struct Starved {
+    std::set<ObjectId> objects;
+    /// The most that the founder's objects have used since.
+    std::size_t bytes = 0;
+  };
 
   Context& context_;
   Map objects_;
   std::multimap<PublicKey, const Object*> by_owner_;
   std::map<ObjectId, std::string> wanted_;
   std::vector<Object::Observer> observers_;
+  std::map<PublicKey, Starved> starved_;
+  std::vector<std::function<void(const ObjectId&)>> room_observers_;
   std::uint64_t received_ = 0;
   std::uint64_t rejected_ = 0;
   CallbackScope scope_;

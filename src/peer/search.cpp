@@ -14,7 +14,7 @@ void Search::add(const PublicKey& neighbour, const Object& object, const Have& h
   const Duration now = context_.clock.now();
   Want want{object.id(), {}};
   const auto note = [&](const Hash& hash, bool urgent) {
-    if (object.ledger().knows(hash)) return;
+    if (urgent ? !object.ledger().lacks(hash) : object.ledger().knows(hash)) return;
     std::map<Hash, Lead>& leads = state_of(object).leads;
     if (leads.size() >= tuning::kPendingHashesMax) return;
     const auto [lead, is_new] = leads.try_emplace(hash, Lead{{}, now + tuning::kSearchPeriod});
@@ -72,8 +72,13 @@ bool Search::continue_search(const Object& object, State& state) {
   ask_holders(object, state);
   const bool lacks = objects_.replicates(object) && !object.ledger().missing().empty();
   if (const Duration now = context_.clock.now(); lacks && now >= state.missing_at) {
-    for (const PublicKey& neighbour : links_.neighbours())
-      if (links_.may_hold(neighbour, object)) ask_for_missing(neighbour, object);
+    // A missing entry may exist only inside an older checkpoint, which a Have would announce.
+    const bool asks = object.ledger().checkpoint_bytes() > 0;
+    for (const PublicKey& neighbour : links_.neighbours()) {
+      if (!links_.may_hold(neighbour, object)) continue;
+      ask_for_missing(neighbour, object);
+      if (asks) links_.send(neighbour, Ask{object.id()});
+    }
     state.missing_at = now + state.pause.next();
   }
   return lacks || !state.leads.empty();

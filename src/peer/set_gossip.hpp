@@ -7,6 +7,8 @@
 #include <map>
 #include <set>
 
+#include "peer/downloads.hpp"
+#include "peer/inventory.hpp"
 #include "peer/links.hpp"
 #include "peer/search.hpp"
 #include "peer/want_server.hpp"
@@ -20,21 +22,19 @@ class SetGossip {
 
   /// Asks all neighbours for an object.
   void ask(const ObjectId& object);
+  const Downloads& downloads() const { return downloads_; }
 
  private:
   void on_open(const PublicKey& neighbour);
   void on_message(const PublicKey& neighbour, const Message& message);
   void on_changed(Object& object, const Change& change);
 
-  List list_for(const PublicKey& neighbour) const;
-  Summary summary_for(const PublicKey& neighbour) const;
-  Digest digest_of(const Object& object) const;
-  void compare(const PublicKey& neighbour, const List& theirs);
   void receive(const PublicKey& neighbour, const Have& have);
-  void receive(const PublicKey& neighbour, const Entries& entries);
+  void receive(const PublicKey& neighbour, const std::string& url, std::vector<Entry> entries);
 
   /// A former member is sent nothing else, and learns from these that it is one.
   void send_revocations(const PublicKey& neighbour, const Object& object);
+  void warn_if_outdated(const PublicKey& neighbour, const Object& object);
   void announce_tips_when_quiet(const ObjectId& id);
 
   struct Quiet {
@@ -45,7 +45,9 @@ class SetGossip {
   Context& context_;
   Objects& objects_;
   Links& links_;
+  Inventory inventory_;
   Search search_;
+  Downloads downloads_;
   WantServer server_;
   /// The objects that each neighbour has been offered on its current link.
   std::map<PublicKey, std::set<ObjectId>> offered_;

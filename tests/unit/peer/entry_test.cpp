@@ -83,7 +83,8 @@ TEST_F(PeerFormats, OneEntryTwiceProvesNoFork) {
 }
 
 TEST_F(PeerFormats, TicketsSurviveTheRoundTripAndErrorsDoNotQuoteThem) {
-  const std::string text = encode_ticket({url, {4}, {{"example.org", 4456, keys.public_key}}});
+  const std::string text =
+      encode_ticket({url, {4}, keys.public_key, {{"example.org", 4456, keys.public_key}}});
   const Ticket ticket = decode_ticket(text).value();
   EXPECT_EQ(ticket.url, url);
   EXPECT_EQ(ticket.seed, ssb::Key{4});
@@ -97,7 +98,10 @@ TEST_F(PeerFormats, MessagesSurviveTheRoundTripAndTruncatedOnesAreRejected) {
   for (const Message& message : std::vector<Message>{
            Hello{true}, Summary{{1}}, List{{{{1}, {2}}}}, Ask{{1}},
            Have{url, true, {Hash{1}}, {Hash{2}}}, Want{{1}, {Hash{2}}}, Entries{url, {1, 2}},
-           Presence{{1}, {3}}, Event{{1}, "rang", Value("door")}}) {
+           Presence{{1}, {3}}, Event{{1}, "rang", Value("door")}, Hello{false, Instance{1}},
+           Buckets{{1, {{2, Digest{3}}}}}, Offer{url, {1}, 300}, WantParts{{1}, {2}, 300},
+           Part{{1}, 2, {3}}, Claim{{{1}, {{{}, 1}}, {Hash{2}}}}, Receipt{{{1}}},
+           Contacts{{{"a", 1, keys.public_key}}}, Sealed{{1}, 2, {3}}, Twin{}}) {
     const Bytes bytes = encode_message(message);
     EXPECT_EQ(encode_message(decode_message(bytes).value()), bytes);
     EXPECT_FALSE(decode_message(ByteView(bytes).first(bytes.size() - 1)).ok());
