@@ -18,6 +18,13 @@ Result<void> Dialer::start_lan(std::unique_ptr<transport::Broadcast> broadcast,
   return lan_.emplace(node_, std::move(broadcast)).start(listening);
 }
 
+std::vector<ssb::Address> Dialer::addresses() const {
+  std::vector<ssb::Address> all;
+  all.reserve(dials_.size());
+  for (const auto& [address, dial] : dials_) all.push_back(address);
+  return all;
+}
+
 void Dialer::retry_now() {
   for (auto& [address, dial] : dials_) {
     if (node_.find(address.key) != nullptr) continue;

@@ -25,6 +25,9 @@ class Dialer {
   Result<void> start_lan(std::unique_ptr<transport::Broadcast> broadcast,
                          const std::optional<ssb::Address>& listening);
 
+  bool discovers() const { return lan_.has_value(); }
+  /// The addresses that were added.
+  std::vector<ssb::Address> addresses() const;
   /// Whether there is a connection, or a way to get one.
   bool has_sources() const { return !dials_.empty() || lan_ || !node_.connections().empty(); }
   /// Dials all addresses that are not connected now, instead of after their back-off.

@@ -7,18 +7,17 @@
 namespace syncline::peer {
 
 Ephemeral::Ephemeral(Context& context, Objects& objects, Links& links)
-    : context_(context), objects_(objects), links_(links) {
-  links.watch({.on_open =
-                   [this](const PublicKey& neighbour) {
-                     for (const auto& [id, states] : states_) send_local_states(neighbour, id);
-                   },
-               .on_message =
-                   [this](const PublicKey& neighbour, const Message& message) {
-                     if (const auto* presence = std::get_if<Presence>(&message))
-                       receive(neighbour, *presence);
-                     if (const auto* event = std::get_if<Event>(&message))
-                       receive(neighbour, *event);
-                   },
+    : context_(context),
+      objects_(objects),
+      links_(links),
+      relays_(context, objects, links, [this](const PublicKey& sender, const Message& message) {
+        heard_[sender] = context_.clock.now();
+        repeat_later();
+        receive(sender, message);
+      }) {
+  links.watch({.on_open = [this](const PublicKey& neighbour) { on_open(neighbour); },
+               .on_message = [this](const PublicKey& neighbour,
+                                    const Message& message) { receive(neighbour, message); },
                .on_closed = [this](const PublicKey& neighbour) { on_closed(neighbour); }});
 }
 
@@ -29,6 +28,21 @@ bool Ephemeral::shares(const PublicKey& neighbour, const Object& object) const {
 void Ephemeral::send_to_members(const Object& object, const Message& message) {
   for (const PublicKey& neighbour : links_.neighbours())
     if (shares(neighbour, object) && !links_.congested(neighbour)) links_.send(neighbour, message);
+  relays_.send(object, message);
+}
+
+void Ephemeral::repeat_later() {
+  if (timer_) return;
+  timer_ = context_.executor.after(tuning::kPresencePeriod, [this] {
+    timer_.reset();
+    for (const auto& [id, states] : states_) send_local_states(context_.self(), id);
+    for (const auto& [member, at] : std::map(heard_)) {
+      if (context_.clock.now() - at < 3 * tuning::kPresencePeriod) continue;
+      heard_.erase(member);
+      if (!links_.is_open(member)) on_closed(member);
+    }
+    if (!states_.empty() || !heard_.empty()) repeat_later();
+  });
 }
 
 // ---- from the room ----
@@ -42,6 +56,7 @@ void Ephemeral::on_presence(const std::string& url, std::span<const crdt::Presen
   const Object* const object = objects_.find(url);
   if (object == nullptr || states.empty()) return;
   States& known = states_[object->id()];
+  repeat_later();
   std::vector<crdt::PresenceState> own;
   for (const crdt::PresenceState& state : states) {
     // Yjs clients repeat the states of others.
@@ -61,12 +76,28 @@ void Ephemeral::on_event(const std::string& url, const bus::Event& event) {
 
 // ---- from neighbours ----
 
-void Ephemeral::send_local_states(const PublicKey& neighbour, const ObjectId& id) {
+void Ephemeral::send_local_states(const PublicKey& member, const ObjectId& id) {
   const auto known = states_.find(id);
-  if (known == states_.end() || !shares(neighbour, *objects_.find(id))) return;
+  const Object& object = *objects_.find(id);
+  if (known == states_.end() || known->second.local.empty() || !shares(member, object)) return;
   std::vector<crdt::PresenceState> own;
   for (const auto& [client, state] : known->second.local) own.push_back(state);
-  if (!own.empty()) links_.send(neighbour, Presence{id, crdt::encode_presence(own)});
+  const Presence presence{id, crdt::encode_presence(own)};
+  links_.is_open(member) ? links_.send(member, presence) : relays_.send(object, presence);
+}
+
+void Ephemeral::on_open(const PublicKey& neighbour) {
+  for (const auto& [id, states] : states_) {
+    send_local_states(neighbour, id);
+    if (!links_.is_relay(neighbour)) continue;
+    send_local_states(context_.self(), id);
+    relays_.send(*objects_.find(id), Presence{id});
+  }
+}
+
+void Ephemeral::receive(const PublicKey& member, const Message& message) {
+  if (const auto* presence = std::get_if<Presence>(&message)) receive(member, *presence);
+  if (const auto* event = std::get_if<Event>(&message)) receive(member, *event);
 }
 
 void Ephemeral::receive(const PublicKey& neighbour, const Presence& presence) {

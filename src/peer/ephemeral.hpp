@@ -1,11 +1,11 @@
-// Ephemeral: passes presence and events between the rooms of directly connected members. Neither is
-// stored or forwarded.
+// Ephemeral: passes presence and events between the rooms of members, directly or through relays.
+// Neither is stored.
 #pragma once
 
 #include <map>
 #include <string>
 
-#include "peer/links.hpp"
+#include "peer/sealed_channel.hpp"
 #include "room/replication.hpp"
 
 namespace syncline::peer {
@@ -31,15 +31,24 @@ class Ephemeral final : public room::Replicator {
 
   bool shares(const PublicKey& neighbour, const Object& object) const;
   void send_to_members(const Object& object, const Message& message);
-  void send_local_states(const PublicKey& neighbour, const ObjectId& id);
+  /// Sends through the relays if `member` is not a neighbour.
+  void send_local_states(const PublicKey& member, const ObjectId& id);
+  void on_open(const PublicKey& neighbour);
+  void receive(const PublicKey& member, const Message& message);
   void receive(const PublicKey& neighbour, const Presence& presence);
   void receive(const PublicKey& neighbour, const Event& event);
   void on_closed(const PublicKey& neighbour);
+  /// A relay does not report who leaves, so relayed presence lasts only while it is repeated.
+  void repeat_later();
 
   Context& context_;
   Objects& objects_;
   Links& links_;
+  SealedChannel relays_;
   std::map<ObjectId, States> states_;
+  /// When each member's presence last came through a relay.
+  std::map<PublicKey, Duration> heard_;
+  Handle timer_;
 };
 
 }  // namespace syncline::peer

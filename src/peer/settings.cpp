@@ -1,5 +1,6 @@
 #include "peer/settings.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "peer/wire.hpp"
@@ -8,7 +9,8 @@ namespace syncline::peer {
 namespace {
 
 /// Far above the version of a room's head, so that lists of objects skip the record.
-constexpr std::uint64_t kSettingsVersion = 101;
+constexpr std::uint64_t kFirstSettingsVersion = 101;
+constexpr std::uint64_t kSettingsVersion = 102;
 
 void write_issued(encoding::Writer& out, const IssuedTicket& ticket) {
   out.raw(ticket.key);
@@ -16,23 +18,20 @@ void write_issued(encoding::Writer& out, const IssuedTicket& ticket) {
   out.u8(static_cast<std::uint8_t>(ticket.role));
   out.u8(ticket.used_by ? 1 : 0);
   if (ticket.used_by) out.raw(*ticket.used_by);
+  out.var_uint(static_cast<std::uint64_t>(ticket.expires_ms));
 }
 
-IssuedTicket read_issued(encoding::Reader& in) {
+IssuedTicket read_issued(encoding::Reader& in, std::uint64_t version) {
   IssuedTicket ticket{read_array<PublicKey>(in), std::string(in.var_string())};
-  if (in.u8() == static_cast<std::uint8_t>(Role::kWriter)) ticket.role = Role::kWriter;
+  ticket.role = std::clamp(static_cast<Role>(in.u8()), Role::kReader, Role::kOwner);
   if (in.u8() != 0) ticket.used_by = read_array<PublicKey>(in);
+  if (version > kFirstSettingsVersion) ticket.expires_ms = static_cast<std::int64_t>(in.var_uint());
   return ticket;
 }
 
-void write_address(encoding::Writer& out, const ssb::Address& address) {
-  out.var_string(address.to_string());
-}
-
-ssb::Address read_address(encoding::Reader& in) {
-  Result<ssb::Address> address = ssb::parse_address(in.var_string());
-  if (!address.ok()) in.fail("invalid address");
-  return address.ok() ? std::move(*address) : ssb::Address();
+std::set<ssb::Address> read_addresses(encoding::Reader& in) {
+  const std::vector<ssb::Address> addresses = read_list(in, in.left(), read_address);
+  return {addresses.begin(), addresses.end()};
 }
 
 }  // namespace
@@ -48,12 +47,21 @@ void Settings::load(Done<> done) {
 
 Result<void> Settings::decode(ByteView bytes) {
   encoding::Reader in(bytes);
-  if (in.var_uint() != kSettingsVersion) in.fail("unknown version");
-  for (IssuedTicket& ticket : read_list(in, bytes.size(), read_issued))
-    tickets.push_back(std::move(ticket));
-  for (std::set<ssb::Address>* addresses : {&owners, &pubs})
-    for (ssb::Address& address : read_list(in, bytes.size(), read_address))
-      addresses->insert(std::move(address));
+  const std::uint64_t version = in.var_uint();
+  if (version < kFirstSettingsVersion || version > kSettingsVersion) in.fail("unknown version");
+  for (std::uint64_t left = in.var_uint(); left > 0 && !in.failed(); --left)
+    tickets.push_back(read_issued(in, version));
+  owners = read_addresses(in);
+  pubs = read_addresses(in);
+  if (version > kFirstSettingsVersion) {
+    contacts = read_addresses(in);
+    for (std::uint64_t left = in.var_uint(); left > 0 && !in.failed(); --left) {
+      const std::string url(in.var_string());
+      joined[url] = read_addresses(in);
+    }
+    for (std::uint64_t left = in.var_uint(); left > 0 && !in.failed(); --left)
+      incomplete.emplace(in.var_string());
+  }
   if (!in.failed()) return {};
   return Error(Code::kInternal, "the peer's settings cannot be read: " + in.error().message());
 }
@@ -64,6 +72,14 @@ void Settings::save(Done<> done) {
   write_list(out, tickets, write_issued);
   write_list(out, owners, write_address);
   write_list(out, pubs, write_address);
+  write_list(out, contacts, write_address);
+  out.var_uint(joined.size());
+  for (const auto& [url, relays] : joined) {
+    out.var_string(url);
+    write_list(out, relays, write_address);
+  }
+  out.var_uint(incomplete.size());
+  for (const std::string& url : incomplete) out.var_string(url);
   storage_.append(
       {{.object = kSettingsRecord, .kind = storage::RecordKind::kHead, .bytes = out.take()}},
       scope_.bind([done = std::move(done)](const Result<storage::Ticket>& at) {

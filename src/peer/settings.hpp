@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -23,6 +24,8 @@ struct IssuedTicket {
   std::string url;
   Role role = Role::kReader;
   std::optional<PublicKey> used_by = {};
+  /// In milliseconds since 1970; 0 for never.
+  std::int64_t expires_ms = 0;
 };
 
 /// Callbacks run in a later turn, unless this object is gone. Thread: the storage's executor.
@@ -39,6 +42,12 @@ class Settings {
   /// The owners and pubs that were joined. They are dialed at every start.
   std::set<ssb::Address> owners;
   std::set<ssb::Address> pubs;
+  /// The objects that were joined by ticket, with the relays that it named.
+  std::map<std::string, std::set<ssb::Address>> joined;
+  /// Where other members were last known to listen.
+  std::set<ssb::Address> contacts;
+  /// The objects whose first download has not ended.
+  std::set<std::string> incomplete;
 
  private:
   Result<void> decode(ByteView bytes);

@@ -6,20 +6,31 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "peer/names.hpp"
 #include "ssb/address.hpp"
 
 namespace syncline::peer {
 
 inline constexpr std::string_view kTicketPrefix = "syncline:";
+inline constexpr const char* kJoinMethod = "syncline.join";
 
 struct Ticket {
   std::string url;
-  /// The secret: the seed of the key with which the holder connects to the owner.
+  /// The secret: the seed of the ticket's key.
   ssb::Key seed{};
-  /// The owner's.
-  std::vector<ssb::Address> addresses;
+  /// The owner that has issued it, and its addresses.
+  PublicKey issuer{};
+  std::vector<ssb::Address> addresses = {};
+  /// The relays that the issuer stays connected to.
+  std::vector<ssb::Address> relays = {};
 };
 
+/// The name under which a ticket is listed and cancelled. It does not reveal the secret.
+std::string ticket_id(const PublicKey& key);
+/// What the ticket's key signs to admit `member`.
+Bytes join_statement(const PublicKey& issuer, const PublicKey& member);
+
+/// Leaves out the addresses that do not fit.
 std::string encode_ticket(const Ticket& ticket);
 /// Error: kMalformed, which does not quote `text`.
 Result<Ticket> decode_ticket(std::string_view text);

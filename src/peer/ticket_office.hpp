@@ -1,17 +1,15 @@
-// TicketOffice: issues tickets and redeems them, as the owner and as the invitee.
+// TicketOffice: issues tickets and admits their holders. On a relay, it passes a holder's request
+// on to the issuer.
 //
-// The invitee connects with the ticket's key, and names its own key in a call of `syncline.join`.
-// The owner grants the ticket's role to the first key that is named.
+// A call of `syncline.join` names the new member, and is signed with the ticket's key or comes over
+// a connection with that key. The first member that is named gets the ticket's role.
 #pragma once
 
 #include <list>
-#include <memory>
 #include <vector>
 
-#include "peer/objects.hpp"
-#include "peer/settings.hpp"
+#include "peer/links.hpp"
 #include "peer/ticket.hpp"
-#include "ssb/node.hpp"
 
 namespace syncline::peer {
 
@@ -21,36 +19,43 @@ class TicketOffice {
   TicketOffice(Context& context, Objects& objects, Settings& settings, ssb::Node& node);
 
   bool has_issued(const PublicKey& key) const;
-  /// Returns the text of a ticket once it is durable. REQUIRES: this peer owns the object.
-  void issue(const Object& object, Role role, std::vector<ssb::Address> addresses,
-             Done<std::string> done);
-  /// Makes this peer a member, and returns the address at which the owner was reached. Errors:
-  /// kDenied, kUnavailable, kTimeout, and those of Object::set_role().
-  void redeem(const Ticket& ticket, Done<ssb::Address> done);
+  /// Returns the text of `ticket` with a new seed, once that is durable. `expires_ms` is 0 for
+  /// never. REQUIRES: this peer may grant the role.
+  void issue(Ticket ticket, Role role, std::int64_t expires_ms, Done<std::string> done);
+  /// The tickets for `url`, or for all objects if it is empty, as the command `tickets` returns
+  /// them.
+  Value list(const std::string& url) const;
+  /// Takes a ticket's id or its text. Errors: kNotFound, and those of the storage.
+  void cancel(const std::string& name, Done<> done);
 
  private:
-  struct Attempt {
-    std::unique_ptr<ssb::Node> node;
-    Handle watching;
-    Handle dialing;
+  struct Request {
+    PublicKey member{};
+    PublicKey ticket{};
+    PublicKey issuer{};
+  };
+  struct Forwarded {
     Handle call;
     Handle timeout;
-    std::vector<ssb::Address> untried;
-    ssb::Address address;
-    Done<ssb::Address> done;
   };
-  using Attempts = std::list<Attempt>;
 
-  void admit(const PublicKey& ticket_key, const Value::Array& arguments, const ssb::Reply& reply);
-  void dial_next(Attempts::iterator attempt);
-  void finish(Attempts::iterator attempt, const Result<ssb::Address>& result);
+  void serve(const ssb::Connection& connection, const Value::Array& arguments,
+             const ssb::Reply& reply);
+  Result<Request> read_request(const PublicKey& caller, const Value::Array& arguments) const;
+  void forward(const PublicKey& issuer, const Value::Array& arguments, const ssb::Reply& reply);
+  void admit(const Request& request, const ssb::Reply& reply);
+  /// A restored peer learns from the object's grants that a ticket was used.
+  std::optional<PublicKey> user_of(const IssuedTicket& ticket) const;
+  bool has_expired(const IssuedTicket& ticket) const;
+  void look_for_reuse(const Object& object, const Change& change);
 
   Context& context_;
   Objects& objects_;
   Settings& settings_;
   ssb::Node& node_;
-  Attempts attempts_;
+  std::list<Forwarded> forwarded_;
   Handle serving_;
+  Handle serving_guests_;
 };
 
 }  // namespace syncline::peer
