@@ -5,152 +5,148 @@
 
 #include "bus/address.hpp"
 #include "encoding/json.hpp"
+#include "peer/parameters.hpp"
+#include "peer/role_change.hpp"
+#include "peer/status.hpp"
+#include "peer/undone_edits.hpp"
 #include "room/gate.hpp"
 #include "ssb/keys.hpp"
 
 namespace syncline::peer {
 namespace {
 
-/// Returns "" if there is no such string.
-std::string text_parameter(const Value& parameters, std::string_view name) {
-  const Value* const value = parameters.find(name);
-  return value != nullptr && value->is_string() ? value->string() : "";
-}
-
 /// Returns nothing if no role is given.
 Result<std::optional<Role>> role_parameter(const Value& parameters) {
   const std::string text = text_parameter(parameters, "role");
   if (text.empty()) return {std::nullopt};
-  for (const Role role : {Role::kReader, Role::kWriter})
+  for (const Role role : {Role::kReader, Role::kWriter, Role::kOwner})
     if (text == name(role)) return {role};
-  return Error(Code::kMalformed,
-               "invalid role " + encoding::write_json_short(text) + ": expected reader or writer");
+  return Error(Code::kMalformed, "invalid role " + encoding::write_json_short(text) +
+                                     ": expected reader, writer or owner");
 }
 
-Value describe_object(const Object& object, const Objects& objects, const PublicKey& self) {
-  const Membership& membership = object.membership();
-  std::string_view role = name(object.role());
-  if (object.role() == Role::kNone && objects.replicates(object)) role = "relay";
-  if (membership.is_former(self)) role = "revoked";
-  if (object.damaged()) role = "damaged";
-  Value::Object members;
-  for (const auto& [member, its_role] : membership.members())
-    members.emplace_back(identity_of(member), name(its_role));
-  const Ledger& ledger = object.ledger();
-  return Value::object({{"url", object.url()},
-                        {"role", role},
-                        {"members", std::move(members)},
-                        {"keys", membership.key_holders().size()},
-                        {"logs", ledger.logs().size()},
-                        {"entries", ledger.data_entries()},
-                        {"missing", ledger.missing().size()},
-                        {"bytes", ledger.bytes()}});
+/// Reads a number of seconds. Returns nothing if there is none.
+Result<std::optional<std::chrono::milliseconds>> time_parameter(const Value& parameters,
+                                                                const std::string& name) {
+  constexpr double kCentury = 100 * 365.25 * 86'400;
+  const Value* const value = parameters.find(name);
+  if (value == nullptr || value->is_null()) return {std::nullopt};
+  if (!value->is_number() || !(value->number() > 0 && value->number() <= kCentury))
+    return Error(Code::kMalformed, "invalid " + name + ": expected a positive number of seconds");
+  return {
+      std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(value->number()))};
+}
+
+/// Returns a callback that passes on `value` or the error.
+Done<> answer_with(Value value, const Done<Value>& done) {
+  return [value = std::move(value), done](const Result<void>& result) {
+    done(result.ok() ? Result<Value>(value) : result.error());
+  };
 }
 
 }  // namespace
 
 void Commands::execute(const std::string& method, const Value& parameters,
                        const Done<Value>& done) {
-  Result<void> started;
-  if (method == "status") {
-    done(status());
-  } else if (method == "invite") {
-    started = invite(parameters, done);
-  } else if (method == "ticket") {
-    started = issue_ticket(parameters, done);
-  } else if (method == "join") {
-    started = join(parameters, done);
-  } else if (method == "publish") {
-    publish(parameters, peer_.context.clock.now() + 2 * tuning::kOwnFeedQuiet, done);
-  } else if (method == "read") {
-    started = read_feed(parameters, done);
-  } else {
-    started =
-        Error(Code::kMalformed, "unknown peer command " + encoding::write_json_short(method) +
-                                    ": expected status, invite, ticket, join, publish or read");
+  using Method = Result<void> (Commands::*)(const Value&, const Done<Value>&);
+  static constexpr std::pair<std::string_view, Method> kMethods[] = {
+      {"status", &Commands::status},
+      {"invite", &Commands::invite},
+      {"ticket", &Commands::issue_ticket},
+      {"tickets", &Commands::list_tickets},
+      {"cancel", &Commands::cancel_ticket},
+      {"join", &Commands::join},
+      {"wait", &Commands::wait},
+      {"rejected", &Commands::rejected},
+      {"export", &Commands::export_copy},
+      {"publish", &Commands::publish},
+      {"read", &Commands::read_feed},
+      {"reset_feed", &Commands::reset_feed}};
+  std::string names;
+  for (const auto& [name, run] : kMethods) {
+    names.append(names.empty() ? "" : ", ").append(name);
+    if (name != method) continue;
+    if (const Result<void> started = (this->*run)(parameters, done); !started.ok())
+      done(started.error());
+    return;
   }
-  if (!started.ok()) done(started.error());
+  done(Error(Code::kMalformed, "unknown peer command " + encoding::write_json_short(method) +
+                                   ": expected one of " + names));
 }
 
-Value Commands::status() const {
-  const PublicKey& self = peer_.context.self();
-  Value::Array connections;
-  for (const ssb::Connection* connection : peer_.node.connections()) {
-    const PublicKey& key = connection->peer();
-    const char* const kind = peer_.links.is_relay(key)  ? "relay"
-                             : peer_.links.is_open(key) ? "peer"
-                                                        : "scuttlebutt";
-    connections.push_back(
-        Value::object({{"identity", identity_of(key)},
-                       {"feed", ssb::feed_id(key)},
-                       {"endpoint", connection->endpoint()},
-                       {"kind", kind},
-                       {"dialed", connection->dialed()},
-                       {"bytes_sent", connection->traffic().bytes_sent},
-                       {"bytes_received", connection->traffic().bytes_received}}));
-  }
-  std::map<std::string, const Object*> by_url;
-  for (const auto& [id, object] : peer_.objects.all()) by_url.emplace(object->url(), object.get());
-  Value::Array objects;
-  Value::Array forks;
-  for (const auto& [url, object] : by_url) {
-    const Membership& membership = object->membership();
-    if (membership.deleted() || (object->ready() && !membership.created())) continue;
-    objects.push_back(describe_object(*object, peer_.objects, self));
-    for (const auto& [log, sequence] : membership.forks())
-      forks.push_back(Value::object({{"url", url},
-                                     {"identity", identity_of(*membership.author_of(log))},
-                                     {"sequence", sequence}}));
-  }
-  return Value::object(
-      {{"identity", identity_of(self)},
-       {"feed", ssb::feed_id(self)},
-       {"address", peer_.addresses.empty() ? Value() : peer_.addresses.front().to_string()},
-       {"connections", std::move(connections)},
-       {"objects", std::move(objects)},
-       {"forks", std::move(forks)},
-       {"entries_received", peer_.objects.received()},
-       {"rejected", peer_.objects.rejected()}});
+Result<std::string> Commands::url_in(const Value& parameters) const {
+  SYNCLINE_TRY_ASSIGN(canonical, bus::object_url(text_parameter(parameters, "url")));
+  std::string url = resolve_self(canonical, peer_.context.self());
+  SYNCLINE_TRY(owner_of(url));
+  return url;
+}
+
+Result<Object*> Commands::object_in(const Value& parameters) const {
+  SYNCLINE_TRY_ASSIGN(url, url_in(parameters));
+  Object* const object = peer_.objects.find(url);
+  if (object != nullptr && !object->ready())
+    return Error(Code::kUnavailable, "storage", url + " cannot be read now: see the peer's log");
+  if (object == nullptr || !object->membership().created()) return room::missing(url);
+  return object;
+}
+
+Result<Object*> Commands::owned_object_in(const Value& parameters) const {
+  SYNCLINE_TRY_ASSIGN(url, url_in(parameters));
+  Result<Object*> object = object_in(parameters);
+  if (object.ok() || owner_of(url).value() == peer_.context.self()) return object;
+  return Error(Code::kDenied, "only an owner of " + url + " can change its members");
+}
+
+Result<void> Commands::status(const Value&, const Done<Value>& done) {
+  done(describe_peer(peer_));
+  return {};
 }
 
 // ---- members ----
 
-Result<Object*> Commands::owned_object(const Value& parameters) const {
-  SYNCLINE_TRY_ASSIGN(canonical, bus::object_url(text_parameter(parameters, "url")));
-  const std::string url = resolve_self(canonical, peer_.context.self());
-  SYNCLINE_TRY_ASSIGN(owner, owner_of(url));
-  if (owner != peer_.context.self())
-    return Error(Code::kDenied, "only the owner of " + url + " can change its members");
-  Object* const object = peer_.objects.find(url);
-  if (object == nullptr || !object->membership().created()) return room::missing(url);
-  if (object->membership().deleted()) return Error(Code::kGone, url + " was deleted");
-  return object;
-}
-
 Result<void> Commands::invite(const Value& parameters, const Done<Value>& done) {
-  SYNCLINE_TRY_ASSIGN(object, owned_object(parameters));
+  SYNCLINE_TRY_ASSIGN(object, owned_object_in(parameters));
   SYNCLINE_TRY_ASSIGN(member, parse_identity(text_parameter(parameters, "identity")));
   SYNCLINE_TRY_ASSIGN(role, role_parameter(parameters));
   // An invitation without a role takes no right away.
   const Role least = std::max(Role::kReader, object->membership().role_of(member));
   SYNCLINE_TRY(object->set_role(member, role.value_or(least)));
-  object->when_stored([done](const Result<void>& stored) {
-    done(stored.ok() ? Result<Value>(Value()) : stored.error());
-  });
+  object->when_stored(answer_with({}, done));
   return {};
 }
 
 Result<void> Commands::issue_ticket(const Value& parameters, const Done<Value>& done) {
-  SYNCLINE_TRY_ASSIGN(object, owned_object(parameters));
-  SYNCLINE_TRY_ASSIGN(role, role_parameter(parameters));
-  if (peer_.addresses.empty())
+  SYNCLINE_TRY_ASSIGN(object, owned_object_in(parameters));
+  SYNCLINE_TRY_ASSIGN(given, role_parameter(parameters));
+  SYNCLINE_TRY_ASSIGN(lifetime, time_parameter(parameters, "expires_in"));
+  const Role role = given.value_or(Role::kReader);
+  const PublicKey& self = peer_.context.self();
+  SYNCLINE_TRY(check_may_grant(object->url(), object->membership(), self, role));
+  Ticket ticket{.url = object->url(), .issuer = self, .addresses = peer_.addresses};
+  for (const ssb::Address& address : peer_.dialer.addresses())
+    if (peer_.links.is_relay(address.key) && peer_.links.offers(address.key, *object))
+      ticket.relays.push_back(address);
+  if (ticket.addresses.empty() && peer_.links.neighbours().empty())
     return Error(Code::kConflict,
-                 "a ticket needs an address to join at: start the peer with "
-                 "--gossip ADDRESS:PORT");
-  peer_.tickets.issue(*object, role.value_or(Role::kReader), peer_.addresses,
+                 "a ticket needs a way to this peer: start it with --gossip ADDRESS:PORT or --lan, "
+                 "or connect it to a relay");
+  peer_.tickets.issue(std::move(ticket), role,
+                      lifetime ? peer_.context.clock.wall_ms() + lifetime->count() : 0,
                       [done](const Result<std::string>& text) {
                         done(text.ok() ? Result<Value>(*text) : text.error());
                       });
+  return {};
+}
+
+Result<void> Commands::list_tickets(const Value& parameters, const Done<Value>& done) {
+  const bool all = text_parameter(parameters, "url").empty();
+  SYNCLINE_TRY_ASSIGN(url, all ? Result<std::string>(std::string()) : url_in(parameters));
+  done(peer_.tickets.list(url));
+  return {};
+}
+
+Result<void> Commands::cancel_ticket(const Value& parameters, const Done<Value>& done) {
+  peer_.tickets.cancel(text_parameter(parameters, "ticket"), answer_with({}, done));
   return {};
 }
 
@@ -158,20 +154,69 @@ Result<void> Commands::join(const Value& parameters, const Done<Value>& done) {
   const std::string text = text_parameter(parameters, "ticket");
   if (!text.starts_with(kTicketPrefix)) return join_pub(text, done);
   SYNCLINE_TRY_ASSIGN(ticket, decode_ticket(text));
-  if (ticket.addresses.front().key == peer_.context.self())
+  if (ticket.issuer == peer_.context.self())
     return Error(Code::kConflict, "this peer issued the ticket: run `join` on the invitee's peer");
-  const auto fetch = [this, url = ticket.url, done](const Result<void>& saved) {
-    if (!saved.ok()) return done(saved.error());
-    peer_.fetcher.fetch(url, [url, done](const Result<void>& fetched) {
-      done(fetched.ok() ? Result<Value>(url) : fetched.error());
-    });
-  };
-  peer_.tickets.redeem(ticket, [this, fetch](const Result<ssb::Address>& owner) {
-    if (!owner.ok()) return fetch(owner.error());
-    std::erase_if(peer_.settings.owners, [&](const auto& old) { return old.key == owner->key; });
-    peer_.settings.owners.insert(*owner);
-    peer_.dialer.add(*owner);
-    peer_.settings.save(fetch);
+  peer_.joiner.redeem(
+      ticket, peer_.dialer.discovers(), [this, ticket, done](const Result<Joiner::Route>& route) {
+        if (!route.ok()) return done(route.error());
+        remember(ticket, *route);
+        peer_.settings.save([this, url = ticket.url, done](const Result<void>& saved) {
+          saved.ok() ? peer_.fetcher.fetch(url, answer_with(url, done)) : done(saved.error());
+        });
+      });
+  return {};
+}
+
+void Commands::remember(const Ticket& ticket, const Joiner::Route& route) {
+  Settings& settings = peer_.settings;
+  settings.joined[ticket.url].insert(ticket.relays.begin(), ticket.relays.end());
+  for (const ssb::Address& relay : ticket.relays) peer_.dialer.add(relay);
+  if (!route) return void(peer_.address_book.add(ticket.addresses));
+  std::erase_if(settings.owners, [&](const ssb::Address& old) { return old.key == route->key; });
+  settings.owners.insert(*route);
+  peer_.dialer.add(*route);
+}
+
+// ---- this peer's edits ----
+
+Result<void> Commands::wait(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  SYNCLINE_TRY_ASSIGN(timeout, time_parameter(parameters, "timeout"));
+  peer_.receipts.when_sent(*object, timeout ? Duration(*timeout) : tuning::kReceiptTimeout,
+                           answer_with({}, done));
+  return {};
+}
+
+Result<void> Commands::rejected(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  const std::string action = text_parameter(parameters, "action");
+  if (!action.empty() && action != "resume" && action != "drop")
+    return Error(Code::kMalformed, "invalid action " + encoding::write_json_short(action) +
+                                       ": expected resume or drop");
+  if (count_undone_edits(*object, peer_.context.self()) == 0) {
+    done(Value::array());
+    return {};
+  }
+  object->with_payloads([this, object, action, done] {
+    UndoneEdits edits = read_undone_edits(*object, peer_.context);
+    Value changes = Value::array();
+    for (const syncline::Change& change : edits.changes)
+      changes.items().push_back(to_value(change));
+    if (action.empty()) return done(std::move(changes));
+    const Result<void> replaced =
+        object->replace_undone(action == "resume" ? std::move(edits.update) : Bytes());
+    replaced.ok() ? object->when_stored(answer_with(std::move(changes), done))
+                  : done(replaced.error());
+  });
+  return {};
+}
+
+Result<void> Commands::export_copy(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  if (object->role() == Role::kNone && !object->membership().is_former(peer_.context.self()))
+    return room::missing(object->url());
+  object->with_payloads([this, object, done] {
+    done(Value(Value::Binary(read_undone_edits(*object, peer_.context).state)));
   });
   return {};
 }
@@ -193,26 +238,42 @@ Result<void> Commands::join_pub(const std::string& text, const Done<Value>& done
         peer_.settings.pubs.insert(pub);
         peer_.dialer.add_pub(pub);
         peer_.carrier.start();
-        peer_.settings.save([pub, done](const Result<void>& saved) {
-          done(saved.ok() ? Result<Value>(pub.to_string()) : saved.error());
-        });
+        peer_.settings.save(answer_with(pub.to_string(), done));
       });
   return {};
 }
 
-void Commands::publish(const Value& content, Duration deadline, const Done<Value>& done) {
-  if (peer_.dialer.pubs().empty() || peer_.carrier.own_feed_is_current() ||
-      peer_.context.clock.now() >= deadline)
+Result<void> Commands::publish(const Value& parameters, const Done<Value>& done) {
+  publish_when_current(parameters, peer_.context.clock.now(), done);
+  return {};
+}
+
+void Commands::publish_when_current(const Value& content, Duration started,
+                                    const Done<Value>& done) {
+  using State = OwnFeed::State;
+  const State state = peer_.dialer.pubs().empty() ? State::kCurrent : peer_.own_feed.state();
+  const Duration waited = peer_.context.clock.now() - started;
+  if (state == State::kForked)
+    return done(
+        Error(Code::kConflict, "forked", "this peer's feed has forked: see `syncline peers`"));
+  if (state == State::kCurrent || (state == State::kOffline && waited >= 2 * tuning::kOwnFeedQuiet))
     return peer_.classic.feeds().publish(content, [done](const Result<ssb::Message>& message) {
       done(message.ok() ? Result<Value>(message->id) : message.error());
     });
+  if (waited >= 2 * tuning::kPubPatience)
+    return done(Error(Code::kUnavailable, "a pub may have newer messages of this feed; try again"));
   const auto handle = pending_.emplace(pending_.end());
   *handle = peer_.context.executor.after(std::chrono::milliseconds(100),
-                                         [this, handle, content, deadline, done] {
+                                         [this, handle, content, started, done] {
                                            handle->release();
                                            pending_.erase(handle);
-                                           publish(content, deadline, done);
+                                           publish_when_current(content, started, done);
                                          });
+}
+
+Result<void> Commands::reset_feed(const Value&, const Done<Value>& done) {
+  peer_.carrier.reset_feed(answer_with({}, done));
+  return {};
 }
 
 Result<void> Commands::read_feed(const Value& parameters, const Done<Value>& done) {

@@ -17,10 +17,8 @@ const std::string* string_in(const Value& content, std::string_view member) {
   return value != nullptr && value->is_string() ? &value->string() : nullptr;
 }
 
-bool is_made_by(const Entry& entry, const Membership& membership, const PublicKey& key) {
-  const Data* const data = entry.as<Data>();
-  const PublicKey* const author = data ? membership.author_of(data->log) : &membership.owner();
-  return author != nullptr && *author == key;
+bool is_shared(const Membership& membership) {
+  return membership.members().size() > 1 || !membership.removals().empty();
 }
 
 }  // namespace
@@ -61,24 +59,26 @@ Result<Parcel> decode_parcel(const Value& content) {
   return parcel;
 }
 
-FeedCarrier::FeedCarrier(Context& context, Objects& objects, ssb::Node& node, ssb::Classic& classic,
-                         const Dialer& dialer)
-    : context_(context), objects_(objects), node_(node), classic_(classic), dialer_(dialer) {
+FeedCarrier::FeedCarrier(Context& context, Objects& objects, ssb::Classic& classic,
+                         OwnFeed& own_feed, Receipts& receipts)
+    : context_(context),
+      objects_(objects),
+      classic_(classic),
+      own_feed_(own_feed),
+      receipts_(receipts) {
   objects.observe([this](Object& object, const Change& change) { on_changed(object, change); });
 }
 
 void FeedCarrier::start() {
-  if (std::exchange(started_, true)) return;
-  own_feed_changed_ = context_.clock.now();
-  watching_ = node_.watch({.on_connected = [this](ssb::Connection& connection) {
-    if (dialer_.pubs().contains(connection.peer())) own_feed_changed_ = context_.clock.now();
-  }});
-  observing_ = classic_.feeds().observe([this](const ssb::Message& message) {
-    if (message.author == context_.self()) own_feed_changed_ = context_.clock.now();
-    if (indexed_.contains(message.author)) index(message);
-  });
-  follow(context_.self());
-  for (const auto& [id, object] : objects_.all()) on_changed(*object, {.reloaded = true});
+  context_.uses_pubs = true;
+  if (!std::exchange(started_, true)) {
+    observing_ = classic_.feeds().observe([this](const ssb::Message& message) {
+      if (indexed_.contains(message.author)) index(message);
+    });
+    follow(context_.self());
+    for (const auto& [id, object] : objects_.all()) on_changed(*object, {.reloaded = true});
+  }
+  own_feed_.start([this](ssb::Connection& pub, Sequence length) { on_held(pub, length); });
 }
 
 void FeedCarrier::fetch(const std::string& url) {
@@ -89,13 +89,26 @@ void FeedCarrier::fetch(const std::string& url) {
   read_messages(id);
 }
 
-bool FeedCarrier::own_feed_is_current() {
-  const bool quiet = context_.clock.now() - own_feed_changed_ >= tuning::kOwnFeedQuiet;
-  // A stock pub does not repeat a length that it has stated on an earlier connection.
-  for (const PublicKey& pub : dialer_.pubs())
-    if (node_.find(pub) != nullptr && (quiet || classic_.caught_up(pub, context_.self())))
-      own_feed_current_ = true;
-  return own_feed_current_;
+bool FeedCarrier::is_downloading(const ObjectId& id) const {
+  const auto cargo = cargo_.find(id);
+  return cargo != cargo_.end() && !cargo->second.downloads.empty();
+}
+
+void FeedCarrier::reset_feed(Done<> done) {
+  own_feed_.reset([this, done = std::move(done)](const Result<void>& dropped) {
+    if (!dropped.ok()) return done(dropped);
+    const PublicKey& self = context_.self();
+    for (auto& [id, cargo] : cargo_) {
+      std::erase_if(cargo.messages, [&](const Location& at) { return at.feed == self; });
+      std::erase_if(cargo.carriers, [&](const auto& carried) { return carried.second == self; });
+      cargo.read = std::min(cargo.read, cargo.messages.size());
+      cargo.published = {};
+      cargo.delivered_upto = 0;
+      cargo.delivery.reset();
+      if (objects_.find(id) != nullptr) schedule(id, {});
+    }
+    done({});
+  });
 }
 
 void FeedCarrier::follow(const PublicKey& feed) {
@@ -221,7 +234,7 @@ std::vector<const Entry*> FeedCarrier::select(const Object& object, Cargo& cargo
     const Duration since = known == cargo.uncarried.end() ? now : known->second;
     // The blobs that are on their way may hold it.
     const bool due = now - since >= tuning::kRepublishAfter ||
-                     (is_made_by(*entry, membership, context_.self()) && cargo.downloads.empty());
+                     (membership.signer_of(*entry) == context_.self() && cargo.downloads.empty());
     if (due && bytes < tuning::kEntryBytesMax && object.find_sendable(entry->hash) != nullptr) {
       selected.push_back(entry);
       bytes += entry->size;
@@ -236,15 +249,17 @@ std::vector<const Entry*> FeedCarrier::select(const Object& object, Cargo& cargo
 void FeedCarrier::publish(Object& object) {
   const ObjectId id = object.id();
   Cargo& cargo = cargo_[id];
-  if (object.role() < Role::kWriter || cargo.publishing) return;
-  if (!own_feed_is_current()) return schedule(id, kPublishRetry);
+  if (object.role() < Role::kWriter || cargo.publishing || !is_shared(object.membership())) return;
+  if (own_feed_.state() != OwnFeed::State::kCurrent) return schedule(id, kPublishRetry);
   const std::vector<const Entry*> entries = select(object, cargo);
   if (!std::ranges::all_of(entries, &Entry::has_payload))
     return object.with_payloads([this, id] { schedule(id, {}); });
+  if (entries.empty()) await_receipt(object, cargo);
   if (entries.empty()) return cargo.uncarried.empty() ? void() : schedule(id, kPublishRetry * 2);
   std::vector<SharedBytes> bytes;
   for (const Entry* entry : entries) bytes.push_back(entry->bytes);
   cargo.publishing = true;
+  cargo.sending = own_entries_carried(object, cargo);
   Bytes packed = pack_entries(bytes);
   if (packed.size() <= tuning::kInlineBytesMax)
     return send({id, std::move(packed), {}}, share({}), 0);
@@ -259,6 +274,10 @@ void FeedCarrier::send(Parcel parcel, SharedBytes rest, std::size_t offset) {
     Cargo& cargo = cargo_[id];
     cargo.publishing = false;
     cargo.publish_at = context_.clock.now() + tuning::kPublishInterval;
+    if (error == nullptr && !cargo.sending.empty()) {
+      cargo.published = std::exchange(cargo.sending, {});
+      cargo.published_upto = classic_.feeds().sequence(context_.self());
+    }
     schedule(id, {});
   };
   if (offset == rest->size())
@@ -274,6 +293,54 @@ void FeedCarrier::send(Parcel parcel, SharedBytes rest, std::size_t offset) {
                          parcel.blobs.push_back(*hash);
                          send(std::move(parcel), rest, next);
                        });
+}
+
+// ---- receipts ----
+
+Holding FeedCarrier::own_entries_carried(const Object& object, const Cargo& cargo) const {
+  const bool some_wait = std::ranges::any_of(cargo.uncarried, [&](const auto& waiting) {
+    return object.membership().signer_of(*object.ledger().find(waiting.first)) == context_.self();
+  });
+  return some_wait ? Holding() : receipts_.unconfirmed(object);
+}
+
+/// For entries that an earlier process has published.
+void FeedCarrier::await_receipt(const Object& object, Cargo& cargo) {
+  if (!cargo.published.empty()) return;
+  cargo.published = own_entries_carried(object, cargo);
+  cargo.published_upto = classic_.feeds().sequence(context_.self());
+  if (!cargo.published.empty()) own_feed_.check_soon();
+}
+
+void FeedCarrier::on_held(ssb::Connection& pub, Sequence length) {
+  for (auto& of_object : cargo_) {
+    Cargo& cargo = of_object.second;
+    if (cargo.published.empty() || cargo.published_upto > length) continue;
+    Value::Array blobs;
+    for (const auto& [feed, sequence] : cargo.messages) {
+      if (feed != context_.self() || sequence <= cargo.delivered_upto || sequence > length)
+        continue;
+      const Parcel parcel =
+          decode_parcel(classic_.feeds().message(feed, sequence).content()).value();
+      for (const Hash& blob : parcel.blobs) blobs.emplace_back(ssb::blob_id(blob));
+    }
+    const auto confirm = [this, &cargo, published = cargo.published, upto = cargo.published_upto,
+                          length] {
+      cargo.delivered_upto = length;
+      if (cargo.published_upto == upto) cargo.published = {};
+      receipts_.confirm(published);
+    };
+    if (blobs.empty()) {
+      confirm();
+      continue;
+    }
+    const Value all_held(Value::Array(blobs.size(), Value(true)));
+    cargo.delivery = pub.call("blobs.has", Value::Array(1, Value(std::move(blobs))),
+                              [this, confirm, all_held](const Result<Value>& held) {
+                                if (held.ok())
+                                  *held == all_held ? confirm() : own_feed_.check_soon();
+                              });
+  }
 }
 
 }  // namespace syncline::peer

@@ -3,7 +3,8 @@
 //
 // A writer publishes its own entries, and those of other members that no writer's feed has carried
 // for some time. A member follows the feeds of the owner and of all writers. Entries prove their
-// own origin, so it does not matter which feed brings them.
+// own origin, so it does not matter which feed brings them. A feed is public, so it carries no
+// object that has only ever had one member.
 #pragma once
 
 #include <deque>
@@ -13,9 +14,8 @@
 #include <set>
 #include <vector>
 
-#include "peer/dialer.hpp"
-#include "peer/objects.hpp"
-#include "ssb/classic.hpp"
+#include "peer/own_feed.hpp"
+#include "peer/receipts.hpp"
 
 namespace syncline::peer {
 
@@ -34,16 +34,18 @@ Result<Parcel> decode_parcel(const Value& content);
 /// Thread: the context's executor.
 class FeedCarrier {
  public:
-  FeedCarrier(Context& context, Objects& objects, ssb::Node& node, ssb::Classic& classic,
-              const Dialer& dialer);
+  FeedCarrier(Context& context, Objects& objects, ssb::Classic& classic, OwnFeed& own_feed,
+              Receipts& receipts);
 
-  /// Starts carrying all objects, unless that has begun. REQUIRES: feeds and objects are loaded.
+  /// Starts carrying objects. Call it after each new pub. REQUIRES: feeds and objects are loaded.
   void start();
   /// Looks for a wanted object in its owner's feed.
   void fetch(const std::string& url);
-  /// False while a pub may hold newer messages of the own feed, as after a restore. Appending then
-  /// would fork the feed.
-  bool own_feed_is_current();
+  /// Whether blobs with entries of the object are being fetched.
+  bool is_downloading(const ObjectId& id) const;
+  /// Replaces a forked own feed by a pub's copy, and publishes what that lacks. Errors: those of
+  /// OwnFeed::reset().
+  void reset_feed(Done<> done);
 
  private:
   struct Location {
@@ -67,6 +69,14 @@ class FeedCarrier {
     std::deque<Entry> postponed;
     /// Since when each entry of another member has been without a carrier.
     std::map<Hash, Duration> uncarried;
+    /// Own entries that are in the first `published_upto` messages of the own feed.
+    Holding published;
+    /// The same for the message that is being published.
+    Holding sending;
+    Sequence published_upto = 0;
+    /// The messages up to here are known to be at a pub with their blobs.
+    Sequence delivered_upto = 0;
+    Handle delivery;
     bool publishing = false;
     Duration publish_at{};
     Handle timer;
@@ -87,20 +97,20 @@ class FeedCarrier {
   /// Returns the entries for the next message. Notes those that have to wait in `uncarried`.
   std::vector<const Entry*> select(const Object& object, Cargo& cargo);
   void send(Parcel parcel, SharedBytes rest, std::size_t offset);
+  /// The own entries without a receipt, unless some of them are left for a later message.
+  Holding own_entries_carried(const Object& object, const Cargo& cargo) const;
+  void await_receipt(const Object& object, Cargo& cargo);
+  void on_held(ssb::Connection& pub, Sequence length);
 
   Context& context_;
   Objects& objects_;
-  ssb::Node& node_;
   ssb::Classic& classic_;
-  const Dialer& dialer_;
+  OwnFeed& own_feed_;
+  Receipts& receipts_;
   bool started_ = false;
   std::set<PublicKey> indexed_;
   std::map<ObjectId, Cargo> cargo_;
-  bool own_feed_current_ = false;
-  /// When a pub last connected, or the own feed last grew.
-  Duration own_feed_changed_{};
   Handle observing_;
-  Handle watching_;
 };
 
 }  // namespace syncline::peer

@@ -8,8 +8,11 @@
 #include "peer/ephemeral.hpp"
 #include "peer/gateway.hpp"
 #include "peer/log_gossip.hpp"
+#include "peer/reception.hpp"
 #include "peer/room_storage.hpp"
 #include "peer/set_gossip.hpp"
+#include "peer/status.hpp"
+#include "peer/twins.hpp"
 #include "room/table.hpp"
 
 namespace syncline::peer {
@@ -28,9 +31,12 @@ struct Peer::Impl {
       : options(std::move(given)),
         context{environment.executor, environment.clock, random, environment.crypto, storage,
                 options.keys,         options.store},
-        node(environment, {.keys = options.keys,
-                           .network_key = options.network_key,
-                           .accept = [this](const PublicKey& key) { return accepts(key); }}) {}
+        node(environment,
+             {.keys = options.keys,
+              .network_key = options.network_key,
+              .accept = [this](const PublicKey& key) { return accepts(key); },
+              .accept_guest =
+                  [this](const PublicKey& key) { return reception.accepts_guest(key); }}) {}
 
   bool accepts(const PublicKey& key);
   std::optional<Duration> ask_for(const std::string& url);
@@ -43,16 +49,33 @@ struct Peer::Impl {
   Objects objects{context};
   ssb::Classic classic{node, context.storage};
   Dialer dialer{node};
-  Links links{context, objects, node, keys_of(options.connect)};
+  std::vector<ssb::Address> addresses;
+  Links links{context, objects, settings, node, keys_of(options.connect)};
+  Reception reception{context, objects, node};
+  Twins twins{context, links};
   SetGossip sets{context, objects, links};
   LogGossip logs{context, objects, links, node};
+  Receipts receipts{context, objects, links};
+  AddressBook address_book{context, objects, settings, links, node, addresses};
   Ephemeral ephemeral{context, objects, links};
-  FeedCarrier carrier{context, objects, node, classic, dialer};
-  Fetcher fetcher{context, objects, links, [this](const std::string& url) { return ask_for(url); }};
+  OwnFeed own_feed{context, node, classic, dialer};
+  FeedCarrier carrier{context, objects, classic, own_feed, receipts};
+  Fetcher fetcher{context,
+                  objects,
+                  settings,
+                  links,
+                  node,
+                  {.ask = [this](const std::string& url) { return ask_for(url); },
+                   .busy_pubs =
+                       [this](const ObjectId& id) {
+                         return carrier.is_downloading(id) ? dialer.pubs() : std::set<PublicKey>();
+                       }}};
   TicketOffice tickets{context, objects, settings, node};
-  std::vector<ssb::Address> addresses;
-  Commands commands{{context, objects, settings, node, classic, links, dialer, carrier, fetcher,
-                     tickets, addresses}};
+  Joiner joiner{context, node};
+  const Parts parts{context, objects,      settings,         node,     classic,  links,
+                    dialer,  address_book, sets.downloads(), receipts, own_feed, carrier,
+                    fetcher, tickets,      joiner,           addresses};
+  Commands commands{parts};
   Gateway gateway{context, objects, fetcher,
                   [this](const std::string& method, const Value& parameters,
                          const Done<Value>& done) { commands.execute(method, parameters, done); }};
@@ -69,12 +92,14 @@ bool Peer::Impl::accepts(const PublicKey& key) {
 }
 
 std::optional<Duration> Peer::Impl::ask_for(const std::string& url) {
-  if (!dialer.has_sources()) return std::nullopt;
+  // A member that has lost its store knows none of the peers that dial it.
+  const bool has_strangers = reception.forget_strangers();
+  if (!dialer.has_sources() && !has_strangers) return std::nullopt;
   // The owner has rejected this peer's connections until it invited it.
   dialer.retry_now();
   sets.ask(object_id(context.crypto, url));
   carrier.fetch(url);
-  return dialer.pubs().empty() ? tuning::kFetchTimeout : tuning::kPubFetchTimeout;
+  return dialer.pubs().empty() && !has_strangers ? tuning::kFetchTimeout : tuning::kPubFetchTimeout;
 }
 
 Result<void> Peer::Impl::go_online() {
@@ -90,6 +115,9 @@ Result<void> Peer::Impl::go_online() {
   if (options.lan) SYNCLINE_TRY(dialer.start_lan(std::move(options.lan), listening));
   for (const ssb::Address& address : options.connect) dialer.add(address);
   for (const ssb::Address& address : settings.owners) dialer.add(address);
+  for (const auto& [url, relays] : settings.joined)
+    for (const ssb::Address& address : relays) dialer.add(address);
+  address_book.review_soon();
   for (const ssb::Address& address : options.pubs) dialer.add_pub(address);
   for (const ssb::Address& address : settings.pubs) dialer.add_pub(address);
   if (!dialer.pubs().empty()) carrier.start();
@@ -114,14 +142,16 @@ void Peer::start(room::RoomTable& rooms, Done<> done) {
     };
   };
   const auto go_online = then([&peer, done] { done(peer.go_online()); });
-  const auto load_objects = then([&peer, go_online] { peer.objects.load(go_online); });
+  const auto load_objects = then([&peer, go_online] {
+    peer.receipts.load([&peer, go_online] { peer.objects.load(go_online); });
+  });
   peer.settings.load(then([&peer, load_objects] { peer.classic.load(load_objects); }));
 }
 
 storage::Storage& Peer::storage() { return impl_->room_storage; }
 room::Replicator& Peer::replicator() { return impl_->ephemeral; }
 const ssb::KeyPair& Peer::keys() const { return impl_->context.keys; }
-Value Peer::status() const { return impl_->commands.status(); }
+Value Peer::status() const { return describe_peer(impl_->parts); }
 Objects& Peer::objects() { return impl_->objects; }
 Links& Peer::links() { return impl_->links; }
 ssb::Node& Peer::node() { return impl_->node; }

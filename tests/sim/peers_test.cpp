@@ -1,4 +1,5 @@
-// Meshes of peers with partitions, crashes, full disks, restored backups, revocations and a liar.
+// Meshes of peers with partitions, crashes, full disks, restored backups, a copied directory,
+// co-owners, revocations and a liar.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -45,6 +46,7 @@ class PeerScenario {
     set_up();
     for (std::size_t steps = 60 + 4 * actors_.size(); steps > 0; --steps) {
       step();
+      record_safe_keys();
       net_.world.run_for(random_.between(0ms, random_.chance(0.1) ? 3s : 150ms));
     }
     heal();
@@ -52,12 +54,15 @@ class PeerScenario {
     check_relays();
   }
 
-  enum class Part { kOwner, kWriter, kReader, kRelay, kLiar };
+  enum class Part { kOwner, kCoOwner, kWriter, kReader, kRelay, kLiar };
   struct Actor {
     SimulatedPeer& peer;
     Part part;
     /// It may be revoked.
     bool expendable = false;
+    /// An owner has tried to take a right from it, or to give it one again.
+    bool revoked = false;
+    bool invited_again = false;
     /// The members that it wrote and was told are durable.
     std::set<std::string> acknowledged = {};
     storage::Contents backup = {};
@@ -65,13 +70,13 @@ class PeerScenario {
   };
 
   void add_actor(std::size_t index, std::size_t size) {
-    constexpr Part kParts[] = {Part::kWriter, Part::kWriter, Part::kWriter, Part::kReader,
+    constexpr Part kParts[] = {Part::kWriter, Part::kWriter, Part::kCoOwner, Part::kReader,
                                Part::kRelay};
     Part part = index == 0 ? Part::kOwner : kParts[random_.below(std::size(kParts))];
     if (index == size - 1 && random_.chance(0.7)) part = Part::kLiar;
     SimulatedPeer& peer = net_.add("peer" + std::to_string(index));
     peer.store = {.relay = part == Part::kRelay, .checkpoint_entries = 5 + random_.below(60)};
-    const bool member = part == Part::kWriter || part == Part::kReader;
+    const bool member = part != Part::kOwner && part != Part::kRelay;
     actors_.push_back({peer, part, part == Part::kLiar || (member && random_.chance(0.35))});
   }
 
@@ -79,6 +84,12 @@ class PeerScenario {
     if (&one == &other) return;
     one.peer.connect.push_back(other.peer.address());
     other.peer.connect.push_back(one.peer.address());
+  }
+
+  static const char* role_of(const Actor& actor) {
+    return actor.part == Part::kReader    ? "reader"
+           : actor.part == Part::kCoOwner ? "owner"
+                                          : "writer";
   }
 
   Actor& any() { return actors_[random_.below(actors_.size())]; }
@@ -99,7 +110,7 @@ class PeerScenario {
     url_ = owner().create("board", Value::object({{"list", Value::array()}}));
     for (Actor& actor : actors_)
       if (actor.part != Part::kOwner && actor.part != Part::kRelay)
-        owner().invite(url_, actor.peer, actor.part == Part::kReader ? "reader" : "writer").value();
+        owner().invite(url_, actor.peer, role_of(actor)).value();
     for (Actor& actor : actors_) {
       if (actor.part != Part::kRelay) actor.peer.process->copy = actor.peer.subscribe(url_);
       back_up(actor);
@@ -111,8 +122,12 @@ class PeerScenario {
     const std::uint64_t roll = random_.below(100);
     if (!actor.peer.running()) {
       if (roll < 60 && actor.peer.process == nullptr) start(actor);
-    } else if (roll < 62) {
-      actor.part == Part::kLiar&& roll < 40 ? lie(actor) : write(actor);
+    } else if (roll < 54) {
+      actor.part == Part::kLiar&& roll < 36 ? lie(actor) : write(actor);
+    } else if (roll < 63) {
+      if (actor.expendable) change_role(actor);
+    } else if (roll < 64) {
+      start_copy(actor);
     } else if (roll < 70) {
       note(actor.peer.node.name() + " crashes");
       actor.peer.crash();
@@ -129,9 +144,52 @@ class PeerScenario {
       back_up(actor);
     } else if (roll < 95) {
       restore(actor);
-    } else if (actor.expendable && owner().running()) {
-      note(actor.peer.node.name() + " is kicked");
-      owner().client().kick(url_, actor.peer.identity(), "", [](const Result<void>&) {});
+    } else if (actor.expendable) {
+      change_role(actor);
+    }
+  }
+
+  /// One of the owners kicks, demotes or invites `member`, whether it may or not.
+  void change_role(Actor& member) {
+    Actor* by = &any();
+    if (by->part != Part::kCoOwner) by = &actors_.front();
+    if (!by->peer.running()) return;
+    const std::uint64_t roll = random_.below(10);
+    const char* const role = roll < 5 ? nullptr : roll < 7 ? "reader" : role_of(member);
+    note(by->peer.node.name() + " makes " + member.peer.node.name() + " " +
+         (role ? role : "leave"));
+    member.revoked = true;
+    const std::string identity = member.peer.identity();
+    if (role == nullptr)
+      return by->peer.client().kick(url_, identity, "", [](const Result<void>&) {});
+    member.invited_again = true;
+    by->peer.client().execute(
+        std::string(peer::kCommandUrl), "invite",
+        Value::object({{"url", url_}, {"identity", identity}, {"role", role}}),
+        [](const Result<Value>&) {});
+  }
+
+  void start_copy(Actor& original) {
+    const bool has_neighbour = std::ranges::any_of(
+        actors_, [&](const Actor& other) { return &other != &original && !other.expendable; });
+    if (copy_ != nullptr || original.expendable || original.part == Part::kRelay || !has_neighbour)
+      return;
+    note(original.peer.node.name() + " is copied");
+    original_ = &original;
+    copy_ = &actors_.emplace_back(Actor{net_.copy(original.peer), original.part});
+    back_up(*copy_);
+    start(*copy_);
+  }
+
+  /// Notes the key that each writer would use, and the members that it knows to be removed.
+  void record_safe_keys() {
+    for (const Actor& writer : actors_) {
+      const peer::Object* const object = writer.peer.running() ? writer.peer.object(url_) : nullptr;
+      const auto key = object ? object->author().safe_key(object->membership()) : std::nullopt;
+      if (!key) continue;
+      for (const Actor& other : actors_)
+        if (object->membership().is_former(other.peer.keys.public_key))
+          withheld_.emplace(*key, other.peer.keys.public_key);
     }
   }
 
@@ -230,11 +288,46 @@ class PeerScenario {
       actor.peer.disk.set_full(false);
       if (actor.peer.process == nullptr) start(actor);
     }
+    if (copy_ != nullptr) retire_copy();
     net_.world.run_for(1s);
     for (Actor& actor : actors_)
-      if (actor.part != Part::kRelay) follow(actor);
+      if (actor.part != Part::kRelay && &actor != copy_) follow(actor);
     // Long enough for stalled connections to time out, and for payloads to be evicted.
     net_.world.run_for(130s);
+  }
+
+  /// The copy gets the connections to itself until its edits have left it.
+  void retire_copy() {
+    original_->peer.crash();
+    net_.world.run_for(90s);
+    EXPECT_EQ(copy_->peer.status_of(url_)["unsent"], Value(0)) << "the copy";
+    copy_->peer.crash();
+    original_->acknowledged.merge(copy_->acknowledged);
+    start(*original_);
+  }
+
+  /// A revoked member's edit is in the object, or its author can get at it.
+  void check_revoked(Actor& actor, const Value& expected) {
+    const peer::Membership& membership = owner().object(url_)->membership();
+    const peer::PublicKey& key = actor.peer.keys.public_key;
+    const Value own = actor.peer.exported(url_);
+    for (const std::string& member : actor.acknowledged)
+      EXPECT_TRUE(expected.find(member) || own.find(member))
+          << member << " is lost in silence: " << actor.peer.status_of(url_);
+    if (membership.role_of(key) != peer::Role::kNone) {
+      EXPECT_EQ(actor.peer.get(url_).take_or_throw(), expected) << "its room";
+    } else if (!actor.invited_again && membership.removals().size() == removals_held()) {
+      for (const auto& [id, outsider] : withheld_)
+        EXPECT_FALSE(outsider == key && membership.holds(key, id)) << "it has a later key";
+    }
+  }
+
+  /// More than the valid ones if a removed co-owner has made some, which then count for nothing.
+  std::size_t removals_held() {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        owner().object(url_)->ledger().entries(), [](const peer::Entry* entry) {
+          return entry->as<peer::Revoke>() != nullptr && !entry->keys.empty();
+        }));
   }
 
   void check_members() {
@@ -244,15 +337,22 @@ class PeerScenario {
     for (Actor& actor : actors_) {
       const peer::Role role =
           owner().object(url_)->membership().role_of(actor.peer.keys.public_key);
-      if (role == peer::Role::kNone || actor.part == Part::kLiar) continue;
+      if (actor.part == Part::kRelay || actor.part == Part::kLiar || &actor == copy_) continue;
       SCOPED_TRACE(actor.peer.node.name());
+      if (actor.revoked) {
+        check_revoked(actor, *expected);
+        continue;
+      }
+      EXPECT_EQ(actor.peer.object(url_)->membership().members(),
+                owner().object(url_)->membership().members());
+      EXPECT_EQ(actor.peer.status_of(url_)["rejected_edits"], Value(0));
       for (const std::string& member : actor.acknowledged)
         EXPECT_NE(expected->find(member), nullptr) << "the acknowledged " << member << " is lost";
       EXPECT_TRUE(role != peer::Role::kReader || actor.acknowledged.empty());
       EXPECT_EQ(actor.peer.get(url_).take_or_throw(), *expected) << "its room";
       ASSERT_TRUE(actor.peer.process->copy);
       EXPECT_EQ(actor.peer.process->copy->get(), *expected) << "its client";
-      if (role == peer::Role::kWriter) {
+      if (role >= peer::Role::kWriter && actor.part != Part::kOwner) {
         const Value about = actor.peer
                                 .request<Value>([&](sync::Syncer& client, auto done) {
                                   client.describe(url_, done);
@@ -281,6 +381,9 @@ class PeerScenario {
   simulation::SeededRandom& random_ = net_.world.random();
   std::string url_;
   std::size_t writes_ = 0;
+  Actor* original_ = nullptr;
+  Actor* copy_ = nullptr;
+  std::set<std::pair<peer::KeyId, peer::PublicKey>> withheld_;
 };
 
 TEST(PeerSimulation, ThreeToSevenPeersConverge) {

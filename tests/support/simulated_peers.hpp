@@ -13,6 +13,7 @@
 #include "host/loopback_connector.hpp"
 #include "peer/links.hpp"
 #include "peer/peer.hpp"
+#include "room/edits.hpp"
 #include "simulation/disk.hpp"
 #include "simulation/stream_network.hpp"
 #include "sync/syncer.hpp"
@@ -31,7 +32,7 @@ inline Bytes update_setting(const std::string& member, const std::string& text,
 /// Makes entries with a member's keys, outside of its peer.
 struct Forger {
   Forger(ssb::Crypto& crypto, const ssb::KeyPair& keys, const peer::Object& object)
-      : ledger(object.membership().owner()), author(crypto, keys, object.url()) {
+      : ledger(object.membership().founder()), author(crypto, keys, object.url()) {
     for (const peer::Entry* entry : object.ledger().entries()) {
       author.learn_keys(*entry, ledger);
       ledger.add(*entry);
@@ -83,26 +84,35 @@ class SimulatedPeer {
   };
   static constexpr const char* kLocalUser = "hyperty://local/user";
 
-  SimulatedPeer(simulation::Network& network, const std::string& name)
+  /// With `original`, it is a copy of that peer's data directory.
+  SimulatedPeer(simulation::Network& network, const std::string& name,
+                const SimulatedPeer* original = nullptr)
       : node(network.world().add_node(name)),
         disk(network.world().add<simulation::Disk>(node)),
         crypto(adapters::make_sodium_crypto(node.random())),
-        keys(crypto->key_pair(crypto->random<ssb::Key>())),
-        network_(network) {}
+        keys(original != nullptr ? original->keys : crypto->key_pair(crypto->random<ssb::Key>())),
+        network_(network) {
+    if (original == nullptr) return;
+    disk.restore(original->disk.durable());
+    connect = original->connect;
+    pubs = original->pubs;
+    store = original->store;
+  }
   ~SimulatedPeer() { crash(); }
 
-  ssb::Address address() const { return {node.name(), 8008, keys.public_key}; }
+  ssb::Address address() const { return {node.name(), port, keys.public_key}; }
   std::string identity() const { return peer::identity_of(keys.public_key); }
 
   void start() {
     if (std::exchange(started_, true)) return node.restart();
     node.start([this](simulation::Node&) {
-      auto made = std::make_shared<Process>(*this, peer::Options{.keys = keys,
-                                                                 .network_key = network_key,
-                                                                 .gossip = address().endpoint(),
-                                                                 .connect = connect,
-                                                                 .pubs = pubs,
-                                                                 .store = store});
+      auto made = std::make_shared<Process>(
+          *this, peer::Options{.keys = keys,
+                               .network_key = network_key,
+                               .gossip = listens ? address().endpoint() : "",
+                               .connect = connect,
+                               .pubs = pubs,
+                               .store = store});
       process = made.get();
       return made;
     });
@@ -159,6 +169,28 @@ class SimulatedPeer {
                       }).take_or_throw());
   }
 
+  /// The object's line in the status.
+  Value status_of(const std::string& url) const {
+    const Value status = process->core.status();
+    for (const Value& object : status["objects"].items())
+      if (object["url"] == Value(url)) return object;
+    return {};
+  }
+  /// The kinds of the warnings in the status.
+  std::string warnings() const {
+    std::string kinds;
+    const Value status = process->core.status();
+    for (const Value& warning : status["warnings"].items()) kinds += warning["kind"].string();
+    return kinds;
+  }
+  /// The root "data" of its copy, with its rejected edits.
+  Value exported(const std::string& url) {
+    const Value update = command("export", Value::object({{"url", url}})).take_or_throw();
+    crdt::Doc doc({});
+    doc.apply(crdt::decode_update_v1(update.binary()).value(), {}, crdt::Relay::kNo);
+    return room::read_reply(doc, {}).take_or_throw();
+  }
+
   /// Whether `text` is anywhere on the disk.
   bool disk_contains(std::string_view text) const {
     const auto has = [&](const Bytes& bytes) { return text_of(bytes).find(text) != text.npos; };
@@ -177,6 +209,8 @@ class SimulatedPeer {
   const ssb::KeyPair keys;
   // The options of the next start.
   ssb::Key network_key{1};
+  bool listens = true;
+  std::uint16_t port = 8008;
   std::vector<ssb::Address> connect;
   std::vector<ssb::Address> pubs;
   peer::StoreOptions store;
@@ -200,6 +234,9 @@ class PeerWorld {
   ~PeerWorld() { log::install({}); }
 
   SimulatedPeer& add(const std::string& name) { return peers.emplace_back(network, name); }
+  SimulatedPeer& copy(const SimulatedPeer& original) {
+    return peers.emplace_back(network, original.node.name() + "-copy", &original);
+  }
   bool logged(std::string_view text) const { return lines.find(text) != std::string::npos; }
 
   simulation::World world;

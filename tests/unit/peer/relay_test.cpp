@@ -1,20 +1,12 @@
 // Objects that travel through relays, meshes and classic feeds.
+#include "peer/feed_carrier.hpp"
 #include "ssb/classic.hpp"
 #include "unit/peer/support.hpp"
 
 namespace syncline::test {
 namespace {
 
-class PeerRelays : public PeersFixture {
- protected:
-  SimulatedPeer& use_relay(peer::StoreOptions store) {
-    store.relay = true;
-    SimulatedPeer& relay = start("relay", {}, std::move(store));
-    alice.connect = {relay.address()};
-    restart(alice);
-    return relay;
-  }
-};
+using PeerRelays = PeersFixture;
 
 TEST_F(PeerRelays, ARelayServesMembersWhileTheOwnerIsOffAndCannotRead) {
   SimulatedPeer& relay = use_relay({});
@@ -70,6 +62,53 @@ TEST_F(PeerRelays, AFullQuotaIsLoggedLosesNothingAndStillTakesARevocation) {
   alice.kick(url, bob).or_throw();
   settle();
   EXPECT_EQ(outcome_of(bob.get(url)), "kicked");
+}
+
+TEST_F(PeerRelays, ARelayCatchesUpOnOneObjectWhenAnotherMakesRoom) {
+  SimulatedPeer& relay = use_relay({.quota_bytes = 20'000});
+  const std::string large =
+      alice.create("large", Value::object({{"text", std::string(17'000, 'a')}}));
+  settle();
+  alice.set(url, "text", std::string(5000, 'b')).or_throw();
+  const std::string late = alice.create("late", Value::object({{"text", std::string(5000, 'c')}}));
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "timeout");
+  alice.request<void>([&](auto& client, auto done) { client.remove(large, done); }).or_throw();
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
+  settle();
+  EXPECT_EQ(relay.object(late)->ledger().data_entries(), 1U);
+}
+
+TEST_F(PeerRelays, PresenceAndEventsCrossARelayThatCanNeitherReadNorRepeatThem) {
+  SimulatedPeer& relay = use_relay();
+  SimulatedPeer& bob = member("bob", "reader", relay);
+  std::vector<peer::Message> sealed;
+  relay.process->core.links().watch({.on_message = [&](const auto&, const peer::Message& message) {
+    EXPECT_EQ(text_of(peer::encode_message(message)).find("secret"), std::string::npos);
+    if (std::holds_alternative<peer::Sealed>(message)) sealed.push_back(message);
+  }});
+  alice.process->copy = alice.subscribe(url);
+  alice.client().talk(url).set_presence("a secret cursor").or_throw();
+  world.run_for(1s);
+  const DataObject here = bob.subscribe(url);
+  std::vector<std::string> events;
+  const Handle listening = bob.client().talk(url).listen(
+      [&](const bus::Event& event) { events.push_back(event.by + event.value.string()); });
+  const auto sees_alice = [&] {
+    return std::ranges::any_of(bob.client().talk(url).presence().states(), [](const auto& one) {
+      return one.second == Value("a secret cursor");
+    });
+  };
+  alice.client().send_event(url, "rang", "secret", [](const Result<void>&) {});
+  world.run_for(1s);
+  EXPECT_TRUE(sees_alice());
+  for (const peer::Message& again : std::vector(sealed))
+    relay.process->core.links().send(bob.keys.public_key, again);
+  world.run_for(2min);
+  EXPECT_EQ(events, std::vector{alice.identity() + "secret"});
+  EXPECT_TRUE(sees_alice());
+  alice.crash();
+  world.run_for(45s);
+  EXPECT_FALSE(sees_alice());
 }
 
 TEST_F(PeerRelays, AnEntryArrivesAboutOnceInAMesh) {
@@ -173,6 +212,70 @@ TEST_F(PeerPubs, ARestoredPeerContinuesItsFeedInsteadOfForkingIt) {
   settle();
   EXPECT_EQ(bob.get(url).value(), Value::object({{"title", "Plan"}, {"before", 1}, {"after", 2}}));
   EXPECT_EQ(alice.get(url).value(), bob.get(url).value());
+}
+
+TEST_F(PeerPubs, ARestoredPeerWaitsForASlowPub) {
+  use_pub(alice);
+  SimulatedPeer& bob = use_pub(add("bob"));
+  alice.invite(url, bob, "reader").value();
+  settle();
+  const storage::Contents backup = alice.disk.durable();
+  alice.set(url, "before", 1).or_throw();
+  settle();
+  network.set_link(alice.node, machine.node, {.delay_min = 1500ms, .delay_max = 1500ms});
+  restore(alice, backup);
+  alice.set(url, "after", 2).or_throw();
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
+  EXPECT_EQ(bob.get(url).value(), Value::object({{"title", "Plan"}, {"before", 1}, {"after", 2}}));
+  EXPECT_EQ(alice.warnings(), "");
+}
+
+TEST_F(PeerPubs, AForkedFeedIsShownAndAResetPublishesItsEditsAgain) {
+  use_pub(alice);
+  SimulatedPeer& bob = use_pub(add("bob"));
+  alice.invite(url, bob, "reader").value();
+  settle();
+  const storage::Contents backup = alice.disk.durable();
+  alice.set(url, "before", 1).or_throw();
+  settle();
+  isolate(alice);
+  restore(alice, backup);
+  const Value post = Value::object({{"type", "post"}});
+  for (int i = 0; i < 4; ++i) alice.command("publish", post).value();
+  alice.set(url, "after", 2).or_throw();
+  settle();
+  EXPECT_EQ(alice.warnings(), "fork");
+  EXPECT_TRUE(logged("syncline feed reset"));
+  EXPECT_EQ(alice.status_of(url)["unsent"], Value(1));
+  EXPECT_EQ(outcome_of(alice.command("publish", post)), "forked");
+
+  alice.command("reset_feed").value();
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
+  restart(alice);
+  settle();
+  EXPECT_EQ(bob.get(url).value(), Value::object({{"title", "Plan"}, {"before", 1}, {"after", 2}}));
+  EXPECT_EQ(alice.get(url).value(), bob.get(url).value());
+  EXPECT_EQ(alice.warnings(), "");
+}
+
+TEST_F(PeerPubs, AnObjectIsPublishedOnlyOnceItHasAnotherMember) {
+  use_pub(alice);
+  alice.set(url, "large", std::string(20'000, 'x')).or_throw();
+  world.run_for(1min);
+  EXPECT_EQ(messages_of(alice), 0U);
+  SimulatedPeer& bob = use_pub(add("bob"));
+  alice.invite(url, bob, "reader").value();
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "timeout") << "the pub lacks the blob";
+  const ssb::Message message = pub.classic.feeds().message(alice.keys.public_key, 1);
+  const Handle fetching = pub.classic.blobs().get(
+      peer::decode_parcel(message.content()).value().blobs.at(0), [](const Result<Bytes>&) {});
+  EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
+  alice.crash();
+  EXPECT_EQ(member_at(bob, "large"), Value(std::string(20'000, 'x')));
+  alice.start();
+  alice.kick(url, bob).or_throw();
+  settle();
+  EXPECT_EQ(outcome_of(bob.get(url)), "kicked");
 }
 
 }  // namespace

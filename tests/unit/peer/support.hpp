@@ -45,6 +45,32 @@ class PeersFixture : public ::testing::Test, public PeerWorld {
     peer.crash();
     peer.start();
   }
+  static void restore(SimulatedPeer& peer, const storage::Contents& backup) {
+    peer.crash();
+    peer.disk.restore(backup);
+    peer.start();
+  }
+  SimulatedPeer& use_relay(peer::StoreOptions store = {}) {
+    store.relay = true;
+    SimulatedPeer& relay = start("relay", {}, std::move(store));
+    alice.connect = {relay.address()};
+    restart(alice);
+    world.run_for(1s);
+    return relay;
+  }
+  /// Returns the parameters of `join`.
+  Value ticket_of(SimulatedPeer& issuer, const char* role, const Value& expires_in = {}) {
+    const Value parameters =
+        Value::object({{"url", url}, {"role", role}, {"expires_in", expires_in}});
+    return Value::object({{"ticket", issuer.command("ticket", parameters).take_or_throw()}});
+  }
+  /// The role of `member`, as `peer` sees it.
+  std::string role_at(const SimulatedPeer& peer, const SimulatedPeer& member) const {
+    return std::string(name(peer.object(url)->membership().role_of(member.keys.public_key)));
+  }
+  Result<Value> wait_until_sent(SimulatedPeer& peer) {
+    return peer.command("wait", Value::object({{"url", url}, {"timeout", 40}}));
+  }
   void isolate(const SimulatedPeer& peer) {
     network.part({&peer.node}, simulation::Partition::kBreak);
     world.run_for(1s);
