@@ -40,8 +40,8 @@ struct PeerOptions {
   void (*make)(detail::PeerSetup&) = &detail::make_peer;
 };
 
-/// Pass this to Syncer::execute() to run a command of the local peer: "status", "invite", "ticket",
-/// "join", "publish" or "read".
+/// The URL at which Syncer::execute() runs the commands of the local peer. PeerCommands has typed
+/// calls for most of them.
 inline constexpr const char* kPeerCommands = "peer://local/commands";
 
 }  // namespace syncline

@@ -336,6 +336,7 @@ class Syncer {
   Handle on_wakeup(std::function<void()> callback);
 
  private:
+  friend class PeerCommands;
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
   Handle handle_action(const std::string& url, const std::string& action,

@@ -16,6 +16,7 @@
 #include "syncline/observer.hpp"
 #include "syncline/ordered_list.hpp"
 #include "syncline/path.hpp"
+#include "syncline/peer_commands.hpp"
 #include "syncline/set.hpp"
 #include "syncline/syncer.hpp"
 #include "syncline/undo_history.hpp"

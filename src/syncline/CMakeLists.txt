@@ -2,6 +2,7 @@ syncline_layer(syncline SOURCES
   ask_identity.cpp
   client.cpp
   local_peer.cpp
+  peer_commands.cpp
   runtime.cpp
   syncer.cpp
   syncer_async.cpp

@@ -1,0 +1,127 @@
+// PeerCommands: the members, tickets and status of the peer that a Syncer is or is connected to.
+//
+//     syncline::PeerCommands peer{robot};
+//     std::string ticket = peer.ticket(map.url(), {.role = syncline::PeerRole::kWriter}).get();
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "syncline/pending.hpp"
+#include "syncline/value.hpp"
+
+namespace syncline {
+
+class Syncer;
+
+enum class PeerRole {
+  /// In a status only: this peer relays the object, was removed from it, or cannot read its copy.
+  kNone,
+  kReader,
+  kWriter,
+  /// Also changes the members other than owners, and prunes.
+  kOwner,
+};
+
+struct TicketOptions {
+  PeerRole role = PeerRole::kReader;
+  /// Empty: the ticket does not expire.
+  std::optional<std::chrono::seconds> expires_in{};
+};
+
+/// A ticket that this peer has issued, without its secret.
+struct TicketStatus {
+  std::string id{};
+  std::string url{};
+  PeerRole role = PeerRole::kReader;
+  std::optional<std::chrono::system_clock::time_point> expires{};
+  /// Whether it can still admit a member.
+  bool open = false;
+  /// The identity that has used it, or empty.
+  std::string used_by{};
+};
+
+struct PeerStatus {
+  struct Connection {
+    std::string identity{};
+    std::string endpoint{};
+    /// "peer", "relay" or "scuttlebutt".
+    std::string kind{};
+  };
+  struct Object {
+    std::string url{};
+    PeerRole role = PeerRole::kNone;
+    std::map<std::string, PeerRole> members{};
+    /// The changes of this peer that no other peer is known to have stored.
+    std::uint64_t unsent = 0;
+    /// The edits of this peer that a demotion or a kick has undone.
+    std::uint64_t rejected_edits = 0;
+  };
+  /// A large change that is partly here.
+  struct Download {
+    std::string url{};
+    std::uint64_t bytes = 0;
+    std::uint64_t size = 0;
+  };
+
+  std::string identity{};
+  /// Empty if the peer does not listen.
+  std::string address{};
+  std::vector<Connection> connections{};
+  std::vector<Object> objects{};
+  std::vector<Download> downloads{};
+  /// Faults that need the user, each with its remedy.
+  std::vector<std::string> warnings{};
+};
+
+/// All calls fail with kNotFound if the syncer's hub is not a peer. Thread: any.
+class PeerCommands {
+ public:
+  /// `syncer` must outlive it.
+  explicit PeerCommands(Syncer& syncer) : syncer_(&syncer) {}
+
+  Pending<PeerStatus> status() const;
+
+  /// Adds a member or changes its role. Syncer::kick() removes one. Errors: kDenied, kMalformed,
+  /// kNotFound, kConflict "owner" for the founder.
+  Pending<Unit> set_role(const std::string& url, const std::string& identity, PeerRole role) const;
+
+  /// Returns a ticket that admits one peer. Errors: kDenied, kNotFound; kConflict if no other peer
+  /// could reach this one.
+  Pending<std::string> ticket(const std::string& url,
+                              TicketOptions options = TicketOptions()) const;
+  /// Returns the tickets for `url`, or all if it is empty, oldest first.
+  Pending<std::vector<TicketStatus>> tickets(const std::string& url = {}) const;
+  /// Takes a ticket or its id. Error: kNotFound.
+  Pending<Unit> cancel_ticket(const std::string& ticket) const;
+  /// Redeems a ticket, and returns the object's URL once that is here. Errors: kDenied,
+  /// kUnavailable, kMalformed.
+  Pending<std::string> join(const std::string& ticket) const;
+
+  /// Completes when another peer, a relay or a pub has stored all of this peer's changes to the
+  /// object, including this syncer's so far. Errors: kTimeout, after which they are still sent;
+  /// kDenied "rejected" while the object has rejected edits; those of Syncer::flush().
+  Pending<Unit> wait_until_sent(const std::string& url,
+                                std::chrono::milliseconds timeout = std::chrono::seconds(25)) const;
+
+  /// Returns what the object's rejected edits would change, as an array in the form of
+  /// to_value(const Change&).
+  Pending<Value> rejected_edits(const std::string& url) const;
+  /// Writes them again. Error: kDenied without the right to write.
+  Pending<Unit> resume_rejected(const std::string& url) const;
+  Pending<Unit> drop_rejected(const std::string& url) const;
+  /// Returns this peer's copy with its rejected edits as a Yjs update, also after a kick.
+  Pending<Value::Binary> export_copy(const std::string& url) const;
+
+ private:
+  template <typename T, typename Read>
+  Pending<T> call(const char* method, Value parameters, Read read) const;
+
+  Syncer* syncer_;
+};
+
+}  // namespace syncline
