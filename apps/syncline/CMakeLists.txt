@@ -19,7 +19,7 @@ target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC sy
 add_executable(syncline_command
   bulk_import.cpp cluster.cpp cluster_backup.cpp command_line.cpp connection.cpp
   document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
-  maintenance.cpp objects.cpp page_table.cpp pages.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
+  maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
   temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp
   arguments/arguments.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp
   bench/engine_command.cpp bench/history_command.cpp bench/hub_command.cpp bench/peers_command.cpp

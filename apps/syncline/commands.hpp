@@ -86,6 +86,18 @@ struct Peer {
 struct Peers {
   Caller caller;
   bool json = false;
+  /// An object whose changes another peer has to store first.
+  std::string wait;
+  std::string timeout = "30s";
+};
+struct Tickets {
+  Caller caller;
+  std::string object;
+  std::string cancel;
+  bool json = false;
+};
+struct FeedReset {
+  Caller caller;
 };
 struct Join {
   Caller caller;
@@ -227,9 +239,10 @@ struct Invite {
   Caller caller;
   std::string object;
   std::string identity;
-  /// These two are for peer:// objects.
+  /// These three are for peer:// objects.
   std::string role;
   bool ticket = false;
+  std::string expires;
 };
 struct Kick {
   Caller caller;
@@ -340,7 +353,9 @@ struct BenchPeers {
 int run(const Hub& arguments);
 int run(const Peer& arguments);
 int run(const Peers& arguments);
+int run(const Tickets& arguments);
 int run(const Join& arguments);
+int run(const FeedReset& arguments);
 int run(const FeedPublish& arguments);
 int run(const FeedRead& arguments);
 int run(const BenchPeers& arguments);
@@ -384,11 +399,11 @@ struct Finished {
 };
 
 using Command =
-    std::variant<Finished, Hub, Peer, Peers, Join, FeedPublish, FeedRead, BenchPeers, Check, Backup,
-                 Restore, Token, Demo, DemoPartner, Create, Get, Set, Delete, Watch, List, Info,
-                 Compact, Export, Import, Invite, Kick, Transfer, Accept, Decline, Access, Execute,
-                 Event, PolicyCheck, ParkedEdits, Engine, BenchEngine, BenchHub, Log, Revert,
-                 NameVersion, BenchHistory>;
+    std::variant<Finished, Hub, Peer, Peers, Tickets, Join, FeedPublish, FeedRead, FeedReset,
+                 BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
+                 Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer, Accept,
+                 Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine, BenchEngine,
+                 BenchHub, Log, Revert, NameVersion, BenchHistory>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

@@ -13,6 +13,7 @@
 #include "access/decide.hpp"
 #include "access/rules.hpp"
 #include "access/warnings.hpp"
+#include "base/duration_text.hpp"
 #include "bus/address.hpp"
 #include "editors/document.hpp"
 #include "editors/format.hpp"
@@ -109,6 +110,14 @@ Value access_to_have(const std::string& text) {
     tell(R"(      {"effect": "allow", "actions": ["administer"], "who": ["owner"]})");
   }
   return access;
+}
+
+std::int64_t seconds_of(std::string_view option, const std::string& text) {
+  const std::optional<std::int64_t> seconds = parse_duration_seconds(text);
+  if (!seconds)
+    throw Usage{"invalid " + std::string(option) + " \"" + text +
+                "\": expected a duration such as 90s, 15m, 8h or 30d"};
+  return *seconds;
 }
 
 adapters::KeySet keys_of(const std::string& path) {

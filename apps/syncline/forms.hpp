@@ -56,6 +56,9 @@ Value access_of(const std::string& text, const access::Policy* policy = nullptr)
 /// change them again, not even the owner.
 Value access_to_have(const std::string& text);
 
+/// A duration such as "90s", "15m", "8h" or "30d", given as `option`.
+std::int64_t seconds_of(std::string_view option, const std::string& text);
+
 /// The keys in a file.
 adapters::KeySet keys_of(const std::string& path);
 

@@ -13,6 +13,7 @@
 #include "encoding/json.hpp"
 #include "forms.hpp"
 #include "object/live_object.hpp"
+#include "peer_copy.hpp"
 #include "syncline/syncer.hpp"
 #include "terminal.hpp"
 
@@ -257,6 +258,8 @@ std::string line_of(const Parked& parked) {
 }  // namespace
 
 int run(const ParkedEdits& arguments) {
+  if (arguments.caller.data.empty() && arguments.object.starts_with("peer://"))
+    return run_for_peer(arguments);
   if (arguments.caller.data.empty())
     throw Usage{"parked needs a data file: pass --data FILE or set $SYNCLINE_DATA"};
   const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);

@@ -13,6 +13,7 @@
 #include "cluster.hpp"
 #include "commands.hpp"
 #include "peer/entry_store.hpp"
+#include "peer/receipt_log.hpp"
 #include "peer/settings.hpp"
 #include "room/history/check.hpp"
 #include "room/object_state.hpp"
@@ -28,8 +29,9 @@ namespace {
 class ObjectDecoder final : private Random {
  public:
   Result<void> decode(const std::string& url, const storage::Stored& stored) {
-    // The store's checksums are the only check of a peer's settings, feeds and blobs.
-    if (url == peer::kSettingsRecord || url.starts_with("ssb:")) return {};
+    // The store's checksums are the only check of a peer's settings, receipts, feeds and blobs.
+    if (url == peer::kSettingsRecord || url == peer::kReceiptsRecord || url.starts_with("ssb:"))
+      return {};
     if (storage::is_history_key(url)) return histories_.add_part(url, stored);
     // A client's data file begins with a record that names its owner and is not an object.
     if (url.find("://") == std::string::npos) {

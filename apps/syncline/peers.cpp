@@ -1,4 +1,4 @@
-// peer, peers, join, feed: running a peer, and the commands that only a peer answers.
+// peer, peers, tickets, join, feed: running a peer, and the commands that only a peer answers.
 #include <csignal>
 #include <filesystem>
 #include <memory>
@@ -21,6 +21,21 @@ std::string field_text(const Value& object, std::string_view name) {
   return value.is_string() ? value.string() : encoding::write_json(value);
 }
 
+/// A peer of version 0.2 leaves some fields out.
+std::string count_text(const Value& object, std::string_view name, const char* what) {
+  const Value* const count = object.find(name);
+  if (count == nullptr || count->number() == 0) return "";
+  return ", " + styled(Style::kYellow, field_text(object, name) + " " + what);
+}
+
+std::string section(const Value& status, const char* name, std::string (*line)(const Value&)) {
+  const Value* const list = status.find(name);
+  if (list == nullptr || list->items().empty()) return "";
+  std::string out = styled(Style::kBold, name) + "\n";
+  for (const Value& one : list->items()) out += "  " + line(one) + "\n";
+  return out;
+}
+
 std::string status_text(const Value& status) {
   const auto title = [](const char* text) { return styled(Style::kBold, text); };
   const bool listens = status.find("address")->is_string();
@@ -36,16 +51,31 @@ std::string status_text(const Value& status) {
   out += title("objects") + "\n";
   for (const Value& one : status.find("objects")->items()) {
     out += "  " + field_text(one, "url") + "  " + field_text(one, "role") + ", " +
-           field_text(one, "bytes") + " bytes\n";
+           field_text(one, "bytes") + " bytes" + count_text(one, "unsent", "unsent") +
+           count_text(one, "rejected_edits", "rejected (see `syncline parked URL`)") + "\n";
     for (const auto& [member, role] : one.find("members")->members())
       out += "    " + member + "  " + role.string() + "\n";
   }
   if (status.find("objects")->items().empty()) out += "  none\n";
-  if (!status.find("forks")->items().empty()) out += title("forks") + "\n";
-  for (const Value& one : status.find("forks")->items())
-    out += "  " + field_text(one, "url") + "  by " + field_text(one, "identity") + " at entry " +
-           field_text(one, "sequence") + "\n";
+  out += section(status, "downloads", [](const Value& one) {
+    return field_text(one, "url") + "  " + field_text(one, "bytes") + " of " +
+           field_text(one, "size") + " bytes";
+  });
+  out += section(status, "forks", [](const Value& one) {
+    return field_text(one, "url") + "  by " + field_text(one, "identity") + " at entry " +
+           field_text(one, "sequence") + ": stop any copy of that machine";
+  });
+  out += section(status, "warnings", [](const Value& one) { return field_text(one, "message"); });
   return out;
+}
+
+std::string ticket_text(const Value& ticket) {
+  std::string state = field_text(ticket, "state");
+  if (state == "used") state += " by " + field_text(ticket, "used_by");
+  if (state == "open" && ticket["expires"].is_string())
+    state += " until " + field_text(ticket, "expires");
+  return field_text(ticket, "id") + "  " + field_text(ticket, "url") + "  " +
+         field_text(ticket, "role") + "  " + state + "\n";
 }
 
 }  // namespace
@@ -85,8 +115,30 @@ int run(const Peer& arguments) {
 }
 
 int run(const Peers& arguments) {
+  if (!arguments.wait.empty())
+    ask_peer(arguments.caller, "wait",
+             Value::object({{"url", object_url(arguments.wait)},
+                            {"timeout", seconds_of("--timeout", arguments.timeout)}}));
   const Value status = ask_peer(arguments.caller, "status", nullptr);
   print(arguments.json ? json_text(status, true) : status_text(status));
+  return kDone;
+}
+
+int run(const Tickets& arguments) {
+  if (!arguments.cancel.empty()) {
+    ask_peer(arguments.caller, "cancel", Value::object({{"ticket", arguments.cancel}}));
+    return kDone;
+  }
+  const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);
+  const Value tickets = ask_peer(arguments.caller, "tickets", Value::object({{"url", url}}));
+  for (const Value& one : tickets.items())
+    print(arguments.json ? json_text(one, true) : ticket_text(one));
+  if (tickets.items().empty() && !arguments.json) note("no tickets");
+  return kDone;
+}
+
+int run(const FeedReset& arguments) {
+  ask_peer(arguments.caller, "reset_feed", nullptr);
   return kDone;
 }
 

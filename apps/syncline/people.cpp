@@ -25,6 +25,8 @@ int invite_to_peer_object(const Invite& arguments, const std::string& url) {
     throw Usage{"--role and --ticket need a peer:// object; the rules of " + url +
                 " decide what an invited identity may do"};
   Value parameters = Value::object({{"url", url}, {"role", arguments.role}});
+  if (!arguments.expires.empty())
+    parameters.set("expires_in", seconds_of("--expires", arguments.expires));
   if (arguments.ticket) {
     print(ask_peer(arguments.caller, "ticket", parameters).as<std::string>() + "\n");
   } else {

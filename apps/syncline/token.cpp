@@ -3,23 +3,11 @@
 #include <memory>
 
 #include "access/claims.hpp"
-#include "base/duration_text.hpp"
 #include "commands.hpp"
 #include "forms.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
-namespace {
-
-/// "90s", "15m", "8h", "30d", in milliseconds.
-std::int64_t time_of(const std::string& text) {
-  const std::optional<std::int64_t> seconds = parse_duration_seconds(text);
-  if (!seconds)
-    throw Usage{"invalid --ttl \"" + text + "\": expected a duration such as 90s, 15m, 8h or 30d"};
-  return *seconds * 1000;
-}
-
-}  // namespace
 
 int run(const Token& arguments) {
   access::Token token;
@@ -30,7 +18,7 @@ int run(const Token& arguments) {
           .count();
   const access::Verified who{.identity = identities_of({arguments.identity}).front(),
                              .token = std::make_shared<const access::Token>(std::move(token)),
-                             .until_ms = now_ms + time_of(arguments.ttl)};
+                             .until_ms = now_ms + 1000 * seconds_of("--ttl", arguments.ttl)};
   const Value payload = access::write_claims(who, now_ms);
   print(keys_of(arguments.auth).sign(payload).take_or_throw() + "\n");
   return kDone;

@@ -10,6 +10,7 @@
 #include "encoding/text_input.hpp"
 #include "forms.hpp"
 #include "history.hpp"
+#include "peer_copy.hpp"
 #include "progress_bar.hpp"
 #include "terminal.hpp"
 
@@ -85,20 +86,26 @@ int run(const Export& arguments) {
   if (binary && arguments.output.empty() && output_is_terminal())
     throw Usage{"a Yjs update is binary: write it to a file with -o FILE"};
   ask_hub(arguments.caller, [&](Client& hub) {
+    const std::optional<Bytes> copy = arguments.at ? std::nullopt : copy_after_removal(hub, url);
+    const auto fetch = [&] { return copy ? *copy : fetch_at(hub, url, arguments.at); };
+    const auto read = [&] {
+      return copy ? read_copy(*copy, place) : read_at(hub, url, place, arguments.at);
+    };
     std::string content;
     if (format == Format::kYjs1)
-      content = text_of(fetch_at(hub, url, arguments.at));
+      content = text_of(fetch());
     else if (format == Format::kYjs2)
-      content = text_of(crdt::convert_update_v1_to_v2(fetch_at(hub, url, arguments.at)).value());
+      content = text_of(crdt::convert_update_v1_to_v2(fetch()).value());
     else if (arguments.output.empty() || editors::is_textual(editors::format_named(arguments.as)))
-      content = content_text(read_at(hub, url, place, arguments.at), location);
+      content = content_text(read(), location);
     else
-      content = encoding::write_json_pretty(read_at(hub, url, place, arguments.at)) + "\n";
+      content = encoding::write_json_pretty(read()) + "\n";
     if (arguments.output.empty())
       print(content);
     else
       write_file(arguments.output, content);
-    if (!binary && arguments.root.empty() && arguments.as.empty()) note_other_roots(hub, url);
+    if (!binary && !copy && arguments.root.empty() && arguments.as.empty())
+      note_other_roots(hub, url);
   });
   return kDone;
 }

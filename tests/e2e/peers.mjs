@@ -187,6 +187,40 @@ test("a ticket admits one peer", async (t) => {
   await eve.fails(["invite", await eve.ok(["create", "peer://self/own"]), "--ticket"], /--gossip/);
 });
 
+test("commands list tickets, wait for receipts, and keep what a kick undoes", async (t) => {
+  const alice = await startPeer(t);
+  const bob = await startPeer(t, { gossip: null });
+  const url = await alice.ok(["create", "peer://self/board", ...PLAN]);
+  const spare = await alice.ok(["invite", url, "--ticket", "--expires", "1h"]);
+  await bob.ok(["join", await alice.ok(["invite", url, "--ticket", "--role", "owner"])]);
+  assert.match(await alice.ok(["tickets"]), /board {2}reader {2}open until 20.*\n.*board {2}owner {2}used by hyperty:/);
+  await alice.ok(["tickets", "--cancel", spare]);
+  assert.equal((await alice.json(["tickets", url, "--json"])).used_by, bob.identity);
+
+  await alice.stop();
+  await bob.ok(["set", url, "/chapter", '"a week of work"']);
+  assert.match(await bob.ok(["peers"]), /1 unsent/);
+  await bob.fails(["peers", "--wait", url, "--timeout", "1s"], /no other peer has stored/);
+  const isolated = await startPeer(t, { data: alice.data, gossip: null });
+  await isolated.ok(["kick", url, bob.identity]);
+  await isolated.stop();
+  const again = await startPeer(t, { data: alice.data, gossip: alice.gossip });
+  await eventually("the kick", async () => /1 rejected/.test(await bob.ok(["peers"])));
+  assert.equal((await bob.json(["parked", url])).changes[0].new, "a week of work");
+  assert.deepEqual(JSON.parse((await run(["export", url], bob.env)).stdout), { title: "Plan", chapter: "a week of work" });
+
+  await again.ok(["invite", url, bob.identity, "--role", "writer"]);
+  await reaches(bob, url, "", { title: "Plan" });
+  await bob.ok(["parked", url, "--resume"]);
+  await bob.ok(["peers", "--wait", url]);
+  assert.equal(await again.json(["get", url, "/chapter"]), "a week of work");
+  await again.ok(["kick", url, bob.identity]);
+  await eventually("the second kick", async () => /revoked/.test(await bob.ok(["peers"])));
+  await bob.ok(["delete", url]);
+  assert.deepEqual((await bob.json(["peers", "--json"])).objects, []);
+  assert.equal((await run(["check", "--data", bob.data])).status, 0);
+});
+
 test("mistakes get one clear line", async (t) => {
   const alice = await startPeer(t);
   const url = await alice.ok(["create", "peer://self/board"]);
@@ -217,7 +251,7 @@ test("the demo shows an edit, a partition, the merge and a forgery", async () =>
 });
 
 test("the benchmarks verify their results", async () => {
-  const sizes = { relay: 10, catch_up: 20, reconnect: 150 };
+  const sizes = { relay: 10, catch_up: 20, reconnect: 150, one_changed: 30 };
   await Promise.all(
     Object.entries(sizes).map(async ([job, size]) => {
       const { status, stdout, stderr } = await run(["bench", "peers", "--job", job, "--operations", `${size}`, "--json"]);

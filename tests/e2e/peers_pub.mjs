@@ -30,10 +30,8 @@ describe("with a stock pub", { concurrency: true }, () => {
 
       const large = randomBytes(150_000).toString("hex");
       await bob.ok(["set", url, "/large", "-"], JSON.stringify(large));
-      await eventually("the blob at the pub", async () => {
-        const blob = (await pub.messages(bob.feed)).at(-1)?.value.content.blobs?.[0];
-        return blob && pub.hasBlob(blob);
-      });
+      await bob.ok(["peers", "--wait", url]);
+      assert.ok(await pub.hasBlob((await pub.messages(bob.feed)).at(-1).value.content.blobs[0]));
       await bob.stop();
       await reaches(alice, url, "/large", large);
       for (const { value } of await pub.messages(alice.feed))

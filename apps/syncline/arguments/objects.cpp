@@ -216,12 +216,13 @@ void add_import(CommandLine& line) {
 }
 
 void add_parked(CommandLine& line) {
-  auto [sub, to] =
-      line.add<ParkedEdits>("parked", "List, retry or discard the rejected edits in a data file",
-                            "  syncline parked --data board.db\n"
-                            "  syncline parked comm://local/board --id 1 --resume --data board.db\n"
-                            "  syncline parked comm://local/board --rename comm://local/board-2 "
-                            "--data board.db");
+  auto [sub, to] = line.add<ParkedEdits>(
+      "parked", "List, retry or discard the rejected edits in a data file or a peer",
+      "  syncline parked peer://KEY/board --resume\n"
+      "  syncline parked --data board.db\n"
+      "  syncline parked comm://local/board --id 1 --resume --data board.db\n"
+      "  syncline parked comm://local/board --rename comm://local/board-2 "
+      "--data board.db");
   sub.add_option("URL", to.object, "Select the edits of this object [all]")->type_name("");
   sub.add_option("--id", to.id, "Select one edit; 0 selects an object that stopped syncing")
       ->type_name("N");

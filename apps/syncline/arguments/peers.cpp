@@ -44,8 +44,28 @@ void add_peer(CommandLine& line) {
 }
 
 void add_peers(CommandLine& line) {
-  auto [sub, to] = line.add<Peers>(
-      "peers", "Print the local peer's identity, connections and objects", "  syncline peers");
+  auto [sub, to] =
+      line.add<Peers>("peers", "Print the local peer's identity, connections and objects",
+                      "  syncline peers\n  syncline peers --wait peer://self/board");
+  CLI::Option* const wait =
+      sub.add_option("--wait", to.wait, "First wait until another peer has this object's changes")
+          ->type_name("URL");
+  sub.add_option("--timeout", to.timeout, "Longest time to wait [30s]")
+      ->type_name("TIME")
+      ->needs(wait);
+  add_json(sub, to.json);
+  add_caller(sub, to.caller);
+}
+
+void add_tickets(CommandLine& line) {
+  auto [sub, to] = line.add<Tickets>("tickets", "List or cancel the tickets of the local peer",
+                                     "  syncline tickets peer://self/board\n"
+                                     "  syncline tickets --cancel k3tq7mzx2a");
+  CLI::Option* const object =
+      sub.add_option("URL", to.object, "List the tickets to this object [all]")->type_name("");
+  sub.add_option("--cancel", to.cancel, "Cancel a ticket, given as its id or its text")
+      ->type_name("ID")
+      ->excludes(object);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }
@@ -77,6 +97,11 @@ void add_feed(CommandLine& line) {
       feed, "read", "Follow a feed, and print the messages that are here so far", reading);
   read.add_option("ID", from.feed, "Feed id, @KEY.ed25519")->type_name("")->required();
   add_caller(read, from.caller);
+
+  auto [reset, own] =
+      line.add<FeedReset>(feed, "reset", "Replace the local peer's forked feed by its pub's copy",
+                          "  syncline feed reset");
+  add_caller(reset, own.caller);
 }
 
 }  // namespace
@@ -84,6 +109,7 @@ void add_feed(CommandLine& line) {
 void add_peer_commands(CommandLine& line) {
   add_peer(line);
   add_peers(line);
+  add_tickets(line);
   add_join(line);
   add_feed(line);
 }

@@ -17,9 +17,14 @@ void add_invite(CommandLine& line) {
   CLI::Option* const identity = add_identity(sub, to.identity, "Identity to invite");
   sub.add_option("--role", to.role, "Role on a peer:// object [reader]")
       ->type_name("ROLE")
-      ->check(CLI::IsMember({"reader", "writer"}));
-  sub.add_flag("--ticket", to.ticket, "Print a one-time ticket to a peer:// object instead")
-      ->excludes(identity);
+      ->check(CLI::IsMember({"reader", "writer", "owner"}));
+  CLI::Option* const ticket =
+      sub.add_flag("--ticket", to.ticket, "Print a one-time ticket to a peer:// object instead")
+          ->excludes(identity);
+  sub.add_option("--expires", to.expires,
+                 "Time after which the ticket expires, such as 24h [never]")
+      ->type_name("TIME")
+      ->needs(ticket);
   add_caller(sub, to.caller);
 }
 

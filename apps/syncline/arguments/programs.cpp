@@ -187,11 +187,13 @@ void add_bench_hub(CommandLine& line, CLI::App& bench) {
 void add_bench_peers(CommandLine& line, CLI::App& bench) {
   auto [sub, to] = line.add<BenchPeers>(bench, "peers", "Measure replication between peers",
                                         "  syncline bench peers --job catch_up");
-  sub.add_option("--job", to.job, "Benchmark to run: relay, catch_up, mesh or reconnect")
+  sub.add_option("--job", to.job,
+                 "Benchmark to run: relay, catch_up, mesh, reconnect or one_changed")
       ->type_name("JOB")
-      ->check(CLI::IsMember({"relay", "catch_up", "mesh", "reconnect"}))
+      ->check(CLI::IsMember({"relay", "catch_up", "mesh", "reconnect", "one_changed"}))
       ->required();
-  sub.add_option("--operations", to.operations, "Number of changes, entries or logs [by job]")
+  sub.add_option("--operations", to.operations,
+                 "Number of changes, entries, logs or objects [by job]")
       ->type_name("N")
       ->check(CLI::Range(1, 1'000'000));
   add_json(sub, to.json);

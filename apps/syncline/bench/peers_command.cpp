@@ -174,6 +174,32 @@ Value peer_reconnect(const std::string& folder, std::size_t logs) {
   return Value::object({{"bytes", bytes}, {"ok", complete}});
 }
 
+/// The bytes in both directions, handshake included, when one of many objects has changed while
+/// a member was off.
+Value peer_one_changed(const std::string& folder, std::size_t objects) {
+  TemporaryPeer owner(folder + "/owner", {});
+  TemporaryPeer member(folder + "/member", {.connect = {owner.address()}});
+  std::string url;
+  for (std::size_t i = 0; i < objects; ++i) {
+    url = owner.client().create("peer://self/" + std::to_string(i), {{"n", i}}).get().url();
+    owner.invite(url, member, "reader");
+    (void)member.client().subscribe(url).get();
+    for (TemporaryPeer* peer : {&owner, &member}) peer->client().unsubscribe(url).get();
+  }
+  std::this_thread::sleep_for(2 * peer::tuning::kQuietPeriod);
+  member.stop();
+  owner.client().subscribe(url).get()["n"] = "changed";
+  owner.client().flush().get();
+  member.start();
+  const DataObject here = member.client().subscribe(url).get();
+  wait_until("the change", [&] { return here["n"].get() == Value("changed"); });
+  std::this_thread::sleep_for(2 * peer::tuning::kQuietPeriod);
+  const double bytes = status_sum(member, "connections", "bytes_sent") +
+                       status_sum(member, "connections", "bytes_received");
+  return Value::object(
+      {{"bytes", bytes}, {"ok", member.status()["objects"].items().size() == objects}});
+}
+
 struct PeerJob {
   std::string_view name;
   std::size_t operations;
@@ -183,7 +209,8 @@ struct PeerJob {
 constexpr PeerJob kPeerJobs[] = {{"relay", 2000, peer_relay},
                                  {"catch_up", 5000, peer_catch_up},
                                  {"mesh", 1000, peer_mesh},
-                                 {"reconnect", 10'000, peer_reconnect}};
+                                 {"reconnect", 10'000, peer_reconnect},
+                                 {"one_changed", 10'000, peer_one_changed}};
 
 }  // namespace
 

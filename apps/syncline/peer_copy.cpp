@@ -1,0 +1,46 @@
+#include "peer_copy.hpp"
+
+#include <utility>
+
+#include "connection.hpp"
+#include "crdt/doc.hpp"
+#include "forms.hpp"
+#include "room/edits.hpp"
+#include "terminal.hpp"
+
+namespace syncline::command {
+
+int run_for_peer(const ParkedEdits& arguments) {
+  if (arguments.id || arguments.merge || !arguments.rename.empty())
+    throw Usage{"--id, --merge and --rename do not apply to a peer:// object"};
+  const std::string url = object_url(arguments.object);
+  const char* const action = arguments.resume ? "resume" : arguments.drop ? "drop" : "";
+  Value changes =
+      ask_peer(arguments.caller, "rejected", Value::object({{"url", url}, {"action", action}}));
+  if (!changes.items().empty())
+    print(json_text(
+        Value::object({{"url", url}, {"reason", "denied"}, {"changes", std::move(changes)}}),
+        true));
+  return kDone;
+}
+
+std::optional<Bytes> copy_after_removal(Client& hub, const std::string& url) {
+  if (!url.starts_with("peer://")) return std::nullopt;
+  try {
+    hub.describe(url);
+    return std::nullopt;
+  } catch (const Error& error) {
+    if (error.reason() != "kicked") throw;
+  }
+  note("this peer was removed from " + url + ": exporting its last copy, with its rejected edits");
+  return ask_peer(hub, "export", Value::object({{"url", url}})).binary();
+}
+
+Value read_copy(const Bytes& copy, const bus::Place& place) {
+  crdt::Doc doc({});
+  doc.apply(crdt::decode_update_v1(copy).take_or_throw(), {}, crdt::Relay::kNo);
+  return room::read_reply(doc, {.root = place.root, .kind = place.kind, .pointer = place.pointer})
+      .take_or_throw();
+}
+
+}  // namespace syncline::command
