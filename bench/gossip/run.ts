@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { measureLongLife } from "./long_life.js";
 
 const TIMEOUT_MS = 600_000;
 
@@ -47,11 +48,20 @@ const [seconds, rivalSeconds] = medians(
   () => job("peers", "catch_up", entries, "seconds"),
   () => measure(process.execPath, [rival, `${entries}`], "seconds"),
 );
-// These two are counts, which vary little between runs.
+// These are counts, which vary little between runs.
 const copies = job("peers", "mesh", sized(1000), "copies");
 const bytes = job("peers", "reconnect", logs, "bytes");
+const changedBytes = job("peers", "one_changed", logs, "bytes");
+const frames = [sized(21_600), sized(216_000)];
+const [young, old] = await measureLongLife(given.syncline, frames);
 
-const rows: [job: string, result: string, target: string, met: boolean][] = [
+type Row = [job: string, result: string, target: string, met: boolean];
+function growth(what: string, before: number, after: number): Row {
+  const result = `${(after / before).toFixed(2)}×: ${(after / 1000).toFixed(0)} KB against ${(before / 1000).toFixed(0)} KB`;
+  return [`${what} after ${frames[1]} frames, against ${frames[0]}`, result, "at most 1.5×", after <= 1.5 * before];
+}
+
+const rows: Row[] = [
   [
     "a change until a connected peer observes it",
     `${peerUs.toFixed(0)} µs: ${(peerUs / hubUs).toFixed(1)}× a hub's ${hubUs.toFixed(0)} µs`,
@@ -66,6 +76,10 @@ const rows: [job: string, result: string, target: string, met: boolean][] = [
   ],
   ["copies of an entry per peer, in a mesh of 20", copies.toFixed(3), "at most 1.2", copies <= 1.2],
   [`reconnecting with ${logs} unchanged logs`, `${bytes} bytes`, "under 1,000", bytes < 1000],
+  [`reconnecting with one changed object among ${logs}`, `${changedBytes} bytes`, "under 10,000", changedBytes < 10_000],
+  growth("a new member's download", young.download, old.download),
+  growth("the writer's memory", young.memory[0], old.memory[0]),
+  growth("the owner's memory", young.memory[1], old.memory[1]),
 ];
 const table = [
   "| Job | Result | Target | Met |",
