@@ -54,12 +54,20 @@ void SubdocumentGrants::advance(const Key& key) {
                    token.grants.push_back({std::move(first.rooms.back()), *answer.role});
                    first.message.token = std::make_shared<const access::Token>(std::move(token));
                    first.rooms.pop_back();
+                   if (first.rooms.empty()) renew_token(first.message);
                  } else {
                    fail(std::move(first.message), answer.role.error());
                    queue.pop_front();
                  }
                  advance(key);
                });
+}
+
+/// A room checks an update with the token of its subscription.
+void SubdocumentGrants::renew_token(bus::Message update) {
+  if (!std::holds_alternative<bus::Update>(update.body)) return;
+  update.body = bus::Hello{};
+  release(std::move(update));
 }
 
 void SubdocumentGrants::fail(bus::Message message, const Error& error) {

@@ -36,6 +36,7 @@ class SubdocumentGrants {
   };
 
   void advance(const Key& key);
+  void renew_token(bus::Message update);
   void fail(bus::Message message, const Error& error);
   void release(bus::Message message);
 

@@ -130,6 +130,7 @@ test("a subdocument inherits its parent's rules if the backend lets its author w
     data.set("last", guid);
   };
   const stored = (guid) => until(async () => (await read(hub, alice, "diary")).body.last === guid, `the edit after ${guid}`);
+  await until(() => editor.synced, "the first sync");
   add("monday");
   await stored("monday");
   const stranger = yWebsocket(t, hub.url, "monday", { token: bob });
@@ -140,6 +141,8 @@ test("a subdocument inherits its parent's rules if the backend lets its author w
   await until(() => editor.closes.includes(1013), "the outage to end the subscription");
   backend.failure = null;
   await stored("tuesday");
+  assert.deepEqual((await read(hub, alice, "diary")).body, { monday: {}, tuesday: {}, last: "tuesday" });
+  assert.ok(!editor.closes.includes(4403));
 });
 
 test("incomplete or unsafe settings are named", async () => {
