@@ -13,8 +13,10 @@ AddressBook::AddressBook(Context& context, Objects& objects, Settings& settings,
       links_(links),
       node_(node),
       own_(own) {
-  objects.observe([this](Object&, const Change& change) {
-    if (change.affects_members()) review_soon();
+  objects.observe([this](Object& object, const Change& change) {
+    if (!change.affects_members() || object.role() == Role::kNone) return;
+    members_changed_ = true;
+    review_soon();
   });
   links.watch({.on_open =
                    [this](const PublicKey& neighbour) {
@@ -69,7 +71,8 @@ void AddressBook::review_soon() {
   if (timer_) return;
   timer_ = context_.executor.after(tuning::kContactDelay, [this] {
     timer_.reset();
-    for (const PublicKey& neighbour : links_.neighbours()) tell(neighbour);
+    if (std::exchange(members_changed_, false))
+      for (const PublicKey& neighbour : links_.neighbours()) tell(neighbour);
     dial_members();
   });
 }

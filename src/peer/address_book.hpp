@@ -43,6 +43,7 @@ class AddressBook {
   /// so outdated ones do not circulate.
   std::set<PublicKey> first_hand_;
   std::map<ssb::Address, Handle> dials_;
+  bool members_changed_ = false;
   Handle timer_;
 };
 
