@@ -18,7 +18,7 @@ struct AnyLogs : Logs {
   bool offers(const PublicKey&, const LogId&) const override { return true; }
   bool wants(const PublicKey&, const LogId& log) const override { return log[0] != '!'; }
   bool is_author(const PublicKey&, const LogId& log) const override { return log[0] == 'a'; }
-  ByteView read(const LogId& log, Sequence sequence) override {
+  ByteView read(const PublicKey&, const LogId& log, Sequence sequence) override {
     SYNCLINE_CHECK(sequence >= 1 && sequence <= lengths[log], "read past the end of a log");
     return view_of("entry");
   }

@@ -261,7 +261,8 @@ int run(const ParkedEdits& arguments) {
   if (arguments.caller.data.empty() && arguments.object.starts_with("peer://"))
     return run_for_peer(arguments);
   if (arguments.caller.data.empty())
-    throw Usage{"parked needs a data file: pass --data FILE or set $SYNCLINE_DATA"};
+    throw Usage{
+        "parked needs a data file: pass --data FILE or set $SYNCLINE_DATA, or give a peer:// URL"};
   const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);
   const bool decides = arguments.merge || !arguments.rename.empty();
   if (decides && url.empty()) throw Usage{"--merge and --rename need an object URL"};

@@ -17,6 +17,9 @@ int run_for_peer(const ParkedEdits& arguments) {
   const char* const action = arguments.resume ? "resume" : arguments.drop ? "drop" : "";
   Value changes =
       ask_peer(arguments.caller, "rejected", Value::object({{"url", url}, {"action", action}}));
+  if (changes.items().empty()) note(url + " has no rejected edits");
+  if (!changes.items().empty() && (arguments.resume || arguments.drop))
+    note(arguments.resume ? "wrote these edits again" : "dropped these edits");
   if (!changes.items().empty())
     print(json_text(
         Value::object({{"url", url}, {"reason", "denied"}, {"changes", std::move(changes)}}),

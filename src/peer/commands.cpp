@@ -104,10 +104,22 @@ Result<void> Commands::status(const Value&, const Done<Value>& done) {
 
 // ---- members ----
 
+Result<void> Commands::check_neighbours_support_owners(const Object& object,
+                                                       const PublicKey* invitee) const {
+  for (const PublicKey& key : peer_.links.neighbours())
+    if (!peer_.links.is_current(key) &&
+        (peer_.links.offers(key, object) || (invitee != nullptr && key == *invitee)))
+      return Error(Code::kConflict, identity_of(key) +
+                                        " runs version 0.2, which cannot follow an object with "
+                                        "co-owners; upgrade that peer first");
+  return {};
+}
+
 Result<void> Commands::invite(const Value& parameters, const Done<Value>& done) {
   SYNCLINE_TRY_ASSIGN(object, owned_object_in(parameters));
   SYNCLINE_TRY_ASSIGN(member, parse_identity(text_parameter(parameters, "identity")));
   SYNCLINE_TRY_ASSIGN(role, role_parameter(parameters));
+  if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, &member));
   // An invitation without a role takes no right away.
   const Role least = std::max(Role::kReader, object->membership().role_of(member));
   SYNCLINE_TRY(object->set_role(member, role.value_or(least)));
@@ -122,6 +134,7 @@ Result<void> Commands::issue_ticket(const Value& parameters, const Done<Value>& 
   const Role role = given.value_or(Role::kReader);
   const PublicKey& self = peer_.context.self();
   SYNCLINE_TRY(check_may_grant(object->url(), object->membership(), self, role));
+  if (role == Role::kOwner) SYNCLINE_TRY(check_neighbours_support_owners(*object, nullptr));
   Ticket ticket{.url = object->url(), .issuer = self, .addresses = peer_.addresses};
   for (const ssb::Address& address : peer_.dialer.addresses())
     if (peer_.links.is_relay(address.key) && peer_.links.offers(address.key, *object))

@@ -39,6 +39,9 @@ class Commands {
   Result<void> read_feed(const Value& parameters, const Done<Value>& done);
   Result<void> reset_feed(const Value& parameters, const Done<Value>& done);
 
+  /// `invitee` may be null. Error: kConflict.
+  Result<void> check_neighbours_support_owners(const Object& object,
+                                               const PublicKey* invitee) const;
   void remember(const Ticket& ticket, const Joiner::Route& route);
   Result<void> join_pub(const std::string& text, const Done<Value>& done);
   /// Waits for the pubs to send the newer messages of the own feed.

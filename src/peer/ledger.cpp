@@ -19,6 +19,7 @@ std::span<const Hash> parents_of(const Entry& entry) {
 
 void Ledger::add(Entry entry) {
   const Hash hash = entry.hash;
+  if (const auto reserved = reserve_.extract(hash)) bytes_ -= reserved.mapped().size;
   const auto [place, added] = nodes_.try_emplace(hash, Node{std::move(entry)});
   if (!added) return;
   Node& node = place->second;
@@ -31,10 +32,6 @@ void Ledger::add(Entry entry) {
     return;
   }
   data_bytes_ += node.entry.size;
-  // Naming a former owner's checkpoint puts it in force.
-  stale_ = stale_ || std::ranges::any_of(data->parents, [this](const Hash& parent) {
-             return controls_.contains(parent) && !membership_.is_valid(*find(parent));
-           });
   if (stale_) return;
   Log& log = logs_[data->log];
   log.entries.emplace(data->sequence, &node);
@@ -47,11 +44,16 @@ void Ledger::add(Entry entry) {
 
 void Ledger::add_key(KeyId key) { stale_ = keys_.insert(key).second || stale_; }
 
+Entry Ledger::extract(const Hash& hash) {
+  Entry entry = std::move(nodes_.extract(hash).mapped().entry);
+  if (controls_.erase(hash) == 0) data_bytes_ -= entry.size;
+  stale_ = true;
+  return entry;
+}
+
 void Ledger::drop(const Hash& hash) {
-  const std::size_t size = nodes_.extract(hash).mapped().entry.size;
-  bytes_ -= size;
-  if (controls_.erase(hash) == 0) data_bytes_ -= size;
-  pruned_ = stale_ = true;
+  bytes_ -= extract(hash).size;
+  pruned_ = true;
 }
 
 void Ledger::ignore(const Hash& hash) {
@@ -62,7 +64,7 @@ void Ledger::ignore(const Hash& hash) {
 void Ledger::settle() {
   if (!stale_) return;
   prune();
-  stale_ = has_unlinked_ = false;
+  has_unlinked_ = false;
   index_logs();
   tips_ = missing_ = frontier_ = {};
   waiting_.clear();
@@ -83,6 +85,7 @@ void Ledger::settle() {
   }
   for (auto& [hash, node] : nodes_)
     if (node.shown && !node.applied) unapplied_.push_back(&node);
+  stale_ = false;
 }
 
 void Ledger::count_heads(const Revoke& revoke) {
@@ -97,6 +100,10 @@ void Ledger::count_heads(const Revoke& revoke) {
 }
 
 void Ledger::prune() {
+  for (auto& [hash, entry] : std::exchange(reserve_, {})) {
+    entry.is_control() ? void(controls_.insert(hash)) : void(data_bytes_ += entry.size);
+    nodes_.emplace(hash, Node{std::move(entry)});
+  }
   std::vector<const Entry*> entries;
   std::set<Hash> shown;
   for (const auto& [hash, node] : nodes_) {
@@ -105,12 +112,18 @@ void Ledger::prune() {
     if (node.shown && data != nullptr && data->sequence > membership_.limit(data->log))
       shown.insert(hash);
   }
-  Pruning plan = plan_pruning({membership_, entries, keys_, shown});
-  for (const Hash& hash : plan.covered) drop(hash);
+  const PruningInput input{membership_, entries, keys_, shown};
+  Pruning plan = plan_pruning(input);
+  const bool keeps_reserve = holder_ && membership_.role_of(*holder_) < Role::kWriter;
+  const std::set<Hash> reserve = keeps_reserve ? find_reserve(input) : std::set<Hash>();
+  const auto remove = [&](const Hash& hash) {
+    reserve.contains(hash) ? void(reserve_.emplace(hash, extract(hash))) : drop(hash);
+  };
+  std::ranges::for_each(plan.covered, remove);
   for (const Hash& hash : plan.passed) {
     unproven_ = unproven_ || nodes_.at(hash).shown;
     if (controls_.contains(hash)) ignore(hash);
-    drop(hash);
+    remove(hash);
   }
   // The checkpoint that made the others outdated has lost its force.
   if (plan.coverage.checkpoints().empty()) ignored_.clear();
@@ -142,6 +155,8 @@ void Ledger::count(const Hash& hash) {
       if (!coverage_.covers(named)) missing_.insert(named);
     } else if (!std::exchange(found->second.counts, true)) {
       counted.push_back(&found->second);
+      // Building on a former owner's checkpoint puts it in force.
+      stale_ = stale_ || found->second.entry.is_control();
     }
   };
   visit(hash);
@@ -250,6 +265,7 @@ std::vector<const Entry*> Ledger::entries() const {
   for (const Hash& control : controls_) all.push_back(find(control));
   for (const auto& [id, log] : logs_)
     for (const auto& [sequence, node] : log.entries) all.push_back(&node->entry);
+  for (const auto& [hash, entry] : reserve_) all.push_back(&entry);
   return all;
 }
 
@@ -380,10 +396,8 @@ std::vector<Hash> Ledger::retracted() const {
   std::set<Hash> heads;
   for (const Node* node : unapplied_)
     if (!node->applied) heads.insert(node->entry.hash);
-  // A void checkpoint is in force only if a writer names it directly.
   for (const Node* node : unapplied_)
-    for (const Hash& parent : parents_of(node->entry))
-      if (!controls_.contains(parent)) heads.erase(parent);
+    for (const Hash& parent : parents_of(node->entry)) heads.erase(parent);
   return {heads.begin(), heads.end()};
 }
 
@@ -420,6 +434,8 @@ bool Ledger::evict_payloads() {
 void Ledger::restore_payload(const Entry& entry) {
   if (const auto found = nodes_.find(entry.hash); found != nodes_.end())
     found->second.entry.bytes = entry.bytes;
+  if (const auto found = reserve_.find(entry.hash); found != reserve_.end())
+    found->second.bytes = entry.bytes;
 }
 
 }  // namespace syncline::peer

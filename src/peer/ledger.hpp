@@ -24,7 +24,10 @@ struct LogChanges {
 /// until settle().
 class Ledger {
  public:
-  explicit Ledger(const PublicKey& founder) : membership_(founder) {}
+  /// While `holder` cannot write, the ledger keeps a reserve (see find_reserve()). A writer needs
+  /// none, since it keeps a checkpoint in force by naming it.
+  explicit Ledger(const PublicKey& founder, std::optional<PublicKey> holder = std::nullopt)
+      : membership_(founder), holder_(holder) {}
   Ledger(Ledger&&) = default;
   Ledger& operator=(Ledger&&) = default;
 
@@ -67,7 +70,7 @@ class Ledger {
   const std::set<Hash>& tips() const { return tips_; }
   /// The entries that count because they are named, but are not here.
   const std::set<Hash>& missing() const { return missing_; }
-  /// All held entries, control entries first.
+  /// All held entries, control entries first, and then the reserve.
   std::vector<const Entry*> entries() const;
   std::size_t bytes() const { return bytes_; }
   std::size_t data_entries() const { return nodes_.size() - controls_.size(); }
@@ -94,7 +97,7 @@ class Ledger {
   /// Returns the entries that were applied since the last call, parents first. They are *shown*
   /// from then on.
   std::vector<const Entry*> take_applied();
-  /// The shown entries that are no longer applied, without the data entries that others name.
+  /// The shown entries that are no longer applied, without those that others of them name.
   std::vector<Hash> retracted() const;
   /// Marks all retracted entries as not shown.
   void forget_retracted();
@@ -130,6 +133,8 @@ class Ledger {
   /// The parents that have to be applied or covered first.
   std::span<const Hash> awaited_parents(const Entry& entry) const;
   void prune();
+  /// Takes an entry out of `nodes_`. It still counts in `bytes_`.
+  Entry extract(const Hash& hash);
   void count_heads(const Revoke& revoke);
   void index_logs();
   void extend(const LogId& id, Log& log);
@@ -139,7 +144,10 @@ class Ledger {
   void try_apply(Node& first);
 
   Membership membership_;
+  std::optional<PublicKey> holder_;
   std::map<Hash, Node> nodes_;
+  /// Pruned entries that are still stored.
+  std::map<Hash, Entry> reserve_;
   std::set<Hash> controls_;
   std::set<KeyId> keys_;
   bool stale_ = false;

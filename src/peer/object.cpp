@@ -15,7 +15,7 @@ Object::Object(Context& context, std::string url, Observer observer)
       url_(std::move(url)),
       id_(object_id(context.crypto, url_)),
       observer_(std::move(observer)),
-      ledger_(owner_of(url_).value()),
+      ledger_(owner_of(url_).value(), context.self()),
       author_(context.crypto, context.keys, url_),
       store_(context.storage, context.crypto, url_),
       view_(context, author_, url_, [this] {
@@ -73,7 +73,7 @@ void Object::abort(const Error& error) {
   payload_waiters_.clear();
   Change change{.reloaded = true};
   for (const LogId& log : ledger_.logs()) change.logs.cut.push_back({log, 0});
-  ledger_ = Ledger(owner_of(url_).value());
+  ledger_ = Ledger(owner_of(url_).value(), context_.self());
   author_.forget();
   for (const Batch& batch :
        {std::exchange(committing_, std::nullopt).value_or(Batch()), std::exchange(next_, {})}) {

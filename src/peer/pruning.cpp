@@ -7,6 +7,9 @@ namespace {
 
 /// One call of plan_pruning().
 struct Planner : PruningInput {
+  /// Plans as if all co-owners were removed now, without the entries of `doubted`.
+  bool doubts_co_owners = false;
+  std::optional<PublicKey> doubted = {};
   Pruning result = {};
   /// All checkpoints that may prune, and those of them that no other one replaces.
   Coverage trusted = {};
@@ -22,14 +25,31 @@ struct Planner : PruningInput {
 
   bool within_limit(const Data& data) const { return data.sequence <= membership.limit(data.log); }
 
+  /// Whether a data entry under another grant than the checkpoint's follows it.
+  bool is_built_on(const Entry& checkpoint) const {
+    std::set<Hash> visited;
+    std::vector<const Entry*> open;
+    for (const Entry* entry : entries)
+      if (const Data* data = entry->as<Data>();
+          data != nullptr && within_limit(*data) && data->log.grant != checkpoint.issuer()->grant)
+        open.push_back(entry);
+    while (!open.empty()) {
+      const Data& data = *open.back()->as<Data>();
+      open.pop_back();
+      for (const Hash& name : data.parents) {
+        if (name == checkpoint.hash) return true;
+        const Entry* const parent = visited.insert(name).second ? find(name) : nullptr;
+        if (parent != nullptr && !parent->is_control()) open.push_back(parent);
+      }
+    }
+    return false;
+  }
+
   /// A former owner's checkpoint holds if a writer has built on it, having pruned what it covers.
   bool is_trusted(const Entry& checkpoint) const {
     if (!keys.empty() && !keys.contains(checkpoint.as<Checkpoint>()->key)) return false;
-    return membership.is_valid(checkpoint) || std::ranges::any_of(entries, [&](const Entry* entry) {
-             const Data* const data = entry->as<Data>();
-             return data != nullptr && std::ranges::count(data->parents, checkpoint.hash) > 0 &&
-                    within_limit(*data);
-           });
+    if (checkpoint.issuer() == nullptr) return true;
+    return (!doubts_co_owners && membership.is_valid(checkpoint)) || is_built_on(checkpoint);
   }
 
   bool is_replaced(const Entry& checkpoint) const {
@@ -49,7 +69,8 @@ struct Planner : PruningInput {
       const Data* const data = entry->as<Data>();
       if (data != nullptr && !trusted.covers(entry->hash) &&
           !is_passed(*data, trusted, membership) &&
-          (within_limit(*data) || shown.contains(entry->hash))) {
+          (within_limit(*data) || shown.contains(entry->hash)) &&
+          (!doubted || membership.signer_of(*entry) != doubted)) {
         needed.insert(entry->hash);
         open.push_back(entry);
       }
@@ -113,6 +134,26 @@ Pruning plan_pruning(const PruningInput& input) {
     if (!entry->is_control()) planner.sort_data(*entry);
   }
   return std::move(planner.result);
+}
+
+std::set<Hash> find_reserve(const PruningInput& input) {
+  if (!input.membership.has_co_owners() || input.membership.deleted()) return {};
+  Planner planner{input, true};
+  planner.find_checkpoints();
+  std::set<PublicKey> issuers;
+  for (const Entry* entry : input.entries)
+    if (entry->as<Checkpoint>() != nullptr && entry->issuer() != nullptr &&
+        std::ranges::count(planner.trusted.checkpoints(), entry) == 0)
+      issuers.insert(entry->issuer()->member);
+  if (issuers.empty()) return {};
+  if (issuers.size() == 1) planner.doubted = *issuers.begin();
+  planner.find_needed();
+  std::set<Hash> reserve = std::move(planner.needed);
+  for (const Entry* checkpoint : planner.trusted.checkpoints())
+    planner.sort_checkpoint(*checkpoint);
+  for (const Entry* checkpoint : planner.result.coverage.checkpoints())
+    reserve.insert(checkpoint->hash);
+  return reserve;
 }
 
 }  // namespace syncline::peer

@@ -35,6 +35,10 @@ struct PruningInput {
 
 Pruning plan_pruning(const PruningInput& input);
 
+/// A co-owner's checkpoint becomes void with its removal, unless another writer builds on it.
+/// Returns the entries that are then needed to bring the other members' edits back.
+std::set<Hash> find_reserve(const PruningInput& input);
+
 /// Entries of a forked log are not passed, since a position does not identify them.
 bool is_passed(const Data& data, const Coverage& coverage, const Membership& membership);
 

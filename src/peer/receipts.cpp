@@ -133,7 +133,8 @@ void Receipts::when_sent(Object& object, Duration timeout, Done<> done) {
     waiter->second.timeout = context_.executor.after(timeout, [this, &object, waiter] {
       waiters_.extract(waiter).mapped().done(
           Error(Code::kTimeout, "no other peer has stored all changes of " + object.url() +
-                                    " yet; they are sent when one is in reach"));
+                                    " yet, or confirmed it; one must be in reach, have room, and "
+                                    "be newer than version 0.2"));
     });
     claim(object, links_.neighbours());
     wake(object);

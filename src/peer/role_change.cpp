@@ -18,7 +18,8 @@ Result<void> check_role_change(const std::string& url, const Membership& members
                                const PublicKey& by, const PublicKey& member, Role role) {
   SYNCLINE_TRY(check_may_grant(url, membership, by, Role::kReader));
   if (member == membership.founder())
-    return Error(Code::kConflict, "owner", identity_of(member) + " owns " + url);
+    return Error(Code::kConflict, "owner",
+                 identity_of(member) + " is the founder of " + url + ", and stays its owner");
   const Role before = membership.role_of(member);
   if (before != role) SYNCLINE_TRY(check_may_grant(url, membership, by, std::max(before, role)));
   if (before == Role::kNone && role == Role::kNone && !membership.is_former(member))

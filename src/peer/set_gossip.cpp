@@ -137,9 +137,10 @@ void SetGossip::send_revocations(const PublicKey& neighbour, const Object& objec
 void SetGossip::warn_if_outdated(const PublicKey& neighbour, const Object& object) {
   if (object.membership().has_co_owners() && !links_.is_current(neighbour) &&
       links_.offers(neighbour, object))
-    context_.warnings.raise({"version", identity_of(neighbour)},
-                            identity_of(neighbour) + " runs version 0.2, which cannot follow " +
-                                object.url() + " because it has co-owners; upgrade that peer");
+    context_.warnings.raise(
+        {"version", identity_of(neighbour)},
+        identity_of(neighbour) + " runs version 0.2, which cannot follow " + object.url() +
+            " since a co-owner was named, and passes on no kick; upgrade that peer");
 }
 
 void SetGossip::announce_tips_when_quiet(const ObjectId& id) {

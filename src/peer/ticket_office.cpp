@@ -99,7 +99,7 @@ Result<TicketOffice::Request> TicketOffice::read_request(const PublicKey& caller
   SYNCLINE_TRY_ASSIGN(
       member,
       parse_identity(!arguments.empty() && arguments[0].is_string() ? arguments[0].string() : ""));
-  if (arguments.size() < 2) return Request{member, caller, context_.self()};
+  if (arguments.size() < 2) return Request{member, caller, context_.self(), false};
   SYNCLINE_TRY_ASSIGN(ticket, parse_identity(text_parameter(arguments[1], "ticket")));
   SYNCLINE_TRY_ASSIGN(issuer, parse_identity(text_parameter(arguments[1], "issuer")));
   const auto signature =
@@ -140,6 +140,9 @@ void TicketOffice::admit(const Request& request, const ssb::Reply& reply) {
   if (user && (user != member || object->membership().is_former(member)))
     return deny("the ticket has already been used");
   if (!user && has_expired(*ticket)) return deny("the ticket has expired");
+  if (!request.is_signed && (ticket->role == Role::kOwner || object->membership().has_co_owners()))
+    return reply(Error(Code::kDenied,
+                       "the object has co-owners: upgrade this peer, and use the ticket again"));
   ticket->used_by = member;
   // The ticket is spent first, so that a crash cannot make it admit two keys.
   settings_.save([object, request, is_repeated = user.has_value(), role = ticket->role,

@@ -33,6 +33,8 @@ class TicketOffice {
     PublicKey member{};
     PublicKey ticket{};
     PublicKey issuer{};
+    /// False for a peer of version 0.2.
+    bool is_signed = true;
   };
   struct Forwarded {
     Handle call;

@@ -48,11 +48,10 @@ std::size_t count_undone_edits(const Object& object, const PublicKey& self) {
 
 void warn_of_undone_edits(const Object& object, const PublicKey& self) {
   if (const std::size_t count = count_undone_edits(object, self); count > 0)
-    log::warning("peer",
-                 object.url() + ": " + std::to_string(count) +
-                     " of this peer's edits did not reach a writer before it lost the right "
-                     "to write, and were rejected; `syncline parked " +
-                     object.url() + "` shows them");
+    log::warning("peer", object.url() + ": " + std::to_string(count) +
+                             " of this peer's edits were rejected with its right to write, unless "
+                             "a remaining writer had them; `syncline parked " +
+                             object.url() + "` shows them");
 }
 
 UndoneEdits read_undone_edits(const Object& object, const Context& context) {

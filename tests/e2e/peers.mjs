@@ -211,7 +211,7 @@ test("commands list tickets, wait for receipts, and keep what a kick undoes", as
 
   await again.ok(["invite", url, bob.identity, "--role", "writer"]);
   await reaches(bob, url, "", { title: "Plan" });
-  await bob.ok(["parked", url, "--resume"]);
+  assert.match((await run(["parked", url, "--resume"], bob.env)).stderr, /wrote these edits again/);
   await bob.ok(["peers", "--wait", url]);
   assert.equal(await again.json(["get", url, "/chapter"]), "a week of work");
   await again.ok(["kick", url, bob.identity]);

@@ -163,6 +163,37 @@ TEST_F(CoOwners, EditsSurviveInTheCheckpointOfACoOwnerThatWasRemovedMeanwhile) {
   EXPECT_EQ(alice.get(url).value(), expected);
 }
 
+TEST_F(CoOwners, ARelayKeepsAConfirmedEditThatOnlyARemovedCoOwnersCheckpointHas) {
+  SimulatedPeer& relay = use_relay();
+  olga.store.checkpoint_entries = 8;
+  for (SimulatedPeer* peer : {&olga, &bob}) {
+    peer->connect = {relay.address()};
+    restart(*peer);
+  }
+  SimulatedPeer& reader = member("reader", "reader", relay);
+  settle();
+  alice.crash();
+  for (int n = 0; n < 15; ++n) olga.set(url, "n", n).or_throw();
+  settle();
+  bob.set(url, "confirmed", 1).or_throw();
+  EXPECT_EQ(outcome_of(wait_until_sent(bob)), "ok");
+  bob.crash();
+  settle();
+  for (int n = 15; n < 115; ++n) olga.set(url, "n", n).or_throw();
+  settle();
+  EXPECT_LT(relay.object(url)->ledger().entries().size(), 35U);
+  olga.crash();
+  restart(relay);
+  isolate(alice);
+  alice.start();
+  alice.kick(url, olga).or_throw();
+  settle();
+  settle();
+  EXPECT_EQ(alice.get(url).value(),
+            Value::object({{"title", "Plan"}, {"n", 14}, {"confirmed", 1}}));
+  EXPECT_EQ(reader.get(url).value(), alice.get(url).value());
+}
+
 TEST_F(CoOwners, ADemotedCoOwnerStillWritesButGrantsNothing) {
   alice.invite(url, olga, "writer").value();
   settle();
