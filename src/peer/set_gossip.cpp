@@ -118,7 +118,10 @@ void SetGossip::on_changed(Object& object, const Change& change) {
     warn_if_outdated(neighbour, object);
     // Announcements during a reload were ignored, and a revocation may have voided a checkpoint.
     const bool may_lack = change.reloaded || (revokes && object.membership().has_co_owners());
-    if (may_lack && links_.may_hold(neighbour, object)) links_.send(neighbour, Ask{object.id()});
+    // If its first write has failed, the object names no member to ask.
+    const bool is_lost = !object.membership().created() && objects_.accepts(object.url());
+    if (may_lack && (is_lost || links_.may_hold(neighbour, object)))
+      links_.send(neighbour, Ask{object.id()});
     if (!links_.offers(neighbour, object)) {
       offered.erase(object.id());
     } else if (offered.insert(object.id()).second) {

@@ -27,6 +27,16 @@ TEST_F(PeerRelays, ARelayServesMembersWhileTheOwnerIsOffAndCannotRead) {
   EXPECT_FALSE(eve.disk_contains(url));
 }
 
+TEST_F(PeerRelays, ARelayFetchesAnObjectAgainWhoseFirstWriteHasFailed) {
+  SimulatedPeer& relay = use_relay();
+  relay.disk.set_full(true);
+  const std::string late = alice.create("late", Value::object());
+  world.run_for(500ms);
+  relay.disk.set_full(false);
+  settle();
+  EXPECT_TRUE(relay.disk_contains(late));
+}
+
 TEST_F(PeerRelays, ARelayThatDialsInIsOfferedNothing) {
   SimulatedPeer& spy = start("spy", {alice.address()}, {.relay = true});
   alice.invite(alice.create("other", Value::object()), spy, "reader").value();
