@@ -18,7 +18,7 @@ async function create ({ url, records }) {
   await syncer.close()
 }
 
-/** Runs in the page. The time from each edit until the page has been free again, and its longest pause before the next. */
+/** Runs in the page. Marks each edit in the trace, and waits for the hub and the storage after it. */
 async function edit ({ url, edits }) {
   const { Syncer, indexedDbStorage } = globalThis.syncline
   const syncer = new Syncer({ url, identity: 'hyperty://bench/a', storage: indexedDbStorage() })
@@ -26,22 +26,28 @@ async function edit ({ url, edits }) {
   const { records } = object.value
   await object.flush()
   await new Promise(resolve => setTimeout(resolve, 1000))
-  // Neither the garbage of opening nor that of the probe is an edit's cost. A MessageChannel would make an event for each task.
-  await globalThis.collectGarbage()
-  const nothing = () => {}
-  const nextTask = () => globalThis.scheduler.postTask(nothing)
-  const blocks = []
+  // The garbage of opening is not an edit's cost.
+  await globalThis.startTrace()
   for (let count = 0; count < edits; ++count) {
-    let [last, longest, settled] = [performance.now(), 0, false]
+    await new Promise(resolve => setTimeout(resolve))
+    console.timeStamp('edit')
     records[count * 7919 % records.length].title = `Edit ${count}`
-    object.flush().then(() => syncer.save()).then(() => { settled = true })
-    while (!settled) {
-      await nextTask()
-      longest = Math.max(longest, -last + (last = performance.now()))
-    }
-    blocks.push(longest)
+    await object.flush()
+    await syncer.save()
   }
-  return blocks
+}
+
+/** The longest task of the page's thread during each edit, from Chromium's trace. A probe in the page would make garbage itself. */
+function longestTasks (events) {
+  const starts = events.filter(({ name, args }) => name === 'TimeStamp' && args.data.message === 'edit').sort((a, b) => a.ts - b.ts)
+  if (starts.length !== EDITS) throw new Error('the trace lacks edits')
+  const longest = starts.map(() => 0)
+  for (const { name, pid, tid, ts, dur = 0 } of events) {
+    if (name !== 'RunTask' || pid !== starts[0].pid || tid !== starts[0].tid) continue
+    const index = starts.findLastIndex(start => start.ts <= ts + dur)
+    if (index >= 0) longest[index] = Math.max(longest[index], dur / 1000)
+  }
+  return longest
 }
 
 /** Runs in the page. Opens the stored object without a hub, and keeps its state for `apply`. */
@@ -75,12 +81,23 @@ await withHub(command, async address => {
   // Each job has a page of its own, as after a load.
   const run = async job => {
     const page = await browser.tab()
-    await page.exposeFunction('collectGarbage', () => page.requestGC())
     return page.evaluate(job, given).finally(() => page.close())
+  }
+  const traceEdits = async () => {
+    const page = await browser.tab()
+    const chromium = page.context().browser()
+    await page.exposeFunction('startTrace', async () => {
+      await page.requestGC()
+      await chromium.startTracing(page, { categories: ['devtools.timeline', 'disabled-by-default-devtools.timeline'] })
+    })
+    await page.evaluate(edit, given)
+    const { traceEvents } = JSON.parse(await chromium.stopTracing())
+    await page.close()
+    return longestTasks(traceEvents)
   }
   try {
     await run(create)
-    const blocks = await run(edit)
+    const blocks = await traceEdits()
     const [opens, applies] = [[], []]
     for (let round = 0; round < rounds; ++round) {
       opens.push(await run(open))
