@@ -373,7 +373,7 @@ void Object::finish_commit() {
   const bool changed = !batch.entries.empty();
   // Scheduled first, because the callbacks below may add more work.
   if (!next_.entries.empty() || !next_.writes.empty() || !next_.waiters.empty() || conflict_ ||
-      reload_due_ || ((rewrite_due_ || !next_.reads.empty()) && !evicted_))
+      reload_due_ || ((rewrite_due_ || !next_.reads.empty()) && need_payloads()))
     schedule_commit();
   // A room that is being loaded gets its state from this commit or a later one.
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();

@@ -147,6 +147,19 @@ TEST_F(PeerSharing, IdlePayloadsLeaveMemoryAndAreStillServed) {
   EXPECT_EQ(member_at(member("bob", "reader", alice), "large"), Value(std::string(10'000, 'x')));
 }
 
+TEST_F(PeerSharing, AReadThatComesDuringACommitLoadsThePayloads) {
+  alice.set(url, "large", std::string(10'000, 'x')).or_throw();
+  restart(alice);
+  world.run_for(1s);
+  peer::Object& object = *alice.object(url);
+  object.set_role(add("bob").keys.public_key, peer::Role::kReader).or_throw();
+  ASSERT_TRUE(world.run_until([&] { return object.unstored_bytes() == 0; }, 1s));
+  bool answered = false;
+  object.read([&](const auto& stored) { answered = stored.ok(); });
+  world.run_for(1s);
+  EXPECT_TRUE(answered);
+}
+
 TEST_F(PeerSharing, AnOwnerThatLostItsStoreGetsItsObjectsBack) {
   SimulatedPeer& bob = member("bob", "reader", alice);
   alice.crash();
