@@ -136,23 +136,26 @@ test("every hub lists the stored and the volatile objects of all hubs", async (t
 });
 
 test("an update crosses to another hub once, for 1 subscriber or for 50", async (t) => {
-  const writer = await joinRoom(hubs[0], "crowd");
+  // A cluster with one object moves none. A move would notify each subscriber.
+  const pair = await startHubs(2, named("crowd"));
+  const writer = await joinRoom(pair[0], "crowd");
   t.after(writer.close);
   let clock = 0;
   let received = 0;
   const subscribers = [];
   const forwardedFor = async (count) => {
-    while (subscribers.length < count) subscribers.push(await joinRoom(hubs[1], "crowd", { onUpdate: () => ++received }));
-    const before = await hubs[0].metric("cluster_forwarded_messages_total");
+    while (subscribers.length < count) subscribers.push(await joinRoom(pair[1], "crowd", { onUpdate: () => ++received }));
+    const before = await pair[0].metric("cluster_forwarded_messages_total");
     for (let i = 0; i < 5; ++i) {
       received = 0;
       writer.update(appendUpdate(7, clock, "list", clock++));
       await until(() => received === count, "the update");
     }
-    return (await hubs[0].metric("cluster_forwarded_messages_total")) - before;
+    return (await pair[0].metric("cluster_forwarded_messages_total")) - before;
   };
   t.after(() => subscribers.forEach(({ close }) => close()));
   assert.deepEqual([await forwardedFor(1), await forwardedFor(50)], [5, 5]);
+  await stop(...pair);
 });
 
 test("a token's grants reach the hub that owns the object", async (t) => {

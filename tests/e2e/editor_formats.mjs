@@ -12,7 +12,7 @@ import * as Y from "yjs";
 import { lexical } from "../editors/lexical.mjs";
 import { QuillEditor } from "../editors/quill.mjs";
 import { tiptap } from "../editors/tiptap.mjs";
-import { hocuspocus, until } from "./providers.mjs";
+import { goOffline, hocuspocus, until } from "./providers.mjs";
 import { as, asking, run, Running, startHub, temporaryDirectory } from "./support.mjs";
 
 const hub = await startHub({ more: ["--threads", "2"] });
@@ -97,7 +97,7 @@ test("a write keeps Tiptap's cursor and its offline typing", async (t) => {
   const { editor, provider, saved } = await openTiptap(t, "typing");
   editor.commands.setContent("<p>first</p><p>the middle part</p><p>last</p>");
   await saved();
-  provider.disconnect();
+  await goOffline(provider);
   editor.chain().setTextSelection(12).insertContent("very ").run();
   await set("typing", "xml", "<heading level='1'>New</heading><paragraph>first!</paragraph><paragraph>the middle <bold>bit</bold></paragraph>");
   await provider.connect();

@@ -12,7 +12,7 @@ import { ProseMirror } from "../editors/prosemirror.mjs";
 import { QuillEditor } from "../editors/quill.mjs";
 import { slate } from "../editors/slate.mjs";
 import { tiptap } from "../editors/tiptap.mjs";
-import { hocuspocus, until } from "./providers.mjs";
+import { goOffline, hocuspocus, until } from "./providers.mjs";
 import { asking, run, startHub } from "./support.mjs";
 
 const hub = await startHub();
@@ -46,8 +46,7 @@ async function assertUnchangedBy(room, format, body) {
 
 /** Runs `edit` while the provider is offline and `outside` writes, then reconnects. */
 async function concurrently({ provider, saved }, edit, outside) {
-  provider.disconnect();
-  await until(() => provider.configuration.websocketProvider.status === "disconnected", "the disconnection");
+  await goOffline(provider);
   edit();
   await outside();
   await provider.connect();

@@ -57,6 +57,12 @@ export function hocuspocus(t, url, name, { doc = new Y.Doc(), Provider = Hocuspo
   return closeWith(t, Object.assign(provider, { doc, closes }), doc);
 }
 
+/** Disconnects a Hocuspocus provider. Its connect() does nothing until the socket has closed. */
+export async function goOffline(provider) {
+  provider.disconnect();
+  await until(() => provider.configuration.websocketProvider.status === "disconnected", "the disconnection");
+}
+
 /** A key file for `--auth`, and a function that signs tokens with it. */
 export function tokenIssuer() {
   const secret = randomBytes(32);
