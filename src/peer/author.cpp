@@ -195,6 +195,10 @@ Entry Author::revoke_grants(const Ledger& ledger, const PublicKey& member,
   return sign_control(ledger.membership(), ledger.cut(member, std::move(grants)), {});
 }
 
+Entry Author::withdraw(const Membership& membership, const Hash& create) {
+  return sign_control(membership, Revoke{.member = keys_.public_key, .grants = {create}}, {});
+}
+
 std::optional<Entry> Author::complete_keys(const Membership& membership) {
   const std::map<PublicKey, Role> members = membership.members();
   std::vector<SealedKey> keys;

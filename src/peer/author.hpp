@@ -50,6 +50,8 @@ class Author {
   Entry remove();
   /// Revokes `grants` without a new key.
   Entry revoke_grants(const Ledger& ledger, const PublicKey& member, std::vector<Hash> grants);
+  /// Revokes one of several create entries, with all that was written under it.
+  Entry withdraw(const Membership& membership, const Hash& create);
 
   // These REQUIRE that this peer is an owner.
   /// `ticket` is the key of the ticket that the member has used, or null. Error: kMalformed if

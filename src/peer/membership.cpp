@@ -38,6 +38,8 @@ void Membership::add(const Entry& entry) {
     has_co_owners_ = has_co_owners_ || (grant != nullptr && grant->role == Role::kOwner);
   } else if (const auto* revoke = entry.as<Revoke>(); revoke && revoke->member != founder_) {
     add_revocation(entry, *revoke);
+  } else if (revoke != nullptr && entry.issuer() == nullptr) {
+    revoked_creates_.insert(revoke->grants.begin(), revoke->grants.end());
   } else if (const auto* fork = entry.as<Fork>(); fork != nullptr && !is_forked_at(fork->at)) {
     forks_[fork->at.log] = fork->at.sequence;
   } else if (entry.as<Delete>() != nullptr) {
@@ -71,7 +73,9 @@ void Membership::add_revocation(const Entry& entry, const Revoke& revoke) {
 // ---- roles ----
 
 bool Membership::is_valid(const Entry& entry) const {
-  return is_valid(entry.hash, entry.authority);
+  const auto* const checkpoint = entry.as<Checkpoint>();
+  return is_valid(entry.hash, entry.authority) &&
+         (checkpoint == nullptr || !is_withdrawn_key(checkpoint->key));
 }
 
 bool Membership::is_valid(const Hash& hash, const std::optional<Authority>& authority) const {
@@ -86,11 +90,21 @@ const Grant* Membership::find_grant(const Hash& hash) const {
 
 bool Membership::stands(const Hash& grant) const {
   const auto found = grants_.find(grant);
-  if (found == grants_.end()) return false;
+  if (found == grants_.end() || is_withdrawn(grant)) return false;
   const Granted& granted = found->second;
   return is_valid(granted.origin) &&
          std::ranges::none_of(items_at(revocations_, granted.grant.member),
                               [&](const Revoked& revoked) { return ends(revoked, granted); });
+}
+
+bool Membership::is_withdrawn(const Hash& create) const {
+  const auto is_revoked = [this](const Hash& one) { return revoked_creates_.contains(one); };
+  return is_revoked(create) && !std::ranges::all_of(items_at(grants_of_, founder_), is_revoked);
+}
+
+bool Membership::is_shared(const Hash& create) const {
+  return std::ranges::any_of(grants_.at(create).keys,
+                             [this](KeyId key) { return items_at(keys_, key).holders.size() > 1; });
 }
 
 bool Membership::ends(const Revoked& revocation, const Granted& granted) const {
@@ -223,6 +237,12 @@ bool Membership::holds(const PublicKey& member, KeyId key) const {
   return items_at(keys_, key).holders.contains(member);
 }
 
+bool Membership::is_withdrawn_key(KeyId key) const {
+  return std::ranges::any_of(revoked_creates_, [&](const Hash& create) {
+    return items_at(grants_, create).keys.contains(key) && is_withdrawn(create);
+  });
+}
+
 bool Membership::is_traced(KeyId key) const {
   return std::ranges::any_of(items_at(keys_, key).origins, [&](const Origin& origin) {
     if (origin.authority) return std::ranges::includes(held_removals_, origin.authority->removals);
@@ -239,7 +259,7 @@ bool Membership::was_made_to_remove(KeyId key, const PublicKey& member) const {
 
 bool Membership::is_safe(KeyId key) const {
   const Sealed& sealed = items_at(keys_, key);
-  if (sealed.origins.size() != 1 || !is_traced(key)) return false;
+  if (sealed.origins.size() != 1 || !is_traced(key) || is_withdrawn_key(key)) return false;
   const Origin& maker = sealed.origins.front();
   const auto is_news = [&](const Revoked& revoked) {
     if (!revoked.key || revoked.origin.hash == maker.hash || !is_valid(revoked.origin))

@@ -4,6 +4,9 @@
 // The founder's entries are always valid. Another member's entry is valid while the grant that it
 // names stands, or if the revocation of that grant upholds it. A *removal* is a revocation that
 // brings a new key. It also ends the member's grants whose signer did not know of it.
+//
+// A founder that has lost its store may create the object a second time. It then *withdraws* that
+// create entry by revoking it.
 #pragma once
 
 #include <limits>
@@ -41,6 +44,10 @@ class Membership {
   const Grant* find_grant(const Hash& hash) const;
   /// Whether a known grant is valid and not revoked.
   bool stands(const Hash& grant) const;
+  /// Whether a create entry is withdrawn. That needs another one which is not.
+  bool is_withdrawn(const Hash& create) const;
+  /// Whether a member other than the founder holds the key of a known create entry.
+  bool is_shared(const Hash& create) const;
 
   /// The highest role among the standing grants of `key`.
   Role role_of(const PublicKey& key) const;
@@ -109,6 +116,7 @@ class Membership {
   bool is_valid(const Origin& origin) const { return is_valid(origin.hash, origin.authority); }
   bool ends(const Revoked& revocation, const Granted& granted) const;
   bool was_removed(const PublicKey& key) const;
+  bool is_withdrawn_key(KeyId key) const;
 
   PublicKey founder_;
   std::size_t version_ = 0;
@@ -120,6 +128,7 @@ class Membership {
   /// Valid or not.
   std::set<Fingerprint> held_removals_;
   std::set<Hash> upheld_;
+  std::set<Hash> revoked_creates_;
   std::map<PublicKey, std::set<PublicKey>> tickets_;
   std::map<LogId, Sequence> forks_;
   std::map<KeyId, Sealed> keys_;

@@ -153,8 +153,29 @@ void Object::append(ByteView update) {
 }
 
 Intake Object::receive(std::vector<Entry> entries, Allowance allowance) {
-  return take_in(context_.crypto, url_, ledger_, std::move(entries), allowance,
-                 [this](Entry entry) { add(std::move(entry)); });
+  const auto creates = [this] { return membership().grants_of(context_.self(), Role::kOwner); };
+  const bool may_repeat = context_.self() == membership().founder() && !view_.is_fetched() &&
+                          std::ranges::any_of(entries, &Entry::as<Create>);
+  const std::vector<Hash> own = may_repeat ? creates() : std::vector<Hash>();
+  Intake intake = take_in(context_.crypto, url_, ledger_, std::move(entries), allowance,
+                          [this](Entry entry) { add(std::move(entry)); });
+  if (own.size() == 1 && creates().size() > 1) yield_to_earlier_create(own.front());
+  return intake;
+}
+
+void Object::yield_to_earlier_create(const Hash& own) {
+  const std::string fault = url_ + " was created again while other peers still had it; ";
+  if (membership().is_shared(own))
+    return context_.warnings.raise(
+        {"created", url_},
+        fault + "both have members, so they were merged: check for overwritten values");
+  context_.warnings.raise(
+      {"created", url_},
+      fault + "their copy has replaced the new one, whose values are now rejected edits");
+  add_own(author_.withdraw(membership(), own));
+  // Otherwise the next commit would name these entries, and so keep them.
+  ledger_.forget_retracted();
+  conflict_ = room_is_void_ = true;
 }
 
 const Entry* Object::find_sendable(const Hash& hash) const {
@@ -226,7 +247,12 @@ void Object::schedule_commit() {
 void Object::commit() {
   if (loading_) return void(commit_posted_ = false);
   if (damage_) return abort(*damage_);
-  if (const Result<void> added = sign_updates(std::exchange(next_.updates, {})); !added.ok()) {
+  std::vector<Bytes> updates = std::exchange(next_.updates, {});
+  if (const Result<void> added =
+          room_is_void_ && !updates.empty()
+              ? Error(Code::kUnavailable, url_ + " is being replaced by an earlier copy; try again")
+              : sign_updates(std::move(updates));
+      !added.ok()) {
     for (const Done<>& done : std::exchange(next_.writes, {})) done(added.error());
     // The room may have written again while it was told.
     if (!next_.updates.empty()) return commit();
@@ -248,6 +274,7 @@ void Object::commit() {
   batch.delivery = prepare_delivery(batch);
   if (!batch.reads.empty() && !need_payloads()) next_.reads = std::exchange(batch.reads, {});
   if (!batch.reads.empty() && membership().created()) batch.state = view_.build(ledger_);
+  if (batch.state) room_is_void_ = false;
   if (!batch.entries.empty() || !batch.reads.empty()) evict_when_idle();
 
   const bool head_changed = ledger_.bytes() > 0 && stored_head_ != view_.head();

@@ -110,6 +110,8 @@ class Object {
   /// Adds a data entry. REQUIRES: Author::can_write().
   void append(ByteView update);
   void look_for_copy(const Data& data);
+  /// Handles the arrival of another create entry than `own`, which this peer has made.
+  void yield_to_earlier_create(const Hash& own);
   void loaded(StoredObject stored);
 
   void schedule_commit();
@@ -149,6 +151,8 @@ class Object {
   bool conflict_ = false;
   /// The same, but its clients keep their copies.
   bool reload_due_ = false;
+  /// The room holds the content of a withdrawn create entry, so its updates are rejected.
+  bool room_is_void_ = false;
   /// The store holds entries that are pruned.
   bool rewrite_due_ = false;
   /// After a checkpoint that was too large: the data bytes at which to try again.

@@ -27,11 +27,12 @@ struct Planner : PruningInput {
 
   /// Whether a data entry under another grant than the checkpoint's follows it.
   bool is_built_on(const Entry& checkpoint) const {
+    const Issuer* const issuer = checkpoint.issuer();
     std::set<Hash> visited;
     std::vector<const Entry*> open;
     for (const Entry* entry : entries)
       if (const Data* data = entry->as<Data>();
-          data != nullptr && within_limit(*data) && data->log.grant != checkpoint.issuer()->grant)
+          data != nullptr && within_limit(*data) && (!issuer || data->log.grant != issuer->grant))
         open.push_back(entry);
     while (!open.empty()) {
       const Data& data = *open.back()->as<Data>();
@@ -45,11 +46,11 @@ struct Planner : PruningInput {
     return false;
   }
 
-  /// A former owner's checkpoint holds if a writer has built on it, having pruned what it covers.
+  /// A void checkpoint holds if a writer has built on it, having pruned what it covers.
   bool is_trusted(const Entry& checkpoint) const {
     if (!keys.empty() && !keys.contains(checkpoint.as<Checkpoint>()->key)) return false;
-    if (checkpoint.issuer() == nullptr) return true;
-    return (!doubts_co_owners && membership.is_valid(checkpoint)) || is_built_on(checkpoint);
+    const bool is_doubted = doubts_co_owners && checkpoint.issuer() != nullptr;
+    return (!is_doubted && membership.is_valid(checkpoint)) || is_built_on(checkpoint);
   }
 
   bool is_replaced(const Entry& checkpoint) const {

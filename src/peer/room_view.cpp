@@ -10,6 +10,8 @@ namespace {
 /// A loaded room starts at a random sequence number below this, so that a client's position from an
 /// earlier load is not taken for a current one.
 constexpr std::uint64_t kFirstSeqMax = std::uint64_t{1} << 48;
+/// The same on every fetch, so that clients keep their copies if this peer loses its store.
+constexpr std::string_view kFetchedIncarnation = "peer";
 
 /// "Anyone" is a local client here, and all of those act as the local peer.
 access::Rules rules_for(Role role, const std::string& self, const std::string& founder) {
@@ -32,8 +34,7 @@ RoomView::RoomView(Context& context, const Author& author, const std::string& ur
     : context_(context), author_(author), on_conflict_(std::move(on_conflict)) {
   head_.url = url;
   head_.owner = identity_of(owner_of(url).value());
-  // The same on every fetch, so that clients keep their copies if this peer loses its store.
-  head_.incarnation = "peer";
+  head_.incarnation = kFetchedIncarnation;
   head_.created_ms = context.clock.wall_ms();
 }
 
@@ -59,6 +60,8 @@ void RoomView::update_head(const Membership& membership) {
 }
 
 void RoomView::renew_incarnation() { head_.incarnation = room::draw_incarnation(context_.random); }
+
+bool RoomView::is_fetched() const { return head_.incarnation == kFetchedIncarnation; }
 
 bool RoomView::is_open() const { return context_.rooms->is_open(head_.url); }
 

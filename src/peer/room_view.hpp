@@ -39,6 +39,8 @@ class RoomView {
   void update_head(const Membership& membership);
   /// Makes clients discard their copies when they next subscribe.
   void renew_incarnation();
+  /// False if the object was created or rebuilt on this peer.
+  bool is_fetched() const;
 
   bool is_open() const;
   /// Skips entries without an update. REQUIRES: the entries have their payloads.

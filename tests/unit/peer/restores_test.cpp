@@ -18,6 +18,56 @@ TEST_F(PeerRestores, AnOwnerWithOnlyItsKeyGetsItsObjectsFromAMemberThatDialsIt) 
   EXPECT_EQ(alice.get(other).value(), Value::object({{"n", 1}}));
 }
 
+/// Alice loses her store, and creates the object again before any neighbour is in reach.
+class SecondCreate : public PeersFixture {
+ protected:
+  void create_again() {
+    isolate(alice);
+    restore(alice, {});
+    alice.create("board", Value::object({{"title", "New"}, {"list", Value::array()}, {"new", 1}}));
+  }
+  /// Yjs would let either value win, so this takes several rounds.
+  void expect_edits_to_survive(SimulatedPeer& writer, int writes) {
+    writer.set(url, "list", Value::array({"Bob's"})).or_throw();
+    for (int round = 0; round < 6; ++round) {
+      settle();
+      Value expected = writer.get(url).value();
+      create_again();
+      const DataObject live = alice.subscribe(url);
+      for (int n = 0; n < writes; ++n) alice.set(url, "n", n).or_throw();
+      settle();
+      ASSERT_EQ(writer.get(url).value(), expected);
+      ASSERT_EQ(live.get(), expected);
+      EXPECT_EQ(alice.warnings(), "created");
+      EXPECT_EQ(alice.exported(url)["new"], Value(1));
+      live["round"] = round;
+      settle();
+      restart(alice);
+      EXPECT_EQ(member_at(writer, "round"), Value(round));
+      EXPECT_EQ(alice.get(url).value(), writer.get(url).value());
+    }
+  }
+};
+
+TEST_F(SecondCreate, YieldsToAMembersCopy) {
+  expect_edits_to_survive(member("bob", "writer", alice), 1);
+}
+
+TEST_F(SecondCreate, YieldsToARelaysCopyEvenAfterACheckpoint) {
+  alice.store.checkpoint_entries = 8;
+  expect_edits_to_survive(member("bob", "writer", use_relay()), 10);
+}
+
+TEST_F(SecondCreate, ThatHasMembersIsMergedAndReported) {
+  SimulatedPeer& bob = member("bob", "writer", alice);
+  create_again();
+  alice.invite(url, bob, "writer").value();
+  settle();
+  EXPECT_TRUE(logged("they were merged"));
+  EXPECT_EQ(member_at(bob, "new"), Value(1));
+  EXPECT_EQ(alice.get(url).value(), bob.get(url).value());
+}
+
 TEST_F(PeerRestores, AMemberWithOnlyItsKeyFetchesFromAnOwnerThatDialsIt) {
   SimulatedPeer& bob = member("bob", "owner", alice);
   alice.connect = {bob.address()};
