@@ -195,6 +195,12 @@ Entry Author::revoke_grants(const Ledger& ledger, const PublicKey& member,
   return sign_control(ledger.membership(), ledger.cut(member, std::move(grants)), {});
 }
 
+Entry Author::extend_cuts(const Ledger& ledger, const PublicKey& member, std::vector<Hash> grants) {
+  Revoke revoke = ledger.cut(member, std::move(grants));
+  revoke.grants = revoke.upheld = {};
+  return sign_control(ledger.membership(), std::move(revoke), {});
+}
+
 Entry Author::withdraw(const Membership& membership, const Hash& create) {
   return sign_control(membership, Revoke{.member = keys_.public_key, .grants = {create}}, {});
 }

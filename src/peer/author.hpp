@@ -50,6 +50,8 @@ class Author {
   Entry remove();
   /// Revokes `grants` without a new key.
   Entry revoke_grants(const Ledger& ledger, const PublicKey& member, std::vector<Hash> grants);
+  /// Moves the cuts of the revoked `grants` to the last applied entries. It ends no grant.
+  Entry extend_cuts(const Ledger& ledger, const PublicKey& member, std::vector<Hash> grants);
   /// Revokes one of several create entries, with all that was written under it.
   Entry withdraw(const Membership& membership, const Hash& create);
 

@@ -66,7 +66,7 @@ void Ledger::settle() {
   prune();
   has_unlinked_ = false;
   index_logs();
-  tips_ = missing_ = frontier_ = {};
+  tips_ = missing_ = frontier_ = kept_beyond_cuts_ = {};
   waiting_.clear();
   unshown_.clear();
   unapplied_.clear();
@@ -194,6 +194,9 @@ void Ledger::try_apply(Node& first) {
     for (const Hash& parent : parents) frontier_.erase(parent);
     if (!outdated_.contains(entry.hash)) frontier_.insert(entry.hash);
     has_unlinked_ = has_unlinked_ || parents.size() < parents_of(entry).size();
+    if (data != nullptr && data->sequence > membership_.limit(data->log) &&
+        !membership_.is_forked_at({data->log, data->sequence}))
+      kept_beyond_cuts_.insert(data->log.grant);
     const auto [begin, end] = waiting_.equal_range(entry.hash);
     for (auto child = begin; child != end; ++child) ready.push_back(child->second);
     waiting_.erase(begin, end);
@@ -286,7 +289,8 @@ std::vector<const Entry*> Ledger::uncounted(const PublicKey& author) const {
     const auto* const checkpoint = node.entry.as<Checkpoint>();
     if (checkpoint != nullptr && !membership_.is_valid(node.entry) && !node.counts &&
         std::ranges::any_of(checkpoint->logs, [&](const Position& last) {
-          return is_own(last.log) && last.sequence > length(last.log);
+          return is_own(last.log) &&
+                 last.sequence > std::max(length(last.log), membership_.limit(last.log));
         }))
       found.push_back(&node.entry);
   }
@@ -356,6 +360,14 @@ Checkpoint Ledger::summarize(std::size_t fingerprints_max) const {
   std::ranges::sort(covered);
   covered.erase(std::unique(covered.begin(), covered.end()), covered.end());
   return summary;
+}
+
+std::map<PublicKey, std::vector<Hash>> Ledger::kept_beyond_cuts() const {
+  std::map<PublicKey, std::vector<Hash>> grants;
+  for (const Hash& grant : kept_beyond_cuts_)
+    grants[membership_.find_grant(grant)->member].push_back(grant);
+  grants.erase(membership_.founder());
+  return grants;
 }
 
 Revoke Ledger::cut(const PublicKey& member, std::vector<Hash> grants) const {

@@ -91,6 +91,8 @@ class Ledger {
   /// True if an entry continues a log whose last entry the checkpoints have forgotten. Peers of
   /// version 0.2 cannot apply it until a checkpoint covers it.
   bool has_unlinked() const { return has_unlinked_; }
+  /// The revoked grants under which entries beyond the cut are applied, by member.
+  std::map<PublicKey, std::vector<Hash>> kept_beyond_cuts() const;
   /// A revocation of `grants` that keeps all applied entries and all valid control entries.
   Revoke cut(const PublicKey& member, std::vector<Hash> grants) const;
 
@@ -161,6 +163,7 @@ class Ledger {
   Coverage coverage_;
   std::set<Hash> outdated_;
   bool has_unlinked_ = false;
+  std::set<Hash> kept_beyond_cuts_;
   std::map<LogId, Log> logs_;
   std::set<LogId> changed_logs_;
   std::set<Hash> tips_;

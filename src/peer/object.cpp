@@ -265,6 +265,9 @@ void Object::commit() {
   }
   if (role() == Role::kOwner && author_.can_write(ledger_) && !write_failed_) {
     if (!next_.change.controls.empty() || next_.entries.empty()) maintain_members();
+    // A removed member receives only its revocations, so these tell it which edits were kept.
+    for (auto& [member, grants] : ledger_.kept_beyond_cuts())
+      add_own(author_.extend_cuts(ledger_, member, std::move(grants)));
     maintain_checkpoint();
   }
 

@@ -94,6 +94,27 @@ TEST_F(OwnEdits, RejectedEditsCanBeDropped) {
   EXPECT_EQ(bob.status_of(url)["rejected_edits"], Value(0));
 }
 
+TEST_F(OwnEdits, ARemovedMemberLearnsWhichOfThemARemainingWriterKept) {
+  SimulatedPeer& carol = member("carol", "writer", bob);
+  carol.connect.push_back(alice.address());
+  restart(carol);
+  isolate(alice);
+  bob.set(url, "kept", 1).or_throw();
+  wait_until_sent(bob).value();
+  carol.crash();
+  bob.set(url, "undone", 1).or_throw();
+  alice.kick(url, bob).or_throw();
+  settle();
+  EXPECT_EQ(rejected("").value().items().size(), 2U);
+  carol.start();
+  settle();
+  EXPECT_EQ(alice.get(url).value(), Value::object({{"title", "Plan"}, {"kept", 1}}));
+  const Value changes = rejected("").take_or_throw();
+  ASSERT_EQ(changes.items().size(), 1U);
+  EXPECT_EQ(changes.items()[0]["path"], Value::array({"undone"}));
+  EXPECT_EQ(bob.status_of(url)["rejected_edits"], Value(1));
+}
+
 TEST_F(OwnEdits, ARemovedMemberExportsAndDeletesItsCopy) {
   lose_edits(nullptr);
   EXPECT_EQ(bob.exported(url),
