@@ -206,7 +206,7 @@ Result<void> Commands::rejected(const Value& parameters, const Done<Value>& done
   if (!action.empty() && action != "resume" && action != "drop")
     return Error(Code::kMalformed, "invalid action " + encoding::write_json_short(action) +
                                        ": expected resume or drop");
-  if (count_undone_edits(*object, peer_.context.self()) == 0) {
+  if (count_undone_entries(*object, peer_.context.self()) == 0) {
     done(Value::array());
     return {};
   }

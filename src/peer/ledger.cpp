@@ -114,7 +114,8 @@ void Ledger::prune() {
   }
   const PruningInput input{membership_, entries, keys_, shown};
   Pruning plan = plan_pruning(input);
-  const bool keeps_reserve = holder_ && membership_.role_of(*holder_) < Role::kWriter;
+  const bool keeps_reserve =
+      holder_ && membership_.role_of(*holder_) != Role::kWriter && holder_ != membership_.founder();
   const std::set<Hash> reserve = keeps_reserve ? find_reserve(input) : std::set<Hash>();
   const auto remove = [&](const Hash& hash) {
     reserve.contains(hash) ? void(reserve_.emplace(hash, extract(hash))) : drop(hash);

@@ -25,7 +25,8 @@ struct LogChanges {
 class Ledger {
  public:
   /// While `holder` cannot write, the ledger keeps a reserve (see find_reserve()). A writer needs
-  /// none, since it keeps a checkpoint in force by naming it.
+  /// none, since it keeps a checkpoint in force by naming it. A co-owner keeps one, in order to
+  /// tell its rejected edits from the rest of its void checkpoint.
   explicit Ledger(const PublicKey& founder, std::optional<PublicKey> holder = std::nullopt)
       : membership_(founder), holder_(holder) {}
   Ledger(Ledger&&) = default;

@@ -46,7 +46,7 @@ void Object::loaded(StoredObject stored) {
   stored_head_ = std::move(stored.head);
   if (stored_head_) view_.adopt(*stored_head_);
   view_.update_head(membership());
-  warn_of_undone_edits(*this, context_.self());
+  count_undone(true);
   observer_(*this, {.logs = ledger_.take_log_changes(), .reloaded = true});
   if (ledger_.evict_payloads()) evicted_ = true;
   schedule_commit();
@@ -71,6 +71,7 @@ void Object::abort(const Error& error) {
   scope_.cancel();
   commit_posted_ = conflict_ = reload_due_ = rewrite_due_ = evicted_ = false;
   payload_waiters_.clear();
+  undone_ = {};
   Change change{.reloaded = true};
   for (const LogId& log : ledger_.logs()) change.logs.cut.push_back({log, 0});
   ledger_ = Ledger(owner_of(url_).value(), context_.self());
@@ -369,10 +370,8 @@ Delivery Object::prepare_delivery(const Batch& batch) {
   Delivery delivery;
   const bool rebuilds = std::exchange(conflict_, false) || !ledger_.retracted().empty();
   ledger_.forget_retracted();
-  if (rebuilds) {
-    view_.renew_incarnation();
-    warn_of_undone_edits(*this, context_.self());
-  }
+  if (rebuilds) view_.renew_incarnation();
+  count_undone(rebuilds || batch.change.affects_members());
   // If a checkpoint lacks content that the room has shown, its clients bring that back.
   const bool reloads = ledger_.take_unproven() || reload_due_;
   reload_due_ = false;
@@ -398,12 +397,29 @@ Delivery Object::prepare_delivery(const Batch& batch) {
   return delivery;
 }
 
+void Object::count_undone(bool members_changed) {
+  if (!members_changed && undone_.entries == 0) return;
+  const std::size_t entries = count_undone_entries(*this, context_.self());
+  if (entries == 0) return void(undone_ = {});
+  if (!members_changed && entries == undone_.entries && !undone_.is_estimate) return;
+  const bool has_grown = entries > undone_.entries;
+  const bool is_estimate = !need_payloads();
+  undone_ = {entries, is_estimate ? entries : read_undone_edits(*this, context_).changes.size(),
+             is_estimate};
+  if (has_grown && undone_.changes > 0)
+    log::warning("peer", url_ + ": " + (is_estimate ? "some" : std::to_string(undone_.changes)) +
+                             " of this peer's edits were rejected, unless a remaining writer had "
+                             "them; `syncline parked " +
+                             url_ + "` shows them");
+}
+
 void Object::finish_commit() {
   Batch batch = *std::exchange(committing_, std::nullopt);
   const bool changed = !batch.entries.empty();
   // Scheduled first, because the callbacks below may add more work.
   if (!next_.entries.empty() || !next_.writes.empty() || !next_.waiters.empty() || conflict_ ||
-      reload_due_ || ((rewrite_due_ || !next_.reads.empty()) && need_payloads()))
+      reload_due_ ||
+      ((rewrite_due_ || undone_.is_estimate || !next_.reads.empty()) && need_payloads()))
     schedule_commit();
   // A room that is being loaded gets its state from this commit or a later one.
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();

@@ -62,6 +62,9 @@ class Object {
   /// The bytes of the entries that wait for the next commit.
   std::size_t unstored_bytes() const { return next_.bytes; }
 
+  /// The number of changes in this peer's rejected edits, as of the last commit that affected them.
+  std::size_t undone_edits() const { return undone_.changes; }
+
   // For other peers.
   Intake receive(std::vector<Entry> entries, Allowance allowance);
   /// Returns the entry, unless this peer made it and it is not durable yet.
@@ -104,6 +107,13 @@ class Object {
     Delivery delivery;
   };
 
+  struct UndoneCount {
+    std::size_t entries = 0;
+    /// Equals `entries` while `is_estimate`, which lasts until the payloads are loaded.
+    std::size_t changes = 0;
+    bool is_estimate = false;
+  };
+
   bool storage_works() const { return context_.storage.writable().ok(); }
   void add(Entry entry);
   void add_own(Entry entry);
@@ -121,6 +131,8 @@ class Object {
   void maintain_members();
   void maintain_checkpoint();
   Delivery prepare_delivery(const Batch& batch);
+  /// Logs a warning if there are new rejected edits.
+  void count_undone(bool members_changed);
   /// Returns true if all payloads are here. Otherwise loads them, and then commits again.
   bool need_payloads();
   void finish_commit();
@@ -157,6 +169,8 @@ class Object {
   bool rewrite_due_ = false;
   /// After a checkpoint that was too large: the data bytes at which to try again.
   std::size_t checkpoint_again_at_ = 0;
+
+  UndoneCount undone_;
 
   bool evicted_ = false;
   std::vector<std::function<void()>> payload_waiters_;

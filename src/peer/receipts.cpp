@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "peer/undone_edits.hpp"
-
 namespace syncline::peer {
 namespace {
 
@@ -143,7 +141,7 @@ void Receipts::when_sent(Object& object, Duration timeout, Done<> done) {
 
 std::optional<Result<void>> Receipts::outcome(const Object& object, const Holding& entries) const {
   if (object.membership().deleted()) return Error(Code::kGone, object.url() + " was deleted");
-  if (count_undone_edits(object, context_.self()) > 0)
+  if (object.undone_edits() > 0)
     return Error(Code::kDenied, "rejected",
                  "edits of " + object.url() + " were rejected: `syncline parked URL` shows them");
   const Holding open = unconfirmed(object);

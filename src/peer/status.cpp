@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "peer/undone_edits.hpp"
 #include "ssb/keys.hpp"
 
 namespace syncline::peer {
@@ -28,7 +27,7 @@ Value describe_object(const Object& object, const Parts& peer) {
                         {"missing", ledger.missing().size()},
                         {"bytes", ledger.bytes()},
                         {"unsent", peer.receipts.count_unsent(object)},
-                        {"rejected_edits", count_undone_edits(object, self)}});
+                        {"rejected_edits", object.undone_edits()}});
 }
 
 Value describe_downloads(const Downloads& downloads) {

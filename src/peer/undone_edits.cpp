@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/log.hpp"
 #include "object/difference.hpp"
 #include "room/object_state.hpp"
 
@@ -39,19 +38,11 @@ std::vector<const Entry*> undone_entries(const Ledger& ledger, const PublicKey& 
 
 }  // namespace
 
-std::size_t count_undone_edits(const Object& object, const PublicKey& self) {
+std::size_t count_undone_entries(const Object& object, const PublicKey& self) {
   constexpr std::size_t kEmptyPayloadBytes = sizeof(ssb::Nonce) + ssb::kMacBytes;
   return static_cast<std::size_t>(std::ranges::count_if(
       object.ledger().uncounted(self),
       [](const Entry* entry) { return entry->size - entry->header_bytes > kEmptyPayloadBytes; }));
-}
-
-void warn_of_undone_edits(const Object& object, const PublicKey& self) {
-  if (const std::size_t count = count_undone_edits(object, self); count > 0)
-    log::warning("peer", object.url() + ": " + std::to_string(count) +
-                             " of this peer's edits were rejected with its right to write, unless "
-                             "a remaining writer had them; `syncline parked " +
-                             object.url() + "` shows them");
 }
 
 UndoneEdits read_undone_edits(const Object& object, const Context& context) {

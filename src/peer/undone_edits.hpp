@@ -8,9 +8,7 @@
 namespace syncline::peer {
 
 /// The number of such entries that have content.
-std::size_t count_undone_edits(const Object& object, const PublicKey& self);
-/// Logs them with the remedy, if there are any.
-void warn_of_undone_edits(const Object& object, const PublicKey& self);
+std::size_t count_undone_entries(const Object& object, const PublicKey& self);
 
 struct UndoneEdits {
   /// What they would change now.

@@ -163,6 +163,26 @@ TEST_F(CoOwners, EditsSurviveInTheCheckpointOfACoOwnerThatWasRemovedMeanwhile) {
   EXPECT_EQ(alice.get(url).value(), expected);
 }
 
+TEST_F(CoOwners, TheRejectedEditsOfARemovedCoOwnerAreItsOwnAfterItsCheckpoint) {
+  olga.store.checkpoint_entries = 8;
+  restart(olga);
+  bob.set(url, "bob's", 1).or_throw();
+  settle();
+  isolate(olga);
+  alice.kick(url, olga).or_throw();
+  olga.set(url, "olga's", 1).or_throw();
+  for (int n = 0; n < 45; ++n) olga.set(url, "n", n).or_throw();
+  ASSERT_GT(olga.object(url)->ledger().checkpoint_bytes(), 0U);
+  restart(olga);
+  settle();
+  const Value changes = olga.command("rejected", Value::object({{"url", url}})).take_or_throw();
+  ASSERT_EQ(changes.items().size(), 2U) << changes;
+  EXPECT_EQ(changes.items()[0]["path"], Value::array({"n"}));
+  EXPECT_EQ(changes.items()[1]["path"], Value::array({"olga's"}));
+  EXPECT_EQ(olga.status_of(url)["rejected_edits"], Value(2));
+  EXPECT_TRUE(logged(": 2 of this peer's edits"));
+}
+
 TEST_F(CoOwners, ARelayKeepsAConfirmedEditThatOnlyARemovedCoOwnersCheckpointHas) {
   SimulatedPeer& relay = use_relay();
   olga.store.checkpoint_entries = 8;
