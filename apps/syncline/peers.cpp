@@ -126,7 +126,10 @@ int run(const Peers& arguments) {
 
 int run(const Tickets& arguments) {
   if (!arguments.cancel.empty()) {
-    ask_peer(arguments.caller, "cancel", Value::object({{"ticket", arguments.cancel}}));
+    const Value user =
+        ask_peer(arguments.caller, "cancel", Value::object({{"ticket", arguments.cancel}}));
+    if (user.is_string())
+      note(user.string() + " has already used the ticket; only `syncline kick` removes a member");
     return kDone;
   }
   const std::string url = arguments.object.empty() ? "" : object_url(arguments.object);

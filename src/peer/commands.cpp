@@ -159,7 +159,7 @@ Result<void> Commands::list_tickets(const Value& parameters, const Done<Value>& 
 }
 
 Result<void> Commands::cancel_ticket(const Value& parameters, const Done<Value>& done) {
-  peer_.tickets.cancel(text_parameter(parameters, "ticket"), answer_with({}, done));
+  peer_.tickets.cancel(text_parameter(parameters, "ticket"), done);
   return {};
 }
 

@@ -70,6 +70,9 @@ Result<bool> Gateway::handle(bus::Message& message) {
     object->discard(reply_to(message));
   } else if (owner != context_.self() && !fetcher_.is_here(message.to)) {
     SYNCLINE_TRY(hold(message));
+  } else if (std::holds_alternative<bus::Delete>(message.body) && owner != context_.self() &&
+             object != nullptr && !object->membership().deleted()) {
+    return Error(Code::kDenied, "only the founder of " + message.to + " can delete it");
   } else if (const auto* invite = std::get_if<bus::Invite>(&message.body)) {
     SYNCLINE_TRY(change_member(message, invite->identity, Role::kReader));
   } else if (const auto* kick = std::get_if<bus::Kick>(&message.body)) {

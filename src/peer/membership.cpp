@@ -136,6 +136,16 @@ bool Membership::is_former(const PublicKey& key) const {
   return known && role_of(key) == Role::kNone;
 }
 
+bool Membership::has_lost_inviter(const PublicKey& key) const {
+  const auto is_void = [this](const Hash& grant) {
+    const Granted& granted = grants_.at(grant);
+    return !is_valid(granted.origin) &&
+           std::ranges::none_of(items_at(revocations_, granted.grant.member),
+                                [&](const Revoked& revoked) { return ends(revoked, granted); });
+  };
+  return is_former(key) && std::ranges::any_of(items_at(grants_of_, key), is_void);
+}
+
 /// A demoted member is also a former one, until its new grant arrives.
 bool Membership::was_removed(const PublicKey& key) const {
   const auto removes = [this](const Revoked& one) { return one.key && is_valid(one.origin); };

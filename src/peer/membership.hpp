@@ -53,6 +53,8 @@ class Membership {
   Role role_of(const PublicKey& key) const;
   /// True if `key` was granted a role or revoked, and has no role now.
   bool is_former(const PublicKey& key) const;
+  /// True if `key` is a former member only because the grant to it is void.
+  bool has_lost_inviter(const PublicKey& key) const;
   /// The current members, including the founder.
   std::map<PublicKey, Role> members() const;
   /// The standing grants of `key` that give at least `role`.

@@ -112,6 +112,8 @@ bool Objects::has_room(const std::string& url, std::size_t bytes, const PublicKe
 void Objects::note_starved(const std::string& url) {
   const PublicKey founder = owner_of(url).value();
   if (!by_owner_.contains(founder)) return;
+  context_.warnings.raise({"quota", identity_of(founder)},
+                          quota_error(founder).message() + "; restart it with a larger --quota");
   Starved& starved = starved_[founder];
   if (starved.objects.size() < tuning::kItemsMax)
     starved.objects.insert(object_id(context_.crypto, url));
@@ -125,6 +127,7 @@ void Objects::notify_if_room(const PublicKey& founder) {
   // Only a checkpoint or a deletion frees space, and other entries may have come before it.
   const bool freed = used < std::max(found->second.bytes, context_.options.quota_bytes);
   if (!freed) return;
+  context_.warnings.clear({"quota", identity_of(founder)});
   const auto starved = starved_.extract(found);
   for (const ObjectId& id : starved.mapped().objects)
     for (const auto& observer : room_observers_) observer(id);

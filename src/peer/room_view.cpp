@@ -53,7 +53,11 @@ void RoomView::update_head(const Membership& membership) {
     if (member != membership.founder())
       head_.invited.push_back({identity_of(member), head_.owner, false});
   head_.kicked.clear();
-  if (membership.is_former(context_.self())) head_.kicked.emplace(self, "");
+  if (membership.is_former(context_.self()))
+    head_.kicked.emplace(
+        self, membership.has_lost_inviter(context_.self())
+                  ? "the owner who invited it was removed; ask another owner for an invitation"
+                  : "");
   head_.deleted_ms = membership.deleted()
                          ? std::optional(head_.deleted_ms.value_or(context_.clock.wall_ms()))
                          : std::nullopt;

@@ -72,16 +72,21 @@ Value TicketOffice::list(const std::string& url) const {
   return Value(std::move(listed));
 }
 
-void TicketOffice::cancel(const std::string& name, Done<> done) {
+void TicketOffice::cancel(const std::string& name, Done<Value> done) {
   const Result<Ticket> whole = decode_ticket(name);
   const std::string id =
       whole.ok() ? ticket_id(context_.crypto.key_pair(whole->seed).public_key) : name;
   const auto is_named = [&](const IssuedTicket& ticket) { return ticket_id(ticket.key) == id; };
+  const auto ticket = std::ranges::find_if(settings_.tickets, is_named);
   // The message does not quote the name, which may be most of a secret.
-  if (std::erase_if(settings_.tickets, is_named) == 0)
+  if (ticket == settings_.tickets.end())
     return done(Error(Code::kNotFound, "this peer has no such ticket: see `syncline tickets`"));
   context_.warnings.clear({"ticket", id});
-  settings_.save(std::move(done));
+  const std::optional<PublicKey> user = user_of(*ticket);
+  settings_.tickets.erase(ticket);
+  settings_.save([user, done = std::move(done)](const Result<void>& saved) {
+    done(saved.ok() ? Result<Value>(user ? Value(identity_of(*user)) : Value()) : saved.error());
+  });
 }
 
 // ---- requests to join ----

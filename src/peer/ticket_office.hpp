@@ -26,7 +26,8 @@ class TicketOffice {
   /// them.
   Value list(const std::string& url) const;
   /// Takes a ticket's id or its text. Errors: kNotFound, and those of the storage.
-  void cancel(const std::string& name, Done<> done);
+  /// Answers with the identity that has used the ticket, or null.
+  void cancel(const std::string& name, Done<Value> done);
 
  private:
   struct Request {

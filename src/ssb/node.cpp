@@ -115,6 +115,9 @@ class Node::Impl {
           if (secured.ok() && *is_guest) return guests.add(std::move(*secured));
           if (secured.ok()) return adopt(std::move(*secured));
           const std::string& fault = secured.error().message();
+          // A ticket holder dials all addresses at once, and hangs up when one has answered.
+          if (secured.error().code() == Code::kUnavailable)
+            return log::write(log::Level::kDebug, "gossip", endpoint + ": " + fault);
           rejections_.warning(endpoint.substr(0, endpoint.rfind(':')) + fault,
                               "rejected a connection from " + endpoint + ": " + fault);
         });

@@ -196,6 +196,8 @@ test("commands list tickets, wait for receipts, and keep what a kick undoes", as
   assert.match(await alice.ok(["tickets"]), /board {2}reader {2}open until 20.*\n.*board {2}owner {2}used by hyperty:/);
   await alice.ok(["tickets", "--cancel", spare]);
   assert.equal((await alice.json(["tickets", url, "--json"])).used_by, bob.identity);
+  const { id } = await alice.json(["tickets", "--json"]);
+  assert.match((await run(["tickets", "--cancel", id], alice.env)).stderr, /has already used the ticket/);
 
   await alice.stop();
   await bob.ok(["set", url, "/chapter", '"a week of work"']);

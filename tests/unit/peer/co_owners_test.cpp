@@ -56,9 +56,10 @@ TEST_F(CoOwners, OnlyTheFounderNamesAndRemovesOwnersAndDeletes) {
   EXPECT_EQ(outcome_of(olga.kick(url, oscar)), "denied");
   EXPECT_EQ(outcome_of(olga.kick(url, alice)), "owner");
   EXPECT_THROW(ticket_of(olga, "owner"), Error);
-  EXPECT_EQ(
-      outcome_of(olga.request<void>([&](auto& client, auto done) { client.remove(url, done); })),
-      "denied");
+  const auto deleted =
+      olga.request<void>([&](auto& client, auto done) { client.remove(url, done); });
+  ASSERT_EQ(outcome_of(deleted), "denied");
+  EXPECT_EQ(deleted.error().message(), "only the founder of " + url + " can delete it");
 
   Forger forger(*olga.crypto, olga.keys, *olga.object(url));
   olga.process->core.links().send(
@@ -126,6 +127,8 @@ TEST_F(CoOwners, RemovingACoOwnerKeepsItsKnownDecisionsAndVoidsTheOthers) {
   }
   EXPECT_EQ(alice.get(url).value(), Value::object({{"title", "Plan"}, {"late", 1}, {"reply", 2}}));
   EXPECT_EQ(outcome_of(late.get(url)), "kicked");
+  EXPECT_NE(late.get(url).error().message().find("who invited it was removed"), std::string::npos);
+  EXPECT_TRUE(olga.get(url).error().message().ends_with(url));
   EXPECT_FALSE(could_read(late, bob) || could_read(olga, bob));
 }
 

@@ -82,9 +82,11 @@ TEST_F(PeerRelays, ARelayCatchesUpOnOneObjectWhenAnotherMakesRoom) {
   alice.set(url, "text", std::string(5000, 'b')).or_throw();
   const std::string late = alice.create("late", Value::object({{"text", std::string(5000, 'c')}}));
   EXPECT_EQ(outcome_of(wait_until_sent(alice)), "timeout");
+  EXPECT_EQ(relay.warnings(), "quota");
   alice.request<void>([&](auto& client, auto done) { client.remove(large, done); }).or_throw();
   EXPECT_EQ(outcome_of(wait_until_sent(alice)), "ok");
   settle();
+  EXPECT_EQ(relay.warnings(), "");
   EXPECT_EQ(relay.object(late)->ledger().data_entries(), 1U);
 }
 

@@ -29,6 +29,16 @@ TEST_F(PeerTickets, ATicketIsListedExpiresAndCanBeCancelled) {
   for (const Value& ticket : tickets) EXPECT_EQ(outcome_of(eve.command("join", ticket)), "denied");
   EXPECT_EQ(role_at(alice, bob), "owner");
   EXPECT_THROW(ticket_of(alice, "reader", -1), Error);
+  EXPECT_EQ(alice.command("cancel", tickets[3]).value(), Value(bob.identity()));
+}
+
+TEST_F(PeerTickets, AnAbandonedConnectionIsNotLoggedAsRejected) {
+  simulation::StreamNetwork sockets{network, add("bob").node};
+  const Handle dialing =
+      sockets.connect(alice.address().endpoint(), [](const auto& stream) { stream.value(); });
+  world.run_for(1s);
+  EXPECT_TRUE(logged("during the handshake"));
+  EXPECT_FALSE(logged("rejected a connection"));
 }
 
 TEST_F(PeerTickets, ATicketUsesAnExistingConnectionAfterTheOwnerHasMoved) {
