@@ -13,6 +13,16 @@ Entries revocations_of(const PublicKey& member, const Object& object) {
   return {object.url(), pack_entries(answer.entries())};
 }
 
+Entries valid_removals(const Object& object) {
+  Answer answer(object);
+  for (const Hash& hash : object.ledger().controls())
+    if (const Entry* entry = object.find_sendable(hash); entry && entry->as<Revoke>() &&
+                                                         !entry->keys.empty() &&
+                                                         object.membership().is_valid(*entry))
+      answer.add(*entry);
+  return {object.url(), pack_entries(answer.entries())};
+}
+
 }  // namespace
 
 SetGossip::SetGossip(Context& context, Objects& objects, Links& links)
@@ -47,6 +57,11 @@ void SetGossip::on_open(const PublicKey& neighbour) {
     if (links_.offers(neighbour, *object)) offered.insert(id);
     warn_if_outdated(neighbour, *object);
     send_revocations(neighbour, *object);
+    // After an owner's restore, only a former member may have a removal. Without it, the removed
+    // member would keep its role but never get the later keys.
+    if (const Membership& membership = object->membership();
+        membership.is_former(context_.self()) && membership.role_of(neighbour) == Role::kOwner)
+      links_.send(neighbour, valid_removals(*object));
     if (links_.may_hold(neighbour, *object)) search_.hurry(*object);
   }
   for (const auto& [id, url] : objects_.wanted()) links_.send(neighbour, Ask{id});

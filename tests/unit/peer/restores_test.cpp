@@ -115,6 +115,20 @@ TEST_F(PeerRestores, AKickCoversAGrantThatTheRestoredOwnerHasNotSeen) {
       << "for peers of version 0.2";
 }
 
+TEST_F(PeerRestores, AFormerMemberGivesBackAKickThatOnlyItHas) {
+  SimulatedPeer& bob = member("bob", "writer", alice);
+  SimulatedPeer& carol = member("carol", "writer", alice);
+  const storage::Contents backup = alice.disk.durable();
+  bob.crash();
+  alice.kick(url, bob).or_throw();
+  settle();
+  alice.kick(url, carol).or_throw();
+  settle();
+  restore(alice, backup);
+  settle();
+  EXPECT_EQ(role_at(alice, bob) + role_at(alice, carol), "nonenone");
+}
+
 TEST_F(PeerRestores, AUsedTicketStaysUsedAndUndoesNoKick) {
   SimulatedPeer& carol = member("carol", "reader", alice);
   const Value ticket = ticket_of(alice, "writer");
