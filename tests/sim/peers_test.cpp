@@ -52,6 +52,7 @@ class PeerScenario {
     heal();
     check_members();
     check_relays();
+    check_resumed();
   }
 
   enum class Part { kOwner, kCoOwner, kWriter, kReader, kRelay, kLiar };
@@ -122,6 +123,8 @@ class PeerScenario {
     const std::uint64_t roll = random_.below(100);
     if (!actor.peer.running()) {
       if (roll < 60 && actor.peer.process == nullptr) start(actor);
+    } else if (roll < 8 && actor.invited_again) {
+      resume(actor);
     } else if (roll < 54) {
       actor.part == Part::kLiar&& roll < 36 ? lie(actor) : write(actor);
     } else if (roll < 63) {
@@ -167,6 +170,13 @@ class PeerScenario {
         std::string(peer::kCommandUrl), "invite",
         Value::object({{"url", url_}, {"identity", identity}, {"role", role}}),
         [](const Result<Value>&) {});
+  }
+
+  void resume(Actor& actor) {
+    note(actor.peer.node.name() + " resumes its rejected edits");
+    actor.peer.client().execute(std::string(peer::kCommandUrl), "rejected",
+                                Value::object({{"url", url_}, {"action", "resume"}}),
+                                [](const Result<Value>&) {});
   }
 
   void start_copy(Actor& original) {
@@ -365,6 +375,25 @@ class PeerScenario {
       start(actor);
       EXPECT_EQ(actor.peer.get(url_).take_or_throw(), *expected) << "its store";
     }
+  }
+
+  /// A revoked member that may write again brings all its acknowledged edits back.
+  void check_resumed() {
+    std::vector<Actor*> revoked;
+    for (Actor& actor : actors_)
+      if (actor.revoked && actor.part != Part::kLiar) revoked.push_back(&actor);
+    if (revoked.empty()) return;
+    for (Actor* actor : revoked) owner().invite(url_, actor->peer, "writer").value();
+    net_.world.run_for(40s);
+    for (Actor* actor : revoked) resume(*actor);
+    net_.world.run_for(20s);
+    const Value content = owner().get(url_).take_or_throw();
+    for (const Actor* actor : revoked)
+      for (const std::string& member : actor->acknowledged)
+        EXPECT_NE(content.find(member), nullptr) << member << " was not resumed";
+    std::set<std::string> elements;
+    for (const Value& element : content["list"].items())
+      EXPECT_TRUE(elements.insert(element.string()).second) << element << " is there twice";
   }
 
   void check_relays() {
