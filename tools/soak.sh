@@ -55,6 +55,7 @@ printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/obje
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery\n' >>"$plan"
+printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\n' $((minutes * 100)) >>"$plan"

@@ -18,3 +18,9 @@ endfunction()
 syncline_ledger(writes writes)
 syncline_ledger(recovery recovery)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
+
+add_test(NAME ledger.peers
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js
+                     ENVIRONMENT SYNCLINE_FIRST_SEED=1)

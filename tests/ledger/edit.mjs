@@ -5,7 +5,6 @@ import { CHANGES } from "./changes.mjs";
 import { effectsOf } from "./effects.mjs";
 import { idiomsFor } from "./idioms/idiom.mjs";
 import { Fault } from "./model.mjs";
-import { clock } from "./world/clock.mjs";
 
 const LETTERS = "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 /** Edits in one run. Each needs a letter, and a bit of the counter. */
@@ -72,7 +71,7 @@ export async function performEdit(run, writer, step) {
   if (!edit || !allows(idiom, edit)) return;
   run.copies.delete(writer);
   const { after } = edit;
-  const turn = writer.disk && clock.turns;
+  const { turn } = writer;
   try {
     // The idiom gets values of its own, since a client may keep or freeze them.
     await writer.write(idiom, { ...edit, ...structuredClone({ after, next: edit.next, element: edit.element }) }, step);

@@ -124,19 +124,19 @@ export class Ledger {
     }
   }
 
-  /** Checks the promise on the hub's Y.Map, once it has every edit. */
-  audit(data) {
+  /** Checks the promise on the hub's Y.Map, or that of `whose`, once it has every edit. */
+  audit(data, whose = "the hub") {
     const copy = data.toJSON();
-    this.inspect(copy, "the hub");
+    this.inspect(copy, whose);
     this.#auditKinds(data, copy);
     const present = countTokens(copy);
     for (const entry of this.#entries.values()) {
       const { token, place } = entry;
       const count = present.get(token)?.count ?? 0;
       const most = this.#most(entry);
-      if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `the hub has ${count} of ${token} at ${place}`);
+      if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `${whose} has ${count} of ${token} at ${place}`);
       if (count === 0 && this.#isRequired(entry, present)) {
-        throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `the hub has no ${token} at ${place}`);
+        throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `${whose} has no ${token} at ${place}`);
       }
     }
     this.#auditReplacements(present);

@@ -55,6 +55,11 @@ export class JavaScriptWriter {
     await turn();
   }
 
+  /** Identifies the current turn of the event loop. */
+  get turn() {
+    return clock.turns;
+  }
+
   read() {
     return this.object.toJSON();
   }

@@ -1,0 +1,253 @@
+// One run: four peers, perhaps a relay, their object, and the ledger of what they do.
+//
+// Peers have no common order, so the ledger takes all edits as concurrent.
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import * as Y from "yjs";
+import { Chance } from "../../property/support.mjs";
+import { INITIAL, LAYOUT, tokensOf, toYjs } from "../board.mjs";
+import { chooseEdit, EDITS_MAX, performEdit } from "../edit.mjs";
+import { Fault, Ledger } from "../model.mjs";
+import { EVENTS } from "./events.mjs";
+import { Gate } from "./gate.mjs";
+import { Peer, unlessRefused } from "./peer.mjs";
+
+const STEPS = 90;
+/** Real milliseconds after which the peers count as stuck. A stalled download moves on after 20 s. */
+const PATIENCE_MS = 60_000;
+/** The probability with which a run has each feature. */
+const FEATURES = { relay: 0.35, "co-owners": 0.6, restarts: 0.6, "open clients": 0.4, restores: 0.4, "lost stores": 0.25, pruning: 0.5 };
+const MEMBERS = ["title", "point", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue"];
+/** Merging these needs a hub's order. */
+const UNSUPPORTED = new Set(["create list", "replace"]);
+
+const canWrite = ({ role }) => role === "writer" || role === "owner";
+
+export class PeerRun {
+  ledger = new Ledger();
+  script = [];
+  copies = new Map();
+  /** The members, and then the relay. */
+  peers = [];
+  /** The number of changes that were resumed. */
+  resumed = 0;
+  #members = [];
+  #gates = [];
+  /** By peer, the tokens that it has shown. */
+  #shown = new Map();
+
+  constructor(seed) {
+    const chance = new Chance(-seed);
+    const features = Object.keys(FEATURES).filter((name) => chance.chance(FEATURES[name]));
+    const owner = features.includes("co-owners") ? "owner" : "writer";
+    const writers = { ann: "founder", bob: chance.pick(["writer", owner]), cat: owner, dan: "writer" };
+    if (features.includes("relay")) writers.relay = "relay";
+    this.setup = { seed, features, writers, members: Array.from({ length: 3 }, () => chance.pick(MEMBERS)) };
+  }
+
+  peer(name) {
+    return this.peers.find((peer) => peer.name === name);
+  }
+
+  /** Throws a Fault if the promise is broken. */
+  async play() {
+    try {
+      await this.#start();
+      for (let i = 0; i < STEPS; i++) await this.#step(new Chance(this.setup.seed * 1000 + i));
+      for (const peer of this.peers) this.move(peer, 0);
+      await Promise.all(this.peers.map((peer) => peer.start()));
+      await this.#auditReports();
+      await this.#auditResumed();
+    } finally {
+      for (const gate of this.#gates) gate.close();
+      await Promise.all(this.peers.map((peer) => peer.close()));
+    }
+  }
+
+  async #start() {
+    for (const [name, role] of Object.entries(this.setup.writers)) {
+      const peer = new Peer(name);
+      peer.wasOwner = role === "owner";
+      this.peers.push(peer);
+      this.#shown.set(peer, new Set());
+    }
+    const relay = this.peer("relay");
+    relay?.options.push("--relay");
+    this.#members = this.peers.filter((peer) => peer !== relay);
+    for (const from of this.#members) {
+      for (const to of relay ? [relay] : this.#members.filter((other) => other !== from)) {
+        const gate = await new Gate(() => to.gossipPort, () => from.network === to.network).listen();
+        this.#gates.push(gate);
+        from.options.push("--connect", `net:127.0.0.1:${gate.port}~shs:${to.key}`);
+      }
+    }
+    for (const peer of [...this.peers].reverse()) await peer.start();
+    await this.create();
+    const [founder, ...invited] = this.#members;
+    for (const peer of invited) {
+      await founder.command("invite", { url: this.url, identity: peer.identity, role: this.setup.writers[peer.name] });
+      await peer.syncer.read(this.url);
+    }
+    await this.sync();
+  }
+
+  async create() {
+    const { syncer, identity } = this.peer("ann");
+    const doc = new Y.Doc();
+    for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
+    this.url = `${identity.replace("hyperty://peer/", "peer://")}/board`;
+    await syncer.create(this.url, doc);
+  }
+
+  async #step(chance) {
+    const events = Object.entries(EVENTS).filter(([, { needs }]) => !needs || this.setup.features.includes(needs));
+    const event = chance.weighted([[130, null], ...events.map(([name, { weight }]) => [weight, name])]);
+    if (!event) return this.#edit(chance.pick([...this.#members, this.peer("cat"), this.peer("dan")]), chance);
+    const { for: applies, choose, perform } = EVENTS[event];
+    const peer = applies && chance.pick(this.#members.filter(applies));
+    if (applies && !peer) return;
+    const argument = choose?.(chance);
+    this.script.push({ event, by: peer?.name, argument });
+    await perform(this, peer, argument);
+  }
+
+  async #edit(peer, chance) {
+    const number = this.script.filter(({ change }) => change).length + 1;
+    if (number > EDITS_MAX || !(await this.mayWrite(peer))) return;
+    // No message can arrive between here and the flush, since nothing waits for I/O.
+    const step = await chooseEdit(this, peer, chance, number);
+    if (!step || UNSUPPORTED.has(step.change)) return;
+    this.script.push(step);
+    await performEdit(this, peer, step);
+    const edit = this.ledger.edits.at(-1);
+    Object.assign(edit, { peer, writer: `edit ${number}` });
+    // The peer may have learned of a revocation that its client does not know of yet.
+    const { object } = peer;
+    const rejections = object.rejected.length;
+    edit.isUnacknowledged = !(await unlessRefused(object.flush().then(() => object.rejected.length === rejections)));
+  }
+
+  async mayWrite(peer) {
+    return peer.isRunning && (await peer.follow(this.url)) && peer.object.mayWrite === "all" && peer.read() !== null;
+  }
+
+  read(peer) {
+    const copy = peer.read();
+    if (!copy) return null;
+    this.ledger.inspect(copy, peer.name);
+    for (const { token } of tokensOf(copy)) this.#shown.get(peer).add(token);
+    return copy;
+  }
+
+  move(peer, network) {
+    peer.network = network;
+    for (const gate of this.#gates) gate.release();
+  }
+
+  stop(peer) {
+    return peer.stop({ keepsClient: this.setup.features.includes("open clients") });
+  }
+
+  /** Waits until the members on Bob's network agree. With a relay, Bob moves to its network first. */
+  async sync() {
+    const bob = this.peer("bob");
+    if (this.peer("relay")) this.move(bob, 0);
+    await bob.start();
+    await this.until(() => this.#disagreement(this.#members.filter(({ network, isRunning }) => isRunning && network === bob.network)));
+  }
+
+  /** Waits until a founder that has lost its store has the object back. */
+  async rejoin(founder) {
+    this.move(founder, this.peer("relay") ? 0 : this.peer("bob").network);
+    await this.sync();
+  }
+
+  /** Describes a difference between those of `peers` that are members, or returns null. */
+  async #disagreement(peers) {
+    const bob = this.peer("bob");
+    const { members } = await bob.status(this.url);
+    await bob.follow(this.url);
+    for (const peer of peers) {
+      const status = await peer.status(this.url);
+      const role = members[peer.identity] ?? "revoked";
+      if (status.role !== role) return `${peer.name} has the role ${status.role}, not ${role}`;
+      if (role === "revoked") continue;
+      if (!isDeepStrictEqual(status.members, members)) return `${peer.name} and bob have different members`;
+      await peer.follow(this.url);
+      const [own, other] = [this.read(peer), this.read(bob)];
+      const key = Object.keys(INITIAL).find((name) => !own || !isDeepStrictEqual(own[name], other?.[name]));
+      if (key) return `${peer.name} has ${key} = ${JSON.stringify(own?.[key])}, and bob ${JSON.stringify(other?.[key])}`;
+    }
+    return null;
+  }
+
+  /** Lists the peer's rejected edits for the ledger, and resumes or drops them if `action` says so. */
+  async rejectedEdits(peer, action) {
+    const changes = (await unlessRefused(peer.command("rejected", { url: this.url, ...(action && { action }) }))) ?? [];
+    for (const { root = "data", path, new: value, inserted } of changes) {
+      if (root !== "padding") this.ledger.report(peer.name, { root, path, content: value ?? inserted });
+    }
+    if (action === "resume") this.resumed += changes.length;
+  }
+
+  /** A restore may lose its peer's own later edits, unless a peer that nothing happened to has shown them. */
+  #isExcused({ isForgotten, isUnacknowledged, puts, takes }) {
+    const witnesses = this.#members.filter(({ wasRestored, wasRevoked }) => !wasRestored && !wasRevoked);
+    const wasShown = takes.length === 0 && puts.every(({ token }) => witnesses.some((peer) => this.#shown.get(peer).has(token)));
+    return isUnacknowledged || (isForgotten && !wasShown);
+  }
+
+  /** Returns the Fault that the founder's copy has, or null. */
+  #findFault() {
+    try {
+      this.ledger.audit(this.peer("ann").object.data, "ann");
+      return null;
+    } catch (error) {
+      if (error instanceof Fault) return error;
+      throw error;
+    }
+  }
+
+  /** Each edit must be in the object, or among its author's rejected edits. */
+  async #auditReports() {
+    // A removed member sends nothing, so it cannot replace an accepted edit that a restore has lost.
+    const wasRestored = this.#members.some((peer) => peer.wasRestored);
+    for (const edit of this.ledger.edits.slice(1)) {
+      edit.mayBeRejected = edit.peer.wasRevoked;
+      edit.mayBeLost = this.#isExcused(edit) || (wasRestored && edit.peer.wasRevoked);
+    }
+    await this.until(async () => {
+      for (const peer of this.#members) await this.rejectedEdits(peer);
+      return (await this.#disagreement(this.#members)) ?? this.#findFault();
+    });
+  }
+
+  /** Once all may write again and have resumed their rejected edits, each edit must be in the object. */
+  async #auditResumed() {
+    const founder = this.peer("ann");
+    for (const edit of this.ledger.edits.slice(1)) {
+      edit.mayBeRejected = edit.mayBeDropped;
+      edit.mayBeLost = this.#isExcused(edit);
+    }
+    this.script.push({ event: "invite all, and resume" });
+    await this.until(async () => {
+      for (const peer of this.#members.slice(1)) {
+        const { members } = await founder.status(this.url);
+        if (!canWrite({ role: members[peer.identity] })) await founder.command("invite", { url: this.url, identity: peer.identity, role: "writer" });
+        if (!canWrite(await peer.status(this.url))) return `${peer.name} may not write again`;
+        await this.rejectedEdits(peer, "resume");
+        const { unsent, missing } = await peer.status(this.url);
+        if (unsent + missing > 0) return `${peer.name} has ${unsent} unsent and ${missing} missing entries`;
+      }
+      return (await this.#disagreement(this.#members)) ?? this.#findFault();
+    });
+  }
+
+  /** Repeats `attempt` for as long as it returns a Fault or the description of a problem. */
+  async until(attempt, { pause = 20 } = {}) {
+    const end = performance.now() + PATIENCE_MS;
+    for (let problem; (problem = await attempt()); await sleep(pause)) {
+      if (performance.now() > end) throw problem instanceof Fault ? problem : new Fault("stuck", problem);
+    }
+  }
+}
