@@ -401,11 +401,14 @@ void Object::count_undone(bool members_changed) {
   if (!members_changed && undone_.entries == 0) return;
   const std::size_t entries = count_undone_entries(*this, context_.self());
   if (entries == 0) return void(undone_ = {});
-  if (!members_changed && entries == undone_.entries && !undone_.is_estimate) return;
+  // Other entries may overwrite the same values. Counting merges the whole object, so it is
+  // repeated only in proportion to what arrives.
+  const bool is_stale = undone_.is_estimate || ledger_.bytes() > undone_.stale_at_bytes;
+  if (!members_changed && entries == undone_.entries && !is_stale) return;
   const bool has_grown = entries > undone_.entries;
   const bool is_estimate = !need_payloads();
   undone_ = {entries, is_estimate ? entries : read_undone_edits(*this, context_).changes.size(),
-             is_estimate};
+             is_estimate, ledger_.bytes() + ledger_.bytes() / tuning::kRecountShare};
   if (has_grown && undone_.changes > 0)
     log::warning("peer", url_ + ": " + (is_estimate ? "some" : std::to_string(undone_.changes)) +
                              " of this peer's edits were rejected, unless a remaining writer had "

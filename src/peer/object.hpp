@@ -62,7 +62,8 @@ class Object {
   /// The bytes of the entries that wait for the next commit.
   std::size_t unstored_bytes() const { return next_.bytes; }
 
-  /// The number of changes in this peer's rejected edits, as of the last commit that affected them.
+  /// The number of changes in this peer's rejected edits. It may include a few that were
+  /// overwritten.
   std::size_t undone_edits() const { return undone_.changes; }
 
   // For other peers.
@@ -112,6 +113,7 @@ class Object {
     /// Equals `entries` while `is_estimate`, which lasts until the payloads are loaded.
     std::size_t changes = 0;
     bool is_estimate = false;
+    std::size_t stale_at_bytes = 0;
   };
 
   bool storage_works() const { return context_.storage.writable().ok(); }

@@ -44,6 +44,8 @@ inline constexpr Duration kEvictAfter = std::chrono::seconds(60);
 inline constexpr std::size_t kResidentPayloadBytes = 256;
 /// With this much of an object waiting for the disk, the peer that sends it is paused.
 inline constexpr std::size_t kUnstoredBytesMax = std::size_t{8} << 20;
+/// Rejected edits are counted again when the object has grown by its size divided by this.
+inline constexpr std::size_t kRecountShare = 16;
 /// The pause between a failed write and reading the object from the store again.
 inline constexpr Duration kReloadDelay = std::chrono::seconds(1);
 /// The default for the bytes that a relay stores per owner. Past it, entries are rejected. Entries

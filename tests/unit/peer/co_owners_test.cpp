@@ -37,6 +37,7 @@ TEST_F(CoOwners, ACoOwnerInvitesRemovesAndPrunesWithoutTheFounder) {
   for (int n = 0; n < 35; ++n) carol.set(url, "n", n).or_throw();
   settle();
   EXPECT_LT(bob.object(url)->ledger().data_entries(), 10U);
+  EXPECT_LT(olga.object(url)->ledger().entries().size(), 25U) << "with its reserve";
   olga.kick(url, bob).or_throw();
   settle();
   EXPECT_EQ(outcome_of(bob.get(url)), "kicked");
@@ -176,6 +177,7 @@ TEST_F(CoOwners, TheRejectedEditsOfARemovedCoOwnerAreItsOwnAfterItsCheckpoint) {
   olga.set(url, "olga's", 1).or_throw();
   for (int n = 0; n < 45; ++n) olga.set(url, "n", n).or_throw();
   ASSERT_GT(olga.object(url)->ledger().checkpoint_bytes(), 0U);
+  EXPECT_LT(olga.object(url)->ledger().entries().size(), 20U) << "with its reserve";
   restart(olga);
   settle();
   const Value changes = olga.command("rejected", Value::object({{"url", url}})).take_or_throw();

@@ -40,6 +40,8 @@ class SecondCreate : public PeersFixture {
       ASSERT_EQ(live.get(), expected);
       EXPECT_EQ(alice.warnings(), "created");
       EXPECT_EQ(alice.exported(url)["new"], Value(1));
+      const Value rejected = alice.command("rejected", Value::object({{"url", url}})).value();
+      EXPECT_EQ(alice.status_of(url)["rejected_edits"], Value(rejected.items().size()));
       live["round"] = round;
       settle();
       restart(alice);
