@@ -25,14 +25,15 @@ struct Planner : PruningInput {
 
   bool within_limit(const Data& data) const { return data.sequence <= membership.limit(data.log); }
 
-  /// Whether a data entry under another grant than the checkpoint's follows it.
+  /// Whether a data entry follows it that is under another grant, or that an owner's cut includes.
   bool is_built_on(const Entry& checkpoint) const {
     const Issuer* const issuer = checkpoint.issuer();
+    const bool excludes_own = issuer != nullptr && membership.stands(issuer->grant);
     std::set<Hash> visited;
     std::vector<const Entry*> open;
     for (const Entry* entry : entries)
-      if (const Data* data = entry->as<Data>();
-          data != nullptr && within_limit(*data) && (!issuer || data->log.grant != issuer->grant))
+      if (const Data* data = entry->as<Data>(); data != nullptr && within_limit(*data) &&
+                                                (!excludes_own || data->log.grant != issuer->grant))
         open.push_back(entry);
     while (!open.empty()) {
       const Data& data = *open.back()->as<Data>();

@@ -167,6 +167,24 @@ TEST_F(CoOwners, EditsSurviveInTheCheckpointOfACoOwnerThatWasRemovedMeanwhile) {
   EXPECT_EQ(alice.get(url).value(), expected);
 }
 
+TEST_F(CoOwners, AnExtendedCutPutsAVoidCheckpointInForceBeforeAWritersEntryArrives) {
+  olga.store.checkpoint_entries = 8;
+  restart(olga);
+  isolate(alice);
+  alice.kick(url, olga).or_throw();
+  for (int n = 0; n < 14; ++n) olga.set(url, "n", n).or_throw();
+  world.run_for(8s);
+  settle();
+  ASSERT_EQ(member_at(alice, "n"), Value(13));
+  const peer::Object& object = *alice.object(url);
+  peer::Ledger ledger(alice.keys.public_key);
+  for (const peer::Entry* entry : object.ledger().entries())
+    if (object.membership().signer_of(*entry) != bob.keys.public_key) ledger.add(*entry);
+  ledger.settle();
+  EXPECT_GT(ledger.checkpoint_bytes(), 0U);
+  EXPECT_TRUE(ledger.missing().empty());
+}
+
 TEST_F(CoOwners, TheRejectedEditsOfARemovedCoOwnerAreItsOwnAfterItsCheckpoint) {
   olga.store.checkpoint_entries = 8;
   restart(olga);
