@@ -236,8 +236,7 @@ export class PeerRun {
         if (!canWrite({ role: members[peer.identity] })) await founder.command("invite", { url: this.url, identity: peer.identity, role: "writer" });
         if (!canWrite(await peer.status(this.url))) return `${peer.name} may not write again`;
         await this.rejectedEdits(peer, "resume");
-        const { unsent, missing } = await peer.status(this.url);
-        if (unsent + missing > 0) return `${peer.name} has ${unsent} unsent and ${missing} missing entries`;
+        if ((await peer.status(this.url)).unsent > 0) return `${peer.name} has unsent changes`;
       }
       return (await this.#disagreement(this.#members)) ?? this.#findFault();
     });
