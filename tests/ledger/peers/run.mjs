@@ -153,7 +153,8 @@ export class PeerRun {
     const bob = this.peer("bob");
     if (this.peer("relay")) this.move(bob, 0);
     await bob.start();
-    await this.until(() => this.#disagreement(this.#members.filter(({ network, isRunning }) => isRunning && network === bob.network)));
+    const peers = this.#members.filter(({ network, isRunning }) => isRunning && network === bob.network);
+    await this.until(() => this.#disagreement(peers, { isPartial: true }));
   }
 
   /** Waits until a founder that has lost its store has the object back. */
@@ -163,12 +164,14 @@ export class PeerRun {
   }
 
   /** Describes a difference between those of `peers` that are members, or returns null. */
-  async #disagreement(peers) {
+  async #disagreement(peers, { isPartial = false } = {}) {
     const bob = this.peer("bob");
     const { members } = await bob.status(this.url);
     await bob.follow(this.url);
     for (const peer of peers) {
       const status = await peer.status(this.url);
+      // A removed member need not pass its removal on, and the owner may be on another network.
+      if (isPartial && status.role === "revoked") continue;
       const role = members[peer.identity] ?? "revoked";
       if (status.role !== role) return `${peer.name} has the role ${status.role}, not ${role}`;
       if (role === "revoked") continue;
