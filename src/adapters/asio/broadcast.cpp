@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "adapters/asio/executor_core.hpp"
+#include "adapters/asio/sockets.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -22,7 +23,7 @@ class UdpSocket final : public std::enable_shared_from_this<UdpSocket> {
   Result<void> open(std::uint16_t port, transport::Broadcast::Receiver receiver) {
     const ExecutorCore::Turn turn(*core_);
     boost::system::error_code error;
-    socket_.open(Udp::v4(), error);
+    error = open_socket(socket_, Udp::v4());
     if (!error) socket_.set_option(Udp::socket::reuse_address(true), error);
     if (!error) socket_.set_option(Udp::socket::broadcast(true), error);
     if (!error) socket_.non_blocking(true, error);

@@ -3,6 +3,7 @@
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <charconv>
 #include <chrono>
@@ -10,6 +11,7 @@
 #include <optional>
 
 #include "adapters/asio/executor_core.hpp"
+#include "adapters/asio/sockets.hpp"
 #include "adapters/asio/stream.hpp"
 #include "adapters/asio/tuning.hpp"
 #include "base/log.hpp"
@@ -87,8 +89,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
         rest_(core_->context) {}
 
   error_code open(const tcp::endpoint& endpoint) {
-    error_code error;
-    acceptor_.open(endpoint.protocol(), error);
+    error_code error = open_socket(acceptor_, endpoint.protocol());
     // A restarted hub takes its port back at once, without waiting for the old connections' time to
     // pass.
     if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
@@ -96,26 +97,18 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (!error) acceptor_.non_blocking(true, error);
     if (!error) endpoint_ = acceptor_.local_endpoint(error);
-    if (!error) spare_.open(endpoint.protocol(), error);
+    if (!error) error = open_socket(spare_, endpoint.protocol());
     return error;
   }
 
   const tcp::endpoint& endpoint() const { return endpoint_; }
 
   void accept() {
-    acceptor_.async_accept(
-        core_->relayed([self = shared_from_this()](const error_code& error, tcp::socket socket) {
-          const Turn turn(*self->core_);
-          if (self->core_->closed || self->closed_) return;
-          if (error == asio::error::no_descriptors || error == asio::error::no_memory ||
-              error == asio::error::no_buffer_space ||
-              error == boost::system::errc::too_many_files_open_in_system) {
-            self->rest(error);
-            return;
-          }
-          if (!error) self->on_accept_(make_stream(self->core_, std::move(socket)));
-          if (!self->closed_) self->accept();
-        }));
+    acceptor_.async_wait(tcp::acceptor::wait_read,
+                         core_->relayed([self = shared_from_this()](const error_code&) {
+                           const Turn turn(*self->core_);
+                           if (!self->core_->closed && !self->closed_) self->accept_one();
+                         }));
   }
 
   void close() {
@@ -128,6 +121,17 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
   }
 
  private:
+  void accept_one() {
+    tcp::socket socket(core_->context);
+    const error_code error = accept_socket(acceptor_, endpoint_.protocol(), socket);
+    if (error == asio::error::no_descriptors || error == asio::error::no_memory ||
+        error == asio::error::no_buffer_space ||
+        error == boost::system::errc::too_many_files_open_in_system)
+      return rest(error);
+    if (!error) on_accept_(make_stream(core_, std::move(socket)));
+    if (!closed_) accept();
+  }
+
   /// Closes the connections in the backlog, which would otherwise wait for a descriptor forever.
   void refuse_backlog() {
     error_code ignored;
@@ -135,12 +139,12 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
     error_code error;
     for (int count = 0; count < tuning::kRefusalsPerTurn && !error; ++count) {
       tcp::socket socket(core_->context);
-      acceptor_.accept(socket, error);
+      error = accept_socket(acceptor_, endpoint_.protocol(), socket);
       // Sends a reset.
       if (!error) socket.set_option(asio::socket_base::linger(true, 0), ignored);
       socket.close(ignored);
     }
-    spare_.open(endpoint_.protocol(), ignored);
+    open_socket(spare_, endpoint_.protocol());
   }
 
   void rest(const error_code& why) {
@@ -229,8 +233,8 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
  private:
   void connect_next() {
     const auto socket = sockets_.emplace(sockets_.end(), core_->context);
-    socket->async_connect(endpoints_[started_++], core_->relayed([self = shared_from_this(),
-                                                                  socket](const error_code& error) {
+    const tcp::endpoint& endpoint = endpoints_[started_++];
+    auto connected = core_->relayed([self = shared_from_this(), socket](const error_code& error) {
       const Turn turn(*self->core_);
       if (!self->done_ || self->core_->closed) return;
       if (!error) return self->finish(make_stream(self->core_, std::move(*socket)));
@@ -240,7 +244,12 @@ class Connecting final : public std::enable_shared_from_this<Connecting> {
       } else if (self->sockets_.empty()) {
         self->finish(Error(Code::kUnavailable, error.message()));
       }
-    }));
+    });
+    if (const error_code error = open_socket(*socket, endpoint.protocol())) {
+      asio::post(core_->context, [connected, error]() mutable { connected(error); });
+    } else {
+      socket->async_connect(endpoint, std::move(connected));
+    }
     if (started_ == endpoints_.size()) return;
     head_start_.expires_after(tuning::kHeadStart);
     head_start_.async_wait(core_->relayed([self = shared_from_this()](const error_code& error) {

@@ -44,7 +44,7 @@ Error not_a_database(const std::string& path, const std::string& why) {
 /// Up to the first 100 bytes of a file (https://www.sqlite.org/fileformat2.html, section 1.3).
 /// Empty if the file does not exist.
 Result<std::string> read_header(const std::string& path) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rb"),
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rbe"),
                                                              &std::fclose);
   if (!file) {
     if (errno == ENOENT) return std::string();
