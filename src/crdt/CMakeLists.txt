@@ -10,6 +10,7 @@ syncline_layer(crdt SOURCES
   struct_store.cpp
   content.cpp
   sequence_index.cpp
+  rollback.cpp
   running_transaction.cpp
   engine.cpp
   conflict_index.cpp
@@ -39,6 +40,7 @@ syncline_layer(crdt SOURCES
   format_cursor.cpp
   rich_edit.cpp
   search_markers.cpp
+  format_index.cpp
   formats.cpp
   delta.cpp
   inspect.cpp

@@ -55,6 +55,7 @@ void Engine::collect_item(Ref top) {
       gone.first = gone.last = gone.holder = gone.parent_type = kNone;
       gone.length = 0;
       gone.items = 0;
+      gone.formats.reset();
       gone.positions.reset();
       gone.map.clear();
       gone.collected = true;

@@ -29,23 +29,6 @@ char32_t lone_surrogate(std::string_view text, bool last) {
   return 0xd000U | ((b & 0x3fU) << 6) | (c & 0x3fU);
 }
 
-/// encoding::utf16_offset of text of `length` units, from whichever end is nearer: a text that is
-/// split again and again is not walked again and again.
-std::size_t offset_of(std::string_view text, std::uint64_t units, std::uint64_t length,
-                      bool& inside) {
-  if (units <= length / 2) return encoding::utf16_offset(text, units, &inside);
-  std::size_t at = text.size();
-  for (std::uint64_t left = length - units; left > 0;) {
-    do {
-      --at;
-    } while ((static_cast<unsigned char>(text[at]) & 0xc0) == 0x80);
-    const std::uint64_t here = static_cast<unsigned char>(text[at]) >= 0xf0 ? 2 : 1;
-    inside = here > left;
-    left -= std::min(left, here);
-  }
-  return at;
-}
-
 bool countable(StructKind kind) {
   return kind != StructKind::kDeleted && kind != StructKind::kFormat;
 }
@@ -160,7 +143,7 @@ void StructStore::split_content(Item& left, Item& right, std::uint64_t offset) {
 
   const std::string_view whole = text(left);
   bool inside = false;
-  const std::size_t cut = offset_of(whole, offset, left.length(), inside);
+  const std::size_t cut = encoding::nearest_utf16_offset(whole, offset, left.length(), inside);
   if (inside) return split_pair(left, right, offset, cut);
   // Yjs looks only at the unit before the cut: also a half that was alone takes the unit after it
   // along.

@@ -243,6 +243,16 @@ std::optional<Element> Map::get(std::string_view key) const {
   return state.engine.element(item, item.length() - 1);
 }
 
+SharedType* Map::type_at(std::string_view key) const {
+  TypeState& state = state_of(*type_);
+  Engine& engine = state.engine;
+  const KeyIndex known = engine.find_key(key);
+  const Ref ref = known != kNone ? state.map.get(known) : kNone;
+  if (ref == kNone || engine.store[ref].deleted || engine.store[ref].kind != StructKind::kType)
+    return nullptr;
+  return &engine.type(static_cast<TypeIndex>(engine.store[ref].content()));
+}
+
 std::vector<std::string> Map::keys() const {
   const TypeState& state = state_of(*type_);
   std::vector<std::string> result;
@@ -254,14 +264,7 @@ std::vector<std::string> Map::keys() const {
   return result;
 }
 
-std::size_t Map::size() const {
-  const TypeState& state = state_of(*type_);
-  std::size_t count = 0;
-  for (const KeyMap::Entry& entry : state.map.entries()) {
-    if (!state.engine.store[entry.item].deleted) ++count;
-  }
-  return count;
-}
+std::size_t Map::size() const { return state_of(*type_).members; }
 
 std::optional<ID> Map::entry_id(std::string_view key) const {
   const TypeState& state = state_of(*type_);
@@ -375,6 +378,13 @@ std::string Text::string() const {
 std::string Text::slice(std::size_t index, std::size_t length) const {
   TypeState& state = state_of(*type_);
   return state.engine.text_slice(state, index, length);
+}
+
+Value Text::attributes_at(std::size_t index) const {
+  TypeState& text = state_of(*type_);
+  const Attributes held =
+      text.engine.attributes_behind(text, text.engine.find_position(text, index).item);
+  return held.empty() ? Value() : held.to_object();
 }
 
 std::vector<TextPart> Text::delta() const { return to_delta(state_of(*type_), {}); }

@@ -119,7 +119,7 @@ Result<void> Engine::list_remove(TypeState& of, std::size_t index, std::size_t l
     const Ref left = left_of(transaction, of, index);
     Ref ref = left == kNone ? of.first : store[left].right;
     // Yjs removes formats, too, which nobody sees.
-    if (!of.has_formats) ref = next_visible(of, ref);
+    if (!of.has_formats && indexed(of)) ref = next_visible(of, ref);
     for (; ref != kNone && left_over > 0; ref = store[ref].right) {
       if (store[ref].deleted) continue;
       if (left_over < store[ref].length()) split(transaction, ref, left_over);

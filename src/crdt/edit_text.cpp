@@ -125,6 +125,7 @@ Result<void> Engine::apply_delta(RunningTransaction& transaction, TypeState& of,
         break;
       }
       case TextOp::Kind::kRetain:
+        if (attributes.empty() && edit.skip(op.length)) break;
         SYNCLINE_TRY(edit.format(op.length, attributes));
         break;
       case TextOp::Kind::kDelete:

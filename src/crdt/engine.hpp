@@ -289,6 +289,10 @@ class Engine {
   Ref next_visible(const TypeState& type, Ref ref) const;
   /// The visible unit at a position. REQUIRES: position < type.length.
   SequenceIndex::Place find_position(TypeState& type, std::uint64_t position);
+  /// Returns the index of a text's formats, or null where walking the text is as fast.
+  const FormatIndex* format_index(TypeState& text);
+  /// The attributes that hold right behind an item of a text; none for kNone.
+  Attributes attributes_behind(TypeState& text, Ref item);
 
   // xml.cpp
   std::string xml_string(const TypeState& type, Lens lens, int depth) const;
@@ -547,10 +551,13 @@ class Engine {
   /// Those in which the transaction changed something, in order; nullopt: walk them all.
   std::optional<std::vector<Region>> changed_regions(const RunningTransaction& transaction,
                                                      TypeState& type);
-  /// Takes the items that a delta is about; what lies between them is kept.
-  template <typename Take>
+  /// Whether the callbacks of a transaction that is being told have changed the document.
+  bool has_changed_since(const RunningTransaction& transaction) const;
+  /// Takes the items that a delta is about; what lies between them is kept. Calls `skip_to` with
+  /// the first item after each such gap.
+  template <typename Take, typename Skip>
   void walk_changes(const RunningTransaction& transaction, TypeState& type, DeltaBuilder& delta,
-                    const Take& take);
+                    const Take& take, const Skip& skip_to);
   void add_list_delta(const RunningTransaction& transaction, TypeState& type, Event& event,
                       DeltaBuilder& delta);
   /// `cleaning`: the transaction that deletes formats without effect, as Yjs does; or nullptr.

@@ -1,6 +1,6 @@
 // What a transaction did to a list or text, as a delta.
 //
-// Yjs walks the whole list for it. So do we where formats are in the way or much has changed;
+// Yjs walks the whole list for it. So do we where formats or much else have changed;
 // elsewhere only the runs around what changed are visited, and the position index says how far
 // apart they are: one keystroke in a long text costs the same as in a short one.
 #include <algorithm>
@@ -15,7 +15,9 @@ namespace syncline::crdt {
 
 std::optional<std::vector<Engine::Region>> Engine::changed_regions(
     const RunningTransaction& transaction, TypeState& target) {
-  if (target.has_formats || !indexed(target)) return std::nullopt;
+  if (!indexed(target)) return std::nullopt;
+  if (target.has_formats && (!target.is_text() || format_index(target) == nullptr))
+    return std::nullopt;
   std::unordered_set<Ref> changed;
   std::size_t seen = 0;
   const auto collect = [&](ClientIndex of, Clock clock, Clock end) {
@@ -29,7 +31,11 @@ std::optional<std::vector<Engine::Region>> Engine::changed_regions(
   };
   for (const auto& it : transaction.touched_clients()) collect(it.client, it.before, it.after);
   for (const auto& it : transaction.deleted_ranges()) collect(it.client, it.clock, it.end());
-  if (seen > tuning::kRegionsFrom) return std::nullopt;
+  // A format acts beyond its region, and so may one that a callback has added since.
+  const auto is_format = [&](Ref ref) { return store[ref].kind == StructKind::kFormat; };
+  if (seen > tuning::kRegionsFrom || std::ranges::any_of(changed, is_format) ||
+      (target.has_formats && has_changed_since(transaction)))
+    return std::nullopt;
 
   const auto kept = [&](Ref ref) { return store[ref].visible() && !transaction.adds(store[ref]); };
   // What a callback typed may have joined an older run before its turn came: as in Yjs, it is old.
@@ -53,9 +59,18 @@ std::optional<std::vector<Engine::Region>> Engine::changed_regions(
   return regions;
 }
 
-template <typename Take>
+bool Engine::has_changed_since(const RunningTransaction& transaction) const {
+  bool is_later = false;
+  for (std::size_t i = 0; i < queued_; ++i) {
+    if (is_later && (queue_[i]->untidy || queue_[i]->in_place != nullptr)) return true;
+    is_later = is_later || queue_[i].get() == &transaction;
+  }
+  return false;
+}
+
+template <typename Take, typename Skip>
 void Engine::walk_changes(const RunningTransaction& transaction, TypeState& target,
-                          DeltaBuilder& delta, const Take& take) {
+                          DeltaBuilder& delta, const Take& take, const Skip& skip_to) {
   const auto regions = changed_regions(transaction, target);
   if (!regions) {
     for (Ref ref = target.first; ref != kNone; ref = store[ref].right) take(ref);
@@ -65,6 +80,7 @@ void Engine::walk_changes(const RunningTransaction& transaction, TypeState& targ
   for (const Region& region : *regions) {
     if (region.position > at) delta.current<Retain>().length += region.position - at;
     at = region.position;
+    skip_to(region.first);
     for (Ref ref = region.first; ref != kNone; ref = store[ref].right) {
       const Item& item = store[ref];
       if (item.visible() && !transaction.adds(item)) break;
@@ -77,7 +93,7 @@ void Engine::walk_changes(const RunningTransaction& transaction, TypeState& targ
 void Engine::add_list_delta(const RunningTransaction& transaction, TypeState& target, Event& event,
                             DeltaBuilder& delta) {
   const Lens then{.before = &transaction};
-  walk_changes(transaction, target, delta, [&](Ref ref) {
+  const auto take = [&](Ref ref) {
     const Item& item = store[ref];
     // A format has no place in a list; only hostile updates put it there.
     if (!item.countable) return;
@@ -100,7 +116,8 @@ void Engine::add_list_delta(const RunningTransaction& transaction, TypeState& ta
     } else {
       delta.current<Retain>().length += item.length();
     }
-  });
+  };
+  walk_changes(transaction, target, delta, take, [](Ref) {});
 }
 
 namespace {
@@ -117,6 +134,8 @@ class FormatAccount {
     if (!changed_.empty()) op.attributes = changed_.to_object();
   }
 
+  /// Goes on where `attributes` hold. REQUIRES: the transaction has changed no format.
+  void skip_to(Attributes attributes) { now_ = std::move(attributes); }
   /// A new format. False: it says what holds already.
   bool added(const std::string& key, const SharedValue& value) {
     if (equal(now_.get(key), value)) return value == nullptr;
@@ -181,7 +200,7 @@ void Engine::add_text_delta(const RunningTransaction& transaction, TypeState& ta
     if (!says_something && cleaning != nullptr) delete_item(*cleaning, ref);
     if (says_something && !item.deleted) formats.holds(key, value);
   };
-  walk_changes(transaction, target, delta, [&](Ref ref) {
+  const auto take = [&](Ref ref) {
     const Item& item = store[ref];
     const bool is_new = transaction.adds(item);
     const bool gone = item.deleted && transaction.deletes(item);
@@ -220,7 +239,9 @@ void Engine::add_text_delta(const RunningTransaction& transaction, TypeState& ta
       op.length += item.length();
       formats.retain(op);
     }
-  });
+  };
+  walk_changes(transaction, target, delta, take,
+               [&](Ref first) { formats.skip_to(attributes_behind(target, store[first].left)); });
 }
 
 }  // namespace syncline::crdt

@@ -98,6 +98,7 @@ Ref Engine::cut(RunningTransaction& transaction, Ref left_ref, std::uint64_t off
     ++parent.items;
     if (parent.positions) parent.positions->insert_cut(left_ref, right_ref);
   } else {
+    if (!right.deleted) ++parent.members;
     // Of a key's values only the last one lives; as elsewhere, where the halves come one by one.
     delete_item(transaction, left_ref);
   }
@@ -201,7 +202,11 @@ void Engine::link(RunningTransaction& transaction, Ref ref) {
   } else {
     parent.last = ref;
   }
-  if (item.key() == kNone) parent.add(ref, item, item.visible_length());
+  if (item.key() == kNone) {
+    parent.add(ref, item, item.visible_length());
+  } else if (item.kind != StructKind::kDeleted && !item.deleted) {
+    ++parent.members;
+  }
 }
 
 void Engine::append_structs(RunningTransaction& transaction, ClientIndex owner_index, Ref first,
@@ -231,6 +236,7 @@ void Engine::place(RunningTransaction& transaction, Ref ref) {
   } else if (item.kind == StructKind::kFormat) {
     parent.has_formats = parent.formats_known = true;
     parent.markers.reset();
+    if (parent.formats && item.key() == kNone && !item.deleted) parent.formats->add(ref);
   }
   note_changed(transaction, parent, item.key());
   if (is_deleted(parent) || (item.key() != kNone && item.right != kNone)) {
@@ -287,7 +293,13 @@ void Engine::mark_deleted(RunningTransaction& transaction, Ref ref,
   restructured(transaction);
   TypeState& parent = type(item.parent);
   const bool in_list = item.countable && item.key() == kNone;
-  if (in_list) parent.shrink(ref, item.length());
+  if (in_list) {
+    parent.shrink(ref, item.length());
+  } else if (item.key() != kNone) {
+    --parent.members;
+  } else if (item.kind == StructKind::kFormat && parent.formats) {
+    parent.formats->remove(ref);
+  }
   item.deleted = transaction.emptied = true;
   transaction.add_deleted(item.client(), item.clock(), item.length());
   note_changed(transaction, parent, item.key());

@@ -9,6 +9,7 @@
 
 #include "crdt/hash_index.hpp"
 #include "crdt/item.hpp"
+#include "crdt/key_text.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::crdt {
@@ -25,10 +26,12 @@ class KeyTable {
   }
   /// kNone where it was never met.
   std::uint32_t find(std::string_view text) const {
-    if (many_) return many_->index.find(text, [this](std::uint32_t at) { return (*this)[at]; });
-    encoding::Reader reader = read(0);
-    for (std::uint32_t i = 0; i < count_; ++i) {
-      if (text_of(reader.var_bytes()) == text) return i;
+    const KeyText key(text);
+    if (many_) return many_->index.find(key, [this](std::uint32_t at) { return key_at(at); });
+    for (std::size_t begin = 0, i = 0; i < count_; ++i) {
+      const KeyText name = key_from(begin);
+      if (name == key) return static_cast<std::uint32_t>(i);
+      begin = static_cast<std::size_t>(name.data() + name.size() - first_byte());
     }
     return kNone;
   }
@@ -43,12 +46,22 @@ class KeyTable {
 
   struct Many {
     std::vector<std::size_t> begins;
-    HashIndex<std::string_view, std::string> index;
+    HashIndex<KeyText, std::string> index;
   };
 
   encoding::Reader read(std::size_t from) const {
     return encoding::Reader::of_own(names_.bytes().subspan(from));
   }
+  const char* first_byte() const { return text_of(names_.bytes()).data(); }
+  /// The name whose length stands at `begin`.
+  KeyText key_from(std::size_t begin) const {
+    const std::size_t length = names_.bytes()[begin];
+    if (length < 0x80) [[likely]]
+      return KeyText({first_byte() + begin + 1, length});
+    return KeyText(text_of(read(begin).var_bytes()));
+  }
+  /// REQUIRES: `many_`.
+  KeyText key_at(std::uint32_t name) const { return key_from(many_->begins[name]); }
   [[gnu::noinline]] std::uint32_t add(std::string_view text) {
     if (count_ == kScanned) {
       many_ = std::make_unique<Many>();
@@ -59,7 +72,7 @@ class KeyTable {
     names_.var_utf8(text);
     if (many_) {
       many_->begins.push_back(begin);
-      many_->index.extend(many_->begins.size(), [this](std::uint32_t at) { return (*this)[at]; });
+      many_->index.extend(many_->begins.size(), [this](std::uint32_t at) { return key_at(at); });
     } else {
       names_.shrink_to_fit();
     }

@@ -334,6 +334,7 @@ inline bool Engine::Loader::link_first_value(RunningTransaction& transaction, Re
   }
   item.parent = parent.index;
   parent.map.add(item.key(), ref);
+  ++parent.members;
   // A nested type is new in this transaction, so it has no event.
   if (parent.is_root()) engine_.note_changed(transaction, parent, item.key());
   return true;

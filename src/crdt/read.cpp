@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "crdt/engine.hpp"
+#include "crdt/format_cursor.hpp"
 #include "crdt/tuning.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
@@ -24,12 +25,17 @@ Value read_json(const std::string& text) {
 /// Stands for an embed where every unit must show: U+FFFC.
 constexpr std::string_view kObjectReplacement = "\xef\xbf\xbc";
 
-/// Appends `units` code units of `text` from `offset` on; halves of a pair as lone surrogates.
-void append_units(std::string& out, std::string_view text, std::uint64_t offset,
-                  std::uint64_t units) {
+/// Appends `units` code units of `text`, which has `length`, from `offset` on; halves of a pair as
+/// lone surrogates.
+void append_units(std::string& out, std::string_view text, std::uint64_t length,
+                  std::uint64_t offset, std::uint64_t units) {
+  if (text.size() == length) {
+    out += text.substr(offset, units);
+    return;
+  }
   bool starts_inside = false;
   bool ends_inside = false;
-  const std::size_t from = encoding::utf16_offset(text, offset, &starts_inside);
+  const std::size_t from = encoding::nearest_utf16_offset(text, offset, length, starts_inside);
   text.remove_prefix(from);
   units += starts_inside ? 1 : 0;
   const std::size_t to = encoding::utf16_offset(text, units, &ends_inside);
@@ -128,7 +134,7 @@ std::string Engine::text_slice(TypeState& of, std::uint64_t index, std::uint64_t
     if (!item.visible()) continue;
     const std::uint64_t units = std::min(item.length() - offset, length);
     if (item.kind == StructKind::kString) {
-      append_units(result, store.text(item), offset, units);
+      append_units(result, store.text(item), item.length(), offset, units);
     } else {
       result += kObjectReplacement;
     }
@@ -196,6 +202,22 @@ bool Engine::indexed(TypeState& of) {
     of.positions = std::make_unique<SequenceIndex>(store.items(), leaf_of_.make(), of.first);
   }
   return of.positions != nullptr;
+}
+
+const FormatIndex* Engine::format_index(TypeState& text) {
+  if (!indexed(text)) return nullptr;
+  if (!text.formats)
+    text.formats = std::make_unique<FormatIndex>(store, *text.positions, text.first);
+  return text.formats->keys() * tuning::kItemsPerFormatKey <= text.items ? text.formats.get()
+                                                                         : nullptr;
+}
+
+Attributes Engine::attributes_behind(TypeState& text, Ref item) {
+  if (!text.has_formats || item == kNone) return {};
+  if (const FormatIndex* const index = format_index(text)) return index->attributes_behind(item);
+  FormatCursor cursor(store, text.first);
+  while (cursor.left != item) cursor.forward();
+  return std::move(cursor.attributes);
 }
 
 Ref Engine::next_visible(const TypeState& of, Ref ref) const {

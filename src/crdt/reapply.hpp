@@ -49,13 +49,14 @@ class Reapplier {
   Tentative translate(const Tentative& marks) const;
   /// Returns those of the old `units` that are live in `before` and absent from `doc`.
   IdSet lost(const IdSet& units) const;
+  /// Returns the ID that an old unit has in `doc` if it is there: its own, or a rival's.
+  std::optional<ID> new_id(ID old) const;
 
  private:
   struct Target;
 
   /// Returns the new IDs of `range`: the hub's, and the derived ones.
   std::vector<IdMap::Run> runs_in(const IdRange& range) const;
-  std::optional<ID> new_id(ID old) const;
   ClientId derived_client(ClientId old) const;
 
   void insert_unless_yielding(Struct item, const DeleteSet& deleted);

@@ -190,4 +190,13 @@ Result<RelativePosition> RelativePosition::from_json(const Value& json) {
   return position;
 }
 
+std::optional<AbsolutePosition> position_of_unit(Doc& doc, ID unit) {
+  Engine& engine = engine_of(doc);
+  if (unit.clock >= engine.store.state(unit.client)) return std::nullopt;
+  const Ref ref = engine.store.find(engine.store.index_of(unit.client), unit.clock);
+  const Item& item = engine.store[ref];
+  if (item.is_gc() || item.key() != kNone) return std::nullopt;
+  return beside(engine, {ref, unit.clock - item.clock()}, 0);
+}
+
 }  // namespace syncline::crdt

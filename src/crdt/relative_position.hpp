@@ -60,4 +60,8 @@ struct RelativePosition {
   friend bool operator==(const RelativePosition&, const RelativePosition&) = default;
 };
 
+/// Returns the list of a unit and the number of elements to its left, also if it is deleted. Unlike
+/// RelativePosition::resolve, it does not follow an undo. Nullopt if the unit has no position.
+std::optional<AbsolutePosition> position_of_unit(Doc& doc, ID unit);
+
 }  // namespace syncline::crdt

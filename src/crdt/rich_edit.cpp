@@ -32,10 +32,22 @@ RichEdit::RichEdit(Engine& engine, RunningTransaction& transaction, TypeState& t
       cursor_(engine.store, text.first) {}
 
 void RichEdit::walk_to(std::size_t index) {
-  if (text_.has_formats) return advance(static_cast<std::int64_t>(index));
+  if (text_.has_formats && engine_.format_index(text_) == nullptr)
+    return advance(static_cast<std::int64_t>(index));
   // Past the end is past the tombstones there, too.
   cursor_.left = index > text_.length ? text_.last : engine_.left_of(transaction_, text_, index);
   if (cursor_.left != kNone) cursor_.right = store_[cursor_.left].right;
+  cursor_.index = static_cast<std::int64_t>(std::min<std::uint64_t>(index, text_.length));
+  cursor_.attributes = engine_.attributes_behind(text_, cursor_.left);
+}
+
+bool RichEdit::skip(std::uint64_t length) {
+  const auto passed = static_cast<std::uint64_t>(cursor_.index);
+  if (length <= tuning::kRetainWalkedMax || length > text_.length - passed ||
+      (text_.has_formats && engine_.format_index(text_) == nullptr))
+    return false;
+  walk_to(passed + length);
+  return true;
 }
 
 void RichEdit::jump_to(std::size_t index) {

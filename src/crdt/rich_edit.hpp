@@ -1,6 +1,7 @@
 // RichEdit: one edit of a text that has formats, or is about to get some.
 //
-// The text is walked from its start, or from a search marker near the place, and account is kept of
+// A short text is walked from its start, or from a search marker near the place. A long one has
+// indexes. Account is kept of
 // the attributes that hold, as Yjs does: which formats an edit puts and which it deletes is part of
 // the bytes.
 #pragma once
@@ -28,6 +29,9 @@ class RichEdit {
   /// The same for edits that take the attributes as they are: where Yjs has forgotten that there
   /// are formats, it knows only of those behind a search marker.
   void jump_to(std::size_t index);
+  /// Goes so many units further, as format() without attributes does, if an index is faster than
+  /// that. Otherwise returns false. REQUIRES: jump_to() was not called.
+  bool skip(std::uint64_t length);
   /// Whether nothing follows, not even what was deleted.
   bool at_end() const { return cursor_.right == kNone; }
   /// What holds here.

@@ -189,4 +189,21 @@ std::uint64_t SequenceIndex::position_of(Ref item) {
   return position;
 }
 
+bool SequenceIndex::precedes(Ref a, Ref b) const {
+  const std::uint32_t leaf = leaf_of_[a];
+  if (leaf == leaf_of_[b]) {
+    Ref ref = items_[a].right;
+    while (ref != kNone && ref != b && leaf_of_[ref] == leaf) ref = items_[ref].right;
+    return ref == b;
+  }
+  // All leaves are at the same depth.
+  Hook left = leaves_[leaf].hook;
+  Hook right = leaves_[leaf_of_[b]].hook;
+  while (left.parent != right.parent) {
+    left = inners_[left.parent].hook;
+    right = inners_[right.parent].hook;
+  }
+  return left.slot < right.slot;
+}
+
 }  // namespace syncline::crdt

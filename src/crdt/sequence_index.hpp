@@ -51,6 +51,8 @@ class SequenceIndex {
   Place find(std::uint64_t position);
   /// How many visible units are left of an item.
   std::uint64_t position_of(Ref item);
+  /// Whether `a` stands to the left of `b`, visible or not.
+  bool precedes(Ref a, Ref b) const;
 
  private:
   static constexpr std::uint32_t kLeafItems = 15;

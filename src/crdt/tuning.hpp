@@ -76,4 +76,9 @@ inline constexpr std::chrono::nanoseconds kAwarenessTimeout = std::chrono::secon
 /// How often that is looked at.
 inline constexpr std::chrono::nanoseconds kAwarenessCheck = std::chrono::seconds(3);
 
+/// Looking up one key in a FormatIndex costs about as much as walking past so many items.
+inline constexpr std::size_t kItemsPerFormatKey = 8;
+/// A longer retain in a delta is looked up in the indexes instead of walked.
+inline constexpr std::size_t kRetainWalkedMax = 64;
+
 }  // namespace syncline::crdt::tuning

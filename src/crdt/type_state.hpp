@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "crdt/event.hpp"
+#include "crdt/format_index.hpp"
 #include "crdt/hash_index.hpp"
 #include "crdt/listeners.hpp"
 #include "crdt/search_markers.hpp"
@@ -135,12 +136,16 @@ class TypeState final : public SharedType {
   std::uint64_t length = 0;
   /// Items in the list, deleted ones included.
   std::uint32_t items = 0;
+  /// Items of the map that are not deleted: one for each key with a value.
+  std::uint32_t members = 0;
   /// This type's entry in the changes of transaction `changed_stamp`.
   std::uint32_t changed_slot = kNone;
   std::uint64_t changed_stamp = 0;
   /// Those of a text whose formats are not known of; null for all others.
   std::unique_ptr<SearchMarkers> markers;
   std::unique_ptr<SequenceIndex> positions;
+  /// Null until Engine::format_index() makes it.
+  std::unique_ptr<FormatIndex> formats;
   KeyMap map;
 
   Listeners<const Event&, Transaction&> observers;

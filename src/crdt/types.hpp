@@ -150,6 +150,8 @@ class Map {
 
   bool has(std::string_view key) const;
   std::optional<Element> get(std::string_view key) const;
+  /// Returns the entry if it is a shared type, and otherwise nullptr.
+  SharedType* type_at(std::string_view key) const;
   /// Keys with a value; in no particular order (Yjs's differs between peers too).
   std::vector<std::string> keys() const;
   std::size_t size() const;
@@ -209,6 +211,8 @@ class Text {
   /// an embed is U+FFFC: so that every unit shows.
   std::string slice(std::size_t index, std::size_t length) const;
 
+  /// The attributes of the unit at `index`, or null. REQUIRES: index < size().
+  Value attributes_at(std::size_t index) const;
   /// The text run by run. Runs of equal attributes stay apart where a format stands between them,
   /// as in Yjs.
   std::vector<TextPart> delta() const;

@@ -116,6 +116,12 @@ UndoManager::UndoManager(Doc& doc, UndoOptions options)
 
 UndoManager::~UndoManager() { --engine_.undo_managers; }
 
+void UndoManager::take_steps_of(UndoManager& earlier) {
+  undo_ = std::move(earlier.undo_);
+  redo_ = std::move(earlier.redo_);
+  last_change_ms_ = earlier.last_change_ms_;
+}
+
 void UndoManager::add_to_scope(SharedType& type) {
   SYNCLINE_CHECK(&state_of(type).engine == &engine_, "an undo manager is of one document");
   if (std::find(scope_.begin(), scope_.end(), &type) == scope_.end()) scope_.push_back(&type);
@@ -196,13 +202,19 @@ void UndoManager::capture(RunningTransaction& transaction) {
       step.deletions.add(id, range.clock, range.length);
     }
   }
-  keep(transaction, step.deletions, true);
 
   const std::int64_t now = options_.now_ms();
   std::deque<StackItem>& stack = undoing_ ? redo_ : undo_;
   const bool own = undoing_ || redoing_;
   const bool grows = last_change_ms_ > 0 && now - last_change_ms_ < options_.capture_timeout_ms &&
                      !stack.empty() && !own;
+  // In this order, since both steps may need the types around what they deleted.
+  if (!grows && !own && options_.steps_max > 0 && undo_.size() >= options_.steps_max) {
+    engine_.change(
+        [&](RunningTransaction& dropping) { keep(dropping, undo_.front().deletions, false); });
+    undo_.pop_front();
+  }
+  keep(transaction, step.deletions, true);
   if (grows) {
     stack.back().deletions.add(step.deletions);
     stack.back().insertions.add(step.insertions);

@@ -76,6 +76,8 @@ struct UndoOptions {
   bool keeps_one_value = false;
   /// With `keeps_one_value`: called for each list element that comes back in place of another.
   std::function<void(ID)> on_replacement = nullptr;
+  /// A further step drops the oldest one. 0: no limit.
+  std::size_t steps_max = 0;
 };
 
 enum class UndoStack { kUndo, kRedo };
@@ -123,6 +125,9 @@ class UndoManager {
   /// The next change begins a new step, however soon it comes.
   void stop_capturing() { last_change_ms_ = 0; }
   void clear(ClearedEvent which = {.undo = true, .redo = true});
+
+  /// Takes over the steps of a manager whose document this one's is a Rollback copy of.
+  void take_steps_of(UndoManager& earlier);
 
   /// REQUIRES: of the same document.
   void add_to_scope(SharedType& type);

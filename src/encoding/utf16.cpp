@@ -1,6 +1,7 @@
 // Counting and cutting (W)UTF-8 in UTF-16 code units, eight bytes at a time where text is plain.
 #include "encoding/utf16.hpp"
 
+#include <algorithm>
 #include <cstring>
 
 namespace syncline::encoding {
@@ -217,6 +218,21 @@ std::string from_utf16(std::u16string_view text) {
     append_utf8(out, unit);
   }
   return out;
+}
+
+std::size_t nearest_utf16_offset(std::string_view text, std::size_t units, std::size_t length,
+                                 bool& inside) {
+  if (units <= length / 2) return utf16_offset(text, units, &inside);
+  std::size_t at = text.size();
+  for (std::size_t left = length - units; left > 0;) {
+    do {
+      --at;
+    } while ((static_cast<unsigned char>(text[at]) & 0xc0) == 0x80);
+    const std::size_t here = static_cast<unsigned char>(text[at]) >= 0xf0 ? 2 : 1;
+    inside = here > left;
+    left -= std::min(left, here);
+  }
+  return at;
 }
 
 }  // namespace syncline::encoding

@@ -44,6 +44,10 @@ std::size_t utf16_length(std::string_view text);
 /// with `*inside` true. Past the end: the size of the text.
 std::size_t utf16_offset(std::string_view text, std::size_t units, bool* inside = nullptr);
 
+/// The same for WTF-8 text of `length` units, from whichever end is nearer.
+std::size_t nearest_utf16_offset(std::string_view text, std::size_t units, std::size_t length,
+                                 bool& inside);
+
 /// Splits text at a code unit as JavaScript's slice does on both sides: halves of a pair become
 /// lone surrogates (WTF-8).
 std::pair<std::string, std::string> utf16_split(std::string_view text, std::size_t units);

@@ -2,6 +2,7 @@
 syncline_test(unit_crdt LABEL unit
   SOURCES
     id_test.cpp
+    indexes_test.cpp
     item_test.cpp
     listeners_test.cpp
     loader_test.cpp
