@@ -16,31 +16,41 @@
 #include <utility>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/live_text.hpp"
 #include "syncline/live_xml.hpp"
 #include "syncline/path.hpp"
 #include "syncline/shape.hpp"
+#include "syncline/target.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline {
-
-namespace object {
-class LiveObject;
-}
 
 class Counter;
 class DataObject;
 class Node;
 class OrderedList;
 class Set;
+class UndoHistory;
 
-/// Specialize this to read and assign your own type; described.hpp does it for structs.
+/// Specialize this to read and assign your own type; described.hpp does it for structs. It needs
+/// `static T read(const Value&, const Path&)` and `static void write(const Node&, const T&)`. With
+/// `static Value to_value(const T&)` too, lists and structs of T are written faster.
 template <typename T>
 struct Mapping;
 template <typename T>
 class View;
+
+namespace detail {
+/// A type that becomes a Value only through its Mapping.
+template <typename T>
+concept Mapped = requires { &Mapping<T>::write; } && !std::convertible_to<const T&, Value>;
+/// Returns the value that assigning `from` to a missing member gives it, or null.
+template <typename T>
+Value mapped_value(const T& from);
+}  // namespace detail
 
 /// A path into a data object, such as `board["steps"][0]["title"]`. Each read returns the current
 /// value at that path, and the path need not exist. Cheap to copy. Thread: as DataObject.
@@ -51,14 +61,32 @@ class Node {
   class Iterator;
 
   /// Returns a member of a map.
-  Node operator[](std::string_view key) const;
-  Node operator[](const char* key) const { return (*this)[std::string_view(key)]; }
+  Node operator[](std::string_view key) const& { return Node(with_room())[key]; }
+  Node operator[](const char* key) const& { return (*this)[std::string_view(key)]; }
   /// Returns an element of a list. Throws kNotFound for a negative index.
-  Node operator[](std::integral auto index) const {
+  Node operator[](std::integral auto index) const& { return Node(with_room())[index]; }
+  // The same on a temporary, whose path is extended in place.
+  Node operator[](std::string_view key) && {
+    detail::append_key(target_.path, key);
+    return Node(std::move(target_));
+  }
+  Node operator[](const char* key) && { return std::move(*this)[std::string_view(key)]; }
+  Node operator[](std::integral auto index) && {
     if constexpr (std::signed_integral<decltype(index)>)
       if (index < 0) throw Error(Code::kNotFound, "a list has no negative indexes");
-    return at(static_cast<std::size_t>(index));
+    target_.path.emplace_back(static_cast<std::size_t>(index));
+    return Node(std::move(target_));
   }
+
+  /// Returns a node that stays with the list elements and records on this path, wherever inserts
+  /// and removals move them, also across a rebuild or a compaction. So do the nodes below it. Once
+  /// one of them is removed, or replaced other than through this node, it does not exist: reads and
+  /// writes throw kNotFound "removed". An index inside a plain Yjs value is not followed. Throws
+  /// kNotFound.
+  Node pin() const;
+  /// Calls `callback` once, as an observer, when the value that is here now is removed in this
+  /// sense. If there is none, calls it before returning.
+  Handle on_removed(Callback<void()> callback) const;
 
   /// Sets the value. It writes only what differs, at any depth, so concurrent changes to other
   /// parts survive. Values keep their stored kinds: a string edits a live text. New objects become
@@ -158,6 +186,15 @@ class Node {
   void push_back(const Value& value) const;
   /// Inserts into a list before `index`. Throws kNotFound past the end.
   void insert(std::size_t index, const Value& value) const;
+  /// The same for a type that has a Mapping.
+  template <detail::Mapped T>
+  void push_back(const T& value) const {
+    push_back(detail::mapped_value(value));
+  }
+  template <detail::Mapped T>
+  void insert(std::size_t index, const T& value) const {
+    insert(index, detail::mapped_value(value));
+  }
   /// Removes `count` elements of a list from `index` on. Throws kNotFound past the end.
   void erase(std::size_t index, std::size_t count = 1) const;
   /// Removes this member or element, if it exists.
@@ -172,14 +209,17 @@ class Node {
   bool is_xml() const;
 
   /// As DataObject::observe, for changes at this path, below it, and above it if they replace its
-  /// value. A splice in an enclosing list counts as changing all later elements. The observer does
-  /// not follow an element that moves.
-  Handle observe(std::function<void(const Changes&)> observer,
+  /// value. A splice in an enclosing list counts as changing all later elements. Only the observer
+  /// of a pinned node follows an element that moves, and receives no splice that merely moves it.
+  Handle observe(Callback<void(const Changes&)> observer,
                  std::vector<Change::Type> types = {}) const;
 
-  const Path& path() const { return path_; }
+  /// For a pinned node, this is where it was when it was pinned.
+  const Path& path() const { return target_.path; }
+  /// Returns where it is now, or nullopt if it was pinned and is removed.
+  std::optional<Path> current_path() const;
   /// The name of the root that path() starts from.
-  const std::string& root() const { return root_; }
+  const std::string& root() const { return *target_.root; }
   /// Returns the object that this is part of.
   DataObject object() const;
 
@@ -188,40 +228,35 @@ class Node {
   friend class DataObject;
   friend class OrderedList;
   friend class Set;
+  friend class UndoHistory;
   template <typename T>
   friend struct Mapping;
   template <typename T>
   friend class View;
-  Node(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
-      : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
+  explicit Node(detail::Target&& target) : target_(std::move(target)) {}
+  /// Returns a copy of the target whose path has room for further steps.
+  detail::Target with_room() const;
   /// `holder`: the variable that has `value`, if that may be an edited result of copy().
   void assign(const Value& value, const detail::Shape& shape, const void* holder) const;
   void assign_parts(const Value& value) const;
   /// As peek(). The object remembers what was read here into the variable at `holder`.
   std::optional<Value> copy(void* holder) const;
-  Node at(std::size_t index) const;
   std::optional<Value> peek() const;
   /// Rebinds this, for views such as Counter.
-  void move_to(const Node& other) {
-    object_ = other.object_;
-    root_ = other.root_;
-    path_ = other.path_;
-  }
+  void move_to(const Node& other) { target_ = other.target_; }
   template <typename T>
   T convert(const Value& here) const {
     if constexpr (requires { &Mapping<T>::read; }) {
-      return Mapping<T>::read(here, path_);
+      return Mapping<T>::read(here, path());
     } else {
       try {
         return here.as<T>();
       } catch (const Error& error) {
-        detail::throw_at(path_, error);
+        detail::throw_at(path(), error);
       }
     }
   }
-  std::shared_ptr<object::LiveObject> object_;
-  std::string root_;
-  Path path_;
+  detail::Target target_;
 };
 
 /// An input iterator that yields the Node of each index.
@@ -235,7 +270,7 @@ class Node::Iterator {
 
   Iterator() = default;
   /// The result is const so that `for (auto& element : list)` compiles.
-  const Node operator*() const { return list_->at(index_); }
+  const Node operator*() const { return (*list_)[index_]; }
   Iterator& operator++() {
     ++index_;
     return *this;
@@ -282,7 +317,7 @@ class DataObject {
   /// Returns the object's JSON Schema, or null.
   Value schema() const;
 
-  Node operator[](std::string_view key) const;
+  Node operator[](std::string_view key) const { return top()[key]; }
   Node operator[](const char* key) const { return (*this)[std::string_view(key)]; }
   /// An object is a map: it has no elements.
   Node operator[](std::integral auto index) const = delete;
@@ -309,6 +344,10 @@ class DataObject {
   /// earlier writes stay and are sent. If the result violates the schema, all are undone and this
   /// throws kSchema.
   void transact(const std::function<void()>& body) const;
+  /// As transact(), but if `body` throws, none of its writes stays, is sent or is observed. Going
+  /// back takes about as long as loading the object. Inside another such call, a failure fails that
+  /// one too. Inside transact() it throws kConflict "inside".
+  void transact_or_roll_back(const std::function<void()>& body) const;
   /// Runs `body` with no change in between.
   void read(const std::function<void()>& body) const;
 
@@ -320,10 +359,10 @@ class DataObject {
   /// - Observers run in order of registration. One may write, which starts another round.
   /// - Nothing arrives after the handle is destroyed.
   /// - An observer's exception goes to on_observer_error(), and the others still run.
-  Handle observe(std::function<void(const Changes&)> observer,
+  Handle observe(Callback<void(const Changes&)> observer,
                  std::vector<Change::Type> types = {}) const;
   /// Calls `listener` with each exception that an observer throws. They are logged too.
-  Handle on_observer_error(std::function<void(std::exception_ptr)> listener) const;
+  Handle on_observer_error(Callback<void(std::exception_ptr)> listener) const;
 
   /// Local changes that are not yet acknowledged as durable.
   std::size_t unacknowledged() const;
@@ -334,13 +373,26 @@ class DataObject {
   std::optional<Error> ended() const;
   /// Calls `callback` once when this copy ends: on the syncer's thread, or in the syncer's
   /// destructor. If it has ended already, calls it before returning. Its exceptions are logged.
-  Handle on_end(std::function<void(const Error&)> callback) const;
+  Handle on_end(Callback<void(const Error&)> callback) const;
 
   const std::shared_ptr<object::LiveObject>& live() const { return object_; }
 
  private:
   const std::shared_ptr<object::LiveObject>& checked() const;
+  /// Returns the root "data", with room for further steps.
+  Node top() const;
   std::shared_ptr<object::LiveObject> object_;
 };
+
+template <typename T>
+Value detail::mapped_value(const T& from) {
+  if constexpr (requires { Mapping<T>::to_value(from); }) {
+    return Mapping<T>::to_value(from);
+  } else {
+    const Node scratch = DataObject::local()["value"];
+    Mapping<T>::write(scratch, from);
+    return scratch.value_or(Value());
+  }
+}
 
 }  // namespace syncline

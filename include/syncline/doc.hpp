@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/doc_awareness.hpp"
 #include "syncline/doc_types.hpp"
 #include "syncline/doc_undo.hpp"
@@ -101,7 +102,7 @@ class Doc {
   /// document. Throws kMalformed.
   Bytes encode_state_as_update(ByteView state_vector = {}, Format format = Format::kV1) const;
   /// Calls `listener` after each transaction that changed the document.
-  Handle on_update(std::function<void(const UpdateEvent&)> listener, Format format = Format::kV1);
+  Handle on_update(Callback<void(const UpdateEvent&)> listener, Format format = Format::kV1);
 
   /// Returns nullopt if the position's edit has not arrived, or its type was deleted.
   std::optional<AbsolutePosition> resolve(const RelativePosition& position) const;

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/doc_types.hpp"
 
 namespace syncline::doc {
@@ -51,9 +52,9 @@ class Awareness {
   void tick();
 
   /// Calls `listener` when a state has changed.
-  Handle on_change(std::function<void(const AwarenessEvent&)> listener);
+  Handle on_change(Callback<void(const AwarenessEvent&)> listener);
   /// Calls `listener` with an update to send, for every change and renewal.
-  Handle on_update(std::function<void(const Bytes& update, const Value& origin)> listener);
+  Handle on_update(Callback<void(const Bytes& update, const Value& origin)> listener);
 
  private:
   struct Impl;

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/path.hpp"
 #include "syncline/relative_position.hpp"
@@ -67,9 +68,9 @@ class SharedType {
 
   /// Calls `observer` after each transaction that changed this type. It may edit the document. Its
   /// exception reaches the caller that made the change, after all other callbacks have run.
-  Handle observe(std::function<void(const Event&)> observer) const;
+  Handle observe(Callback<void(const Event&)> observer) const;
   /// The same for this type and all types in it, with parents first.
-  Handle observe_deep(std::function<void(const std::vector<Event>&)> observer) const;
+  Handle observe_deep(Callback<void(const std::vector<Event>&)> observer) const;
 
   friend bool operator==(const SharedType&, const SharedType&) = default;
 

@@ -8,27 +8,27 @@
 #include <string_view>
 #include <utility>
 
+#include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/path.hpp"
 #include "syncline/relative_position.hpp"
+#include "syncline/target.hpp"
 #include "syncline/text_delta.hpp"
+#include "syncline/text_offsets.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline {
 
-namespace object {
-class LiveObject;
-}
-
-/// The text at a path of a data object: a Y.Text or Y.XmlText. Node::text() returns one.
+/// A text in a data object: a Y.Text or Y.XmlText. Node::text() returns one. It is always pinned
+/// (Node::pin), so it stays with its record when other elements are inserted or removed.
 ///
 /// Positions and lengths count UTF-16 code units, as in Yjs, and an embed counts as one. A position
 /// inside a surrogate pair means the start of the pair, and a pair is erased as a whole. A position
 /// past the end means the end.
 ///
 /// A string at the path reads as a text, and the first edit or cursor() makes it one. Every call
-/// throws kNotFound if nothing is at the path now, and kSchema if something else is.
+/// throws kNotFound if the text or its record is gone, and kSchema if something else is.
 /// Writes also throw what Node::operator= does. Thread: as DataObject.
 class LiveText {
  public:
@@ -54,6 +54,10 @@ class LiveText {
   /// Returns the position of the first match at or after `from`. Unlike std::string::find, which
   /// counts bytes, this is valid for any text.
   std::optional<std::size_t> find(std::string_view needle, std::size_t from = 0) const;
+  /// Convert between positions and byte offsets into string(), as the functions of text_offsets.hpp
+  /// do.
+  std::size_t to_utf16_offset(std::size_t bytes) const;
+  std::size_t to_utf8_offset(std::size_t index) const;
   /// Returns the content with its formats and embeds.
   TextDelta delta() const;
 
@@ -65,18 +69,17 @@ class LiveText {
   std::optional<std::size_t> index_of(const RelativePosition& cursor) const;
 
   /// As Node::observe, including format changes. to_delta() converts a record for an editor.
-  Handle observe(std::function<void(const Changes&)> observer) const;
+  Handle observe(Callback<void(const Changes&)> observer) const;
 
-  const Path& path() const { return path_; }
+  /// As Node::path() and Node::current_path().
+  const Path& path() const { return target_.path; }
+  std::optional<Path> current_path() const;
 
  private:
   friend class LiveXml;
   friend class Node;
-  LiveText(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
-      : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
-  std::shared_ptr<object::LiveObject> object_;
-  std::string root_;
-  Path path_;
+  explicit LiveText(detail::Target target) : target_(std::move(target)) {}
+  detail::Target target_;
 };
 
 }  // namespace syncline

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/live_text.hpp"
 
 namespace syncline {
@@ -21,8 +22,9 @@ namespace syncline {
 /// The XML node at a path of a data object: a Y.XmlFragment, Y.XmlElement or Y.XmlText.
 /// Node::xml() returns one.
 ///
-/// Like a Node it holds a path, so it does not follow a child when another is inserted before it.
-/// Use DataObject::transact or read to keep remote changes out between two calls.
+/// Like a Node it holds a path, so it does not follow a child when another is inserted before it,
+/// unless it is pinned. Use DataObject::transact or read to keep remote changes out between two
+/// calls.
 ///
 /// Every call throws kNotFound if nothing is at the path now, and kSchema if something else is.
 /// Writes also throw what Node::operator= does. Thread: as DataObject.
@@ -60,18 +62,19 @@ class LiveXml {
 
   /// As Node::observe, for children, attributes and texts at any depth. A splice lists inserted
   /// children as objects with `$type`, and `name`, `attributes` and `children` or `delta`.
-  Handle observe(std::function<void(const Changes&)> observer) const;
+  Handle observe(Callback<void(const Changes&)> observer) const;
 
-  const Path& path() const { return path_; }
+  /// As Node::pin().
+  LiveXml pin() const;
+  /// As Node::path() and Node::current_path().
+  const Path& path() const { return target_.path; }
+  std::optional<Path> current_path() const;
 
  private:
   friend class Node;
-  LiveXml(std::shared_ptr<object::LiveObject> object, std::string root, Path path)
-      : object_(std::move(object)), root_(std::move(root)), path_(std::move(path)) {}
+  explicit LiveXml(detail::Target target) : target_(std::move(target)) {}
   void insert(std::size_t index, const Value& child) const;
-  std::shared_ptr<object::LiveObject> object_;
-  std::string root_;
-  Path path_;
+  detail::Target target_;
 };
 
 }  // namespace syncline

@@ -14,6 +14,7 @@
 #include <memory>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/data_object.hpp"
 #include "syncline/handle.hpp"
@@ -31,7 +32,7 @@ using Reports = std::vector<Report>;
 /// gives; the objects may be of any syncers, and are not held while the callback runs.
 class Observer {
  public:
-  explicit Observer(std::function<void(const Reports&)> callback);
+  explicit Observer(Callback<void(const Reports&)> callback);
   ~Observer();
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;

@@ -24,7 +24,7 @@ namespace syncline {
 /// comes first, and other entries that are no elements are ignored.
 ///
 /// Of concurrent moves of one element, one wins. Edits of its value survive a move, and a removal
-/// wins over both. Calls that involve an index read all positions.
+/// wins over both. The first call after a remote change reads all positions.
 ///
 /// Calls throw kSchema if the node holds something else, and kNotFound for an unknown ID or an
 /// index past the end. Writes also throw what Node::operator= does. Thread: as DataObject.
@@ -51,6 +51,15 @@ class OrderedList {
   /// Inserts before `index` and returns the new element's ID. Creates the map if it is missing.
   std::string insert(std::size_t index, const Value& value) const;
   std::string push_back(const Value& value) const;
+  /// The same for a type that has a Mapping.
+  template <detail::Mapped T>
+  std::string insert(std::size_t index, const T& value) const {
+    return insert(index, detail::mapped_value(value));
+  }
+  template <detail::Mapped T>
+  std::string push_back(const T& value) const {
+    return push_back(detail::mapped_value(value));
+  }
   /// Moves an element so that its index becomes `to`.
   void move(std::string_view id, std::size_t to) const;
   void move(std::size_t from, std::size_t to) const;
@@ -59,6 +68,10 @@ class OrderedList {
   void erase(std::size_t index) const;
 
  private:
+  std::string id_at(std::size_t index) const;
+  /// At the end if there is no index.
+  std::string insert_at(std::optional<std::size_t> index, const Value& value) const;
+
   Node node_;
 };
 

@@ -4,6 +4,10 @@
 #include <string_view>
 #include <vector>
 
+namespace syncline {
+class Value;
+}
+
 namespace syncline::detail {
 
 struct Shape {
@@ -18,12 +22,14 @@ struct Shape {
   struct Member {
     std::string_view name;
     Get shape = nullptr;
+    /// Returns what a struct reads if the member is missing. Null if that is an error or nullopt.
+    const Value& (*fallback)() = nullptr;
   };
 
   Kind kind = Kind::kValue;
   /// Of a container's elements; null if they have this shape too.
   Get elements = nullptr;
-  /// Of a struct, in order.
+  /// Of a struct, in order; also the alternatives of a variant.
   std::vector<Member> members = {};
 
   static const Shape& value() {
@@ -38,9 +44,14 @@ struct Shape {
   const Shape& element() const { return elements != nullptr ? elements() : *this; }
   /// Returns nullptr for a member that a struct does not have.
   const Shape* member(std::string_view name) const {
-    if (kind != Kind::kStruct) return &element();
     for (const Member& one : members)
       if (one.name == name) return &one.shape();
+    return kind != Kind::kStruct ? &element() : nullptr;
+  }
+  /// Returns what a struct reads for a missing member, or nullptr.
+  const Value* fallback(std::string_view name) const {
+    for (const Member& one : members)
+      if (one.name == name && one.fallback != nullptr) return &one.fallback();
     return nullptr;
   }
 };

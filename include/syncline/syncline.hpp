@@ -6,6 +6,7 @@
 #error "Syncline requires C++20: compile with -std=c++20 or later"
 #endif
 
+#include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/conflict.hpp"
 #include "syncline/counter.hpp"
@@ -19,6 +20,7 @@
 #include "syncline/peer_commands.hpp"
 #include "syncline/set.hpp"
 #include "syncline/syncer.hpp"
+#include "syncline/text_offsets.hpp"
 #include "syncline/undo_history.hpp"
 #include "syncline/value.hpp"
 #include "syncline/versions.hpp"

@@ -60,9 +60,10 @@ struct Installed {
   Sink sink;
 };
 
+/// Never destroyed, because a syncer's last thread may log while the process exits.
 Installed& installed() {
-  static Installed instance;
-  return instance;
+  static auto* const instance = new Installed;
+  return *instance;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "syncline/handle.hpp"
 
@@ -34,8 +35,34 @@ class Random {
 /// by its tasks, or under a guard of enter().
 class Executor {
  public:
-  /// Keeps the executor entered while it lives.
-  using Guard = std::shared_ptr<void>;
+  /// Keeps tasks from running while it is held. It is recursive, and may outlive its executor.
+  class Lock {
+   public:
+    virtual ~Lock() = default;
+    virtual void lock() = 0;
+    virtual void unlock() = 0;
+  };
+
+  /// Holds a lock, if it has one.
+  class Guard {
+   public:
+    Guard() = default;
+    explicit Guard(std::shared_ptr<Lock> lock) : lock_(std::move(lock)) {
+      if (lock_) lock_->lock();
+    }
+    Guard(Guard&&) noexcept = default;
+    Guard& operator=(Guard other) noexcept {
+      lock_.swap(other.lock_);
+      return *this;
+    }
+    ~Guard() {
+      if (lock_) lock_->unlock();
+    }
+    void reset() { *this = Guard(); }
+
+   private:
+    std::shared_ptr<Lock> lock_;
+  };
 
   virtual ~Executor() = default;
   /// Queues a task. Thread: any.
@@ -45,7 +72,9 @@ class Executor {
   virtual Handle after(Duration delay, std::function<void()> task) = 0;
   /// Enters the executor from outside: no task runs while the guard lives. Entering again inside is
   /// allowed.
-  virtual Guard enter() = 0;
+  Guard enter() { return Guard(lock()); }
+  /// Returns the lock that enter() takes; null if there is only one thread.
+  virtual std::shared_ptr<Lock> lock() { return nullptr; }
   /// Runs until `done`, which is called under the executor and never throws, is true: by waiting
   /// where other threads run the tasks, by running them here in poll mode. False when `timeout`
   /// passed first. REQUIRES: not called from inside a task or under a guard.

@@ -9,6 +9,7 @@ syncline_layer(content SOURCES
   json_fidelity.cpp
   likeness.cpp
   list_plan.cpp
+  path_reader.cpp
   record_match.cpp
   rich_values.cpp
   rival.cpp

@@ -50,6 +50,17 @@ bool is_unchanged(Wanted wanted, Seen seen) {
          project(*seen.json, *wanted.shape) == *wanted.json;
 }
 
+/// Whether a struct has only its default for a member that it did not read. Writing that could
+/// overwrite the value that another client gives the member.
+bool is_unread_default(const Map& map, const std::string& key, const Value& value,
+                       const Shape& shape, Seen seen) {
+  const Value* const fallback = shape.fallback(key);
+  if (fallback == nullptr || *fallback != value) return false;
+  if (!seen.has_baseline) return !map.has(key);
+  return seen.json == nullptr &&
+         !(map.has(key) && map.type().doc().writes_under(map.entry_id(key)->client));
+}
+
 /// Whether the writer edited a container that it had read, as opposed to writing another value.
 bool is_edited_container(Wanted wanted, Seen seen) {
   if (wanted.json == nullptr || seen.json == nullptr || wanted.json->kind() != seen.json->kind())
@@ -193,6 +204,7 @@ Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
   } else {
     for (const auto& [key, member] : wanted.json->members()) {
       named.push_back(key);
+      if (is_unread_default(map, key, member, *wanted.shape, read[key])) continue;
       SYNCLINE_TRY(plan_member(map, key, Wanted(member, *wanted.shape->member(key)), read[key]));
     }
   }

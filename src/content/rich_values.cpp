@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "content/stored_kind.hpp"
 #include "content/typed_form.hpp"
 #include "crdt/engine.hpp"
 #include "encoding/json.hpp"
@@ -12,7 +13,7 @@ namespace {
 
 /// Formats and embeds travel as JSON text.
 Result<Value> through_json(const Value& value) {
-  Result<Value> read = encoding::parse_json(encoding::to_wire_utf8(value.to_json()));
+  Result<Value> read = encoding::parse_json(wire_value(value).to_json());
   if (read.ok()) return read;
   return Error(Code::kSchema, "formats and embeds must be JSON: " + read.error().message());
 }
@@ -24,7 +25,7 @@ bool has_formats(const SharedType& text) { return state_of(text).has_formats; }
 std::optional<std::size_t> find_in(const Text& text, std::string_view needle, std::size_t from) {
   if (from > text.size()) return std::nullopt;
   const std::string rest = text.slice(from, text.size() - from);
-  const std::size_t offset = rest.find(needle);
+  const std::size_t offset = rest.find(encoding::to_wire_utf8(needle));
   if (offset == std::string::npos) return std::nullopt;
   return from + encoding::utf16_length(std::string_view(rest).substr(0, offset));
 }

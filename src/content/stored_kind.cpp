@@ -7,6 +7,8 @@
 #include "content/record_match.hpp"
 #include "content/tuning.hpp"
 #include "content/typed_form.hpp"
+#include "encoding/members.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::content {
 namespace {
@@ -209,8 +211,25 @@ std::vector<Element> models_in(const Map& map, const std::string& key, const Val
   return {json.is_object() ? Value::object() : Value::array()};
 }
 
+Value wire_value(const Value& value) {
+  if (value.is_string()) return encoding::to_wire_utf8(value.string());
+  if (value.is_array()) {
+    Value::Array items;
+    items.reserve(value.items().size());
+    for (const Value& item : value.items()) items.push_back(wire_value(item));
+    return items;
+  }
+  if (!value.is_object()) return value;
+  Value::Object members;
+  members.reserve(value.members().size());
+  for (const auto& [key, member] : value.members())
+    members.emplace_back(encoding::to_wire_utf8(key), wire_value(member));
+  encoding::unite_members(members);
+  return members;
+}
+
 Result<void> fill_map(Map map, const Value& initial) {
-  for (const auto& [name, member] : initial.members()) {
+  for (const auto& [name, member] : wire_value(initial).members()) {
     Path at{name};
     SYNCLINE_TRY_ASSIGN(input, stored_like(member, {}, at));
     map.set(name, std::move(input));
@@ -279,7 +298,8 @@ bool is_unseen(std::string_view name, const Value* plain, const Shape& shape, Li
 }
 
 Value project(Value json, const Shape& shape) {
-  if (shape.kind != Shape::Kind::kStruct && shape.elements == nullptr) return json;
+  if (shape.kind != Shape::Kind::kStruct && shape.elements == nullptr && shape.members.empty())
+    return json;
   if (json.is_array())
     for (Value& item : json.items()) item = project(std::move(item), shape.element());
   if (!json.is_object()) return json;
@@ -289,6 +309,9 @@ Value project(Value json, const Shape& shape) {
   });
   for (auto& [name, member] : json.members())
     member = project(std::move(member), *shape.member(name));
+  for (const Shape::Member& member : shape.members)
+    if (member.fallback != nullptr && json.find(member.name) == nullptr)
+      json.set(member.name, member.fallback());
   return json;
 }
 

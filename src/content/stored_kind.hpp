@@ -41,4 +41,7 @@ Value overlay(const Value& old, const Value& json, const Shape& shape, Likeness 
 /// Returns `json` without the members that a struct of `shape` would not write.
 Value project(Value json, const Shape& shape);
 
+/// Returns `value` as other clients receive it: what is not UTF-8 becomes U+FFFD.
+Value wire_value(const Value& value);
+
 }  // namespace syncline::content

@@ -8,7 +8,6 @@
 #include "content/assignment_records.hpp"
 #include "content/errors.hpp"
 #include "content/rich_values.hpp"
-#include "encoding/members.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
@@ -84,7 +83,8 @@ Error nowhere(const Found& found, const Path& asked) {
 
 const std::string kEnd = "-";
 
-/// The list index a step means: itself, decimal digits, or `size` for "-".
+}  // namespace
+
 std::optional<std::size_t> index_of(const Step& step, std::size_t size) {
   if (const auto* index = std::get_if<std::size_t>(&step)) return *index;
   const std::string& text = std::get<std::string>(step);
@@ -95,6 +95,8 @@ std::optional<std::size_t> index_of(const Step& step, std::size_t size) {
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   return index;
 }
+
+namespace {
 
 // ---- values ------------------------------------------------------------------------------------
 
@@ -121,24 +123,6 @@ Result<void> check(const Value& value, Path& path, bool in_list) {
     }
   }
   return {};
-}
-
-/// The value as it would come back from the wire. REQUIRES: it passed check().
-Value wire_value(const Value& value) {
-  if (value.is_string()) return encoding::to_wire_utf8(value.string());
-  if (value.is_array()) {
-    Value::Array items;
-    items.reserve(value.items().size());
-    for (const Value& item : value.items()) items.push_back(wire_value(item));
-    return items;
-  }
-  if (!value.is_object()) return value;
-  Value::Object members;
-  members.reserve(value.members().size());
-  for (const auto& [key, member] : value.members())
-    members.emplace_back(encoding::to_wire_utf8(key), wire_value(member));
-  encoding::unite_members(members);
-  return members;
 }
 
 /// Whether it can be stored as it is, in lists too.
@@ -406,8 +390,7 @@ bool Tree::overwrite(const Path& path, const Value& value) const {
     const auto* key = std::get_if<std::string>(&step);
     if (key == nullptr || map == nullptr || map->kind() != TypeKind::kMap) return false;
     if (&step != &path.back()) {
-      const std::optional<Element> member = Map(*map).get(*key);
-      map = member ? type_in(*member) : nullptr;
+      map = Map(*map).type_at(*key);
     } else if (!Map(*map).overwrite(*key, value, old)) {
       return false;
     }

@@ -57,6 +57,9 @@ Error wrong_kind(const Path& path, const Element& element, const std::string& wa
 /// place after the last.
 Path to_path(std::vector<std::string> tokens);
 
+/// The list index that a step means: itself, decimal digits, or `size` for "-".
+std::optional<std::size_t> index_of(const Step& step, std::size_t size);
+
 struct AssignOptions {
   const Shape* shape = &Shape::value();
   /// What the writer read at this path; null if it saw what is stored now.

@@ -203,7 +203,7 @@ Result<void> Tree::splice(const Path& path, Text text, std::size_t index, std::s
     made->index = index;
     made->rich = text.type().kind() == TypeKind::kXmlText;
     if (!inserted.empty() && has_formats(text.type())) {
-      made->delta = slice(to_text_delta(text.delta()), index, encoding::utf16_length(inserted));
+      made->delta = to_text_delta({{Value(inserted), text.attributes_at(index)}});
       if (!is_rich(made->delta)) made->delta.clear();
     }
     made->removed = std::move(removed);

@@ -46,7 +46,7 @@ Result<void> Tree::splice_xml(const Path& path, std::size_t index, std::size_t c
   if (count == 0 && inserted.empty()) return {};
   std::vector<Input> children;
   for (const Value& typed : inserted) {
-    SYNCLINE_TRY_ASSIGN(child, from_typed(typed));
+    SYNCLINE_TRY_ASSIGN(child, from_typed(wire_value(typed)));
     children.push_back(std::move(child));
   }
   if (count > 0)

@@ -25,4 +25,9 @@ inline constexpr std::size_t kPlainSiblings = 4;
 /// Elements on each side that help to recognise a record that is assigned to an index.
 inline constexpr std::size_t kNeighboursMax = 8;
 
+/// The plain values that a PathReader keeps decoded: enough for a loop over a few arrays at once.
+inline constexpr std::size_t kDecodedValuesMax = 8;
+/// A PathReader indexes the members of a plain object that has more.
+inline constexpr std::size_t kMembersScannedMax = 32;
+
 }  // namespace syncline::content::tuning

@@ -62,14 +62,14 @@ void Awareness::remove(const std::vector<std::uint64_t>& clients, const Value& o
 
 void Awareness::tick() { Impl::of(impl_).check(); }
 
-Handle Awareness::on_change(std::function<void(const AwarenessEvent&)> listener) {
+Handle Awareness::on_change(Callback<void(const AwarenessEvent&)> listener) {
   return Impl::of(impl_).on_change(
       [listener = std::move(listener)](const crdt::AwarenessChange& change, const Value& origin) {
         listener({change.added, change.updated, change.removed, origin});
       });
 }
 
-Handle Awareness::on_update(std::function<void(const Bytes&, const Value&)> listener) {
+Handle Awareness::on_update(Callback<void(const Bytes&, const Value&)> listener) {
   crdt::Awareness& awareness = Impl::of(impl_);
   return awareness.on_update([&awareness, listener = std::move(listener)](
                                  const crdt::AwarenessChange& change, const Value& origin) {

@@ -5,6 +5,7 @@
 #include "content/cursor.hpp"
 #include "crdt/inspect.hpp"
 #include "doc/access.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::doc {
 
@@ -18,8 +19,9 @@ crdt::Doc& document(const std::shared_ptr<internal::State>& state) {
   return *state->doc;
 }
 
-SharedType open_root(const std::shared_ptr<internal::State>& state, std::string_view name,
+SharedType open_root(const std::shared_ptr<internal::State>& state, std::string_view asked,
                      crdt::TypeKind kind) {
+  const std::string name = encoding::to_wire_utf8(asked);
   crdt::SharedType* const root = document(state).root(name, kind).take_or_throw();
   return Access::wrap(*state, *root);
 }
@@ -130,7 +132,7 @@ Bytes Doc::encode_state_as_update(ByteView state_vector, Format format) const {
                                : document(state_).encode_state_as_update_v2(since);
 }
 
-Handle Doc::on_update(std::function<void(const UpdateEvent&)> listener, Format format) {
+Handle Doc::on_update(Callback<void(const UpdateEvent&)> listener, Format format) {
   auto notify = [listener = std::move(listener)](const Bytes& update,
                                                  crdt::Transaction& transaction) {
     listener({update, transaction.origin(), transaction.local()});

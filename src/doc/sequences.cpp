@@ -2,7 +2,9 @@
 #include <algorithm>
 
 #include "content/rich_values.hpp"
+#include "content/stored_kind.hpp"
 #include "doc/access.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::doc {
 
@@ -70,12 +72,12 @@ std::vector<Element> Array::elements() const {
 
 void Array::insert(std::size_t index, const Value& value) const {
   internal::check_depth(value);
-  range_of(*this, index, 0).insert(index, single(value)).or_throw();
+  range_of(*this, index, 0).insert(index, single(content::wire_value(value))).or_throw();
 }
 
 void Array::push_back(const Value& value) const {
   internal::check_depth(value);
-  crdt::Array(Access::get(*this)).push(single(value)).or_throw();
+  crdt::Array(Access::get(*this)).push(single(content::wire_value(value))).or_throw();
 }
 
 void Array::erase(std::size_t index, std::size_t count) const {
@@ -177,7 +179,7 @@ std::vector<Xml> Xml::children() const {
 Xml Xml::insert_element(std::size_t index, std::string_view name) const {
   require_children(*this);
   crdt::NewType element = internal::new_type(Kind::kXmlElement);
-  element.name = name;
+  element.name = encoding::to_wire_utf8(name);
   return insert_type(*this, index, std::move(element)).as<Xml>();
 }
 
@@ -204,11 +206,11 @@ void Xml::set_attribute(std::string_view name, const Value& value) const {
   if (kind() == Kind::kXmlFragment)
     throw Error(Code::kSchema, "an XML fragment has no attributes: set them on an element");
   internal::check_depth(value);
-  crdt::Map(Access::get(*this)).set(name, value);
+  crdt::Map(Access::get(*this)).set(encoding::to_wire_utf8(name), content::wire_value(value));
 }
 
 void Xml::remove_attribute(std::string_view name) const {
-  crdt::Map(Access::get(*this)).remove(name);
+  crdt::Map(Access::get(*this)).remove(encoding::to_wire_utf8(name));
 }
 
 }  // namespace syncline::doc

@@ -3,10 +3,12 @@
 
 #include "content/cursor.hpp"
 #include "content/rich_values.hpp"
+#include "content/stored_kind.hpp"
 #include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
 #include "doc/access.hpp"
 #include "encoding/tuning.hpp"
+#include "encoding/utf16.hpp"
 
 namespace syncline::doc {
 
@@ -99,14 +101,14 @@ RelativePosition SharedType::position(std::size_t index, RelativePosition::Side 
   return content::make_cursor(Access::get(*this), index, side);
 }
 
-Handle SharedType::observe(std::function<void(const Event&)> observer) const {
+Handle SharedType::observe(Callback<void(const Event&)> observer) const {
   return Access::get(*this).observe([state = state_.get(), observer = std::move(observer)](
                                         const crdt::Event& event, crdt::Transaction& transaction) {
     observer(public_event(*state, event, transaction));
   });
 }
 
-Handle SharedType::observe_deep(std::function<void(const std::vector<Event>&)> observer) const {
+Handle SharedType::observe_deep(Callback<void(const std::vector<Event>&)> observer) const {
   return Access::get(*this).observe_deep(
       [state = state_.get(), observer = std::move(observer)](std::span<const crdt::Event> events,
                                                              crdt::Transaction& transaction) {
@@ -122,7 +124,7 @@ SharedType SharedType::create_member(std::string_view key, Kind kind) const {
   // Wrapped inside the transaction, because an observer may delete the new type.
   SharedType made;
   state_->doc->transact([&](crdt::Transaction&) {
-    made = Access::wrap(*state_, *map.set(key, internal::new_type(kind)));
+    made = Access::wrap(*state_, *map.set(encoding::to_wire_utf8(key), internal::new_type(kind)));
   });
   return made;
 }
@@ -135,19 +137,24 @@ std::vector<std::string> Map::keys() const {
   return sorted;
 }
 
-bool Map::contains(std::string_view key) const { return crdt::Map(Access::get(*this)).has(key); }
+bool Map::contains(std::string_view key) const {
+  return crdt::Map(Access::get(*this)).has(encoding::to_wire_utf8(key));
+}
 
 Element Map::at(std::string_view key) const {
-  const std::optional<crdt::Element> member = crdt::Map(Access::get(*this)).get(key);
+  const std::optional<crdt::Element> member =
+      crdt::Map(Access::get(*this)).get(encoding::to_wire_utf8(key));
   if (!member) throw Error(Code::kNotFound, "the map has no key " + Value(key).to_json());
   return Access::wrap(Access::state(*this), *member);
 }
 
 void Map::set(std::string_view key, const Value& value) const {
   internal::check_depth(value);
-  crdt::Map(Access::get(*this)).set(key, value);
+  crdt::Map(Access::get(*this)).set(encoding::to_wire_utf8(key), content::wire_value(value));
 }
 
-void Map::erase(std::string_view key) const { crdt::Map(Access::get(*this)).remove(key); }
+void Map::erase(std::string_view key) const {
+  crdt::Map(Access::get(*this)).remove(encoding::to_wire_utf8(key));
+}
 
 }  // namespace syncline::doc

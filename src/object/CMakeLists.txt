@@ -1,4 +1,5 @@
 syncline_layer(object SOURCES
+  anchor.cpp
   authors.cpp
   collections.cpp
   conflicts.cpp
@@ -9,9 +10,11 @@ syncline_layer(object SOURCES
   initial.cpp live_object.cpp
   live_text.cpp
   live_xml.cpp
+  located.cpp
   net_changes.cpp
   observer.cpp
   ordered_list.cpp
+  orders.cpp
   places.cpp
   positions.cpp
   reapply.cpp

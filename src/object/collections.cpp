@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "object/live_object.hpp"
+#include "object/located.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/set.hpp"
 
@@ -14,9 +14,9 @@ constexpr const char* kSet = "a set";
 
 /// Whether the map has yet to be made: nothing is there, or the null of `{"votes", {}}`. Throws
 /// kSchema where the place is not `what`.
-bool missing(const Node& place, const char* what) {
-  return place.object().live()->read(place.root(), [&](const content::Tree& tree) {
-    const content::Found found = tree.find(place.path());
+bool missing(const detail::Target& place, const char* what) {
+  return object::read_at(place, [&](const content::Tree& tree, const Path& path) {
+    const content::Found found = tree.find(path);
     const auto* plain = std::get_if<Value>(&found.element);
     if (found.type(crdt::TypeKind::kUntyped) != nullptr) return true;
     if (!found.found() || (plain != nullptr && plain->is_null())) return true;
@@ -26,10 +26,10 @@ bool missing(const Node& place, const char* what) {
   });
 }
 
-Value::Object members_of(const Node& place, const char* what) {
+Value::Object members_of(const Node& place, const detail::Target& target, const char* what) {
   // One guard over both: nobody may come between the two looks.
   const Executor::Guard guard = place.object().live()->enter();
-  return missing(place, what) ? Value::Object() : place.get().members();
+  return missing(target, what) ? Value::Object() : place.get().members();
 }
 
 /// One text for one element, whatever order its members have.
@@ -49,7 +49,7 @@ Value sorted(const Value& value) {
   return members;
 }
 
-std::string key_of(const Value& element) { return sorted(element).to_json(); }
+std::string key_of(const Value& element) { return sorted(content::wire_value(element)).to_json(); }
 
 }  // namespace
 
@@ -62,44 +62,45 @@ void Counter::add(std::int64_t amount) const {
     return number;
   };
   check(amount);
-  place_.object_->transact([&] {
-    if (missing(place_, kCounter)) place_ = Value::object();
-    const Node mine = place_[place_.object_->writer()];
+  place_.target_.object->transact([&] {
+    if (missing(place_.target_, kCounter)) place_ = Value::object();
+    const Node mine = place_[place_.target_.object->writer()];
     mine = check(mine.value_or<std::int64_t>(0) + amount);
   });
 }
 
 std::int64_t Counter::value() const {
   std::int64_t sum = 0;
-  for (const auto& [writer, part] : members_of(place_, kCounter)) sum += part.as<std::int64_t>();
+  for (const auto& [writer, part] : members_of(place_, place_.target_, kCounter))
+    sum += part.as<std::int64_t>();
   return sum;
 }
 
 void Set::add(const Value& element) const {
   const std::string key = key_of(element);
-  place_.object_->transact([&] {
-    if (missing(place_, kSet)) place_ = Value::object();
+  place_.target_.object->transact([&] {
+    if (missing(place_.target_, kSet)) place_ = Value::object();
     const Node member = place_[key];
     if (!member.exists()) member = element;
   });
 }
 
 void Set::remove(const Value& element) const {
-  if (!missing(place_, kSet)) place_[key_of(element)].remove();
+  if (!missing(place_.target_, kSet)) place_[key_of(element)].remove();
 }
 
 bool Set::contains(const Value& element) const {
-  return !missing(place_, kSet) && place_[key_of(element)].exists();
+  return !missing(place_.target_, kSet) && place_[key_of(element)].exists();
 }
 
 std::size_t Set::size() const {
   // One guard over both: nobody may come between the look and the count.
-  const Executor::Guard guard = place_.object_->enter();
-  return missing(place_, kSet) ? 0 : place_.size();
+  const Executor::Guard guard = place_.target_.object->enter();
+  return missing(place_.target_, kSet) ? 0 : place_.size();
 }
 
 std::vector<Value> Set::values() const {
-  Value::Object elements = members_of(place_, kSet);
+  Value::Object elements = members_of(place_, place_.target_, kSet);
   std::ranges::sort(elements, {}, [](const auto& one) { return one.first; });
   std::vector<Value> values;
   for (auto& [key, element] : elements) values.push_back(std::move(element));

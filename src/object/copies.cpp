@@ -6,6 +6,7 @@
 
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
+#include "object/anchor.hpp"
 #include "object/roots.hpp"
 #include "object/tuning.hpp"
 
@@ -22,19 +23,21 @@ std::uintptr_t this_thread() {
 }
 
 /// Returns the entries of `copies` at one place.
-auto copies_at(auto& copies, const std::string& root, const Path& path) {
-  return std::ranges::subrange(copies.lower_bound({root, path, 0}),
-                               copies.upper_bound({root, path, ~std::uintptr_t{0}}));
+auto copies_at(auto& copies, const auto& key) {
+  const auto& [root, path, anchor, holder] = key;
+  return std::ranges::subrange(copies.lower_bound({root, path, anchor, 0}),
+                               copies.upper_bound({root, path, anchor, ~std::uintptr_t{0}}));
 }
 
 }  // namespace
 
-void Copies::note_copy(const std::string& root, const Path& path, const void* holder) {
+void Copies::note_copy(const detail::Target& target, const void* holder) {
   if (copies_.size() >= kCopiesMax)
     std::erase_if(copies_,
                   [this](const auto& one) { return taken_ - one.second.number >= kCopiesMax / 2; });
-  copies_.insert_or_assign({root, path, address_of(holder)}, Copy{++taken_, this_thread(), {}, {}});
-  const auto here = copies_at(copies_, root, path);
+  const Key key{*target.root, target.path, address_of(target.anchor.get()), address_of(holder)};
+  copies_.insert_or_assign(key, Copy{++taken_, this_thread(), {}, {}, target.anchor});
+  const auto here = copies_at(copies_, key);
   if (std::cmp_greater(std::ranges::distance(here), kCopiesPerPlaceMax))
     copies_.erase(
         std::ranges::min_element(here, {}, [](const auto& one) { return one.second.number; }));
@@ -46,8 +49,10 @@ void Copies::save_all(crdt::Doc& doc) {
   for (auto at = copies_.begin(); at != copies_.end();) {
     auto& [key, copy] = *at;
     if (!copy.baseline && !is_outdated(copy)) {
+      const auto& [root, path, anchor, holder] = key;
+      const std::optional<Path> now = copy.anchor ? copy.anchor->follow(doc, path) : path;
       const content::Found found =
-          content::Tree(open_root(doc, std::get<std::string>(key))).find(std::get<Path>(key));
+          now ? content::Tree(open_root(doc, root)).find(*now) : content::Found();
       if (found.found() && found.type() != nullptr)
         copy.baseline = content::Baseline::of(*found.type());
     }
@@ -58,26 +63,26 @@ void Copies::save_all(crdt::Doc& doc) {
 }
 
 /// Prefers the copies of the calling thread.
-Copies::Copy* Copies::last_at(const std::string& root, const Path& path) {
-  const auto here = copies_at(copies_, root, path);
+Copies::Entry* Copies::last_at(const Key& key) {
+  const auto here = copies_at(copies_, key);
   const auto last = std::ranges::max_element(here, {}, [](const auto& one) {
     return std::pair(one.second.thread == this_thread(), one.second.number);
   });
-  return last != here.end() && !is_outdated(last->second) ? &last->second : nullptr;
+  return last != here.end() && !is_outdated(last->second) ? &*last : nullptr;
 }
 
-Copies::Copy* Copies::source_of(const content::Tree& tree, const Key& key, const Value& value) {
-  const auto& [root, path, holder] = key;
-  Copy* const last = last_at(root, path);
+Copies::Entry* Copies::source_of(const content::Tree& tree, const Key& key, const Path& path,
+                                 const Value& value) {
+  Entry* const last = last_at(key);
   const auto found = copies_.find(key);
-  if (found == copies_.end() || &found->second == last || !found->second.baseline ||
+  if (found == copies_.end() || &*found == last || !found->second.baseline ||
       is_outdated(found->second))
     return last;
   // The variable may have been given a later copy since. Its content tells.
-  const Value later =
-      last != nullptr && last->baseline ? last->baseline->json : to_json(tree.find(path).element);
+  const Value later = last != nullptr && last->second.baseline ? last->second.baseline->json
+                                                               : to_json(tree.find(path).element);
   const std::size_t edits = content::count_differences(found->second.baseline->json, value);
-  return edits > 0 && edits < content::count_differences(later, value) ? &found->second : last;
+  return edits > 0 && edits < content::count_differences(later, value) ? &*found : last;
 }
 
 /// Returns where the value of `baseline` is now, or nullopt if `value` is not a copy of it.
@@ -109,12 +114,17 @@ Result<std::optional<Path>> Copies::path_now(const content::Tree& tree, const Pa
                                     to_pointer(path) + ": read it again");
 }
 
-Result<void> Copies::assign(content::Tree& tree, const std::string& root, const Path& path,
+Result<void> Copies::assign(content::Tree& tree, const detail::Target& target, const Path& path,
                             const Value& value, content::AssignOptions options,
                             const void* holder) {
-  Copy* const copy = source_of(tree, {root, path, address_of(holder)}, value);
-  if (copy == nullptr) return tree.set(path, value, options);
-  copy->assigned_at = reads_;
+  Entry* source = source_of(
+      tree, {*target.root, target.path, address_of(target.anchor.get()), address_of(holder)}, path,
+      value);
+  if (source == nullptr && target.anchor)
+    source = source_of(tree, {*target.root, path, 0, address_of(holder)}, path, value);
+  if (source == nullptr) return tree.set(path, value, options);
+  Copy* const copy = &source->second;
+  const std::optional<std::uint64_t> assigned_before = std::exchange(copy->assigned_at, reads_);
   std::optional<Path> place = path;
   const bool is_one_value = copy->baseline && content::is_other_tuple(copy->baseline->json, value,
                                                                       *options.shape, log_.has_hub);
@@ -130,10 +140,18 @@ Result<void> Copies::assign(content::Tree& tree, const std::string& root, const 
   }
   // The program may go on changing its copy, which still lacks the changes of other clients.
   crdt::SharedType* const type = options.baseline != nullptr ? tree.find(*place).type() : nullptr;
-  copy->baseline.reset();
+  assigned_.emplace_back(source->first, Copy{copy->number, copy->thread, assigned_before,
+                                             std::exchange(copy->baseline, {}), copy->anchor});
   if (type != nullptr) copy->baseline = content::Baseline::of(*type, value);
   has_unsaved_ = has_unsaved_ || type == nullptr;
   return {};
+}
+
+void Copies::roll_back() {
+  for (auto& [key, before] : assigned_ | std::views::reverse)
+    copies_.insert_or_assign(key, std::move(before));
+  has_unsaved_ = has_unsaved_ || !assigned_.empty();
+  commit();
 }
 
 }  // namespace syncline::object

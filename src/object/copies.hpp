@@ -10,8 +10,11 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <utility>
+#include <vector>
 
 #include "content/tree.hpp"
+#include "syncline/target.hpp"
 
 namespace syncline::object {
 
@@ -21,8 +24,8 @@ class Copies {
   /// `log` must outlive this.
   explicit Copies(content::WriteLog& log) : log_(log) {}
 
-  /// The calling thread has copied the value at `path` into the variable at `holder`.
-  void note_copy(const std::string& root, const Path& path, const void* holder);
+  /// The calling thread has copied the value of `target` into the variable at `holder`.
+  void note_copy(const detail::Target& target, const void* holder);
   /// The program has read the object, or was told of a change. A copy that it has already assigned
   /// back is then no longer known to be all that it has seen.
   void note_read() { ++reads_; }
@@ -31,14 +34,18 @@ class Copies {
     if (has_unsaved_) save_all(doc);
   }
 
-  /// As Tree::set, with the baseline of the copy that `holder` has, or else of the last copy at
-  /// `path`. Also kNotFound if that was a list element which another client has removed.
-  Result<void> assign(content::Tree& tree, const std::string& root, const Path& path,
+  /// As Tree::set at `path`, where `target` is now, with the baseline of the copy that `holder`
+  /// has, or else of the last copy there. Also kNotFound if that was a list element which another
+  /// client has removed.
+  Result<void> assign(content::Tree& tree, const detail::Target& target, const Path& path,
                       const Value& value, content::AssignOptions options, const void* holder);
+  /// The assignments of the local transaction stand, or were undone.
+  void commit() { assigned_.clear(); }
+  void roll_back();
 
  private:
-  /// The root, the path and the holder's address.
-  using Key = std::tuple<std::string, Path, std::uintptr_t>;
+  /// The root, the target's path, and the addresses of its anchor and the holder.
+  using Key = std::tuple<std::string, Path, std::uintptr_t, std::uintptr_t>;
   struct Copy {
     /// Copies are numbered in the order in which they were taken.
     std::uint64_t number = 0;
@@ -46,17 +53,21 @@ class Copies {
     /// The value of `reads_` when it was assigned back.
     std::optional<std::uint64_t> assigned_at;
     std::optional<content::Baseline> baseline;
+    std::shared_ptr<Anchor> anchor;
   };
+  using Entry = std::pair<const Key, Copy>;
 
   void save_all(crdt::Doc& doc);
   bool is_outdated(const Copy& copy) const { return copy.assigned_at.value_or(reads_) != reads_; }
-  Copy* last_at(const std::string& root, const Path& path);
-  Copy* source_of(const content::Tree& tree, const Key& key, const Value& value);
+  Entry* last_at(const Key& key);
+  Entry* source_of(const content::Tree& tree, const Key& key, const Path& path, const Value& value);
   Result<std::optional<Path>> path_now(const content::Tree& tree, const Path& path,
                                        const Value& value, const content::Baseline& baseline) const;
 
   content::WriteLog& log_;
   std::map<Key, Copy> copies_;
+  /// The copies that the open transaction has assigned, as they were before.
+  std::vector<std::pair<Key, Copy>> assigned_;
   std::uint64_t taken_ = 0;
   std::uint64_t reads_ = 0;
   bool has_unsaved_ = false;

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 
+#include "base/callbacks.hpp"
 #include "content/cursor.hpp"
 #include "encoding/utf16.hpp"
-#include "object/live_object.hpp"
+#include "object/located.hpp"
+#include "object/tuning.hpp"
 
 namespace syncline {
 namespace {
@@ -13,10 +15,14 @@ namespace {
 using content::Found;
 using content::Tree;
 using crdt::TypeKind;
+using object::Located;
 
-Path below(Path path, Step step) {
-  path.push_back(std::move(step));
-  return path;
+/// Returns `look` of the result of Tree::require.
+template <typename Look>
+auto read_found(const detail::Target& target, const Look& look) {
+  return object::read_at(target, [&](const Tree& tree, const Path& path) {
+    return look(tree.require(path).take_or_throw());
+  });
 }
 
 bool is_empty_root(const Found& found) { return found.type(TypeKind::kUntyped) != nullptr; }
@@ -65,30 +71,59 @@ std::size_t length_of_list(const Found& found) {
 
 }  // namespace
 
-// ---- Node --------------------------------------------------------------------------------------
-
-Node Node::operator[](std::string_view key) const {
-  return {object_, root_, below(path_, std::string(key))};
+void detail::append_any_key(Path& path, std::string_view key) {
+  path.emplace_back(encoding::to_wire_utf8(key));
 }
 
-Node Node::at(std::size_t index) const { return {object_, root_, below(path_, index)}; }
+// ---- Node --------------------------------------------------------------------------------------
+
+detail::Target Node::with_room() const {
+  detail::Target copy{target_.object, target_.root, {}, target_.anchor};
+  copy.path.reserve(target_.path.size() + object::kPathRoom);
+  copy.path = target_.path;
+  return copy;
+}
+
+Node Node::pin() const {
+  const Located at(target_);
+  if (!at.look()) read_found(target_, [](const Found&) {});
+  return Node(at.pinned());
+}
+
+Handle Node::on_removed(Callback<void()> callback) const {
+  const Located at(target_);
+  if (!at.look()) {
+    call_contained(callback);
+    return {};
+  }
+  // A pinned node's own anchor also follows what is written through it.
+  const bool is_covered = target_.anchor && target_.anchor->depth() == target_.path.size();
+  return object::observe_at(is_covered ? target_ : at.pinned(),
+                            {.callback = [call = std::move(callback)](const Changes&) { call(); },
+                             .awaits_removal = true});
+}
+
+std::optional<Path> Node::current_path() const { return Located(target_).path_if_any(); }
 
 const Node& Node::operator=(const Value& value) const {
   if (value.is_object() || value.is_array()) {
     assign(value, detail::Shape::value(), nullptr);
     return *this;
   }
-  object_->write(root_, object::root_kind_for(path_, value), [&](Tree& tree) -> Result<void> {
-    SYNCLINE_TRY(object_->check_size(tree, path_, value));
-    return tree.set(path_, value);
-  });
+  object::write_at(target_, object::root_kind_for(path(), value),
+                   [&](Tree& tree, const Path& at) -> Result<void> {
+                     SYNCLINE_TRY(target_.object->check_size(tree, at, value));
+                     return tree.set(at, value);
+                   });
   return *this;
 }
 
 const Node& Node::operator=(const Node& other) const&& { return *this = other.get(); }
 
 void Node::assign(const Value& value, const detail::Shape& shape, const void* holder) const {
-  object_->assign(root_, path_, value, {.shape = &shape}, holder);
+  object::write_at(target_, object::root_kind_for(path(), value), [&](Tree& tree, const Path& at) {
+    return target_.object->assign(tree, target_, at, value, {.shape = &shape}, holder);
+  });
 }
 
 void Node::assign_parts(const Value& value) const {
@@ -96,44 +131,56 @@ void Node::assign_parts(const Value& value) const {
 }
 
 void Node::replace(const Value& value) const {
-  object_->assign(root_, path_, value, {.grain = content::Grain::kReplace});
-}
-
-std::optional<Value> Node::copy(void* holder) const { return object_->copy(root_, path_, holder); }
-
-void Node::check(const Value& value) const { object_->check_value(root_, path_, value).or_throw(); }
-
-bool Node::exists() const {
-  return object_->read(root_, [&](const Tree& tree) {
-    const Found found = tree.find(path_);
-    return found.found() && !is_empty_root(found);
+  object::write_at(target_, object::root_kind_for(path(), value), [&](Tree& tree, const Path& at) {
+    return target_.object->assign(tree, target_, at, value, {.grain = content::Grain::kReplace},
+                                  nullptr);
   });
 }
 
+std::optional<Value> Node::copy(void* holder) const {
+  const Located at(target_);
+  return at.is_removed() ? std::nullopt : target_.object->copy(target_, at.path(), holder);
+}
+
+void Node::check(const Value& value) const {
+  target_.object->check_value(root(), Located(target_).path(), value).or_throw();
+}
+
+bool Node::exists() const { return static_cast<bool>(Located(target_).look()); }
+
 Value Node::get() const {
-  return object_->read(root_, [&](const Tree& tree) {
+  if (!target_.anchor) {
+    const Executor::Guard guard = target_.object->enter_briefly();
+    if (const auto found = target_.object->look(root(), path())) return target_.object->take(found);
+  }
+  const Located at(target_);
+  if (const auto found = at.look()) return target_.object->take(found);
+  return object::read_at(target_, [&](const Tree& tree, const Path& missing) {
     if (tree.root().kind() == TypeKind::kUntyped)
-      throw Error(Code::kNotFound, "the root " + Value(root_).to_json() + " is empty");
-    return tree.get(path_).take_or_throw();
+      throw Error(Code::kNotFound, "the root " + Value(root()).to_json() + " is empty");
+    return tree.get(missing).take_or_throw();
   });
 }
 
 std::optional<Value> Node::peek() const {
-  return object_->read(root_, [&](const Tree& tree) -> std::optional<Value> {
-    const Found found = tree.find(path_);
-    if (!found.found() || is_empty_root(found)) return std::nullopt;
-    return to_json(found.element);
-  });
+  const Located at(target_);
+  const auto found = at.look();
+  return found ? std::optional(target_.object->take(found)) : std::nullopt;
 }
 
 std::size_t Node::size() const {
-  return object_->read(
-      root_, [&](const Tree& tree) { return size_of(tree.require(path_).take_or_throw()); });
+  const Located at(target_);
+  const Value* const plain = at.look().plain;
+  if (plain != nullptr && plain->is_array()) return plain->items().size();
+  if (plain != nullptr && plain->is_object()) return plain->members().size();
+  return read_found(target_, size_of);
 }
 
 std::vector<std::string> Node::keys() const {
-  return object_->read(
-      root_, [&](const Tree& tree) { return keys_of(tree.require(path_).take_or_throw()); });
+  const Located at(target_);
+  const Value* const plain = at.look().plain;
+  return plain != nullptr && plain->is_object() ? keys_of({.path = {}, .element = *plain})
+                                                : read_found(target_, keys_of);
 }
 
 std::vector<std::pair<std::string, Node>> Node::items() const {
@@ -145,82 +192,99 @@ std::vector<std::pair<std::string, Node>> Node::items() const {
 Node::Iterator Node::begin() const { return {end().list_, 0}; }
 
 Node::Iterator Node::end() const {
-  return {std::make_shared<const Node>(*this), object_->read(root_, [&](const Tree& tree) {
-            return length_of_list(tree.require(path_).take_or_throw());
-          })};
+  const Located at(target_);
+  const Value* const plain = at.look().plain;
+  return {std::make_shared<const Node>(*this), plain != nullptr && plain->is_array()
+                                                   ? plain->items().size()
+                                                   : read_found(target_, length_of_list)};
 }
 
 void Node::push_back(const Value& value) const {
-  object_->write(root_, object::root_kind_for(path_, TypeKind::kArray),
-                 [&](Tree& tree) -> Result<void> {
-                   SYNCLINE_TRY(object_->check_size(tree, path_, value));
-                   return tree.push_back(path_, value);
-                 });
+  object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
+                   [&](Tree& tree, const Path& at) -> Result<void> {
+                     SYNCLINE_TRY(target_.object->check_size(tree, at, value));
+                     return tree.push_back(at, value);
+                   });
 }
 
 void Node::insert(std::size_t index, const Value& value) const {
-  object_->write(root_, object::root_kind_for(path_, TypeKind::kArray),
-                 [&](Tree& tree) -> Result<void> {
-                   SYNCLINE_TRY(object_->check_size(tree, path_, value));
-                   return tree.insert(path_, index, value);
-                 });
+  object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
+                   [&](Tree& tree, const Path& at) -> Result<void> {
+                     SYNCLINE_TRY(target_.object->check_size(tree, at, value));
+                     return tree.insert(at, index, value);
+                   });
 }
 
 void Node::erase(std::size_t index, std::size_t count) const {
-  object_->write(root_, TypeKind::kUntyped,
-                 [&](Tree& tree) { return tree.erase(path_, index, count); });
+  object::write_at(target_, TypeKind::kUntyped,
+                   [&](Tree& tree, const Path& at) { return tree.erase(at, index, count); });
 }
 
 void Node::remove() const {
-  object_->write(root_, TypeKind::kUntyped, [&](Tree& tree) { return tree.remove(path_); });
+  const Located at(target_);
+  if (at.is_removed()) return;
+  const auto erase = [&](Tree& tree, const Path& there) { return tree.remove(there); };
+  // An anchor must not go on to the next element.
+  if (target_.anchor && target_.anchor->depth() == path().size()) {
+    object::write_at({target_.object, target_.root, at.path()}, TypeKind::kUntyped, erase);
+  } else {
+    object::write_at(target_, TypeKind::kUntyped, erase);
+  }
 }
 
 LiveText Node::text() const {
-  // One guard over both: nobody may come between the look and the change.
-  const Executor::Guard guard = object_->enter();
-  if (path_.empty()) {
-    object_->read(
-        root_, [](const Tree& tree) { tree.require_text({}).take_or_throw(); }, TypeKind::kText);
-  } else if (!object_->read(
-                 root_, [&](const Tree& tree) { return is_text_or_string(tree.find(path_)); })) {
-    object_->write(root_, object::root_kind_for(path_, TypeKind::kText),
-                   [&](Tree& tree) { return tree.make_text(path_); });
+  const Located at(target_);
+  if (path().empty()) {
+    object::read_at(
+        target_, [](const Tree& tree, const Path&) { tree.require_text({}).take_or_throw(); },
+        TypeKind::kText);
+  } else if (!object::read_at(target_, [](const Tree& tree, const Path& there) {
+               return is_text_or_string(tree.find(there));
+             })) {
+    // Pinned first, because an observer of the write may move the record.
+    detail::Target text = at.pinned();
+    object::write_at(text, object::root_kind_for(path(), TypeKind::kText),
+                     [](Tree& tree, const Path& there) { return tree.make_text(there); });
+    return LiveText(std::move(text));
   }
-  return {object_, root_, path_};
+  return LiveText(at.pinned());
 }
 
 bool Node::is_text() const {
-  return object_->read(root_, [&](const Tree& tree) {
-    const Found found = tree.find(path_);
-    return found.found() && found.type(TypeKind::kText) != nullptr;
-  });
+  const Located at(target_);
+  const crdt::SharedType* const type = at.look().type;
+  return type != nullptr && type->kind() == TypeKind::kText;
 }
 
 LiveXml Node::xml() const {
-  const Executor::Guard guard = object_->enter();
-  if (path_.empty()) {
-    object_->read(
-        root_, [](const Tree& tree) { tree.require_xml({}).take_or_throw(); },
+  const Executor::Guard guard = target_.object->enter();
+  if (path().empty()) {
+    object::read_at(
+        target_, [](const Tree& tree, const Path&) { tree.require_xml({}).take_or_throw(); },
         TypeKind::kXmlFragment);
   } else if (!is_xml()) {
-    object_->write(root_, object::root_kind_for(path_, TypeKind::kXmlFragment),
-                   [&](Tree& tree) { return tree.make_xml(path_); });
+    object::write_at(target_, object::root_kind_for(path(), TypeKind::kXmlFragment),
+                     [](Tree& tree, const Path& at) { return tree.make_xml(at); });
   }
-  return {object_, root_, path_};
+  return LiveXml(target_);
 }
 
 bool Node::is_xml() const {
-  return object_->read(root_, [&](const Tree& tree) { return tree.require_xml(path_).ok(); });
+  const Located at(target_);
+  return !at.is_removed() && object::read_at(target_, [](const Tree& tree, const Path& there) {
+    return tree.require_xml(there).ok();
+  });
 }
 
-DataObject Node::object() const { return DataObject(object_); }
+DataObject Node::object() const { return DataObject(target_.object); }
 
-Handle Node::observe(std::function<void(const Changes&)> observer,
+Handle Node::observe(Callback<void(const Changes&)> observer,
                      std::vector<Change::Type> types) const {
   // Programs from before rich text repeat the records of "data" on a plain copy.
   const bool rich =
-      root_ != object::kDataRoot || std::ranges::count(types, Change::Type::kFormat) > 0;
-  return object_->observe({std::move(observer), path_, std::move(types), root_, rich});
+      root() != object::kDataRoot || std::ranges::count(types, Change::Type::kFormat) > 0;
+  return object::observe_at(
+      target_, {.callback = std::move(observer), .types = std::move(types), .rich = rich});
 }
 
 // ---- DataObject --------------------------------------------------------------------------------
@@ -246,12 +310,15 @@ std::string DataObject::owner() const { return checked()->owner(); }
 bool DataObject::may_write() const { return checked()->may_write(); }
 Value DataObject::schema() const { return checked()->schema(); }
 
-Node DataObject::operator[](std::string_view key) const {
-  return {checked(), object::kDataRoot, {Step(std::string(key))}};
+Node DataObject::top() const {
+  Node node({checked(), object_->data_root(), {}});
+  node.target_.path.reserve(object::kPathRoom);
+  return node;
 }
 
 Node DataObject::at(std::string_view pointer) const {
-  return {checked(), object::kDataRoot, content::to_path(parse_pointer(pointer))};
+  return Node({checked(), object_->data_root(),
+               content::to_path(parse_pointer(encoding::to_wire_utf8(pointer)))});
 }
 
 Value DataObject::get() const { return at("").get(); }
@@ -260,7 +327,7 @@ std::vector<std::string> DataObject::keys() const { return at("").keys(); }
 std::vector<std::pair<std::string, Node>> DataObject::items() const { return at("").items(); }
 
 Node DataObject::root(std::string_view name) const {
-  return {checked(), encoding::to_wire_utf8(name), {}};
+  return Node({checked(), object_->root_name(encoding::to_wire_utf8(name)), {}});
 }
 
 std::vector<std::string> DataObject::roots() const {
@@ -279,17 +346,21 @@ std::optional<CursorLocation> DataObject::locate(const RelativePosition& cursor)
 
 void DataObject::transact(const std::function<void()>& body) const { checked()->transact(body); }
 
+void DataObject::transact_or_roll_back(const std::function<void()>& body) const {
+  checked()->transact_or_roll_back(body);
+}
+
 void DataObject::read(const std::function<void()>& body) const {
   const Executor::Guard guard = checked()->enter();
   body();
 }
 
-Handle DataObject::observe(std::function<void(const Changes&)> observer,
+Handle DataObject::observe(Callback<void(const Changes&)> observer,
                            std::vector<Change::Type> types) const {
   return at("").observe(std::move(observer), std::move(types));
 }
 
-Handle DataObject::on_observer_error(std::function<void(std::exception_ptr)> listener) const {
+Handle DataObject::on_observer_error(Callback<void(std::exception_ptr)> listener) const {
   return checked()->on_observer_error(std::move(listener));
 }
 
@@ -297,7 +368,7 @@ std::size_t DataObject::unacknowledged() const { return checked()->unacknowledge
 
 std::optional<Error> DataObject::ended() const { return checked()->ended(); }
 
-Handle DataObject::on_end(std::function<void(const Error&)> callback) const {
+Handle DataObject::on_end(Callback<void(const Error&)> callback) const {
   return checked()->on_end(std::move(callback));
 }
 

@@ -9,22 +9,62 @@
 #include "object/tuning.hpp"
 
 namespace syncline::object {
+namespace {
+
+/// Returns the new path of a followed element if `change` is a splice before it in its list.
+std::optional<Path> shifted_by(const Change& change, const Observation& observation) {
+  const std::size_t depth = change.path.size();
+  if (change.type != Change::Type::kSplice || depth >= observation.followed_steps ||
+      !change.inserted.is_array() || !change.removed.is_array())
+    return std::nullopt;
+  Path path = observation.place;
+  auto* const index = std::get_if<std::size_t>(&path[depth]);
+  const std::size_t removed = change.removed.items().size();
+  if (index == nullptr || *index < change.index + removed) return std::nullopt;
+  *index = *index - removed + change.inserted.items().size();
+  return path;
+}
+
+}  // namespace
 
 std::shared_ptr<Observation> Delivery::add(Observation observation) {
   observation.number = observed_++;
   observation.first_batch = open_number_;
   observation.skip = open_.size();
   const auto added = std::make_shared<Observation>(std::move(observation));
-  (added->root == kDataRoot ? places_ : other_roots_[added->root]).add(added);
+  place(added, added->place);
+  if (added->follow) following_.insert(added);
   return added;
 }
 
 void Delivery::end(const std::shared_ptr<Observation>& observation) {
   observation->ended = true;
-  if (observation->root == kDataRoot) return places_.remove(observation);
-  const auto root = other_roots_.find(observation->root);
-  root->second.remove(observation);
-  if (root->second.empty()) other_roots_.erase(root);
+  following_.erase(observation);
+  unsure_.erase(observation);
+  place(observation, std::nullopt);
+}
+
+void Delivery::place(const std::shared_ptr<Observation>& observation, std::optional<Path> path) {
+  if (observation->is_placed && observation->place == path) return;
+  const std::string& root = observation->root;
+  Places& places = root == kDataRoot ? places_ : other_roots_[root];
+  if (observation->is_placed) places.remove(observation);
+  observation->is_placed = path.has_value();
+  if (path) {
+    observation->place = *std::move(path);
+    places.add(observation);
+  }
+  if (places.empty()) other_roots_.erase(root);
+}
+
+void Delivery::relocate() {
+  for (const std::shared_ptr<Observation>& observation : std::exchange(unsure_, {})) {
+    place(observation, observation->follow());
+    if (observation->is_placed || removals_deferred_) continue;
+    following_.erase(observation);
+    if (observation->awaits_removal) removed_.push_back(observation);
+  }
+  std::ranges::sort(removed_, {}, [](const auto& observation) { return observation->number; });
 }
 
 std::vector<std::string> Delivery::roots() const {
@@ -47,11 +87,17 @@ void Delivery::discard() {
   ++open_number_;
 }
 
-void Delivery::deliver() {
-  if (delivering_) return;
+void Delivery::deliver_all() {
   delivering_ = true;
   std::size_t next = 0;
-  for (std::size_t done = 0; next < closed_.size(); ++done) {
+  for (std::size_t done = 0; next < closed_.size() || !unsure_.empty() || !removed_.empty();
+       ++done) {
+    if (next == closed_.size()) {
+      relocate();
+      for (const auto& observation : std::exchange(removed_, {}))
+        if (!observation->ended) call(*observation, {});
+      continue;
+    }
     if (done == kBatchesBeforeWarning)
       log::warning("object", "observers of " + subject_ +
                                  " keep changing it: " + std::to_string(done) +
@@ -69,6 +115,32 @@ void Delivery::deliver() {
   delivering_ = false;
 }
 
+std::vector<Delivery::Heard> Delivery::select(const Batch& batch) {
+  std::vector<Heard> heard;
+  std::vector<std::pair<std::shared_ptr<Observation>, Path>> shifted;
+  for (std::size_t i = 0; i < batch.changes.size(); ++i) {
+    const Change& change = batch.changes[i];
+    if (!wanted(change.root)) continue;
+    const Places& places =
+        change.root == kDataRoot ? places_ : other_roots_.find(change.root)->second;
+    places.concerned(change, [&](const std::shared_ptr<Observation>& observation) {
+      const Observation& its = *observation;
+      if (its.first_batch > batch.number || (its.first_batch == batch.number && i < its.skip))
+        return;
+      if (its.follow) unsure_.insert(observation);
+      if (std::optional<Path> path = shifted_by(change, its)) {
+        shifted.emplace_back(observation, *std::move(path));
+      } else if (!its.awaits_removal && (its.rich || !change.rich) &&
+                 (its.types.empty() || std::ranges::count(its.types, change.type) > 0)) {
+        heard.push_back({observation, i});
+      }
+    });
+    for (auto& [observation, path] : std::exchange(shifted, {}))
+      place(observation, std::move(path));
+  }
+  return heard;
+}
+
 void Delivery::deliver(const Batch& batch) {
   // Mostly one observes all.
   if (const std::shared_ptr<Observation> only = places_.only();
@@ -81,24 +153,8 @@ void Delivery::deliver(const Batch& batch) {
     return call(*only, batch.changes);
   }
   // Found out before anybody is called: observers come and go in callbacks.
-  struct Heard {
-    std::shared_ptr<Observation> by;
-    std::size_t record;
-  };
-  std::vector<Heard> heard;
-  for (std::size_t i = 0; i < batch.changes.size(); ++i) {
-    const std::string& root = batch.changes[i].root;
-    if (!wanted(root)) continue;
-    const Places& places = root == kDataRoot ? places_ : other_roots_.find(root)->second;
-    places.concerned(batch.changes[i], [&](const std::shared_ptr<Observation>& observation) {
-      const Observation& its = *observation;
-      if (batch.changes[i].rich && !its.rich) return;
-      if (its.first_batch > batch.number || (its.first_batch == batch.number && i < its.skip))
-        return;
-      if (!its.types.empty() && std::ranges::count(its.types, batch.changes[i].type) == 0) return;
-      heard.push_back({observation, i});
-    });
-  }
+  std::vector<Heard> heard = select(batch);
+  if (closed_.empty()) relocate();
   std::ranges::stable_sort(heard, {}, [](const Heard& it) { return it.by->number; });
   for (auto from = heard.begin(); from != heard.end();) {
     const auto to =
@@ -118,6 +174,7 @@ void Delivery::deliver(const Batch& batch) {
 }
 
 void Delivery::call(const Observation& observation, const Changes& changes) const {
+  if (is_muted_) return;
   try {
     observation.callback(changes);
   } catch (const std::exception& thrown) {

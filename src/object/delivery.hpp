@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,12 @@ class Delivery {
   bool wanted(std::string_view root = kDataRoot) const {
     return root == kDataRoot ? !places_.empty() : other_roots_.contains(root);
   }
+  /// The next delivery looks up where all following observations are now.
+  void relocate_all() { unsure_ = following_; }
+  /// While this is set, no removal is reported.
+  void defer_removals(bool deferred) { removals_deferred_ = deferred; }
+  /// Calls no observer from now on.
+  void mute() { is_muted_ = true; }
   bool is_delivering() const { return delivering_; }
   /// The roots that have observers.
   std::vector<std::string> roots() const;
@@ -50,14 +57,29 @@ class Delivery {
   void discard();
   /// Delivers the closed batches until nothing is left; inside a callback does nothing, since the
   /// delivery that is under way will come to them. What an observer throws is logged, too.
-  void deliver();
+  void deliver() {
+    if (!delivering_ && (!closed_.empty() || !unsure_.empty())) deliver_all();
+  }
 
  private:
   struct Batch {
     std::uint64_t number = 0;
     Changes changes;
   };
+  using Observations = std::set<std::shared_ptr<Observation>>;
+  struct Heard {
+    std::shared_ptr<Observation> by;
+    std::size_t record;
+  };
+
+  void deliver_all();
   void deliver(const Batch& batch);
+  /// Returns who receives which record of `batch`, and moves the observations that it shifts.
+  std::vector<Heard> select(const Batch& batch);
+  /// Moves an observation to `path`, or takes it off the Places.
+  void place(const std::shared_ptr<Observation>& observation, std::optional<Path> path);
+  /// Asks the `unsure_` where they are. REQUIRES: no closed batch waits.
+  void relocate();
   void call(const Observation& observation, const Changes& changes) const;
   void tell_thrown(std::exception_ptr thrown, const std::string& what) const;
 
@@ -72,6 +94,14 @@ class Delivery {
   std::uint64_t open_number_ = 0;
   std::vector<Batch> closed_;
   bool delivering_ = false;
+  bool is_muted_ = false;
+  /// Those with Observation::follow, and those of them that a record has concerned since they were
+  /// last asked.
+  Observations following_;
+  Observations unsure_;
+  /// Those that are still to be told of their removal.
+  std::vector<std::shared_ptr<Observation>> removed_;
+  bool removals_deferred_ = false;
 };
 
 }  // namespace syncline::object

@@ -11,6 +11,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/rollback.hpp"
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
 #include "object/records.hpp"
@@ -34,10 +35,10 @@ std::size_t longest(const Value& value) {
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
                        Executor* executor, LiveObjectEvents* events)
-    : urls_{std::move(url)},
+    : lock_(executor != nullptr ? executor->lock() : nullptr),
+      urls_{std::move(url)},
       url_(&urls_.back()),
       identity_(std::move(identity)),
-      executor_(executor),
       events_(events),
       delivery_(this->url().empty() ? "a local object" : this->url()) {
   log_.has_hub = !this->url().starts_with("peer://");
@@ -45,11 +46,11 @@ LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<cr
   doc_->use_hot_keys();
 }
 
-LiveObject::~LiveObject() = default;
+LiveObject::~LiveObject() { destroying_ = enter(); }
 
-Executor::Guard LiveObject::enter() const {
-  Executor* const executor = executor_.load(std::memory_order_acquire);
-  return executor != nullptr ? executor->enter() : nullptr;
+const std::string* LiveObject::root_name(std::string name) {
+  const Executor::Guard guard = enter();
+  return name == data_root_ ? &data_root_ : &*other_roots_.insert(std::move(name)).first;
 }
 
 void LiveObject::rename(std::string url) {
@@ -66,11 +67,14 @@ std::string LiveObject::writer() const {
 
 void LiveObject::set_events(LiveObjectEvents* events) {
   events_ = events;
-  if (events == nullptr) {
-    end({Code::kUnavailable, "the syncer of " + url() + " was destroyed"});
-    executor_.store(nullptr, std::memory_order_release);
-  }
+  if (events == nullptr) end({Code::kUnavailable, "the syncer of " + url() + " was destroyed"});
   listen();
+}
+
+void LiveObject::abandon() {
+  is_abandoned_ = true;
+  delivery_.mute();
+  end({Code::kUnavailable, "the syncer of " + url() + " was destroyed"});
 }
 
 /// Puts a document in place, with the listeners that belong to it. Returns the one before.
@@ -80,6 +84,8 @@ std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc) {
   doc_.swap(doc);
   root_ = root;
   authors_.clear();
+  reader_.clear();
+  orders_.clear();
   listen();
   if (guard_) guard_->watch(*doc_);
   replacements_.each([](const auto& listener) { listener(); });
@@ -116,7 +122,7 @@ std::vector<Handle> LiveObject::record_events() {
 // ---- local changes -----------------------------------------------------------------------------
 
 Result<void> LiveObject::ask_to_write() const {
-  if (events_ != nullptr) return events_->may_write();
+  if (events_ != nullptr && !is_abandoned_) return events_->may_write();
   if (url().empty()) return {};
   return Error(
       Code::kUnavailable,
@@ -126,9 +132,57 @@ Result<void> LiveObject::ask_to_write() const {
 
 void LiveObject::transact(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
-  // Without a syncer nothing guards it from other threads: they may only read.
   if (in_transaction() || (events_ == nullptr && !url().empty())) return body();
   change([&] { doc_->transact([&](crdt::Transaction&) { body(); }); });
+}
+
+void LiveObject::transact_or_roll_back(FunctionRef<void()> body) {
+  const Executor::Guard guard = enter();
+  if (events_ == nullptr && !url().empty()) return body();
+  if (in_transaction()) {
+    if (attempt_ == nullptr)
+      throw Error(Code::kConflict, "inside",
+                  "transact_or_roll_back() cannot undo a part of a transaction: use it for the "
+                  "outer one too");
+    try {
+      return body();
+    } catch (...) {
+      attempt_->failure = std::current_exception();
+      throw;
+    }
+  }
+  change([&] {
+    const crdt::Rollback rollback(*doc_);
+    Attempt attempt;
+    attempt_ = &attempt;
+    const Handle over([this] { attempt_ = nullptr; });
+    doc_->transact([&](crdt::Transaction& transaction) {
+      try {
+        body();
+        if (attempt.failure) std::rethrow_exception(attempt.failure);
+      } catch (...) {
+        restored_ = rollback.without(transaction);
+        is_rolling_back_ = restored_ != nullptr;
+        throw;
+      }
+    });
+  });
+}
+
+void LiveObject::roll_back(std::unique_ptr<crdt::Doc> before) {
+  made_ = nullptr;
+  delivery_.discard();
+  copies_.roll_back();
+  anchors_.roll_back(*before);
+  const std::unique_ptr<crdt::Doc> discarded = adopt(std::move(before));
+  doc_->continue_hot_keys(*discarded, crdt::DroppedWrites::kUnsent);
+  delivery_.relocate_all();
+  is_rolling_back_ = false;
+}
+
+void LiveObject::deliver() {
+  delivery_.deliver();
+  if (!is_abandoned_) settlings_.each([](const auto& listener) { call_contained(listener); });
 }
 
 /// Runs what makes one transaction of the document, or none; then all that follows from it.
@@ -144,26 +198,32 @@ void LiveObject::change(FunctionRef<void()> body) {
     thrown = std::current_exception();
   }
   phase_ = Phase::kIdle;
-  if (const std::optional<Error> violation = undo_violation(); violation && !thrown)
+  if (restored_) {
+    roll_back(std::move(restored_));
+  } else if (const std::optional<Error> violation = undo_violation(); violation && !thrown) {
     thrown = std::make_exception_ptr(*violation);
+  }
+  copies_.commit();
+  anchors_.commit();
   delivery_.close();
   if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr)
     events_->on_local_update(std::move(made));
   if (!log_.tentative.empty()) log_.tentative = {};
-  delivery_.deliver();
+  deliver();
   if (thrown) std::rethrow_exception(thrown);
 }
 
 void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
-                       FunctionRef<Result<void>(content::Tree&)> edit) {
+                       FunctionRef<Result<void>(content::Tree&)> edit, const Path* at) {
   const Executor::Guard guard = enter();
-  if (events_ == nullptr) ask_to_write().or_throw();
+  if (events_ == nullptr || is_abandoned_) ask_to_write().or_throw();
   const auto make = [&] {
     if (!allowed_) {
       ask_to_write().or_throw();
       if (events_ != nullptr) since_ = {doc_->client(), crdt::clock_of(*doc_, doc_->client())};
     }
     allowed_ = true;
+    if (!orders_.empty()) at != nullptr ? orders_.note_write(root, *at) : orders_.clear();
     content::Tree::Gate gate;
     if (events_ != nullptr && events_->judges_places())
       gate = [this](const content::TreeTouch& touch) { return events_->may_edit(touch, since_); };
@@ -182,28 +242,24 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
   change(make);  // An edit by itself is a transaction.
 }
 
-void LiveObject::assign(const std::string& root, const Path& path, const Value& value,
-                        content::AssignOptions options, const void* holder) {
-  write(root, root_kind_for(path, value), [&](content::Tree& tree) -> Result<void> {
-    SYNCLINE_TRY(check_size(tree, path, value));
-    if (options.grain == content::Grain::kFine && events_ != nullptr &&
-        events_->forbids_fine_edits())
-      options.grain = options.coarse();
-    // No change arrives while an observer runs, so what it reads is current.
-    if (holder == nullptr || delivery_.is_delivering()) return tree.set(path, value, options);
-    return copies_.assign(tree, root, path, value, options, holder);
-  });
+Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& target, const Path& path,
+                                const Value& value, content::AssignOptions options,
+                                const void* holder) {
+  SYNCLINE_TRY(check_size(tree, path, value));
+  if (options.grain == content::Grain::kFine && events_ != nullptr && events_->forbids_fine_edits())
+    options.grain = options.coarse();
+  // No change arrives while an observer runs, so what it reads is current.
+  if (holder == nullptr || delivery_.is_delivering()) return tree.set(path, value, options);
+  return copies_.assign(tree, target, path, value, options, holder);
 }
 
-std::optional<Value> LiveObject::copy(const std::string& root, const Path& path,
+std::optional<Value> LiveObject::copy(const detail::Target& target, const Path& path,
                                       const void* holder) {
-  return read(root, [&](const content::Tree& tree) -> std::optional<Value> {
-    const content::Found found = tree.find(path);
-    if (!found.found() || found.type(crdt::TypeKind::kUntyped) != nullptr) return std::nullopt;
-    if (events_ != nullptr && found.type() != nullptr && !delivery_.is_delivering())
-      copies_.note_copy(root, path, holder);
-    return to_json(found.element);
-  });
+  const content::PathReader::Sighting found = look(*target.root, path);
+  if (!found) return std::nullopt;
+  if (events_ != nullptr && found.type != nullptr && !delivery_.is_delivering())
+    copies_.note_copy(target, holder);
+  return take(found);
 }
 
 void LiveObject::write_directly(FunctionRef<void()> body) {
@@ -211,6 +267,7 @@ void LiveObject::write_directly(FunctionRef<void()> body) {
   if (in_transaction())
     throw Error(Code::kConflict, "inside", "undo and redo cannot be part of a transaction");
   ask_to_write().or_throw();
+  orders_.clear();
   change([&] {
     const std::vector<Handle> watching = record_events();
     body();
@@ -288,6 +345,7 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts,
     for (std::size_t i = 0; i < good.size(); ++i) authors_.add(good[i].by, updates[i]);
   }
   copies_.save_baselines(*doc_);
+  orders_.clear();
   phase_ = Phase::kRemote;
   // As with updates: events are made only for those who hear of them, and only now. Local changes
   // make their own records.
@@ -333,13 +391,36 @@ void LiveObject::remember(std::span<const RemotePart> waiting, bool unknown_yet)
   authors_.trim();
 }
 
-void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause) {
+void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
+                         const IdTranslation& translate) {
   const Executor::Guard guard = enter();
   const auto self = shared_from_this();
+  exchange(std::move(doc), cause, translate);
+  deliver();
+}
+
+Handle LiveObject::replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause) {
+  const Executor::Guard guard = enter();
+  const std::shared_ptr<crdt::Doc> old = exchange(std::move(doc), cause, {});
+  delivery_.defer_removals(true);
+  Handle settling([self = shared_from_this(), old] {
+    self->anchors_.settle(*old, *self->doc_);
+    self->delivery_.defer_removals(false);
+    self->delivery_.relocate_all();
+    self->deliver();
+  });
+  deliver();
+  return settling;
+}
+
+std::unique_ptr<crdt::Doc> LiveObject::exchange(std::unique_ptr<crdt::Doc> doc,
+                                                const std::string& cause,
+                                                const IdTranslation& translate) {
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "another document inside a local transaction");
   copies_.save_baselines(*doc_);
   if (!delivery_.roots().empty()) copies_.note_read();
-  const std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
+  anchors_.carry_over(*doc_, *doc, translate);
+  std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
   // A new main client ID means that the old ones may be rejected or in use elsewhere.
   if (doc_->client() == old->client())
     doc_->continue_hot_keys(*old, crdt::DroppedWrites::kMaybeSent);
@@ -352,7 +433,8 @@ void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& caus
     }
   }
   delivery_.close();
-  delivery_.deliver();
+  delivery_.relocate_all();
+  return old;
 }
 
 // ---- the schema --------------------------------------------------------------------------------
@@ -382,10 +464,7 @@ std::optional<Error> LiveObject::undo_violation() {
     if (made_ != nullptr) guard_->keep(made_);
     return std::nullopt;
   }
-  made_ = nullptr;
-  delivery_.discard();
-  const std::unique_ptr<crdt::Doc> violating = adopt(guard_->restored(doc_->client()));
-  doc_->continue_hot_keys(*violating, crdt::DroppedWrites::kUnsent);
+  roll_back(guard_->restored(doc_->client()));
   return violation->error(url());
 }
 
@@ -419,11 +498,9 @@ Handle LiveObject::on_observer_error(std::function<void(std::exception_ptr)> lis
   return entering(delivery_.on_throw(std::move(listener)));
 }
 
-/// Returns a handle that ends `inner` under the executor.
-Handle LiveObject::entering(Handle inner) {
-  return Handle([weak = weak_from_this(), held = nest(std::move(inner))] {
-    const auto self = weak.lock();
-    const Executor::Guard inside = self != nullptr ? self->enter() : nullptr;
+Handle LiveObject::entering(Handle inner) const {
+  return Handle([lock = lock_, held = nest(std::move(inner))] {
+    const Executor::Guard inside(lock);
     held->reset();
   });
 }

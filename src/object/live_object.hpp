@@ -12,17 +12,21 @@
 #include <limits>
 #include <list>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "base/executor.hpp"
 #include "base/function_ref.hpp"
+#include "content/path_reader.hpp"
 #include "content/tree.hpp"
 #include "crdt/doc.hpp"
+#include "object/anchor.hpp"
 #include "object/authors.hpp"
 #include "object/copies.hpp"
 #include "object/delivery.hpp"
+#include "object/orders.hpp"
 #include "object/roots.hpp"
 #include "object/schema_guard.hpp"
 #include "syncline/changes.hpp"
@@ -82,15 +86,21 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   const std::string& url() const { return *url_.load(std::memory_order_acquire); }
   /// The object has another URL from here on.
   void rename(std::string url);
+  /// Return a root's name as a string that lives as long as this.
+  const std::string* data_root() const { return &data_root_; }
+  const std::string* root_name(std::string name);
   /// For reading and encoding. Local changes go through the functions below: those made here
   /// directly are neither sent nor reported.
   crdt::Doc& doc() { return *doc_; }
   /// Names who writes here: this copy alone, and until the next replace(). What is written under it
   /// and refused can be made anew later without undoing what came after the refusal.
   std::string writer() const;
-  /// With nullptr the syncer lets go of the object for good: reads go on, without the executor,
-  /// writes are refused with kUnavailable.
+  /// With nullptr the syncer lets go of the object for good: reads go on, under the executor's
+  /// lock, and writes are refused with kUnavailable.
   void set_events(LiveObjectEvents* events);
+  /// Ends the copy for the program, while the syncer still sends its changes. No observer is called
+  /// again.
+  void abandon();
 
   /// Applies a remote batch; observers hear of it once, as its net change, with the last author of
   /// each change. On error (kMalformed) what came before the bad part stands. True in the result:
@@ -99,9 +109,13 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Result<bool> apply_remote(std::span<const RemotePart> parts, const crdt::IdSet& tentative = {});
 
   /// Puts another document in place (a rebuild, a new incarnation). Observers get the difference
-  /// between the trees as records with `cause`. Handles go on working: they are paths. REQUIRES:
-  /// !in_transaction().
-  void replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause);
+  /// between the trees as records with `cause`. Handles go on working: they are paths,
+  /// and anchors move to the IDs that `translate` gives. REQUIRES: !in_transaction().
+  void replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
+               const IdTranslation& translate = {});
+  /// The same, where lost edits are made again afterwards. An anchor counts as removed only if its
+  /// element is not back when the handle ends.
+  Handle replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause);
 
   /// What the object has to look like from here on; what it looks like now counts as right. A local
   /// transaction that breaks it throws kSchema, and nothing of it stands; what others do is
@@ -122,6 +136,13 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
     return replacements_.add(std::move(listener));
   }
 
+  /// True while a transaction that is being rolled back ends, and while on_replaced() reports that.
+  bool is_rolling_back() const { return is_rolling_back_; }
+  /// Calls `listener` after each local transaction and replacement, once the observers have run.
+  Handle on_settled(std::function<void()> listener) { return settlings_.add(std::move(listener)); }
+  /// Returns a handle that ends `inner` under the executor's lock.
+  Handle entering(Handle inner) const;
+
   /// Records why the copy no longer syncs and calls the listeners, the first time only.
   void end(const Error& why);
   std::optional<Error> ended() const;
@@ -129,25 +150,33 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Handle on_end(std::function<void(const Error&)> listener);
 
   /// Enters the executor, if there is one.
-  Executor::Guard enter() const;
+  Executor::Guard enter() const { return Executor::Guard(lock_); }
+  /// The same, but cheaper. REQUIRES: this outlives the guard.
+  Executor::Guard enter_briefly() const {
+    return Executor::Guard({std::shared_ptr<void>(), lock_.get()});
+  }
   /// Whether a body given to transact is running.
   bool in_transaction() const { return phase_ == Phase::kLocal; }
 
   /// DataObject::transact.
   void transact(FunctionRef<void()> body);
+  /// DataObject::transact_or_roll_back.
+  void transact_or_roll_back(FunctionRef<void()> body);
   /// One change, or one of those of the transaction that is open. Throws what may_write and `edit`
   /// return.
   void write(FunctionRef<Result<void>(content::Tree&)> edit) {
     write(kDataRoot, crdt::TypeKind::kMap, edit);
   }
-  /// The same in any root. `fallback` is as for open_root.
+  /// The same in any root. `fallback` is as for open_root. `at`, if known, is the only path that
+  /// `edit` writes to.
   void write(std::string_view root, crdt::TypeKind fallback,
-             FunctionRef<Result<void>(content::Tree&)> edit);
-  /// Writes `value` at `path`. `holder`: the variable that has it, if it may be an edited copy().
-  void assign(const std::string& root, const Path& path, const Value& value,
-              content::AssignOptions options, const void* holder = nullptr);
+             FunctionRef<Result<void>(content::Tree&)> edit, const Path* at = nullptr);
+  /// Writes `value` at `path`, where `target` is now. `holder`: the variable that has it, if it may
+  /// be an edited copy(). REQUIRES: called by the `edit` of write().
+  Result<void> assign(content::Tree& tree, const detail::Target& target, const Path& path,
+                      const Value& value, content::AssignOptions options, const void* holder);
   /// Returns the value at `path`, if any, and remembers it as the baseline of the next such write.
-  std::optional<Value> copy(const std::string& root, const Path& path, const void* holder);
+  std::optional<Value> copy(const detail::Target& target, const Path& path, const void* holder);
   /// The marks of the local transaction that is open or is being handed to on_local_update.
   crdt::Tentative& tentative() { return log_.tentative; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
@@ -172,6 +201,16 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
     return read(kDataRoot, look);
   }
 
+  // These need the executor's lock.
+  /// Finds what is at a path, faster than read() does.
+  content::PathReader::Sighting look(const std::string& root, const Path& path) const {
+    copies_.note_read();
+    return reader_.find(&root == &data_root_ ? *root_ : open_root(*doc_, root), path);
+  }
+  Value take(content::PathReader::Sighting sighting) const { return reader_.take(sighting); }
+  Anchors& anchors() { return anchors_; }
+  Orders& orders() { return orders_; }
+
   bool may_write() const;
   std::string owner() const;
   std::size_t unacknowledged() const;
@@ -186,19 +225,28 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void change(FunctionRef<void()> body);
   Result<void> ask_to_write() const;
   std::optional<Error> undo_violation();
+  /// Discards the local transaction that has just ended. `before` is the document without it.
+  void roll_back(std::unique_ptr<crdt::Doc> before);
+  /// Returns the old document.
+  std::unique_ptr<crdt::Doc> exchange(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
+                                      const IdTranslation& translate);
+  void deliver();
   void report_violation(std::span<const RemotePart> parts);
   void listen();
   /// Makes records from the events of all observed roots, until the handles are destroyed.
   std::vector<Handle> record_events();
-  Handle entering(Handle inner);
   void sign(std::span<Change> made) const;
   void remember(std::span<const RemotePart> waiting, bool unknown_yet);
 
+  const std::shared_ptr<Executor::Lock> lock_;
+  /// Held while the other members are destroyed, since handles may end on other threads meanwhile.
+  Executor::Guard destroying_;
   /// Every URL it had, oldest first: references to them were given out.
   std::list<std::string> urls_;
   std::atomic<const std::string*> url_;
   const std::string identity_;
-  std::atomic<Executor*> executor_;
+  const std::string data_root_ = kDataRoot;
+  std::set<std::string> other_roots_;
   LiveObjectEvents* events_;
 
   std::unique_ptr<crdt::Doc> doc_;
@@ -221,7 +269,21 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// Set where one author made all of the batch.
   const std::string* only_author_ = nullptr;
   Handle updates_;
+  mutable content::PathReader reader_;
+  Anchors anchors_;
+  Orders orders_;
+  /// Of the open transact_or_roll_back(), if there is one.
+  struct Attempt {
+    /// What a nested one has thrown.
+    std::exception_ptr failure;
+  };
+  Attempt* attempt_ = nullptr;
+  /// The document from before the open transaction, once that has failed.
+  std::unique_ptr<crdt::Doc> restored_;
+  bool is_rolling_back_ = false;
+  bool is_abandoned_ = false;
   crdt::Listeners<> replacements_;
+  crdt::Listeners<> settlings_;
   std::optional<Error> ended_;
   crdt::Listeners<const Error&> endings_;
 };

@@ -46,7 +46,7 @@ struct Observer::State {
   bool delivering = false;
 };
 
-Observer::Observer(std::function<void(const Reports&)> callback)
+Observer::Observer(Callback<void(const Reports&)> callback)
     : state_(std::make_shared<State>(std::move(callback))) {}
 
 Observer::~Observer() = default;

@@ -34,14 +34,14 @@ void Places::add(const std::shared_ptr<Observation>& observation) {
     if (next == nullptr) next = std::make_unique<Places>();
     at = next.get();
   }
-  at->observers_.push_back(observation);
+  at->observers_.emplace(observation->number, observation);
 }
 
 void Places::remove(const std::shared_ptr<Observation>& observation) {
   std::vector<Places*> way{this};
   for (const Step& step : observation->place)
     way.push_back(way.back()->below_.find(text_of(step))->second.get());
-  std::erase(way.back()->observers_, observation);
+  way.back()->observers_.erase(observation->number);
   for (std::size_t depth = way.size() - 1; depth > 0 && way[depth]->empty(); --depth)
     way[depth - 1]->below_.erase(text_of(observation->place[depth - 1]));
 }
@@ -63,7 +63,7 @@ void Places::concerned(const Change& change, Tell tell) const {
 }
 
 void Places::tell_here(const Tell& tell) const {
-  for (const std::shared_ptr<Observation>& observation : observers_) tell(observation);
+  for (const auto& [number, observation] : observers_) tell(observation);
 }
 
 void Places::tell_all(const Tell& tell) const {
@@ -88,11 +88,9 @@ void Places::tell_moved(const Change& splice, const Tell& tell) const {
   if (!splice.inserted.is_array() || !splice.removed.is_array()) return;
   const std::size_t in = splice.inserted.items().size();
   const std::size_t out = splice.removed.items().size();
-  for (const auto& [name, place] : below_) {
-    const std::optional<std::size_t> index = index_of(name);
-    if (index && *index >= splice.index && (in != out || *index < splice.index + in))
-      place->tell_all(tell);
-  }
+  const auto end = in == out ? below_.lower_bound(std::to_string(splice.index + in)) : below_.end();
+  for (auto at = below_.lower_bound(std::to_string(splice.index)); at != end; ++at)
+    if (index_of(at->first) >= splice.index) at->second->tell_all(tell);
 }
 
 }  // namespace syncline::object

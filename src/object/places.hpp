@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,12 +18,20 @@ namespace syncline::object {
 /// Somebody who observes a place.
 struct Observation {
   std::function<void(const Changes&)> callback;
-  Path place;
+  Path place = {};
   /// Of changes to hear of; empty: all.
-  std::vector<Change::Type> types;
+  std::vector<Change::Type> types = {};
   std::string root = "data";
   /// Whether it receives records with Change::rich.
   bool rich = false;
+  /// If set, returns what `place` is now, or nullopt if it was removed. `place` then moves with the
+  /// list elements on its first `followed_steps`.
+  std::function<std::optional<Path>()> follow = {};
+  std::size_t followed_steps = 0;
+  /// It receives no records. `callback` is called once, when `follow` reports the removal.
+  bool awaits_removal = false;
+  /// Whether it is among the Places.
+  bool is_placed = false;
   /// Counts observations of an object: the order in which they are called.
   std::uint64_t number = 0;
   /// Hears of the batches from this number on; of that very batch, of the records after `skip`.
@@ -40,8 +49,9 @@ class Places {
   bool empty() const { return observers_.empty() && below_.empty(); }
   /// Who observes everything, of all types, where nobody else observes anything.
   std::shared_ptr<Observation> only() const {
-    const bool alone = observers_.size() == 1 && below_.empty() && observers_[0]->types.empty();
-    return alone ? observers_[0] : nullptr;
+    if (observers_.size() != 1 || !below_.empty()) return nullptr;
+    const std::shared_ptr<Observation>& one = observers_.begin()->second;
+    return one->types.empty() && !one->follow ? one : nullptr;
   }
   void add(const std::shared_ptr<Observation>& observation);
   void remove(const std::shared_ptr<Observation>& observation);
@@ -56,8 +66,16 @@ class Places {
   void tell_difference(const Value* before, const Value* after, const Tell& tell) const;
   void tell_moved(const Change& splice, const Tell& tell) const;
 
-  std::vector<std::shared_ptr<Observation>> observers_;
-  std::map<std::string, std::unique_ptr<Places>, std::less<>> below_;
+  /// Orders indexes as numbers.
+  struct ShorterFirst {
+    bool operator()(const std::string& a, const std::string& b) const {
+      return a.size() != b.size() ? a.size() < b.size() : a < b;
+    }
+  };
+
+  /// By their numbers.
+  std::map<std::uint64_t, std::shared_ptr<Observation>> observers_;
+  std::map<std::string, std::unique_ptr<Places>, ShorterFirst> below_;
 };
 
 }  // namespace syncline::object

@@ -27,4 +27,11 @@ inline constexpr std::size_t kCopiesMax = 4096;
 /// The same for one path. Past it, the oldest is forgotten.
 inline constexpr std::size_t kCopiesPerPlaceMax = 8;
 
+/// A new Node has room for so many further steps, so that `a["b"]["c"]` allocates once.
+inline constexpr std::size_t kPathRoom = 4;
+
+/// The OrderedLists of one object whose order is remembered. Past it: the next call on the list
+/// that was used longest ago reads all its positions.
+inline constexpr std::size_t kOrdersMax = 32;
+
 }  // namespace syncline::object

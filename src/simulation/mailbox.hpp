@@ -29,7 +29,6 @@ class Mailbox final : public Executor {
   Handle after(Duration delay, std::function<void()> task) override {
     return node_.after(delay, std::move(task));
   }
-  Guard enter() override { return node_.enter(); }
   bool run_until(const std::function<bool()>& done, Duration timeout) override {
     return node_.run_until(done, timeout);
   }

@@ -68,7 +68,6 @@ class Node final : public Executor, public Clock {
   // Executor; what is posted to a crashed node is dropped.
   void post(std::function<void()> task) override;
   Handle after(Duration delay, std::function<void()> task) override;
-  Guard enter() override { return nullptr; }
   bool run_until(const std::function<bool()>& done, Duration timeout) override;
 
   // Clock

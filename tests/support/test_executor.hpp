@@ -34,8 +34,6 @@ class TestExecutor : public Executor, public Clock {
     });
   }
 
-  Guard enter() override { return nullptr; }
-
   /// Runs tasks until `done`, waiting for other threads at most `timeout` of real time. Virtual
   /// time stands still.
   bool run_until(const std::function<bool()>& done,

@@ -43,10 +43,17 @@ void ExecutorCore::flush_later(std::shared_ptr<Flushable> flushable) {
   if (!visited) schedule();
 }
 
-void ExecutorCore::begin_visit() { visited = visited || (depth == 1 && !polled); }
+void ExecutorCore::lock() {
+  acquire();
+  visited = visited || (depth == 1 && !polled);
+}
+
+void ExecutorCore::unlock() {
+  if (visited && depth == 1) end_visit();
+  release();
+}
 
 void ExecutorCore::end_visit() {
-  if (!visited || depth > 1) return;
   if (!unflushed.empty() && ++visits_that_wrote_ == 1 && in_turns_) flush();
   visited = false;
   if (!unflushed.empty()) schedule();
@@ -175,18 +182,13 @@ Handle AsioExecutor::after(Duration delay, std::function<void()> task) {
   });
 }
 
-Executor::Guard AsioExecutor::enter() {
-  // The guard keeps the core too: a guard may outlive the executor's object by a moment.
-  struct Entered {
-    explicit Entered(std::shared_ptr<ExecutorCore> its_core)
-        : core(std::move(its_core)), turn(*core) {
-      core->begin_visit();
-    }
-    ~Entered() { core->end_visit(); }
-    std::shared_ptr<ExecutorCore> core;
-    Turn turn;
-  };
-  return std::make_shared<Entered>(core_);
+std::shared_ptr<Executor::Lock> AsioExecutor::lock() { return core_; }
+
+void AsioExecutor::release_during(FunctionRef<void()> work) {
+  if (core_->polled || core_->visited || core_->depth != 1) return work();
+  core_->release();
+  const std::shared_ptr<void> again(nullptr, [this](void*) { core_->acquire(); });
+  work();
 }
 
 bool AsioExecutor::run_until(const std::function<bool()>& done, Duration timeout) {

@@ -7,6 +7,7 @@
 
 #include "adapters/asio/wakeup.hpp"
 #include "base/executor.hpp"
+#include "base/function_ref.hpp"
 #include "base/result.hpp"
 
 namespace syncline::adapters {
@@ -23,9 +24,12 @@ class AsioExecutor : public Executor, public Clock {
 
   void post(std::function<void()> task) override;
   Handle after(Duration delay, std::function<void()> task) override;
-  Guard enter() override;
+  std::shared_ptr<Lock> lock() override;
   bool run_until(const std::function<bool()>& done, Duration timeout) override;
 
+  /// Runs `work` from a task, and lets other threads enter meanwhile. In poll mode, and under a
+  /// guard, it keeps the lock. REQUIRES: the loop has one thread.
+  void release_during(FunctionRef<void()> work);
   /// Whether the calling thread is in one of its tasks, or holds a guard.
   bool inside() const;
   /// Ends it: drops what is still queued, waits for the task that runs, and sends home whoever

@@ -35,27 +35,30 @@ class Flushable {
 /// order on any number of threads, with one handler of Asio for a whole batch. That handler stands
 /// behind the events that are ready at the moment, so a flush at its end sends what all of them
 /// wrote together.
-struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
+struct ExecutorCore final : Executor::Lock, std::enable_shared_from_this<ExecutorCore> {
   ExecutorCore(boost::asio::io_context& its_context, bool is_polled)
       : context(its_context), polled(is_polled) {}
 
   /// Holds the executor for one task, or for a caller outside of it.
   class Turn {
    public:
-    explicit Turn(ExecutorCore& core) : core_(core), lock_(core.mutex) {
-      if (core_.depth++ == 0) core_.owner = std::this_thread::get_id();
-    }
-    ~Turn() {
-      if (core_.depth == 1) core_.look_for_waiters();
-      if (--core_.depth == 0) core_.owner = std::thread::id();
-    }
+    explicit Turn(ExecutorCore& core) : core_(core) { core_.acquire(); }
+    ~Turn() { core_.release(); }
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
 
    private:
     ExecutorCore& core_;
-    std::unique_lock<std::recursive_mutex> lock_;
   };
+  void acquire() {
+    mutex.lock();
+    if (depth++ == 0) owner.store(std::this_thread::get_id(), std::memory_order_relaxed);
+  }
+  void release() {
+    if (depth == 1 && !waiters.empty()) look_for_waiters();
+    if (--depth == 0) owner.store(std::thread::id(), std::memory_order_relaxed);
+    mutex.unlock();
+  }
 
   /// Somebody outside who waits until `done` is true. It is looked at wherever a turn ends, so that
   /// nobody is woken in vain.
@@ -88,8 +91,8 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
   /// A turn of a thread from outside. Where visitors and the other sides speak in turns, what was
   /// written leaves on the visitor's thread, since waking one of the loop's takes longer than to
   /// send. Whoever writes on without waiting for an answer has it gathered by the loop.
-  void begin_visit();
-  void end_visit();
+  void lock() override;
+  void unlock() override;
   /// Something arrived from another side. Under the executor.
   void received();
   /// A timer's deadline, and a number that keeps equal deadlines in order.
@@ -121,6 +124,7 @@ struct ExecutorCore : std::enable_shared_from_this<ExecutorCore> {
  private:
   /// Under the executor: wakes whoever waited for what this turn did.
   void look_for_waiters();
+  void end_visit();
   void flush();
   void schedule();
   void drain();

@@ -23,6 +23,19 @@ void exchange(Doc& a, Doc& b) {
   b.apply_update(for_b);
 }
 
+TEST(PublicDoc, InvalidUtf8IsTheSameInEveryCopy) {
+  Doc alice({.client_id = 1});
+  Doc bob({.client_id = 2});
+  const std::string invalid = "a\xff";
+  alice.map(invalid).set(invalid, Value::array({invalid}));
+  alice.array("a").push_back(invalid);
+  exchange(alice, bob);
+  EXPECT_EQ(alice.roots(), bob.roots());
+  EXPECT_EQ(alice.map(invalid).to_json(), bob.map(invalid).to_json());
+  EXPECT_EQ(alice.array("a").to_json(), bob.array("a").to_json());
+  EXPECT_TRUE(bob.map(invalid).contains(invalid));
+}
+
 TEST(PublicDoc, ConcurrentEditsConvergeByStateVectors) {
   Doc alice({.client_id = 1});
   Doc bob({.client_id = 2});

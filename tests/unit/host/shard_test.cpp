@@ -35,7 +35,6 @@ class Mailbox final : public Executor {
   Handle after(Duration delay, std::function<void()> task) override {
     return executor_.after(delay, std::move(task));
   }
-  Guard enter() override { return nullptr; }
   bool run_until(const std::function<bool()>&, Duration) override { return false; }
 
  private:

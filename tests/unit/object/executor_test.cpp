@@ -14,18 +14,26 @@ class CountingExecutor : public Executor {
  public:
   void post(std::function<void()>) override { FAIL() << "objects post nothing"; }
   Handle after(Duration, std::function<void()>) override { return {}; }
-  Guard enter() override {
-    if (*inside == 0) ++looks;
-    ++entered;
-    ++*inside;
-    return Guard(nullptr, [inside = inside](void*) { --*inside; });
-  }
+  std::shared_ptr<Lock> lock() override { return counting_; }
   bool run_until(const std::function<bool()>&, Duration) override { return false; }
 
   int entered = 0;
   /// How often it was entered from outside: between two, others may change anything.
   int looks = 0;
   std::shared_ptr<int> inside = std::make_shared<int>(0);
+
+ private:
+  struct CountingLock : Lock {
+    explicit CountingLock(CountingExecutor& of) : executor(of) {}
+    void lock() override {
+      if (*executor.inside == 0) ++executor.looks;
+      ++executor.entered;
+      ++*executor.inside;
+    }
+    void unlock() override { --*executor.inside; }
+    CountingExecutor& executor;
+  };
+  std::shared_ptr<Lock> counting_ = std::make_shared<CountingLock>(*this);
 };
 
 struct Entering : testing::Test, object::LiveObjectEvents {

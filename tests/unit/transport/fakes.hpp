@@ -29,8 +29,6 @@ class FakeExecutor final : public Executor, public Clock {
     return Handle([this, key] { timers_.erase(key); });
   }
 
-  Guard enter() override { return std::make_shared<int>(0); }
-
   bool run_until(const std::function<bool()>& done, Duration timeout) override {
     const Duration end = now_ + timeout;
     for (run(); !done(); run()) {
