@@ -6,6 +6,9 @@ syncline_test(unit_object LABEL unit
 syncline_test(unit_object_api LABEL unit
   SOURCES everyday_test.cpp ordered_list_test.cpp rich_text_test.cpp
   LINK syncline::object)
+syncline_test(unit_object_references LABEL unit
+  SOURCES members_test.cpp pin_test.cpp reading_test.cpp rollback_test.cpp
+  LINK syncline::object)
 syncline_test(property_object LABEL property TIMEOUT none
   SOURCES mirror.cpp object_property_test.cpp
   LINK syncline::object)
