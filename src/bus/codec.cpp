@@ -162,6 +162,10 @@ Result<Body> decode_body(std::uint64_t type, Reader& reader, RequestId request) 
     if constexpr (Layout<M>::kType != 0) {
       if (type == Layout<M>::kType) return decode_as<M>(reader, request);
     }
+    if constexpr (Extensible<M>) {
+      if (type == Layout<Extended<M>>::kType)
+        return decode_as<M, Layout<Extended<M>>>(reader, request);
+    }
     return decode_body<I + 1>(type, reader, request);
   }
 }
@@ -171,15 +175,16 @@ Result<Body> decode_body(std::uint64_t type, Reader& reader, RequestId request) 
 Bytes encode(const Body& body) {
   Writer writer;
   Encoder encoder(writer);
-  if (const auto* update = std::get_if<Update>(&body); update != nullptr && update->tentative) {
-    writer.var_uint(Layout<TentativeUpdate>::kType);
-    writer.var_uint(0);
-    Layout<TentativeUpdate>::fields(encoder, *update);
-    return writer.take();
-  }
   std::visit(
       [&](const auto& message) {
         using M = std::decay_t<decltype(message)>;
+        if constexpr (Extensible<M>) {
+          if (is_extended(message)) {
+            writer.var_uint(Layout<Extended<M>>::kType);
+            writer.var_uint(request_of(body));
+            return Layout<Extended<M>>::fields(encoder, message);
+          }
+        }
         std::uint64_t type = Layout<M>::kType;
         if constexpr (std::is_same_v<M, Unknown>) type = message.type;
         SYNCLINE_CHECK(type != 0, "a bus-only message was sent over a wire");
@@ -196,8 +201,6 @@ Result<Body> decode(ByteView frame) {
   const std::uint64_t type = reader.var_uint();
   const RequestId request = reader.var_uint();
   if (reader.failed()) return malformed("a", reader.error());
-  if (type == Layout<TentativeUpdate>::kType)
-    return decode_as<Update, Layout<TentativeUpdate>>(reader, request);
   return decode_body(type, reader, request);
 }
 

@@ -58,12 +58,6 @@ SYNCLINE_LAYOUT(Update, 5, "update") {
   io("relayed", m.relayed);
   io("update", m.update);
 }
-/// An Update with tentative units has a type of its own on the wire.
-struct TentativeUpdate;
-SYNCLINE_LAYOUT(TentativeUpdate, 29, "tentative_update") {
-  Layout<Update>::fields(io, m);
-  io("tentative", m.tentative);
-}
 SYNCLINE_LAYOUT(Presence, 6, "presence") {
   io("channel", m.channel);
   io("awareness", m.awareness);
@@ -279,6 +273,35 @@ SYNCLINE_LAYOUT(Piece, 51, "piece") {
   io("last", m.last);
   io("bytes", m.bytes);
 }
+
+// A type gets no further fields. So a message whose newest field is set has a type of its own.
+
+template <typename M>
+struct Extended;
+
+SYNCLINE_LAYOUT(Extended<Update>, 29, "tentative_update") {
+  Layout<Update>::fields(io, m);
+  io("tentative", m.tentative);
+}
+SYNCLINE_LAYOUT(Extended<Execute>, 30, "timed_execute") {
+  Layout<Execute>::fields(io, m);
+  io("deadline_ms", m.deadline_ms);
+}
+SYNCLINE_LAYOUT(Extended<Asked>, 52, "timed_asked") {
+  Layout<Asked>::fields(io, m);
+  io("deadline_ms", m.deadline_ms);
+}
+SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
+  Layout<Pong>::fields(io, m);
+  io("time_ms", m.time_ms);
+}
+inline bool is_extended(const Update& m) { return m.tentative != nullptr; }
+inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
+inline bool is_extended(const Asked& m) { return m.deadline_ms != 0; }
+inline bool is_extended(const Pong& m) { return m.time_ms != 0; }
+
+template <typename M>
+concept Extensible = requires(const M& message) { is_extended(message); };
 
 #undef SYNCLINE_LAYOUT
 

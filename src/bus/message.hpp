@@ -55,6 +55,8 @@ struct EditOp {
 
 /// The feature of whoever takes Piece.
 inline constexpr std::string_view kPieces = "pieces";
+/// The feature of whoever takes the deadlines of Execute and Asked, and the time in Pong.
+inline constexpr std::string_view kDeadlines = "deadlines";
 struct Hello {
   RequestId request = 0;
   std::uint64_t version = 1;
@@ -219,6 +221,8 @@ struct Execute {
   std::string url;
   std::string method;
   Value parameters;
+  /// When the method must have started, on the host's clock; 0 for no limit.
+  std::uint64_t deadline_ms = 0;
 };
 /// Rewrites an object to the size of its content, or turns automatic compaction on or off.
 struct Compact {
@@ -256,6 +260,8 @@ struct Ping {
 };
 struct Pong {
   std::uint64_t nonce = 0;
+  /// The host's clock, in milliseconds since 1970, or 0.
+  std::uint64_t time_ms = 0;
 };
 /// Bus only: the session cannot take more of this object now (its connection is congested), or can
 /// again. Meanwhile the room queues nothing for it; afterwards it gets one merged tail.
@@ -385,7 +391,8 @@ struct Asked {
   std::uint64_t question = 0;  ///< unique in the room
   std::string action;          ///< as HandleActions names it
   std::string by;
-  Value value;  ///< the parameters of a method
+  Value value;                    ///< the parameters of a method
+  std::uint64_t deadline_ms = 0;  ///< as in Execute
 };
 struct ValueReply {
   RequestId request = 0;

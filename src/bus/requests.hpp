@@ -26,4 +26,9 @@ Value listed(const bus::Entry& entry);
 /// The error for a reply that does not answer its request.
 Error unexpected(const Body& body);
 
+/// The error of a call whose method was not run in time.
+inline Error missed_deadline() {
+  return {Code::kTimeout, "deadline", "the method was not run because its deadline had passed"};
+}
+
 }  // namespace syncline::bus

@@ -181,6 +181,7 @@ void SyncApiSession::greet(bus::Body body) {
   hello_timer_.reset();
   greeted_ = true;
   takes_pieces_ = std::ranges::find(hello->features, bus::kPieces) != hello->features.end();
+  takes_deadlines_ = std::ranges::find(hello->features, bus::kDeadlines) != hello->features.end();
   connection_->let_in();
   expiry_.watch(who_.until_ms);
   welcome(hello->request);
@@ -238,6 +239,7 @@ void SyncApiSession::welcome(bus::RequestId request) {
                                 {"upload_bytes", ports_.uploads.frame_bytes_max}});
   if (who_.until_ms != std::numeric_limits<std::int64_t>::max())
     limits.set("token_ms", who_.until_ms - ports_.clock.wall_ms());
+  if (takes_deadlines_) limits.set("time_ms", ports_.clock.wall_ms());
   if (who_.token != nullptr && who_.token->grants != access::grants_of(who_.proof))
     limits.set("grants", access::write_grants(who_.token->grants));
   send(bus::Welcome{.request = request,
@@ -272,7 +274,8 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
         } else if constexpr (std::is_same_v<M, bus::Hello>) {
           greet_again(message);
         } else if constexpr (std::is_same_v<M, bus::Ping>) {
-          send(bus::Pong{.nonce = message.nonce});
+          const std::int64_t time_ms = takes_deadlines_ ? ports_.clock.wall_ms() : 0;
+          send(bus::Pong{.nonce = message.nonce, .time_ms = static_cast<std::uint64_t>(time_ms)});
         } else if constexpr (!std::is_same_v<M, bus::Pong>) {
           const bus::RequestId request = bus::request_of(body);
           if (request != 0)
@@ -492,6 +495,8 @@ void SyncApiSession::deliver_news(bus::Message message) {
     return send(ports_.frames.encode(*updated, found->second));
   if (const auto* refused = std::get_if<bus::Refused>(&message.body))
     log_rejection("left out a message of a sync-api client", refused->message);
+  if (auto* asked = std::get_if<bus::Asked>(&message.body); asked != nullptr && !takes_deadlines_)
+    asked->deadline_ms = 0;
   const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||
                     std::holds_alternative<bus::Deleted>(message.body);
   if (ends) end_channel(message.from);

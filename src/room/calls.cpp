@@ -1,4 +1,5 @@
 #include "room/calls.hpp"
+#include "bus/requests.hpp"
 
 #include <utility>
 
@@ -35,6 +36,9 @@ const Member* Calls::handler_of(const std::string& action) const {
 }
 
 void Calls::execute(const bus::Message& message, const bus::Execute& request) {
+  if (request.deadline_ms != 0 &&
+      std::cmp_greater(room_.ports.clock.wall_ms(), request.deadline_ms))
+    return room_.refuse(message, bus::missed_deadline());
   std::string action = "execute:" + request.method;
   const Member* const handler = handler_of(action);
   if (handler == nullptr)
@@ -55,11 +59,14 @@ void Calls::request_join(const bus::Message& message, const Error& denied) {
 void Calls::ask(const Member& handler, const bus::Message& message, std::string action,
                 Value value) {
   const std::uint64_t id = ++last_id_;
+  const auto* const method = std::get_if<bus::Execute>(&message.body);
   room_.send(message.from, bus::Provisional{.request = bus::request_of(message.body)});
-  room_.send(handler.session, bus::Asked{.question = id,
-                                         .action = std::move(action),
-                                         .by = message.identity,
-                                         .value = std::move(value)});
+  room_.send(handler.session,
+             bus::Asked{.question = id,
+                        .action = std::move(action),
+                        .by = message.identity,
+                        .value = std::move(value),
+                        .deadline_ms = method != nullptr ? method->deadline_ms : 0});
   Handle timeout = room_.jobs.after(kAskedFor, [this, id] {
     if (const auto call = pending_.extract(id))
       room_.refuse(call.mapped().request, Error(Code::kTimeout, "the owner of " + room_.url() +

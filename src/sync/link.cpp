@@ -110,6 +110,8 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
   connection_->set_events(this);
   const Result<std::string> token = options_.new_token ? options_.new_token() : options_.token;
   if (!token.ok()) return down(token.error());
+  host_clock_ = {};
+  clock_asked_ = clock_.now();
   greet(*token);
   timer_ = executor_.after(tuning::kWelcomeTimeout, [this] {
     down({Code::kTimeout, "the host did not answer the greeting"});
@@ -118,12 +120,13 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 
 void Link::greet(const std::string& token) {
   if (!up()) grants_ = access::grants_of(token);
-  connection_->send(share(bus::encode(bus::Hello{.request = kHello,
-                                                 .version = bus::kProtocolVersion,
-                                                 .token = token,
-                                                 .identity = options_.identity,
-                                                 .session = session_,
-                                                 .features = {std::string(bus::kPieces)}})));
+  connection_->send(share(bus::encode(
+      bus::Hello{.request = kHello,
+                 .version = bus::kProtocolVersion,
+                 .token = token,
+                 .identity = options_.identity,
+                 .session = session_,
+                 .features = {std::string(bus::kPieces), std::string(bus::kDeadlines)}})));
 }
 
 void Link::on_message(ByteView message) {
@@ -154,6 +157,7 @@ void Link::on_message(ByteView message) {
     log::warning("sync", "the host did not take the new token: " + refused->message);
   } else if (const auto* pong = std::get_if<bus::Pong>(&*body)) {
     if (pong->nonce != last_ping_) return;
+    if (pong->time_ms != 0) host_clock_.add_reading(pong->time_ms, clock_asked_, clock_.now());
     left_by_ = Duration{0};
     asked_.reset();
     count(0);
@@ -187,6 +191,8 @@ void Link::greeted(bus::Body body) {
   upload_bytes_max_ = uploads ? limit_of(*welcome, "upload_bytes", 0) : 0;
   takes_tentative_ =
       std::ranges::find(welcome->features, bus::kTentative) != welcome->features.end();
+  if (const std::size_t time_ms = limit_of(*welcome, "time_ms", 0))
+    host_clock_.add_reading(time_ms, clock_asked_, clock_.now());
   backoff_.reset();
   watch();
   watch_token(*welcome);
@@ -211,6 +217,7 @@ void Link::watch_token(const bus::Welcome& welcome) {
 void Link::ping() {
   if (!asked_) asked_ = clock_.now();
   carried_ = 0;
+  clock_asked_ = clock_.now();
   (void)send(bus::Ping{.nonce = ++last_ping_});
 }
 
@@ -233,6 +240,8 @@ void Link::watch() {
       }
     } else if (asked_) {
       ping();  // While it sends, it hears nothing else from us.
+    } else if (host_clock_.is_outdated(clock_.now())) {
+      ping();
     }
     watch();
   });

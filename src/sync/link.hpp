@@ -11,6 +11,7 @@
 #include "base/backoff.hpp"
 #include "base/executor.hpp"
 #include "bus/message.hpp"
+#include "sync/host_clock.hpp"
 #include "sync/tuning.hpp"
 #include "transport/connection.hpp"
 
@@ -59,6 +60,8 @@ class Link final : public transport::ConnectionEvents {
   bool up() const { return state_ == State::kUp; }
   /// Whether the host accepts `tentative_update`.
   bool takes_tentative() const { return takes_tentative_; }
+  /// Has no reading if the host knows no deadlines.
+  const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
   bool tried() const { return tried_; }
   /// False: it is larger than what the host said it takes, and was not sent. REQUIRES: up().
@@ -106,6 +109,9 @@ class Link final : public transport::ConnectionEvents {
   /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
   std::size_t upload_bytes_max_ = 0;
   bool takes_tentative_ = false;
+  HostClock host_clock_;
+  /// When the first hello of this connection, or its last ping, was sent.
+  Duration clock_asked_{0};
   Backoff backoff_{tuning::kReconnectFirst, tuning::kReconnectMost};
   Duration heard_{0};
   int pings_ = 0;                ///< since something was heard

@@ -148,8 +148,8 @@ void Replica::on_violation(const Error& error) {
   if (context_) context_->on_violation(*this, error);
 }
 
-Result<void> Replica::subscribed(const bus::Subscribed& subscribed) {
-  return adopt(subscribed, Want::kRebuild);
+Result<void> Replica::subscribed(const bus::Subscribed& subscribed, const SharedBytes& loaded) {
+  return adopt(subscribed, Want::kRebuild, loaded);
 }
 
 void Replica::refresh() {
@@ -253,7 +253,8 @@ void Replica::answered(Want asked, Result<Answer> answer) {
   }
 }
 
-Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
+Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
+                            const SharedBytes& loaded) {
   if (creation_.is_joining() && subscribed.may_write == "none") {
     context_->request(bus::Unsubscribe{.channel = subscribed.channel}, Repeat::kNo,
                       [](const Result<Answer>&) {});
@@ -312,7 +313,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked) {
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema);
     if (std::exchange(empty_, false)) {
-      keep_everything();
+      keep_everything(loaded);
+      if (loaded && !subscribed.missing.empty()) keep_came(subscribed.missing);
     } else {
       keep_joined();
       keep_came(subscribed.missing);

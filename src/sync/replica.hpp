@@ -163,7 +163,8 @@ class Replica final : public object::LiveObjectEvents,
   /// The answer to the request that this replica begins with. `lacks`: the room may not have
   /// all of it yet, or others may have written since.
   void created(const bus::Created& created, bool lacks);
-  Result<void> subscribed(const bus::Subscribed& subscribed);
+  /// `loaded`, if any, is a first part of that answer which the document has already.
+  Result<void> subscribed(const bus::Subscribed& subscribed, const SharedBytes& loaded = {});
 
   /// Its channel is no longer the room's: it asks for another.
   void refresh();
@@ -222,7 +223,7 @@ class Replica final : public object::LiveObjectEvents,
   void request_subscription();
   void subscribe_later(Want want);
   void answered(Want asked, Result<Answer> answer);
-  Result<void> adopt(const bus::Subscribed& subscribed, Want asked);
+  Result<void> adopt(const bus::Subscribed& subscribed, Want asked, const SharedBytes& loaded = {});
   /// `accepted`: the clocks up to which the room is known to have the queued updates.
   Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {});
   /// Queues what the room lacks and the outbox does not bring. `deletions`: it may lack some, which
@@ -270,7 +271,8 @@ class Replica final : public object::LiveObjectEvents,
   void keep(std::vector<JournalEntry> entries);
   void send_once_kept();
   void keep_came(const std::vector<bus::Part>& parts);
-  void keep_everything();
+  /// `state`, if any, is stored in place of the document's.
+  void keep_everything(const SharedBytes& state = {});
   /// What the next run is to resume from: a position that no room knows while this is not done.
   std::uint64_t safe_position() const;
   /// Reads what the room had before the local edits, then calls `then`, unless the attempt that it

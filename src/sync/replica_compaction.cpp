@@ -30,18 +30,23 @@ struct Reapplied {
   std::vector<Outbox::Entry> queue;
   /// The writes that the new document lacks, apart from rejected ones.
   Changes lost;
+  /// The queue's marks, and what has reapplied it. Null without an ID map.
+  std::unique_ptr<crdt::Tentative> marks;
+  std::unique_ptr<crdt::Reapplier> reapplier;
 };
 
 /// Reapplies the entries of `queue` that the hub has not rejected on `doc`.
 Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
                         const crdt::IdMap& ids, std::uint32_t shift) {
   Reapplied out;
-  crdt::Tentative marks;
+  out.marks = std::make_unique<crdt::Tentative>();
+  crdt::Tentative& marks = *out.marks;
   for (const Outbox::Entry& entry : queue) marks.add(entry.tentative);
-  crdt::Reapplier reapplier(before, doc, ids, shift, marks.units,
-                            [&](crdt::ID ours, crdt::SharedType& rival) {
-                              return content::yield_to(rival, before, ours, marks);
-                            });
+  out.reapplier = std::make_unique<crdt::Reapplier>(
+      before, doc, ids, shift, marks.units, [&](crdt::ID ours, crdt::SharedType& rival) {
+        return content::yield_to(rival, before, ours, marks);
+      });
+  crdt::Reapplier& reapplier = *out.reapplier;
   // This includes acknowledged units that the hub lost when it was restored from a backup.
   crdt::IdSet written;
   const crdt::StateVector clocks = before.state_vector();
@@ -165,7 +170,9 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
     std::ranges::move(queued(), std::back_inserter(entries));
     keep(std::move(entries));
   }
-  live_->replace(std::move(doc), merges ? "rebuilt" : bus::kCompacted);
+  object::IdTranslation translate;
+  if (reapplied.reapplier) translate = [&](crdt::ID id) { return reapplied.reapplier->new_id(id); };
+  live_->replace(std::move(doc), merges ? "rebuilt" : bus::kCompacted, translate);
 
   const auto report = [this](Changes changes, std::uint64_t count, const Error& why) {
     if (context_ == nullptr) return;

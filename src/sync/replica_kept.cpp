@@ -85,10 +85,10 @@ void Replica::keep_came(const std::vector<bus::Part>& parts) {
 }
 
 /// The first state of a copy takes the place of whatever was kept of an earlier one.
-void Replica::keep_everything() {
+void Replica::keep_everything(const SharedBytes& state) {
   if (!journal_) return;
   keep({Reset{.position = safe_position(),
-              .state = share(live_->doc().encode_state_as_update_v1())}});
+              .state = state ? state : share(live_->doc().encode_state_as_update_v1())}});
 }
 
 /// Returns the queue as journal entries.

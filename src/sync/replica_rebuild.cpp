@@ -111,7 +111,8 @@ void Replica::put_in_place_kept(Rebuilt rebuilt, const Error& why) {
   keep(std::move(entries));
   // What is made anew has other ids: after a crash the queue as it was would bring it again.
   if (rebuilt.lost_changes > 0) send_once_kept();
-  live_->replace(std::move(rebuilt.doc), std::exchange(rebuild_cause_, {}));
+  const Handle remaking =
+      live_->replace_and_remake(std::move(rebuilt.doc), std::exchange(rebuild_cause_, {}));
   if (phase_ == Phase::kEnded) return;  // An observer ended it.
   Changes parked;
   if (use) {

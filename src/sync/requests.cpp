@@ -27,7 +27,8 @@ Result<Answer> result_of(bus::Body body, bool repeated) {
 
 }  // namespace
 
-void Requests::add(bus::Body body, Repeat repeat, Done done) {
+void Requests::add(bus::Body body, Repeat repeat, Done done,
+                   std::shared_ptr<Withdrawal> withdrawal) {
   const bus::RequestId id = ++last_id_;
   set_request(body, id);
   Open& open = open_[id];
@@ -35,6 +36,10 @@ void Requests::add(bus::Body body, Repeat repeat, Done done) {
   open.repeat = repeat;
   open.done = std::move(done);
   open.bound = up_;
+  if (withdrawal) {
+    withdrawal->arm([this, id](const Error& why) { finish(id, why); });
+    open.withdrawable = Handle([withdrawal = std::move(withdrawal)] { withdrawal->disarm(); });
+  }
   send_next();
   if (const auto found = open_.find(id); found != open_.end() && !found->second.sent)
     arm(id, found->second, tuning::kRequestTimeout);
@@ -53,6 +58,7 @@ void Requests::send_next() {
     auto& [id, open] = *next;
     unsent_ = id + 1;
     open.sent = true;
+    open.withdrawable.reset();
     ++open.times_sent;
     ++on_their_way_;
     arm(id, open, tuning::kRequestTimeout);

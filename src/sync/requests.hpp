@@ -4,11 +4,13 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
 #include "base/executor.hpp"
 #include "bus/requests.hpp"
+#include "sync/withdrawal.hpp"
 
 namespace syncline::sync {
 
@@ -45,8 +47,9 @@ class Requests {
       : executor_(executor), send_(std::move(send)), busy_(std::move(busy)) {}
 
   /// Asks the host, in order, and as many at a time as that takes; without a connection once there
-  /// is one. `done` is called once, never from inside this call.
-  void add(bus::Body body, Repeat repeat, Done done);
+  /// is one. `done` is called once, never from inside this call. `withdrawal`, if any, is armed
+  /// until the request is first sent.
+  void add(bus::Body body, Repeat repeat, Done done, std::shared_ptr<Withdrawal> withdrawal = {});
   /// There is a connection.
   void on_up();
   /// Takes an answer. False when nobody waits for it (any more).
@@ -72,6 +75,8 @@ class Requests {
     int times_sent = 0;
     Duration time{};
     Handle timeout;
+    /// Disarms the request's withdrawal.
+    Handle withdrawable;
   };
 
   void send_next();

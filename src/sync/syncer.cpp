@@ -43,7 +43,8 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       identity_(options.link.identity),
       options_(std::move(options)),
       requests_(
-          executor, [this](const bus::Body& body) { send(body); }, [this] { return link_.busy(); }),
+          executor, [this](const bus::Body& body) { send_request(body); },
+          [this] { return link_.busy(); }),
       link_(executor, clock, random, connector, options_.link, *this) {
   if (options_.storage != nullptr) {
     open_store();
@@ -67,6 +68,20 @@ Syncer::~Syncer() {
     for (const Done<Object>& done : creating.subscribing) done(ended);
   }
   for (const Done<void>& waiting : std::exchange(waiting_, {})) waiting(ended);
+}
+
+void Syncer::abandon() {
+  std::vector<Object> objects;
+  for (const auto& [url, replica] : replicas_) objects.push_back(replica->live());
+  for (const auto& replica : ended_) objects.push_back(replica->live());
+  for (const Object& object : objects) object->abandon();
+}
+
+std::map<std::string, std::size_t> Syncer::unacknowledged() const {
+  std::map<std::string, std::size_t> counts;
+  for (const auto& [url, replica] : replicas_)
+    if (const std::size_t count = replica->live()->unacknowledged()) counts.emplace(url, count);
+  return counts;
 }
 
 // ---- the link ----
@@ -136,6 +151,7 @@ void Syncer::on_body(bus::Body body) {
 }
 
 void Syncer::on_answer(bus::Body body) {
+  if (auto* subscribed = std::get_if<bus::Subscribed>(&body)) load_first_state(*subscribed);
   bus::Channel opened = 0;
   if (const auto* subscribed = std::get_if<bus::Subscribed>(&body)) opened = subscribed->channel;
   if (const auto* created = std::get_if<bus::Created>(&body)) opened = created->channel;
@@ -143,6 +159,7 @@ void Syncer::on_answer(bus::Body body) {
   const auto known = asked != nullptr && asked->live ? replica(asked->url) : nullptr;
   const bool displaced = known && known->listens();
   requests_.answer(std::move(body));
+  loaded_ = {};
   // Whoever asked has given up the request, or the object, meanwhile.
   if (opened != 0 && !channels_.contains(opened)) send(bus::Unsubscribe{.channel = opened});
   // Granted or not, a subscription ends the one before without a word: also that of a copy which
@@ -202,6 +219,44 @@ void Syncer::send(const bus::Body& body) {
   later([this, refusal = refusal_of(body, too_large(url_of(body)))] { on_body(refusal); });
 }
 
+/// A deadline is on this syncer's clock until it is sent.
+void Syncer::send_request(const bus::Body& body) {
+  const auto* const call = std::get_if<bus::Execute>(&body);
+  if (call == nullptr || call->deadline_ms == 0) return send(body);
+  const Duration deadline = std::chrono::milliseconds(call->deadline_ms);
+  if (clock_.now() >= deadline)
+    return later([this, refusal = refusal_of(body, bus::missed_deadline())] { on_body(refusal); });
+  bus::Execute sent = *call;
+  sent.deadline_ms = link_.host_clock().earliest_at(deadline);
+  send(sent);
+}
+
+void Syncer::withdrawably(std::shared_ptr<Withdrawal> withdrawal, FunctionRef<void()> start) {
+  withdrawal_.swap(withdrawal);
+  const Handle restore([&] { withdrawal_ = std::move(withdrawal); });
+  start();
+}
+
+Done<void> Syncer::withdrawable(Done<void> next) {
+  const std::shared_ptr<Withdrawal> withdrawal = std::move(withdrawal_);
+  if (!withdrawal) return next;
+  const auto once = std::make_shared<Done<void>>(std::move(next));
+  withdrawal->arm([weak = std::weak_ptr(once)](const Error& why) {
+    if (const auto waiting = weak.lock()) std::exchange(*waiting, nullptr)(why);
+  });
+  return [this, withdrawal, once](const Result<void>& result) {
+    const Done<void> step = std::exchange(*once, nullptr);
+    if (!step) return;
+    withdrawal->disarm();
+    withdrawably(withdrawal, [&] { step(result); });
+  };
+}
+
+void Syncer::request_for_caller(bus::Body body, Repeat repeat, Requests::Done done) {
+  if (hopeless() != nullptr) return request(std::move(body), repeat, std::move(done));
+  requests_.add(std::move(body), repeat, std::move(done), std::move(withdrawal_));
+}
+
 void Syncer::request(bus::Body body, Repeat repeat, Requests::Done done) {
   if (const Error* why = hopeless()) {
     later([done, error = *why] { done(error); });
@@ -221,12 +276,12 @@ void Syncer::once_shared(const std::string& url, Done<void> then) {
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known || known->confirmed()) return then({});
   if (known->held()) return later([then, error = *known->held()] { then(error); });
-  flushes_.push_back(
-      {.targets = {{known, 0}}, .done = [this, url, known, then](const Result<void>& done) {
-         if (!done.ok()) return then(done);
-         // Whoever made it was told that it cannot be.
-         known->ended() ? then(*known->ended()) : once_shared(url, then);
-       }});
+  flushes_.push_back({.targets = {{known, 0}},
+                      .done = withdrawable([this, url, known, then](const Result<void>& done) {
+                        if (!done.ok()) return then(done);
+                        // Whoever made it was told that it cannot be.
+                        known->ended() ? then(*known->ended()) : once_shared(url, then);
+                      })});
   give_up_later(std::prev(flushes_.end()), std::nullopt);
   finish_flushes_later();
 }
@@ -248,14 +303,14 @@ Done<void> Syncer::once_in_force(const std::string& url, Done<void> done) {
 }
 
 void Syncer::request_done(bus::Body body, Repeat repeat, Done<void> done) {
-  request(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
+  request_for_caller(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
     const Result<bus::Done> finished = expect<bus::Done>(std::move(answer));
     done(finished.ok() ? Result<void>() : Result<void>(finished.error()));
   });
 }
 
 void Syncer::request_value(bus::Body body, Repeat repeat, Done<Value> done) {
-  request(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
+  request_for_caller(std::move(body), repeat, [done = std::move(done)](Result<Answer> answer) {
     Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
     if (!reply.ok()) return done(reply.error());
     done(std::move(reply->value));

@@ -87,6 +87,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     storage::Storage* storage = nullptr;
     /// Asked before edits are merged, parked or renamed; null: never. REQUIRES: storage.
     ConflictHook on_conflict;
+    /// Runs long work that touches nothing shared, while other threads may use the syncer but not
+    /// destroy it. Null: such work is done in place.
+    std::function<void(FunctionRef<void()>)> unlocked = {};
   };
 
   /// All must outlive the syncer.
@@ -102,6 +105,14 @@ class Syncer final : private LinkEvents, private ReplicaContext {
 
   /// From here on, `trace` hears of the messages; an empty one ends that.
   void trace_messages(MessageTrace trace) { message_trace_ = std::move(trace); }
+
+  /// Runs `start`, which makes one request, and arms `withdrawal` while that request is unsent.
+  void withdrawably(std::shared_ptr<Withdrawal> withdrawal, FunctionRef<void()> start);
+  /// Ends all objects for the program, and calls none of its observers again. Local changes are
+  /// still sent. May be called from a callback.
+  void abandon();
+  /// Returns the number of unacknowledged local changes of each object that has some.
+  std::map<std::string, std::size_t> unacknowledged() const;
 
   /// Calls `done` once what is kept was read: the objects are there, and requests go out. What is
   /// asked before waits for it. The error is why nothing can be kept here, and every request's.
@@ -152,6 +163,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// does), kTimeout, and what the method failed with.
   void execute(const std::string& url, const std::string& method, Value parameters,
                Done<Value> done);
+  /// The same, or kTimeout "deadline" if the method has not started within `time`.
+  void execute_within(Duration time, const std::string& url, const std::string& method,
+                      Value parameters, Done<Value> done);
   /// Tells everybody else who follows the object. kUnavailable where it is not followed here now.
   void send_event(const std::string& url, const std::string& name, Value value, Done<void> done);
   /// Events, presence and questions of an object. `url` is canonical; it need not be followed yet.
@@ -293,7 +307,14 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void finish_flushes();
   /// Nothing while it has to wait.
   std::optional<Result<void>> outcome(const CatchUp& waiting) const;
+  /// Applies the large state of an object that has no copy yet to `loaded_`, without the lock.
+  void load_first_state(bus::Subscribed& subscribed);
   void subscribed(const std::string& url, Result<Answer> answer);
+  /// As request(), for the program's own requests, which it can withdraw.
+  void request_for_caller(bus::Body body, Repeat repeat, Requests::Done done);
+  /// Wraps the next step of such a request, which stays withdrawable while it waits for that step.
+  Done<void> withdrawable(Done<void> next);
+  void send_request(const bus::Body& body);
   /// Why it is of no use to wait for the host; null: it is.
   const Error* hopeless() const;
   /// A request whose answer says no more than that it was done.
@@ -353,6 +374,13 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// finish_flushes() is posted.
   bool finish_posted_ = false;
   MessageTrace message_trace_;
+  /// Of the request that is being made.
+  std::shared_ptr<Withdrawal> withdrawal_;
+  /// The result of load_first_state(), while its answer is handled.
+  struct Loaded {
+    std::unique_ptr<crdt::Doc> doc;
+    SharedBytes state;
+  } loaded_;
   /// Expires with the syncer, so that posted tasks know.
   CallbackScope scope_;
 };

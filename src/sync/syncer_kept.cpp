@@ -55,8 +55,8 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
                          Done<Object> done) {
   // Done is copyable, so what it holds is shared.
   const auto held = std::make_shared<std::unique_ptr<crdt::Doc>>(std::move(doc));
-  when_ready([this, url, held, create = std::move(create),
-              done = std::move(done)](const Result<void>& ready) {
+  when_ready(withdrawable([this, url, held, create = std::move(create),
+                           done = std::move(done)](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
     if (const Error* damage = damaged(url)) return done(*damage);
     if (const auto known = replica(url))
@@ -73,7 +73,7 @@ void Syncer::create_kept(const std::string& url, std::unique_ptr<crdt::Doc> doc,
                  .durable = create.durable},
                 share(create.state), create.schema);
     if (!link_.up() && link_.tried()) create_offline(url);
-  });
+  }));
 }
 
 void Syncer::create_offline(const std::string& url) {

@@ -108,21 +108,21 @@ void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc,
   if (store_) return create_kept(*canonical, std::move(doc), std::move(create), std::move(done));
   // Done is copyable, so what it holds is shared.
   const auto held = std::make_shared<std::unique_ptr<crdt::Doc>>(std::move(doc));
-  this->request(std::move(create), Repeat::kYes,
-                [this, canonical = *canonical, held, done,
-                 schema = std::move(request.schema)](Result<Answer> answer) {
-                  const bool lacks = answer.ok() && answer->repeated;
-                  Result<bus::Created> created = expect<bus::Created>(std::move(answer));
-                  if (!created.ok()) return done(created.error());
-                  const auto replica =
-                      std::make_shared<Replica>(context(), canonical, std::move(*held));
-                  if (const auto old = this->replica(canonical))
-                    old->end({Code::kGone, canonical + " was deleted and made anew"});
-                  replicas_[canonical] = replica;
-                  replica->use_schema(schema);
-                  replica->created(*created, lacks);
-                  done(replica->live());
-                });
+  request_for_caller(std::move(create), Repeat::kYes,
+                     [this, canonical = *canonical, held, done,
+                      schema = std::move(request.schema)](Result<Answer> answer) {
+                       const bool lacks = answer.ok() && answer->repeated;
+                       Result<bus::Created> created = expect<bus::Created>(std::move(answer));
+                       if (!created.ok()) return done(created.error());
+                       const auto replica =
+                           std::make_shared<Replica>(context(), canonical, std::move(*held));
+                       if (const auto old = this->replica(canonical))
+                         old->end({Code::kGone, canonical + " was deleted and made anew"});
+                       replicas_[canonical] = replica;
+                       replica->use_schema(schema);
+                       replica->created(*created, lacks);
+                       done(replica->live());
+                     });
 }
 
 void Syncer::subscribe(const std::string& url, Done<Object> done) {
@@ -132,9 +132,9 @@ void Syncer::subscribe(const std::string& url, Done<Object> done) {
     return;
   }
   if (!ready_ || !ready_->ok()) {
-    when_ready([this, url, done](const Result<void>& ready) {
+    when_ready(withdrawable([this, url, done](const Result<void>& ready) {
       ready.ok() ? subscribe(url, done) : done(ready.error());
-    });
+    }));
     return;
   }
   if (const Error* damage = damaged(*canonical))
@@ -150,15 +150,37 @@ void Syncer::subscribe(const std::string& url, Done<Object> done) {
   auto& waiting = subscribing_[*canonical];
   waiting.push_back(std::move(done));
   if (waiting.size() > 1) return;
-  request(bus::Subscribe{.url = *canonical, .state_vector = crdt::StateVector().encode()},
-          Repeat::kYes, [this, canonical = *canonical](Result<Answer> answer) {
-            subscribed(canonical, std::move(answer));
-          });
+  request_for_caller(
+      bus::Subscribe{.url = *canonical, .state_vector = crdt::StateVector().encode()}, Repeat::kYes,
+      [this, canonical = *canonical](Result<Answer> answer) {
+        subscribed(canonical, std::move(answer));
+      });
+}
+
+void Syncer::load_first_state(bus::Subscribed& subscribed) {
+  const auto* const asked = std::get_if<bus::Subscribe>(requests_.find(subscribed.request));
+  if (!options_.unlocked || asked == nullptr || subscribed.missing.empty()) return;
+  const std::string url = asked->url;
+  const auto is_wanted = [&] { return subscribing_.contains(url) && !follows(url); };
+  const bus::Part& first = subscribed.missing.front();
+  if (!is_wanted() || !first.by.empty() || first.update->size() < tuning::kUnlockedLoadBytes)
+    return;
+  std::unique_ptr<crdt::Doc> doc = make_doc(random_);
+  object::open_root(*doc, object::kDataRoot);
+  bool applied = false;
+  options_.unlocked([&] { applied = doc->apply_update_v1(*first.update).ok(); });
+  if (!applied || !is_wanted()) return;
+  loaded_ = {std::move(doc), first.update};
 }
 
 void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
   const std::vector<Done<Object>> waiting = std::move(subscribing_[url]);
   subscribing_.erase(url);
+  if (!answer.ok() && answer.error().reason() == Withdrawal::kCancelled) {
+    // Only the first caller has withdrawn.
+    for (const Done<Object>& other : waiting | std::views::drop(1)) subscribe(url, other);
+    return waiting.front()(answer.error());
+  }
   Result<bus::Subscribed> subscribed = expect<bus::Subscribed>(std::move(answer));
   std::shared_ptr<Replica> known = replica(url);
   Result<void> opened;
@@ -166,10 +188,13 @@ void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
   if (!known && !subscribed.ok()) {
     opened = subscribed.error();
   } else if (!known) {
-    known = std::make_shared<Replica>(context(), url, make_doc(random_),
+    Loaded loaded = std::exchange(loaded_, {});
+    if (loaded.doc) subscribed->missing.erase(subscribed->missing.begin());
+    known = std::make_shared<Replica>(context(), url,
+                                      loaded.doc ? std::move(loaded.doc) : make_doc(random_),
                                       store_ ? store_->journal(url) : nullptr);
     replicas_[url] = known;
-    opened = known->subscribed(*subscribed);
+    opened = known->subscribed(*subscribed, loaded.state);
     if (!opened.ok()) known->end(opened.error());
   }
   if (const auto creating = creating_.find(url); creating != creating_.end()) {
@@ -305,12 +330,12 @@ void Syncer::describe(const std::string& url, Done<Value> done) {
 
 void Syncer::list(const std::string& glob, const std::string& after, std::uint64_t limit,
                   Done<std::vector<bus::Entry>> done) {
-  request(bus::List{.glob = glob, .after = after, .limit = limit}, Repeat::kYes,
-          [done = std::move(done)](Result<Answer> answer) {
-            Result<bus::Entries> entries = expect<bus::Entries>(std::move(answer));
-            if (!entries.ok()) return done(entries.error());
-            done(std::move(entries->entries));
-          });
+  request_for_caller(bus::List{.glob = glob, .after = after, .limit = limit}, Repeat::kYes,
+                     [done = std::move(done)](Result<Answer> answer) {
+                       Result<bus::Entries> entries = expect<bus::Entries>(std::move(answer));
+                       if (!entries.ok()) return done(entries.error());
+                       done(std::move(entries->entries));
+                     });
 }
 
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,

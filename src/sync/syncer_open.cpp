@@ -59,7 +59,7 @@ void Syncer::open(const std::string& url, const Value& initial, CreateRequest re
                   });
                 });
   };
-  when_ready([this, url = *canonical, create_it, done](const Result<void>& ready) {
+  when_ready(withdrawable([this, url = *canonical, create_it, done](const Result<void>& ready) {
     if (!ready.ok()) return done(ready.error());
     if (store_ && !link_.up() && !follows(url)) return create_it(true);
     subscribe(url, [create_it, done](Result<Object> found) {
@@ -67,7 +67,7 @@ void Syncer::open(const std::string& url, const Value& initial, CreateRequest re
                                           found.error().code() == Code::kGone);
       absent ? create_it(false) : done(std::move(found));
     });
-  });
+  }));
 }
 
 }  // namespace syncline::sync

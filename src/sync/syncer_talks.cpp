@@ -1,5 +1,6 @@
 // What hyperties ask each other through a syncer: to come, to own, to go, to carry something out;
 // events and presence.
+#include <algorithm>
 #include <utility>
 
 #include "sync/own_url.hpp"
@@ -47,6 +48,21 @@ void Syncer::execute(const std::string& url, const std::string& method, Value pa
                      Done<Value> done) {
   request_value(bus::Execute{.url = url, .method = method, .parameters = std::move(parameters)},
                 Repeat::kNo, std::move(done));
+}
+
+void Syncer::execute_within(Duration time, const std::string& url, const std::string& method,
+                            Value parameters, Done<Value> done) {
+  if (!withdrawal_) withdrawal_ = std::make_shared<Withdrawal>();
+  const auto timer = std::make_shared<Handle>(executor_.after(
+      time, [withdrawal = withdrawal_] { withdrawal->withdraw(bus::missed_deadline()); }));
+  const auto deadline = std::chrono::floor<std::chrono::milliseconds>(clock_.now() + time);
+  request_value(bus::Execute{.url = url,
+                             .method = method,
+                             .parameters = std::move(parameters),
+                             .deadline_ms = static_cast<std::uint64_t>(
+                                 std::max<std::int64_t>(deadline.count(), 1))},
+                Repeat::kNo,
+                [timer, done = std::move(done)](Result<Value> result) { done(std::move(result)); });
 }
 
 void Syncer::send_event(const std::string& url, const std::string& name, Value value,
@@ -115,7 +131,8 @@ void Syncer::to_talk(const std::string& url, const bus::Body& body) {
   } else if (const auto* presence = std::get_if<bus::Presence>(&body)) {
     talk->on_presence(*presence);
   } else if (const auto* asked = std::get_if<bus::Asked>(&body)) {
-    talk->on_asked(*asked);
+    talk->on_asked(*asked, asked->deadline_ms != 0 &&
+                               link_.host_clock().latest_at(clock_.now()) > asked->deadline_ms);
   }
 }
 

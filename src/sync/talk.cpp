@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/requests.hpp"
 #include "crdt/awareness_codec.hpp"
 #include "object/client_id.hpp"
 
@@ -110,7 +111,7 @@ void Talk::say_what_is_handled() {
   context_.send(handled);
 }
 
-void Talk::on_asked(const bus::Asked& asked) {
+void Talk::on_asked(const bus::Asked& asked, bool past_deadline) {
   Reply reply = [weak = std::weak_ptr(alive_), channel = channel_, followed = followed_,
                  question = asked.question](Result<Value> result) {
     const auto alive = weak.lock();
@@ -126,6 +127,7 @@ void Talk::on_asked(const bus::Asked& asked) {
     }
     (*alive)->context_.send(answer);
   };
+  if (past_deadline) return reply(bus::missed_deadline());
   const auto found = answerers_.find(asked.action);
   if (found == answerers_.end())
     return reply(Error(Code::kUnavailable, "no_handler", "the handler was removed"));

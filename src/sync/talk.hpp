@@ -48,7 +48,7 @@ class Talk {
 
   void on_event(const bus::Event& event) const;
   void on_presence(const bus::Presence& presence);
-  void on_asked(const bus::Asked& asked);
+  void on_asked(const bus::Asked& asked, bool past_deadline);
 
   Handle listen(EventListener listener) { return events_.add(std::move(listener)); }
   /// Answers an action ("subscribe", "execute:METHOD") while the handle lives. Of several the last

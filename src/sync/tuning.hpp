@@ -80,4 +80,13 @@ inline constexpr std::size_t kStoredListed = 256;
 /// local one, and the answer comes when it comes.
 inline constexpr Duration kCreateOnline = seconds(2);
 
+/// A first state of this size is loaded without the syncer's lock. A smaller one takes less than a
+/// millisecond.
+inline constexpr std::size_t kUnlockedLoadBytes = std::size_t{64} << 10;
+
+/// A reading of the host's clock is renewed after this time, in which two clocks may drift apart by
+/// one part in kClockDriftDivisor.
+inline constexpr Duration kClockReadingAge = std::chrono::minutes(1);
+inline constexpr std::int64_t kClockDriftDivisor = 10'000;
+
 }  // namespace syncline::sync::tuning
