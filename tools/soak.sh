@@ -32,7 +32,7 @@ cmake --build build/optimised -j "$(nproc)" --target sim_convergence sim_peers p
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 cmake --preset tsan >/dev/null
-cmake --build --preset tsan -j "$(nproc)" --target syncline_command
+cmake --build --preset tsan -j "$(nproc)" --target syncline_command unit_syncline_shutdown
 
 # One line a job: its name, then its command.
 rm -rf build/soak
@@ -60,6 +60,7 @@ printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\n' $((minutes * 100)) >>"$plan"
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
+printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline_shutdown\n' $((minutes * 200)) >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.

@@ -15,7 +15,9 @@
 #include <type_traits>
 #include <utility>
 
+#include "syncline/callback.hpp"
 #include "syncline/error.hpp"
+#include "syncline/handle.hpp"
 
 namespace syncline {
 
@@ -24,6 +26,8 @@ namespace detail {
 struct PendingBase {
   bool done = false;
   std::unique_ptr<Error> error;
+  /// Fails the request and returns true, if it can still be kept from being sent. May be empty.
+  std::function<bool()> withdraw;
 };
 
 template <typename T>
@@ -38,6 +42,8 @@ class Waiter {
   virtual bool wait(const std::function<bool()>& done, std::chrono::nanoseconds timeout) = 0;
   virtual bool ready(PendingBase& state) = 0;
   virtual void when_done(std::shared_ptr<PendingBase> state, std::function<void()> callback) = 0;
+  /// Runs `body` under the syncer's lock.
+  virtual void locked(const std::function<void()>& body) = 0;
 };
 
 /// Logs an exception that no caller can receive.
@@ -78,20 +84,34 @@ class [[nodiscard]] Pending {
   /// error is logged. Exceptions from either are logged too.
   template <typename OnValue>
     requires std::is_invocable_v<OnValue&, T> || std::is_invocable_v<OnValue&>
-  void then(OnValue on_value, std::function<void(const Error&)> on_error = {}) const {
-    // Shared, because std::function cannot hold a callable that is only movable.
-    waiter_->when_done(state_, [state = state_, on_error = std::move(on_error),
-                                call = std::make_shared<OnValue>(std::move(on_value))] {
-      if (state->error && on_error) {
-        on_error(*state->error);
-      } else if (state->error) {
-        detail::log_unhandled(std::make_exception_ptr(*state->error));
-      } else if constexpr (std::is_invocable_v<OnValue&, T>) {
-        (*call)(T(*state->value));
-      } else {
-        (*call)();
-      }
+  void then(OnValue on_value, Callback<void(const Error&)> on_error = {}) const {
+    waiter_->when_done(state_, completion(std::move(on_value), std::move(on_error)));
+  }
+
+  /// As then(), but destroying the handle drops both functions. It waits for one that is running on
+  /// another thread, and does not cancel the request.
+  template <typename OnValue>
+    requires std::is_invocable_v<OnValue&, T> || std::is_invocable_v<OnValue&>
+  Handle on_done(OnValue on_value, Callback<void(const Error&)> on_error = {}) const {
+    const auto slot = std::make_shared<std::function<void()>>(
+        completion(std::move(on_value), std::move(on_error)));
+    Handle handle([slot, waiter = waiter_] { waiter->locked([&] { *slot = nullptr; }); });
+    waiter_->when_done(state_, [slot, waiter = waiter_.get()] {
+      waiter->locked([&] {
+        if (const std::function<void()> call = std::exchange(*slot, nullptr)) call();
+      });
     });
+    return handle;
+  }
+
+  /// Withdraws a request that has not been sent yet, and returns true. It then fails with
+  /// kUnavailable "cancelled". Returns false, and changes nothing, if the request was sent or has
+  /// finished. Calls that act on the local copy cannot be withdrawn: flush(), save(), catch_up(),
+  /// unsubscribe(), resume(), drop(), and creating an object in a data file.
+  bool cancel() const {
+    bool withdrawn = false;
+    waiter_->locked([&] { withdrawn = !state_->done && state_->withdraw && state_->withdraw(); });
+    return withdrawn;
   }
 
   /// Returns a future that holds the value or the Error. Waiting for it does not poll the syncer,
@@ -121,6 +141,23 @@ class [[nodiscard]] Pending {
   }
 
  private:
+  template <typename OnValue>
+  std::function<void()> completion(OnValue on_value, Callback<void(const Error&)> on_error) const {
+    // Shared, because std::function cannot hold a callable that is only movable.
+    return [state = state_, on_error = std::move(on_error),
+            call = std::make_shared<OnValue>(std::move(on_value))] {
+      if (state->error && on_error) {
+        on_error(*state->error);
+      } else if (state->error) {
+        detail::log_unhandled(std::make_exception_ptr(*state->error));
+      } else if constexpr (std::is_invocable_v<OnValue&, T>) {
+        (*call)(T(*state->value));
+      } else {
+        (*call)();
+      }
+    };
+  }
+
   std::shared_ptr<detail::PendingState<T>> state_;
   std::shared_ptr<detail::Waiter> waiter_;
 };

@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "syncline/callback.hpp"
 #include "syncline/conflict.hpp"
 #include "syncline/data_object.hpp"
 #include "syncline/error.hpp"
@@ -158,9 +159,14 @@ class Question {
 /// threads wait for them. So do not call the syncer or its objects while you hold a mutex that a
 /// callback locks. A forked child must not use the syncer.
 ///
-/// The destructor waits briefly for acknowledgements and then ends all objects: they stay readable,
-/// and writes throw kUnavailable. Destroying the syncer in one of its callbacks, or inside
-/// transact() or read(), terminates the program.
+/// The destructor waits up to 2 s for acknowledgements, and logs a warning if it then drops writes.
+/// It ends all objects: they stay readable, and writes throw kUnavailable. Other threads may use
+/// objects, handles and requests meanwhile.
+///
+/// A syncer may be destroyed in its own callback or coroutine, or inside transact() or read(). The
+/// destructor then ends its objects and requests at once, and no callback runs afterwards. A
+/// background thread sends the last writes and closes the data file. The program's exit waits for
+/// that, and so does a new syncer with `data` or `listen`, unless it starts in that same callback.
 class Syncer {
  public:
   /// Throws kMalformed for an invalid identity or URL. Throws kConflict if the data file is
@@ -183,7 +189,7 @@ class Syncer {
   std::string address() const;
   bool connected() const;
   /// Calls `callback` with the status once that is known, and then whenever it changes.
-  Handle on_connection(std::function<void(const ConnectionStatus&)> callback);
+  Handle on_connection(Callback<void(const ConnectionStatus&)> callback);
 
   // The default options are not `{}`, which g++ before 12.3 destroys twice in a co_await.
 
@@ -236,14 +242,19 @@ class Syncer {
   /// Calls a method in the owner's program. Errors: kDenied, kUnavailable (no handler), kTimeout,
   /// and the handler's own.
   Pending<Value> execute(const std::string& url, const std::string& method, Value parameters = {});
+  /// The same, but the method does not start later than `deadline` after this call. Otherwise the
+  /// error is kTimeout "deadline". A method that has started may take longer. The last to check is
+  /// a C++ handler, or the hub for other handlers, or this syncer with a hub of version 0.2.
+  Pending<Value> execute(const std::string& url, const std::string& method, Value parameters,
+                         std::chrono::milliseconds deadline);
   /// Serves a method of an object that this identity owns and is subscribed to. Of several handlers
   /// the last is called, and its exception becomes the caller's error. The hub knows the handler
   /// once a later catch_up() has completed.
   Handle on_execute(const std::string& url, const std::string& method,
-                    std::function<void(const Question&)> callback);
+                    Callback<void(const Question&)> callback);
   /// Decides about join requests of uninvited identities, for an object that this identity owns and
   /// is subscribed to. An admitted identity becomes invited.
-  Handle on_subscribe(const std::string& url, std::function<void(const Question&)> callback);
+  Handle on_subscribe(const std::string& url, Callback<void(const Question&)> callback);
 
   // History (docs/guides/history.md). These calls need the right `history` or `administer`. They
   // see the changes that the hub has, so flush() local ones first. Errors: kDenied, kConflict
@@ -269,15 +280,14 @@ class Syncer {
   /// Sends an event to the other current subscribers. It is not stored. Errors: kDenied,
   /// kUnavailable (not subscribed, or offline).
   Pending<Unit> send_event(const std::string& url, const std::string& name, Value value = {});
-  Handle on_event(const std::string& url, std::function<void(const EventNotice&)> callback);
+  Handle on_event(const std::string& url, Callback<void(const EventNotice&)> callback);
   /// Publishes this syncer's presence while it is connected; null clears it. Throws kTooLarge above
   /// 64 KiB of JSON.
   void set_presence(const std::string& url, Value state);
   /// Returns the presence of the other subscribers.
   std::vector<Presence> presence(const std::string& url) const;
   /// Calls `callback` with all other subscribers' presence whenever one changes.
-  Handle on_presence(const std::string& url,
-                     std::function<void(const std::vector<Presence>&)> callback);
+  Handle on_presence(const std::string& url, Callback<void(const std::vector<Presence>&)> callback);
 
   /// Completes when every local change so far is acknowledged, rejected or parked. Errors:
   /// kUnauthenticated and others if the hub rejects this syncer; kNotFound if it does not know an
@@ -308,18 +318,18 @@ class Syncer {
   // Notices that arrive before a callback is registered go to the first one. They may be stale.
 
   /// Calls `callback` for each invitation that arrives.
-  Handle on_invitation(std::function<void(const InvitationNotice&)> callback);
+  Handle on_invitation(Callback<void(const InvitationNotice&)> callback);
   /// Calls `callback` for each object that this identity is offered.
-  Handle on_offer(std::function<void(const OfferNotice&)> callback);
+  Handle on_offer(Callback<void(const OfferNotice&)> callback);
   /// Calls `callback` when an offer or invitation of this identity is declined.
-  Handle on_declined(std::function<void(const DeclinedNotice&)> callback);
+  Handle on_declined(Callback<void(const DeclinedNotice&)> callback);
   /// Calls `callback` when the hub has rejected a local write. The object has been rebuilt without
   /// it. With `data`, the edit is parked.
-  Handle on_refused(std::function<void(const std::string& url, const Error& error)> callback);
+  Handle on_refused(Callback<void(const std::string& url, const Error& error)> callback);
 
   /// Calls `callback` when a remote change, perhaps together with unacknowledged local ones,
   /// violates the schema. The change stays applied.
-  Handle on_violation(std::function<void(const std::string& url, const Error& error)> callback);
+  Handle on_violation(Callback<void(const std::string& url, const Error& error)> callback);
 
   /// In poll mode, handles due timers and received messages and runs their callbacks, without
   /// waiting. It does nothing inside a callback or transact().
@@ -333,14 +343,14 @@ class Syncer {
   /// Calls `callback` when poll() gets work, and not again until poll() has run. It is called on
   /// the waiting thread, or at once if there is work already. It should only post a call of poll()
   /// to your event loop, and must not use the syncer or its own handle.
-  Handle on_wakeup(std::function<void()> callback);
+  Handle on_wakeup(Callback<void()> callback);
 
  private:
   friend class PeerCommands;
   friend void trace_messages(Syncer& syncer,
                              std::function<void(bool, std::string_view, const std::string&)> trace);
   Handle handle_action(const std::string& url, const std::string& action,
-                       std::function<void(const Question&)> callback);
+                       Callback<void(const Question&)> callback);
   class Impl;
   struct Pointer : std::shared_ptr<Impl> {
     using std::shared_ptr<Impl>::operator=;

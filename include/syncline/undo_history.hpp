@@ -6,6 +6,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <memory>
 
 #include "syncline/data_object.hpp"
@@ -15,6 +16,8 @@ namespace syncline {
 struct UndoHistoryOptions {
   /// Changes that follow each other within this time are one step. With 0, each transaction is.
   std::chrono::milliseconds capture_timeout{500};
+  /// A further step drops the oldest one. 0 means no limit.
+  std::size_t steps_max = 0;
 };
 
 /// Records local changes from its construction on. Undoing a step leaves other clients' changes in
@@ -46,6 +49,9 @@ class UndoHistory {
   void end_step() const;
   /// Forgets all steps.
   void clear() const;
+  /// Calls `callback` when a step was added, undone or redone, or the history was cleared: the time
+  /// to update a menu from can_undo() and can_redo(). It runs after the object's observers.
+  Handle on_change(Callback<void()> callback) const;
 
  private:
   class Impl;

@@ -1,6 +1,7 @@
 syncline_layer(syncline SOURCES
   ask_identity.cpp
   client.cpp
+  late_shutdown.cpp
   local_peer.cpp
   peer_commands.cpp
   runtime.cpp

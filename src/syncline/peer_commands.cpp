@@ -86,7 +86,7 @@ auto reading(Read read, std::function<void(Result<T>)> done) {
 
 template <typename T, typename Read>
 Pending<T> PeerCommands::call(const char* method, Value parameters, Read read) const {
-  return ask<T>(syncer_->impl_->runtime, [&](auto done) {
+  return syncer_->impl_->ask<T>([&](auto done) {
     syncer_->impl_->syncer->execute(kPeerCommands, method, std::move(parameters),
                                     reading<T>(read, std::move(done)));
   });

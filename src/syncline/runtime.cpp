@@ -21,8 +21,38 @@ Runtime::Runtime(bool poll) {
 
 Runtime::~Runtime() { stop(); }
 
+Executor::Guard Runtime::enter_between_tasks() {
+  for (;;) {
+    if (Executor::Guard guard = enter(); !is_unlocked_) return guard;
+    executor_->run_until([this] { return !is_unlocked_; }, Duration::max());
+  }
+}
+
+void Runtime::unlocked(FunctionRef<void()> work) {
+  is_unlocked_ = true;
+  const Handle relocked([this] { is_unlocked_ = false; });
+  executor_->release_during(work);
+}
+
+Handle Runtime::admit_caller() {
+  ++callers_;
+  return Handle([this, shared = weak_from_this().lock()] {
+    if (--callers_ == 0 && abandoned_) callers_.notify_all();
+  });
+}
+
+void Runtime::wait_for_callers() const {
+  for (int callers = callers_; callers > 0; callers = callers_) callers_.wait(callers);
+}
+
 void Runtime::poll() {
+  const Handle caller = admit_caller();
   if (polled_) polled_->poll();
+}
+
+void Runtime::locked(const std::function<void()>& body) {
+  const Executor::Guard guard = enter();
+  body();
 }
 
 bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds timeout) {
@@ -30,14 +60,18 @@ bool Runtime::wait(const std::function<bool()>& done, std::chrono::nanoseconds t
     throw Error(Code::kConflict, "inside",
                 "waiting inside a callback, observer or transaction of the same syncer would "
                 "deadlock: wait outside of it");
-  if (executor_->run_until(done, timeout)) return true;
-  if (executor_->closed()) throw Error(Code::kUnavailable, "the syncer was destroyed");
+  const Handle caller = admit_caller();
+  bool is_done = false;
+  executor_->run_until([&] { return (is_done = done()) || abandoned_; }, timeout);
+  if (is_done) return true;
+  if (abandoned_ || executor_->closed())
+    throw Error(Code::kUnavailable, "the syncer was destroyed");
   return false;
 }
 
 bool Runtime::ready(detail::PendingBase& state) {
   const Executor::Guard guard = enter();
-  if (!state.done && executor_->closed()) {
+  if (!state.done && (abandoned_ || executor_->closed())) {
     state.error = std::make_unique<Error>(Code::kUnavailable, "the syncer was destroyed");
     state.done = true;
   }
@@ -49,7 +83,7 @@ void Runtime::when_done(std::shared_ptr<detail::PendingBase> state,
   {
     const Executor::Guard guard = enter();
     const bool done = ready(*state);
-    if (!executor_->closed()) {
+    if (!abandoned_ && !executor_->closed()) {
       Awaited& awaited = awaited_[state.get()];
       awaited.callbacks.push_back(std::move(callback));
       if (done) post_callbacks(state.get());
@@ -70,10 +104,16 @@ void Runtime::complete(detail::PendingBase& state) {
 void Runtime::post_callbacks(const detail::PendingBase* state) {
   executor_->post([this, state] {
     // An earlier task may have run them, and another result may have the same address by now.
-    const auto found = awaited_.find(state);
-    if (found == awaited_.end() || !found->second.state->done) return;
-    const auto awaited = awaited_.extract(found);
-    for (const auto& callback : awaited.mapped().callbacks) call_contained(callback);
+    for (auto found = awaited_.find(state); found != awaited_.end() && found->second.state->done;
+         found = awaited_.find(state)) {
+      // One at a time: if a callback destroys the syncer, its destructor runs the others.
+      const std::function<void()> callback = std::move(found->second.callbacks.front());
+      found->second.callbacks.pop_front();
+      const bool is_last = found->second.callbacks.empty();
+      if (is_last) awaited_.erase(found);
+      call_contained(callback);
+      if (is_last) return;
+    }
   });
 }
 
@@ -87,6 +127,10 @@ void Runtime::stop() {
   network_.reset();
   executor_->close();
   loop_.reset();
+  finish_awaited();
+}
+
+void Runtime::finish_awaited() {
   decltype(awaited_) left;
   {
     const Executor::Guard guard = enter();

@@ -2,11 +2,12 @@
 // system's clock, randomness and network.
 #pragma once
 
+#include <atomic>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "adapters/asio/executor.hpp"
 #include "adapters/asio/network.hpp"
@@ -18,7 +19,7 @@
 namespace syncline {
 
 /// Identity. What is made on its executor is destroyed, entered, before stop().
-class Runtime final : public detail::Waiter {
+class Runtime final : public detail::Waiter, public std::enable_shared_from_this<Runtime> {
  public:
   /// `poll`: everything runs inside poll() and wait(), on the caller's thread.
   explicit Runtime(bool poll);
@@ -31,6 +32,10 @@ class Runtime final : public detail::Waiter {
 
   /// Enters the executor, also after stop().
   Executor::Guard enter() { return executor_->enter(); }
+  /// The same, but not while unlocked() runs. REQUIRES: called outside its tasks.
+  Executor::Guard enter_between_tasks();
+  /// Runs `work` from a task, and lets other threads enter meanwhile.
+  void unlocked(FunctionRef<void()> work);
   /// Runs what is due, in poll mode.
   void poll();
   /// Throws kUnavailable where stop() comes first, kConflict "inside" under the executor: there it
@@ -39,6 +44,7 @@ class Runtime final : public detail::Waiter {
   bool ready(detail::PendingBase& state) override;
   void when_done(std::shared_ptr<detail::PendingBase> state,
                  std::function<void()> callback) override;
+  void locked(const std::function<void()>& body) override;
   /// Marks a result as done and posts its callbacks. Under the executor.
   void complete(detail::PendingBase& state);
   /// Starts watching for work, the first time. Throws kMalformed unless in poll mode.
@@ -47,14 +53,28 @@ class Runtime final : public detail::Waiter {
   /// left. REQUIRES: called outside its tasks.
   void stop();
 
+  /// The program has destroyed its syncer from inside: from now on, none of its callbacks is
+  /// called, and each unfinished result fails. Under the executor.
+  void abandon() { abandoned_ = true; }
+  bool abandoned() const { return abandoned_; }
+  /// Runs the callbacks of all results that are left. REQUIRES: abandoned or stopped.
+  void finish_awaited();
+  /// Waits until no thread is in poll() or wait(). REQUIRES: abandoned.
+  void wait_for_callers() const;
+
  private:
   struct Awaited {
     std::shared_ptr<detail::PendingBase> state;
-    std::vector<std::function<void()>> callbacks;
+    std::list<std::function<void()>> callbacks;
   };
   void post_callbacks(const detail::PendingBase* state);
+  /// Counts a caller of poll() or wait(), and keeps a shared runtime alive for it.
+  Handle admit_caller();
 
-  /// Under the executor.
+  std::atomic<bool> abandoned_ = false;
+  std::atomic<int> callers_ = 0;
+  // Under the executor.
+  bool is_unlocked_ = false;
   std::map<const detail::PendingBase*, Awaited> awaited_;
   std::unique_ptr<adapters::AsioLoop> loop_;
   std::unique_ptr<adapters::AsioExecutor> executor_;
@@ -67,8 +87,9 @@ class Runtime final : public detail::Waiter {
 /// Enters the runtime, and lets `start` ask for something; the answer becomes the Pending's.
 /// `start` is given a callback that takes a Result<T>.
 template <typename T, typename Start>
-Pending<T> ask(const std::shared_ptr<Runtime>& runtime, Start start) {
+Pending<T> ask(std::shared_ptr<Runtime> runtime, Start start, std::function<bool()> withdraw = {}) {
   const auto state = std::make_shared<detail::PendingState<T>>();
+  state->withdraw = std::move(withdraw);
   const Executor::Guard guard = runtime->executor().enter();
   start([state, owner = runtime.get()](Result<T> result) {
     if (state->done) return;
@@ -79,7 +100,7 @@ Pending<T> ask(const std::shared_ptr<Runtime>& runtime, Start start) {
     }
     owner->complete(*state);
   });
-  return Pending<T>(state, runtime);
+  return Pending<T>(state, std::move(runtime));
 }
 
 /// Waits for an answer that the storage posts, outside of tasks.

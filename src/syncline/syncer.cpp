@@ -7,10 +7,10 @@
 
 #include "access/claims.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
-#include "base/check.hpp"
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
 #include "syncline/ask_identity.hpp"
+#include "syncline/late_shutdown.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
@@ -38,9 +38,11 @@ void check(const SyncerOptions& options) {
 }
 
 /// A program's function, as the core calls it.
-std::function<Result<std::string>()> guarded(std::function<std::string()> new_token) {
+std::function<Result<std::string>()> guarded(const Runtime& runtime,
+                                             std::function<std::string()> new_token) {
   if (!new_token) return {};
-  return [new_token = std::move(new_token)]() -> Result<std::string> {
+  return [&runtime, new_token = std::move(new_token)]() -> Result<std::string> {
+    if (runtime.abandoned()) return Error(Code::kUnavailable, "the syncer was destroyed");
     try {
       return new_token();
     } catch (const Error& error) {
@@ -52,6 +54,13 @@ std::function<Result<std::string>()> guarded(std::function<std::string()> new_to
       return Error(Code::kUnauthenticated,
                    "the token callback threw an exception that is not a std::exception");
     }
+  };
+}
+
+ConflictHook guarded(const Runtime& runtime, ConflictHook hook) {
+  if (!hook) return {};
+  return [&runtime, hook = std::move(hook)](const Conflict& conflict) {
+    return runtime.abandoned() ? Resolution::undecided() : hook(conflict);
   };
 }
 
@@ -70,7 +79,8 @@ Syncer::Impl::Impl(SyncerOptions options)
     : identity(options.peer || (options.identity.empty() && !options.data.empty())
                    ? std::string()
                    : checked_identity(identity_of(options))),
-      runtime(std::make_shared<Runtime>(options.poll)) {
+      runtime(std::make_shared<Runtime>(options.poll)),
+      has_data_file_(!options.data.empty()) {
   try {
     if (!options.data.empty()) open_data(options);
     if (options.peer) start_peer(options);
@@ -156,14 +166,16 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   hooks.on_connection = [this](const Error* down) { note_connection(down); };
   syncer = std::make_unique<sync::Syncer>(
       runtime->executor(), runtime->executor(), runtime->random(), *connector,
-      sync::Syncer::Options{.link = {.url = url,
-                                     .identity = identity,
-                                     .token = options.token,
-                                     .new_token = guarded(options.new_token)},
-                            .wait_for_host = true,
-                            .hooks = std::move(hooks),
-                            .storage = host ? nullptr : storage.get(),
-                            .on_conflict = options.on_conflict});
+      sync::Syncer::Options{
+          .link = {.url = url,
+                   .identity = identity,
+                   .token = options.token,
+                   .new_token = guarded(*runtime, options.new_token)},
+          .wait_for_host = true,
+          .hooks = std::move(hooks),
+          .storage = host ? nullptr : storage.get(),
+          .on_conflict = guarded(*runtime, options.on_conflict),
+          .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); }});
 }
 
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
@@ -176,9 +188,24 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
   hub->start().or_throw();
 }
 
+void Syncer::Impl::destroy(Impl* impl) {
+  if (!impl->runtime->executor().inside()) return delete impl;
+  impl->closed = true;
+  impl->runtime->abandon();
+  impl->syncer->abandon();
+  impl->runtime->finish_awaited();
+  shut_down_later(impl->runtime, [impl] { delete impl; });
+}
+
+void Syncer::Impl::warn_of_dropped_writes() const {
+  if (has_data_file_) return;
+  for (const auto& [url, count] : syncer->unacknowledged())
+    log::warning("syncline", url + ": the syncer was destroyed before the hub acknowledged " +
+                                 sync::changes_text(count) +
+                                 ", which may be lost; wait for flush(), or set a data file");
+}
+
 void Syncer::Impl::stop() {
-  SYNCLINE_CHECK(!runtime->executor().inside(),
-                 "a Syncer destroyed inside one of its own callbacks, observers or transactions");
   const auto flushed = std::make_shared<bool>(false);
   {
     const Executor::Guard guard = runtime->executor().enter();
@@ -186,11 +213,12 @@ void Syncer::Impl::stop() {
     if (storage && !host && !syncer->connected()) *flushed = true;
     syncer->flush([flushed](Result<void>) { *flushed = true; });
   }
-  runtime->wait([flushed] { return *flushed; }, kFlushTimeout);
+  runtime->executor().run_until([flushed] { return *flushed; }, kFlushTimeout);
   const auto stopped = std::make_shared<bool>(host == nullptr);
   {
-    const Executor::Guard guard = runtime->executor().enter();
+    const Executor::Guard guard = runtime->enter_between_tasks();
     closed = true;
+    warn_of_dropped_writes();
     syncer.reset();
     const auto done = [stopped] { *stopped = true; };
     if (hub) {
@@ -199,13 +227,13 @@ void Syncer::Impl::stop() {
       host->shutdown(done);
     }
   }
-  runtime->wait([stopped] { return *stopped; }, kStopTimeout);
+  runtime->executor().run_until([stopped] { return *stopped; }, kStopTimeout);
   tear_down();
 }
 
 void Syncer::Impl::tear_down() {
   {
-    const Executor::Guard guard = runtime->executor().enter();
+    const Executor::Guard guard = runtime->enter_between_tasks();
     syncer.reset();
     connector.reset();
     hub.reset();
@@ -218,7 +246,8 @@ void Syncer::Impl::tear_down() {
 
 Syncer::Syncer(SyncerOptions options) {
   check(options);
-  impl_ = std::make_shared<Impl>(std::move(options));
+  if (!options.data.empty() || !options.listen.empty() || options.peer) wait_for_late_shutdowns();
+  impl_ = std::shared_ptr<Impl>(new Impl(std::move(options)), &Impl::destroy);
 }
 
 Syncer::~Syncer() = default;
@@ -237,7 +266,7 @@ bool Syncer::connected() const {
 
 Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                                    CreateOptions options) {
-  return ask<DataObject>(impl_->runtime, [&](auto done) {
+  return impl_->ask<DataObject>([&](auto done) {
     impl_->syncer->create(url, initial.is_null() ? Value::object() : initial,
                           {.access = std::move(options.access),
                            .invite = std::move(options.invite),
@@ -248,28 +277,27 @@ Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
 }
 
 Pending<DataObject> Syncer::subscribe(const std::string& url) {
-  return ask<DataObject>(
-      impl_->runtime, [&](auto done) { impl_->syncer->subscribe(url, handle(std::move(done))); });
+  return impl_->ask<DataObject>(
+      [&](auto done) { impl_->syncer->subscribe(url, handle(std::move(done))); });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
-  return ask<Unit>(impl_->runtime,
-                   [&](auto done) { impl_->syncer->unsubscribe(url, unit(std::move(done))); });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->unsubscribe(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::remove(const std::string& url) {
-  return ask<Unit>(impl_->runtime,
-                   [&](auto done) { impl_->syncer->remove(url, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->remove(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::set_access(const std::string& url, Value access, std::uint64_t if_epoch) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->set_access(url, std::move(access), if_epoch, unit(std::move(done)));
   });
 }
 
 Pending<CompactResult> Syncer::compact(const std::string& url) {
-  return ask<CompactResult>(impl_->runtime, [&](auto done) {
+  return impl_->ask<CompactResult>([&](auto done) {
     impl_->syncer->compact(url, [done = std::move(done)](const Result<Value>& sizes) {
       if (!sizes.ok()) return done(sizes.error());
       const auto size = [&](const char* name) {
@@ -283,22 +311,20 @@ Pending<CompactResult> Syncer::compact(const std::string& url) {
 }
 
 Pending<Unit> Syncer::set_auto_compact(const std::string& url, bool enabled) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
-    impl_->syncer->set_auto_compact(url, enabled, unit(std::move(done)));
-  });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->set_auto_compact(url, enabled, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::flush() {
-  return ask<Unit>(impl_->runtime, [&](auto done) { impl_->syncer->flush(unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->flush(unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::catch_up(const std::string& url) {
-  return ask<Unit>(impl_->runtime,
-                   [&](auto done) { impl_->syncer->catch_up(url, unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->catch_up(url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::save() {
-  return ask<Unit>(impl_->runtime, [&](auto done) { impl_->syncer->save(unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) { impl_->syncer->save(unit(std::move(done))); });
 }
 
 void Syncer::Impl::list_hosted(std::vector<std::string> urls,
@@ -315,7 +341,7 @@ void Syncer::Impl::list_hosted(std::vector<std::string> urls,
 }
 
 Pending<std::vector<std::string>> Syncer::objects() {
-  return ask<std::vector<std::string>>(impl_->runtime, [&](auto done) {
+  return impl_->ask<std::vector<std::string>>([&](auto done) {
     if (impl_->host) return impl_->list_hosted({}, done);
     impl_->syncer->when_ready([syncer = impl_->syncer.get(), done](const Result<void>& ready) {
       done(ready.ok() ? Result<std::vector<std::string>>(syncer->urls())
@@ -330,23 +356,21 @@ std::vector<Parked> Syncer::parked() const {
 }
 
 Pending<Unit> Syncer::resume(const Parked& parked) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
-    impl_->syncer->resume(parked.url, parked.id, unit(std::move(done)));
-  });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->resume(parked.url, parked.id, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::drop(const Parked& parked) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
-    impl_->syncer->drop(parked.url, parked.id, unit(std::move(done)));
-  });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->drop(parked.url, parked.id, unit(std::move(done))); });
 }
 
-Handle Syncer::on_refused(std::function<void(const std::string& url, const Error&)> callback) {
+Handle Syncer::on_refused(Callback<void(const std::string& url, const Error&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->refusals.add(impl_->runtime, std::move(callback));
 }
 
-Handle Syncer::on_violation(std::function<void(const std::string& url, const Error&)> callback) {
+Handle Syncer::on_violation(Callback<void(const std::string& url, const Error&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->violations.add(impl_->runtime, std::move(callback));
 }

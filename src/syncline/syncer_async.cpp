@@ -17,7 +17,7 @@ Syncer::Impl* Syncer::Pointer::operator->() const {
 
 Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
                                  CreateOptions options) {
-  return ask<DataObject>(impl_->runtime, [&](auto done) {
+  return impl_->ask<DataObject>([&](auto done) {
     impl_->syncer->open(url, initial.is_null() ? Value::object() : initial,
                         {.access = std::move(options.access),
                          .invite = std::move(options.invite),
@@ -40,7 +40,7 @@ void Syncer::Impl::note_connection(const Error* down) {
   });
 }
 
-Handle Syncer::on_connection(std::function<void(const ConnectionStatus&)> callback) {
+Handle Syncer::on_connection(Callback<void(const ConnectionStatus&)> callback) {
   const std::shared_ptr<Runtime> runtime = impl_->runtime;
   const Executor::Guard guard = runtime->enter();
   // It joins behind the changes that are already posted, and starts with their result.
@@ -51,10 +51,11 @@ Handle Syncer::on_connection(std::function<void(const ConnectionStatus&)> callba
       impl_->connection_changes.add(runtime, [joined, listener](const ConnectionStatus& status) {
         if (*joined) (*listener)(status);
       });
-  runtime->executor().post([joined, listener, ended, status = impl_->connection] {
-    *joined = true;
-    if (status && !*ended) call_contained([&] { (*listener)(*status); });
-  });
+  runtime->executor().post(
+      [joined, listener, ended, &owner = *runtime, status = impl_->connection] {
+        *joined = true;
+        if (status && !*ended && !owner.abandoned()) call_contained([&] { (*listener)(*status); });
+      });
   return Handle([runtime, ended, held = nest(std::move(listening))] {
     const Executor::Guard inside = runtime->enter();
     *ended = true;
@@ -64,10 +65,10 @@ Handle Syncer::on_connection(std::function<void(const ConnectionStatus&)> callba
 
 int Syncer::descriptor() { return impl_->runtime->wakeup().descriptor(); }
 
-Handle Syncer::on_wakeup(std::function<void()> callback) {
+Handle Syncer::on_wakeup(Callback<void()> callback) {
   const std::shared_ptr<Runtime> runtime = impl_->runtime;
-  Handle listening =
-      runtime->wakeup().listen([callback = std::move(callback)] { call_contained(callback); });
+  Handle listening = runtime->wakeup().listen(
+      [call = unless_abandoned(*runtime, std::move(callback))] { call_contained(call); });
   return Handle([runtime, held = nest(std::move(listening))] { held->reset(); });
 }
 

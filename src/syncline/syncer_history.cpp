@@ -44,7 +44,7 @@ Result<T> converted(Result<Value> answer, T (*convert)(const Value&)) try {
 template <typename T>
 Pending<T> request_history(const auto& impl, const std::string& url, const char* op,
                            const Value& arguments, T (*convert)(const Value&)) {
-  return ask<T>(impl->runtime, [&](auto done) {
+  return impl->template ask<T>([&](auto done) {
     impl->syncer->history(url, op, arguments, [done, convert](Result<Value> answer) {
       done(converted(std::move(answer), convert));
     });

@@ -24,6 +24,15 @@
 
 namespace syncline {
 
+/// Wraps a program's callback, which must not run once its syncer's destructor has returned.
+/// `runtime` must outlive all calls.
+template <typename Function>
+auto unless_abandoned(const Runtime& runtime, Function function) {
+  return [&runtime, function = std::move(function)](const auto&... arguments) {
+    if (!runtime.abandoned()) function(arguments...);
+  };
+}
+
 /// Callbacks with handles, called in order of registration. Thread: the syncer's executor.
 template <typename... Arguments>
 class Callbacks {
@@ -31,7 +40,7 @@ class Callbacks {
   using Function = std::function<void(Arguments...)>;
 
   Handle add(const std::shared_ptr<Runtime>& runtime, Function function) {
-    const auto entry = std::make_shared<Entry>(std::move(function));
+    const auto entry = std::make_shared<Entry>(unless_abandoned(*runtime, std::move(function)));
     entries_->push_back(entry);
     return Handle([runtime, weak = std::weak_ptr(entries_), entry] {
       const Executor::Guard guard = runtime->enter();
@@ -85,6 +94,21 @@ class Syncer::Impl {
  public:
   explicit Impl(SyncerOptions options);
   ~Impl() { stop(); }
+  /// Deletes `impl`: at once, or after the callback or transaction that the calling thread is in.
+  static void destroy(Impl* impl);
+
+  /// As syncline::ask, for a request that Pending::cancel() can withdraw.
+  template <typename T, typename Start>
+  Pending<T> ask(Start start) {
+    const auto withdrawal = std::make_shared<sync::Withdrawal>();
+    return syncline::ask<T>(
+        runtime,
+        [&](auto done) { syncer->withdrawably(withdrawal, [&] { start(std::move(done)); }); },
+        [withdrawal] {
+          return withdrawal->withdraw(
+              {Code::kUnavailable, sync::Withdrawal::kCancelled, "the request was cancelled"});
+        });
+  }
 
   std::string identity;
   const std::shared_ptr<Runtime> runtime;
@@ -117,7 +141,10 @@ class Syncer::Impl {
   void open(const SyncerOptions& options);
   void host_objects(const SyncerOptions& options);
   void stop();
+  void warn_of_dropped_writes() const;
   void tear_down();
+
+  bool has_data_file_ = false;
 };
 
 }  // namespace syncline

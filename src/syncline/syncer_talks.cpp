@@ -53,7 +53,7 @@ void Question::refuse(const std::string& reason) const {
 void Question::refuse(const Error& error) const { state_->finish(error); }
 
 Handle Syncer::handle_action(const std::string& url, const std::string& action,
-                             std::function<void(const Question&)> callback) {
+                             Callback<void(const Question&)> callback) {
   const std::string canonical = checked_url(url);
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Talk& talk = impl_->syncer->talk(canonical);
@@ -63,6 +63,9 @@ Handle Syncer::handle_action(const std::string& url, const std::string& action,
                                               const bus::Asked& asked, sync::Talk::Reply reply) {
         const Question question(std::make_shared<Question::State>(
             runtime.lock(), talk.url(), asked.by, asked.value, std::move(reply)));
+        if (question.state_->runtime->abandoned())
+          return question.refuse(
+              Error(Code::kUnavailable, "no_handler", "the handler's syncer was destroyed"));
         try {
           callback(question);
         } catch (const Error& error) {
@@ -77,38 +80,46 @@ Handle Syncer::handle_action(const std::string& url, const std::string& action,
 }
 
 Handle Syncer::on_execute(const std::string& url, const std::string& method,
-                          std::function<void(const Question&)> callback) {
+                          Callback<void(const Question&)> callback) {
   return handle_action(url, "execute:" + method, std::move(callback));
 }
 
-Handle Syncer::on_subscribe(const std::string& url, std::function<void(const Question&)> callback) {
+Handle Syncer::on_subscribe(const std::string& url, Callback<void(const Question&)> callback) {
   return handle_action(url, "subscribe", std::move(callback));
 }
 
 Pending<Value> Syncer::execute(const std::string& url, const std::string& method,
                                Value parameters) {
-  return ask<Value>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Value>([&](auto done) {
     impl_->syncer->execute(url, method, std::move(parameters), std::move(done));
+  });
+}
+
+Pending<Value> Syncer::execute(const std::string& url, const std::string& method, Value parameters,
+                               std::chrono::milliseconds deadline) {
+  // Calls time out long before this, and the sum with a clock cannot overflow.
+  const auto time = std::clamp<std::chrono::milliseconds>(deadline, {}, std::chrono::hours(24));
+  return impl_->ask<Value>([&](auto done) {
+    impl_->syncer->execute_within(time, url, method, std::move(parameters), std::move(done));
   });
 }
 
 // ---- who comes, who goes, whose it is ----
 
 Pending<Unit> Syncer::invite(const std::string& url, const std::string& identity) {
-  return ask<Unit>(impl_->runtime,
-                   [&](auto done) { impl_->syncer->invite(url, identity, unit(std::move(done))); });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->invite(url, identity, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::kick(const std::string& url, const std::string& identity,
                            const std::string& reason) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
-    impl_->syncer->kick(url, identity, reason, unit(std::move(done)));
-  });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->kick(url, identity, reason, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::transfer(const std::string& url, const std::string& to,
                                TransferOptions options) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->transfer(
         url, to, {.at_once = options.at_once, .leave = options.leave, .if_epoch = options.if_epoch},
         unit(std::move(done)));
@@ -120,33 +131,33 @@ Pending<DataObject> Syncer::accept(const InvitationNotice& invitation) {
 }
 
 Pending<Unit> Syncer::accept(const OfferNotice& offer) {
-  return ask<Unit>(impl_->runtime,
-                   [&](auto done) { impl_->syncer->take_over(offer.url, unit(std::move(done))); });
+  return impl_->ask<Unit>(
+      [&](auto done) { impl_->syncer->take_over(offer.url, unit(std::move(done))); });
 }
 
 Pending<Unit> Syncer::decline(const InvitationNotice& invitation, const std::string& reason) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->decline(invitation.url, bus::kInvitation, reason, unit(std::move(done)));
   });
 }
 
 Pending<Unit> Syncer::decline(const OfferNotice& offer, const std::string& reason) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->decline(offer.url, bus::kOwnership, reason, unit(std::move(done)));
   });
 }
 
-Handle Syncer::on_invitation(std::function<void(const InvitationNotice&)> callback) {
+Handle Syncer::on_invitation(Callback<void(const InvitationNotice&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->invitations.add(impl_->runtime, std::move(callback));
 }
 
-Handle Syncer::on_offer(std::function<void(const OfferNotice&)> callback) {
+Handle Syncer::on_offer(Callback<void(const OfferNotice&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->offers.add(impl_->runtime, std::move(callback));
 }
 
-Handle Syncer::on_declined(std::function<void(const DeclinedNotice&)> callback) {
+Handle Syncer::on_declined(Callback<void(const DeclinedNotice&)> callback) {
   const Executor::Guard guard = impl_->runtime->enter();
   return impl_->declines.add(impl_->runtime, [impl = impl_.get(), callback = std::move(callback)](
                                                  const DeclinedNotice& declined) {
@@ -159,19 +170,22 @@ Handle Syncer::on_declined(std::function<void(const DeclinedNotice&)> callback) 
 // ---- events and presence ----
 
 Pending<Unit> Syncer::send_event(const std::string& url, const std::string& name, Value value) {
-  return ask<Unit>(impl_->runtime, [&](auto done) {
+  return impl_->ask<Unit>([&](auto done) {
     impl_->syncer->send_event(url, name, std::move(value), unit(std::move(done)));
   });
 }
 
-Handle Syncer::on_event(const std::string& url, std::function<void(const EventNotice&)> callback) {
+Handle Syncer::on_event(const std::string& url, Callback<void(const EventNotice&)> callback) {
   const std::string canonical = checked_url(url);
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Talk& talk = impl_->syncer->talk(canonical);
   return entered(
-      impl_->runtime, talk.listen([&talk, callback = std::move(callback)](const bus::Event& event) {
+      impl_->runtime,
+      talk.listen([&talk, callback = unless_abandoned(*impl_->runtime, std::move(callback))](
+                      const bus::Event& event) {
         call_contained([&] {
-          callback({.url = talk.url(), .name = event.name, .value = event.value, .by = event.by});
+          callback(EventNotice{
+              .url = talk.url(), .name = event.name, .value = event.value, .by = event.by});
         });
       }));
 }
@@ -189,12 +203,13 @@ std::vector<Presence> Syncer::presence(const std::string& url) const {
 }
 
 Handle Syncer::on_presence(const std::string& url,
-                           std::function<void(const std::vector<Presence>&)> callback) {
+                           Callback<void(const std::vector<Presence>&)> callback) {
   const std::string canonical = checked_url(url);
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Awareness& awareness = impl_->syncer->talk(canonical).presence();
   return entered(impl_->runtime,
-                 awareness.on_change([&awareness, callback = std::move(callback)](
+                 awareness.on_change([&awareness, callback = unless_abandoned(*impl_->runtime,
+                                                                              std::move(callback))](
                                          const sync::AwarenessChange&, const Value& origin) {
                    if (origin != Value("local"))
                      call_contained([&] { callback(others(awareness)); });

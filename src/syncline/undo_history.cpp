@@ -4,29 +4,35 @@
 #include <optional>
 #include <utility>
 
+#include "base/callbacks.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
-#include "object/live_object.hpp"
+#include "object/located.hpp"
 
 namespace syncline {
 
 /// Thread: the object's executor, which the constructor and destructor enter.
-class UndoHistory::Impl {
+class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
+  /// Held while the other members are destroyed, since handles may end on other threads meanwhile.
+  Executor::Guard destroying_;
+
  public:
   Impl(const Node& node, bool all_roots, UndoHistoryOptions options)
-      : live(node.object().live()), node_(node), all_roots_(all_roots), options_(options) {
+      : live(node.object().live()), node_(node.pin()), all_roots_(all_roots), options_(options) {
     const Executor::Guard guard = live->enter();
-    if (!all_roots && is_plain_string(node))
-      live->write(node.root(), crdt::TypeKind::kUntyped,
-                  [&](content::Tree& tree) { return tree.make_text(node.path()); });
+    if (!all_roots && is_plain_string())
+      object::write_at(node_.target_, crdt::TypeKind::kUntyped,
+                       [](content::Tree& tree, const Path& path) { return tree.make_text(path); });
     start().or_throw();
     // If the new document lacks the scope, nothing is recorded until the next one has it.
     replaced_ = live->on_replaced([this] { (void)start(); });
+    settled_ = live->on_settled([this] { report_change(); });
   }
   ~Impl() {
-    const Executor::Guard guard = live->enter();
+    destroying_ = live->enter();
     replaced_.reset();
+    settled_.reset();
     // This lets the document collect the deleted content that the steps kept.
     if (manager && !live->ended()) manager->clear();
     stop();
@@ -36,22 +42,37 @@ class UndoHistory::Impl {
 
   bool take_step(std::optional<crdt::StackItem> (crdt::UndoManager::*step)()) {
     bool changed = false;
-    live->write_directly([&] { changed = manager && ((*manager).*step)().has_value(); });
+    live->write_directly([&] {
+      if (!manager) return;
+      // Steps that would change nothing are dropped, too.
+      const auto depths = [&] {
+        return std::pair(manager->undo_stack().size(), manager->redo_stack().size());
+      };
+      const auto before = depths();
+      changed = ((*manager).*step)().has_value();
+      has_changed_ = has_changed_ || depths() != before;
+    });
     return changed;
   }
 
+  void report_change() {
+    if (!std::exchange(has_changed_, false)) return;
+    const auto self = weak_from_this().lock();  // A callback may destroy the history.
+    changes.each([](const auto& listener) { call_contained(listener); });
+  }
+
   const std::shared_ptr<object::LiveObject> live;
-  std::optional<crdt::UndoManager> manager;
+  std::unique_ptr<crdt::UndoManager> manager;
+  crdt::Listeners<> changes;
 
  private:
   static std::int64_t now_ms() {
     const auto now = std::chrono::steady_clock::now().time_since_epoch();
     return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
   }
-  bool is_plain_string(const Node& node) const {
-    return live->read(node.root(), [&](const content::Tree& tree) {
-      return tree.find(node.path()).string() != nullptr;
-    });
+  bool is_plain_string() const {
+    const Value* const plain = object::Located(node_.target_).look().plain;
+    return plain != nullptr && plain->is_string();
   }
   static bool is_local_change(const crdt::Transaction& transaction) {
     return transaction.local() &&
@@ -61,31 +82,45 @@ class UndoHistory::Impl {
   void stop() {
     added_.reset();
     grown_.reset();
+    cleared_.reset();
     manager.reset();
   }
 
   Result<void> start() {
+    const std::unique_ptr<crdt::UndoManager> earlier = std::move(manager);
     stop();
-    created_empty_ = {};
+    const bool continues = earlier && live->is_rolling_back();
+    if (!continues) {
+      created_empty_ = {};
+      has_changed_ = has_changed_ || (earlier && (earlier->can_undo() || earlier->can_redo()));
+    }
     crdt::UndoOptions options{
         .now_ms = now_ms,
         .capture_timeout_ms = options_.capture_timeout.count(),
-        .capture_transaction = is_local_change,
+        .capture_transaction =
+            [this](const crdt::Transaction& transaction) {
+              return !live->is_rolling_back() && is_local_change(transaction);
+            },
         .delete_filter = [this](const crdt::UndoneRun& run) { return may_delete(run); },
         .keeps_one_value = true,
         .on_replacement =
-            [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); }};
+            [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); },
+        .steps_max = options_.steps_max};
     if (all_roots_) {
-      manager.emplace(live->doc(), std::move(options));
+      manager = std::make_unique<crdt::UndoManager>(live->doc(), std::move(options));
     } else {
       const content::Tree tree(object::open_root(live->doc(), node_.root()));
-      SYNCLINE_TRY_ASSIGN(found, tree.require(node_.path()));
+      SYNCLINE_TRY_ASSIGN(found, tree.require(node_.current_path().value_or(node_.path())));
       if (found.type() == nullptr)
         return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
-      manager.emplace(std::vector{found.type()}, std::move(options));
+      manager = std::make_unique<crdt::UndoManager>(std::vector{found.type()}, std::move(options));
     }
-    added_ =
-        manager->on_item_added([this](crdt::StackEvent& event) { note_creations(event.item); });
+    if (continues) manager->take_steps_of(*earlier);
+    added_ = manager->on_item_added([this](crdt::StackEvent& event) {
+      has_changed_ = true;
+      note_creations(event.item);
+    });
+    cleared_ = manager->on_cleared([this](const crdt::ClearedEvent&) { has_changed_ = true; });
     grown_ =
         manager->on_item_updated([this](crdt::StackEvent& event) { note_creations(event.item); });
     return {};
@@ -124,6 +159,10 @@ class UndoHistory::Impl {
   Handle replaced_;
   Handle added_;
   Handle grown_;
+  Handle cleared_;
+  Handle settled_;
+  /// Since report_change() last ran.
+  bool has_changed_ = false;
 };
 
 UndoHistory::UndoHistory(const DataObject& object, UndoHistoryOptions options)
@@ -153,6 +192,12 @@ void UndoHistory::end_step() const {
 void UndoHistory::clear() const {
   const Executor::Guard guard = impl_->live->enter();
   if (impl_->manager) impl_->manager->clear();
+  if (!impl_->live->in_transaction()) impl_->report_change();
+}
+
+Handle UndoHistory::on_change(Callback<void()> callback) const {
+  const Executor::Guard guard = impl_->live->enter();
+  return impl_->live->entering(impl_->changes.add(std::move(callback)));
 }
 
 }  // namespace syncline

@@ -4,3 +4,5 @@ syncline_test(unit_syncline LABEL unit
   LINK syncline::syncline syncline::server)
 syncline_test(unit_syncline_history LABEL unit SOURCES history_test.cpp LINK syncline::syncline syncline::server)
 syncline_test(unit_syncline_api LABEL unit SOURCES async_test.cpp editors_test.cpp LINK syncline::syncline syncline::server)
+syncline_test(unit_syncline_shutdown LABEL unit
+  SOURCES references_test.cpp shutdown_test.cpp withdrawal_test.cpp LINK syncline::syncline syncline::server)
