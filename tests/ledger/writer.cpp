@@ -133,12 +133,18 @@ class Session {
       return {};
     }
 
+    check_pins();
     Write write = parse(request);
-    if (op == "assign copy") {
+    const auto make = [&] {
+      if (op != "assign copy") return kWrites.at(op)(write);
       copy_->board = write.as<Board>();
       *view_ = copy_->board;
+    };
+    if (request.find("retried") == nullptr) {
+      make();
     } else {
-      kWrites.at(op)(write);
+      fail_after(make);
+      object_.transact_or_roll_back(make);
     }
     history_->end_step();
     return {};
@@ -151,6 +157,32 @@ class Session {
     history_.emplace(object_);
     view_.emplace(syncline::view<Board>(object_));
     return true;
+  }
+
+  /// Makes a write and removes everything, in a transaction that is rolled back.
+  void fail_after(const std::function<void()>& write) const {
+    struct Failure {};
+    try {
+      object_.transact_or_roll_back([&] {
+        write();
+        for (const std::string& key : object_.keys()) object_[key].remove();
+        throw Failure();
+      });
+    } catch (const Failure&) {
+    } catch (const syncline::Error& error) {
+      if (error.code() != syncline::Code::kDenied) throw;
+    }
+  }
+
+  /// Pins each card when it first appears. Whatever happens later, a pin must show that card or
+  /// none.
+  void check_pins() {
+    std::erase_if(pins_, [](const auto& pin) { return !pin.second.exists(); });
+    for (const auto& [id, card] : pins_)
+      if (card["id"] != id) throw std::logic_error("the pin of " + id + " shows another card");
+    if (!object_["cards"].exists()) return;
+    for (const Node& card : object_["cards"])
+      if (card["id"].exists()) pins_.emplace(card["id"].as<std::string>(), card.pin());
   }
 
   /// Returns the rejected changes that no earlier call has returned.
@@ -188,7 +220,12 @@ class Session {
     if (depth == 0) return object_.at("");
     const Node parent = find(path, depth - 1);
     const Value& step = path[depth - 1];
-    return step.is_string() ? parent[step.string()] : parent[step.as<std::size_t>()];
+    const Node node = step.is_string() ? parent[step.string()] : parent[step.as<std::size_t>()];
+    // What lies inside a card is written through its pin.
+    if (depth == 2 && path.size() > 2)
+      for (const auto& [id, card] : pins_)
+        if (card.current_path() == node.path()) return card;
+    return node;
   }
 
   Write parse(const Value& request) const {
@@ -206,6 +243,7 @@ class Session {
   std::optional<syncline::View<Board>> view_;
   std::optional<syncline::Pending<syncline::Unit>> catching_up_;
   std::unique_ptr<Copy> copy_;
+  std::map<std::string, Node> pins_;
   std::set<std::uint64_t> reported_;
 };
 

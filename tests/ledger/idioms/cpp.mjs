@@ -12,10 +12,16 @@ const assign = (op, depth) => (edit) => [op, { path: edit.path.slice(0, depth), 
 const insertText = ({ path, index, letter }) => ["text insert", { path, index, value: letter }];
 const eraseText = ({ path, index }) => ["text erase", { path, index }];
 const pushBack = ({ path, element }) => ["push_back", { path, value: element }];
+/** Makes the write twice: first in a transaction that is rolled back. */
+const retried = (idiom) => (edit) => {
+  const [op, parameters] = idiom(edit);
+  return [op, { ...parameters, retried: true }];
+};
 
 export const IDIOMS = {
   any: {
     "assign a Value": assign("assign"),
+    "assign after a rollback": retried(assign("assign")),
     "assign the top member": assign("assign", 1),
     "assign nlohmann::json": assign("assign json", 1),
     "assign std::vector": only(isStrings, assign("assign vector")),
@@ -26,7 +32,7 @@ export const IDIOMS = {
     "assign the copy back": fromCopy(only((edit) => isInStruct(edit) && !edit.moves, assign("assign copy", 0))),
   },
   "set cell": { "index assignment": byIndex(({ path, index, element }) => ["assign", { path: [...path, index], value: element }]) },
-  append: { push_back: pushBack },
+  append: { push_back: pushBack, "push_back after a rollback": retried(pushBack) },
   insert: { insert: ({ path, index, element }) => ["insert", { path, index, value: element }] },
   remove: {
     erase: ({ path, index }) => ["erase", { path, index }],
@@ -40,7 +46,7 @@ export const IDIOMS = {
     remove: ({ path, name }) => ["remove", { path: [...path, name] }],
     "assign std::map": assign("assign map"),
   },
-  type: { "LiveText::insert": insertText, "LiveText::assign": assign("text assign") },
+  type: { "LiveText::insert": insertText, "insert after a rollback": retried(insertText), "LiveText::assign": assign("text assign") },
   erase: { "LiveText::erase": eraseText, "LiveText::assign": assign("text assign") },
   "type in string": { "LiveText::insert": insertText, "LiveText::assign": assign("text assign") },
   "erase in string": { "LiveText::erase": eraseText },
