@@ -16,6 +16,7 @@ const out = 'build/bench'
 const syncline = 'build/release/syncline'
 const rivals = ['yjs', 'json-joy', 'loro-crdt', '@automerge/automerge']
 // Each is measured by the script of its name, which prints a table of its own.
+const apiJob = 'api'
 const clientJobs = ['js_client', 'js_storage', 'assign']
 // Measured by hub/run.sh, likewise.
 const hubJob = 'hub'
@@ -26,7 +27,7 @@ const gameJob = 'game'
 // Measured by gossip/run.sh and history/run.sh, likewise.
 const gossipJob = 'gossip'
 const historyJob = 'history'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, apiJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -148,7 +149,7 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, apiJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
   execFileSync(`bench/${own}/run.sh`, ['--rounds', String(rounds)], { stdio: 'inherit' })
