@@ -195,23 +195,28 @@ Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, S
 Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
   const Map map(type);
   const SeenMembers read(seen);
-  std::vector<std::string_view> named;
+  // Counted on the way, while each entry is in the processor's cache.
+  std::size_t stored_count = 0;
   if (wanted.node != nullptr) {
     for (const ContentNode& entry : wanted.node->entries) {
-      named.push_back(entry.key);
+      if (map.has(entry.key)) ++stored_count;
       SYNCLINE_TRY(plan_member(map, entry.key, Wanted(entry), {}));
     }
   } else {
     for (const auto& [key, member] : wanted.json->members()) {
-      named.push_back(key);
+      if (map.has(key)) ++stored_count;
       if (is_unread_default(map, key, member, *wanted.shape, read[key])) continue;
       SYNCLINE_TRY(plan_member(map, key, Wanted(member, *wanted.shape->member(key)), read[key]));
     }
   }
-  const auto is_stored = [&](std::string_view key) { return map.has(key); };
-  if (std::cmp_equal(std::ranges::count_if(named, is_stored), map.size())) return {};
+  if (stored_count == map.size()) return {};
 
-  const std::set<std::string_view> names(named.begin(), named.end());
+  std::set<std::string_view> names;
+  if (wanted.node != nullptr) {
+    for (const ContentNode& entry : wanted.node->entries) names.insert(entry.key);
+  } else {
+    for (const auto& [key, member] : wanted.json->members()) names.insert(names.end(), key);
+  }
   for (std::string& key : map.keys()) {
     if (names.contains(key)) continue;
     const Element stored = *map.get(key);

@@ -7,14 +7,22 @@
 #include "crdt/engine.hpp"
 
 namespace syncline::content {
-namespace {
 
-/// Returns the unit that `step` names in a map or list, or one without an item.
-crdt::SequenceIndex::Place unit_at_step(crdt::TypeState& type, const Step& step) {
+inline crdt::KeyIndex PathReader::find_key(const crdt::Engine& engine, std::string_view key) {
+  if (key.size() > crdt::KeyText::kShort) return engine.find_key(key);
+  const std::uint64_t word = crdt::KeyText(key).word();
+  KnownKey& known = keys_[word * 0x9e3779b97f4a7c15 >> (64 - kKnownKeyBits)];
+  // A key that the document lacks may come later.
+  if (known.word != word || known.size != key.size() || known.index == crdt::kNone) [[unlikely]]
+    known = {word, static_cast<std::uint32_t>(key.size()), engine.find_key(key)};
+  return known.index;
+}
+
+inline crdt::SequenceIndex::Place PathReader::unit_at(crdt::TypeState& type, const Step& step) {
   crdt::Engine& engine = type.engine;
   if (type.type_kind == TypeKind::kMap) {
     const auto* const key = std::get_if<std::string>(&step);
-    const crdt::KeyIndex known = key != nullptr ? engine.find_key(*key) : crdt::kNone;
+    const crdt::KeyIndex known = key != nullptr ? find_key(engine, *key) : crdt::kNone;
     const crdt::Ref ref = known != crdt::kNone ? type.map.get(known) : crdt::kNone;
     if (ref == crdt::kNone || engine.store[ref].deleted) return {};
     return {ref, engine.store[ref].length() - 1};
@@ -25,13 +33,11 @@ crdt::SequenceIndex::Place unit_at_step(crdt::TypeState& type, const Step& step)
                                        : crdt::SequenceIndex::Place();
 }
 
-}  // namespace
-
 PathReader::Sighting PathReader::find(SharedType& root, const Path& path) {
   crdt::TypeState* type = &state_of(root);
   crdt::Engine& engine = type->engine;
   for (auto step = path.begin(); step != path.end();) {
-    const auto [ref, offset] = unit_at_step(*type, *step++);
+    const auto [ref, offset] = unit_at(*type, *step++);
     if (ref == crdt::kNone) return {};
     const crdt::Item& item = engine.store[ref];
     if (item.kind == crdt::StructKind::kType) {

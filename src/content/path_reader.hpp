@@ -4,6 +4,7 @@
 // element of a plain array takes linear time in all.
 #pragma once
 
+#include <array>
 #include <list>
 #include <map>
 #include <string_view>
@@ -11,6 +12,12 @@
 
 #include "content/engine_names.hpp"
 #include "crdt/item.hpp"
+#include "crdt/sequence_index.hpp"
+
+namespace syncline::crdt {
+class Engine;
+class TypeState;
+}  // namespace syncline::crdt
 
 namespace syncline::content {
 
@@ -30,7 +37,10 @@ class PathReader {
   /// Returns a sighting's JSON form. REQUIRES: it is the last one, and not empty.
   Value take(Sighting sighting);
   /// Call it before reading another document.
-  void clear() { decoded_.clear(); }
+  void clear() {
+    decoded_.clear();
+    keys_ = {};
+  }
 
  private:
   using Members = std::map<std::string_view, const Value*>;
@@ -42,11 +52,23 @@ class PathReader {
     std::unordered_map<const Value*, Members> members = {};
   };
 
+  /// A short key and its number in the document.
+  struct KnownKey {
+    std::uint64_t word = 0;
+    std::uint32_t size = ~std::uint32_t{0};
+    crdt::KeyIndex index = crdt::kNone;
+  };
+  static constexpr int kKnownKeyBits = 5;
+
+  crdt::KeyIndex find_key(const crdt::Engine& engine, std::string_view key);
+  /// Returns the unit that `step` names in a map or list, or one without an item.
+  crdt::SequenceIndex::Place unit_at(crdt::TypeState& type, const Step& step);
   static const Value* find_in(Decoded& decoded, std::span<const Step> path);
 
   /// The most recently used comes first.
   std::list<Decoded> decoded_;
   Value last_;
+  std::array<KnownKey, std::size_t{1} << kKnownKeyBits> keys_;
 };
 
 }  // namespace syncline::content

@@ -130,6 +130,22 @@ bool fits_anywhere(const Value& value) {
   return value.is_null() || value.is_bool() || value.is_number();
 }
 
+/// Whether wire_value() is sure to return an equal value: it has only UTF-8, and the names of each
+/// object ascend, as those of a std::map do.
+bool is_sorted_utf8(const Value& value) {
+  if (value.is_string()) return encoding::is_utf8(value.string());
+  if (value.is_array()) return std::ranges::all_of(value.items(), is_sorted_utf8);
+  if (!value.is_object()) return true;
+  const std::string* before = nullptr;
+  for (const auto& [name, member] : value.members()) {
+    if ((before != nullptr && *before >= name) || !encoding::is_utf8(name) ||
+        !is_sorted_utf8(member))
+      return false;
+    before = &name;
+  }
+  return true;
+}
+
 /// `path` is as it was afterwards, unless there is an error.
 Result<Value> checked(const Value& value, Path& path, bool in_list) {
   SYNCLINE_TRY(check(value, path, in_list));
@@ -353,7 +369,11 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
   Slot slot;
   if (!path.empty()) SYNCLINE_TRY(reach(path, slot));
   Path at = path.empty() ? path : slot.path();
-  SYNCLINE_TRY_ASSIGN(stored, checked(value, at, !path.empty() && slot.in_list()));
+  SYNCLINE_TRY(check(value, at, !path.empty() && slot.in_list()));
+  // A large map is not copied only to be compared.
+  if (value.is_object() && slot.old && type_in(*slot.old) != nullptr && is_sorted_utf8(value))
+    return assign(&slot, value, options);
+  Value stored = wire_value(value);
   if (path.empty()) return assign(nullptr, stored, options);
   if (slot.in_list() && !slot.old) {
     const Found list = find(slot.above);

@@ -106,6 +106,8 @@ Result<void> Engine::text_apply_delta(TypeState& of, std::vector<TextOp> delta) 
   Result<void> done;
   change([&](RunningTransaction& transaction) {
     done = apply_delta(transaction, of, std::move(delta));
+    // Now, so that the first key after a large paste does not wait for it.
+    if (of.has_formats) format_index(of);
   });
   return done;
 }

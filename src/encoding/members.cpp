@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <numeric>
 #include <vector>
 
@@ -33,6 +34,10 @@ void unite_few(Value::Object& members) {
 
 void unite_members(Value::Object& members) {
   if (members.size() <= kFewMembers) return unite_few(members);
+  // Those of a std::map need no sorting.
+  if (std::ranges::adjacent_find(members, std::greater_equal(), &Value::Member::first) ==
+      members.end())
+    return;
 
   std::vector<std::size_t> order(members.size());
   std::iota(order.begin(), order.end(), std::size_t{0});

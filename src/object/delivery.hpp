@@ -41,6 +41,9 @@ class Delivery {
   void defer_removals(bool deferred) { removals_deferred_ = deferred; }
   /// Calls no observer from now on.
   void mute() { is_muted_ = true; }
+  bool has_observers() const {
+    return !places_.empty() || !other_roots_.empty() || !following_.empty();
+  }
   bool is_delivering() const { return delivering_; }
   /// The roots that have observers.
   std::vector<std::string> roots() const;

@@ -186,8 +186,12 @@ void LiveObject::deliver() {
 }
 
 /// Runs what makes one transaction of the document, or none; then all that follows from it.
-void LiveObject::change(FunctionRef<void()> body) {
-  const auto self = shared_from_this();
+template <typename Body>
+void LiveObject::change(const Body& body, bool runs_program) {
+  // The program's code may drop the last handle.
+  const bool calls_back =
+      runs_program || events_ != nullptr || delivery_.has_observers() || !settlings_.empty();
+  const auto self = calls_back ? shared_from_this() : nullptr;
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "a local change while a remote one is applied");
   phase_ = Phase::kLocal;
   allowed_ = false;
@@ -200,12 +204,13 @@ void LiveObject::change(FunctionRef<void()> body) {
   phase_ = Phase::kIdle;
   if (restored_) {
     roll_back(std::move(restored_));
-  } else if (const std::optional<Error> violation = undo_violation(); violation && !thrown) {
-    thrown = std::make_exception_ptr(*violation);
+  } else if (guard_) {
+    if (const std::optional<Error> violation = undo_violation(); violation && !thrown)
+      thrown = std::make_exception_ptr(*violation);
   }
   copies_.commit();
   anchors_.commit();
-  delivery_.close();
+  if (!delivery_.open().empty()) delivery_.close();
   if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr)
     events_->on_local_update(std::move(made));
   if (!log_.tentative.empty()) log_.tentative = {};
@@ -216,11 +221,11 @@ void LiveObject::change(FunctionRef<void()> body) {
 void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
                        FunctionRef<Result<void>(content::Tree&)> edit, const Path* at) {
   const Executor::Guard guard = enter();
-  if (events_ == nullptr || is_abandoned_) ask_to_write().or_throw();
+  if (events_ == nullptr ? !url().empty() : is_abandoned_) ask_to_write().or_throw();
   const auto make = [&] {
-    if (!allowed_) {
+    if (!allowed_ && events_ != nullptr) {
       ask_to_write().or_throw();
-      if (events_ != nullptr) since_ = {doc_->client(), crdt::clock_of(*doc_, doc_->client())};
+      since_ = {doc_->client(), crdt::clock_of(*doc_, doc_->client())};
     }
     allowed_ = true;
     if (!orders_.empty()) at != nullptr ? orders_.note_write(root, *at) : orders_.clear();
@@ -239,7 +244,7 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     done.or_throw();
   };
   if (in_transaction()) return make();
-  change(make);  // An edit by itself is a transaction.
+  change(make, false);  // An edit by itself is a transaction.
 }
 
 Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& target, const Path& path,
@@ -458,7 +463,6 @@ Result<void> LiveObject::check_schema(const Value& tree) const {
 
 /// A local transaction that breaks the schema leaves no trace: nobody has heard of it yet.
 std::optional<Error> LiveObject::undo_violation() {
-  if (!guard_) return std::nullopt;
   const std::optional<schema::Violation> violation = guard_->violation();
   if (!violation) {
     if (made_ != nullptr) guard_->keep(made_);

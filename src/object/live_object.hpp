@@ -222,7 +222,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
     return name == kDataRoot ? *root_ : open_root(*doc_, name, fallback);
   }
   std::unique_ptr<crdt::Doc> adopt(std::unique_ptr<crdt::Doc> doc);
-  void change(FunctionRef<void()> body);
+  /// `runs_program`: whether `body` calls a function of the program.
+  template <typename Body>
+  void change(const Body& body, bool runs_program = true);
   Result<void> ask_to_write() const;
   std::optional<Error> undo_violation();
   /// Discards the local transaction that has just ended. `before` is the document without it.

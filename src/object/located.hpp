@@ -59,12 +59,16 @@ auto read_at(const detail::Target& target, const Look& look,
 /// value.
 template <typename Edit>
 void write_at(const detail::Target& target, crdt::TypeKind fallback, const Edit& edit) {
-  const Located at(target);
   LiveObject& live = *target.object;
+  if (!target.anchor) {
+    const auto edit_here = [&](content::Tree& tree) { return edit(tree, target.path); };
+    return live.write(*target.root, fallback, edit_here, &target.path);
+  }
+  const Located at(target);
   const Path& path = at.path();
   const auto edit_there = [&](content::Tree& tree) {
     Result<void> done = edit(tree, path);
-    if (done.ok() && target.anchor) live.anchors().follow_write(live.doc(), target.anchor);
+    if (done.ok()) live.anchors().follow_write(live.doc(), target.anchor);
     return done;
   };
   live.write(*target.root, fallback, edit_there, &path);
