@@ -18,6 +18,7 @@ syncline_layer(object SOURCES
   places.cpp
   positions.cpp
   reapply.cpp
+  record_marks.cpp
   roots.cpp
   schema_guard.cpp
 )

@@ -10,6 +10,7 @@
 #include "content/typed_form.hpp"
 #include "crdt/inspect.hpp"
 #include "encoding/utf16.hpp"
+#include "object/record_marks.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
 
@@ -182,24 +183,56 @@ class Comparison {
   }
 
   void lists(crdt::Array from, crdt::Array to) {
+    if (detail_ == Detail::kRestorable) return records(from, to);
     const Value::Array before = from.type().to_json().items();
     const Value::Array after = to.type().to_json().items();
-    const std::size_t first = changes_.size();
-    trimmed_splices<ListRun>(before, after);
+    trimmed_splices<ListRun, Value>(before, after);
     if (detail_ == Detail::kJson || !holds_text(&to.type())) return;
     const std::vector<crdt::Element> old_elements = from.elements();
     const std::vector<crdt::Element> elements = to.elements();
-    for (Change& splice : std::span(changes_).subspan(first)) {
-      if (detail_ != Detail::kRestorable) break;
-      Value::Array typed;
-      for (std::size_t i = 0; i < splice.inserted.items().size(); ++i)
-        typed.push_back(content::to_typed(elements[splice.index + i]));
-      splice.context = Value::object({{"content", std::move(typed)}});
-    }
     // Elements with equal JSON may still differ in their formats.
     for (const auto& [i, j] : common_types(old_elements, elements))
       if (before[i] == after[j] && holds_text(elements[j]))
         descend(j, old_elements[i], elements[j]);
+  }
+
+  /// Matches list elements by their IDs. Reapplying an edit of one must not replace the record,
+  /// which would drop other clients' edits in it.
+  void records(crdt::Array from, crdt::Array to) {
+    const Value::Array before = from.type().to_json().items();
+    const Value::Array after = to.type().to_json().items();
+    const std::vector<crdt::Element> old_elements = from.elements();
+    const std::vector<crdt::Element> elements = to.elements();
+    auto common = common_types(old_elements, elements);
+    std::erase_if(common, [&](const auto& pair) {
+      return !comparable(old_elements[pair.first], elements[pair.second]);
+    });
+    const std::size_t first = changes_.size();
+    std::size_t i = 0;
+    std::size_t j = 0;
+    for (const auto& [next_i, next_j] : common) {
+      trimmed_splices<ListRun>(std::span(before).subspan(i, next_i - i),
+                               std::span(after).subspan(j, next_j - j), j);
+      i = next_i + 1;
+      j = next_j + 1;
+    }
+    trimmed_splices<ListRun>(std::span(before).subspan(i), std::span(after).subspan(j), j);
+    if (changes_.size() > first && holds_text(&to.type())) {
+      for (Change& splice : std::span(changes_).subspan(first)) {
+        Value::Array typed;
+        for (std::size_t n = 0; n < splice.inserted.items().size(); ++n)
+          typed.push_back(content::to_typed(elements[splice.index + n]));
+        splice.context = Value::object({{"content", std::move(typed)}});
+      }
+    }
+    for (const auto& [old_index, index] : common) {
+      if (before[old_index] == after[index] && !holds_text(elements[index])) continue;
+      const std::size_t inside = changes_.size();
+      descend(index, old_elements[old_index], elements[index]);
+      if (changes_.size() == inside) continue;
+      const Value mark = mark_record(*type_in(old_elements[old_index]), path_.size() + 1);
+      for (Change& change : std::span(changes_).subspan(inside)) add_record_mark(change, mark);
+    }
   }
 
   /// Matches XML children by their IDs, so that an edit inside a paragraph is not a new paragraph.
@@ -249,7 +282,7 @@ class Comparison {
   /// Emits the splices with their formats, and then the format changes of the units that stay.
   void rich_texts(SharedType& from, const TextDelta& before, const TextDelta& after) {
     const std::size_t first = changes_.size();
-    trimmed_splices<TextRun>(units_of(before), units_of(after));
+    trimmed_splices<TextRun, std::string>(units_of(before), units_of(after));
     const std::vector<const Value*> old_formats = attributes_by_unit(before);
     const std::vector<const Value*> formats = attributes_by_unit(after);
     Changes restyled;
@@ -297,10 +330,8 @@ class Comparison {
   }
 
   template <typename Run, typename Unit>
-  void trimmed_splices(const std::vector<Unit>& all_before, const std::vector<Unit>& all_after) {
-    std::span<const Unit> before = all_before;
-    std::span<const Unit> after = all_after;
-    std::size_t index = 0;
+  void trimmed_splices(std::span<const Unit> before, std::span<const Unit> after,
+                       std::size_t index = 0) {
     while (!before.empty() && !after.empty() && before.front() == after.front()) {
       index += Run::size_of(before.front());
       before = before.subspan(1);

@@ -7,6 +7,7 @@
 #include "crdt/relative_position.hpp"
 #include "encoding/utf16.hpp"
 #include "object/conflicts.hpp"
+#include "object/record_marks.hpp"
 #include "object/records.hpp"
 #include "object/roots.hpp"
 
@@ -87,16 +88,7 @@ Result<void> restore_types(const Path& path, const Value& typed, content::Tree& 
   return tree.convert(path, std::move(input));
 }
 
-}  // namespace
-
-crdt::TypeKind root_kind_for(const Change& change) {
-  if (!change.path.empty() || !edits_sequence(change))
-    return root_kind_for(change.path, change.new_value.value_or(Value()));
-  if (!change.inserted.is_array()) return crdt::TypeKind::kText;
-  return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
-}
-
-Result<void> reapply(const Change& change, content::Tree& tree) {
+Result<void> reapply_at_path(const Change& change, content::Tree& tree) {
   if (const Value* anchor = change.context.find("anchor")) {
     SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree));
     if (!edits_sequence(change))
@@ -113,6 +105,23 @@ Result<void> reapply(const Change& change, content::Tree& tree) {
   for (const Value& element : content->items())
     SYNCLINE_TRY(restore_types(below(change.path, index++), element, tree));
   return {};
+}
+
+}  // namespace
+
+crdt::TypeKind root_kind_for(const Change& change) {
+  if (!change.path.empty() || !edits_sequence(change))
+    return root_kind_for(change.path, change.new_value.value_or(Value()));
+  if (!change.inserted.is_array()) return crdt::TypeKind::kText;
+  return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
+}
+
+Result<void> reapply(const Change& change, content::Tree& tree) {
+  SYNCLINE_TRY_ASSIGN(path, path_now(change, tree));
+  if (path == change.path) return reapply_at_path(change, tree);
+  Change moved = change;
+  moved.path = std::move(path);
+  return reapply_at_path(moved, tree);
 }
 
 }  // namespace syncline::object

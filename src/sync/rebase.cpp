@@ -10,6 +10,7 @@
 #include "base/check.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
+#include "object/record_marks.hpp"
 #include "sync/trees.hpp"
 
 namespace syncline::sync {
@@ -55,8 +56,7 @@ Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
   Changes added = object::restorable_difference(*without(here, untaken.units), here);
   for (Change& change : added) {
     const auto before = std::ranges::find_if(removed, [&](const Change& removal) {
-      return removal.type == Change::Type::kDelete && removal.root == change.root &&
-             removal.path == change.path;
+      return removal.type == Change::Type::kDelete && object::is_same_target(removal, change);
     });
     if (change.type != Change::Type::kAdd || before == removed.end()) continue;
     change.type = Change::Type::kUpdate;

@@ -85,6 +85,90 @@ TEST_P(References, FollowAContainerThatBothClientsCreated) {
   EXPECT_EQ(std::ranges::count(lines, Value{{"text", "ours!"}}), 1);
 }
 
+/// Bob's first write breaks the schema once it meets Alice's, so his later ones are made again.
+class RejectedByTheSchema : public testing::Test {
+ protected:
+  RejectedByTheSchema() {
+    theirs_["one"].push_back("alice");
+    alice_.flush().get();
+    ours_["one"].push_back("bob");
+  }
+  static Value card(const char* title, const char* note) {
+    return {{"title", title}, {"note", note}};
+  }
+  void sync() {
+    alice_.flush().get();
+    bob_.flush().get();
+    bob_.catch_up(kBoard).get();
+    alice_.catch_up(kBoard).get();
+  }
+
+  const test::TemporaryDirectory directory_;
+  HubProcess hub_{{.hub = {.listen = "127.0.0.1:0"}}};
+  Syncer alice_{through(hub_, kAlice)};
+  const DataObject theirs_ =
+      alice_
+          .create(kBoard,
+                  {{"one", Value::array()},
+                   {"cards", Value::array({card("a", ""), card("b", ""), card("c", "")})}},
+                  {.access = "open",
+                   .schema = Value::parse(R"({"properties": {"one": {"maxItems": 1}}})")})
+          .get();
+  Syncer bob_{{.identity = kBob,
+               .hub = "ws://" + hub_.address(),
+               .data = directory_.path() + "/bob",
+               .poll = true}};
+  const DataObject ours_ = bob_.subscribe(kBoard).get();
+};
+
+TEST_F(RejectedByTheSchema, LaterEditsStayInTheirRecords) {
+  const Node pinned = ours_["cards"][2].pin();
+  ours_["cards"][0]["note"] = "first";
+  pinned["note"] = "last";
+  const Node theirs = theirs_["cards"][1].pin();
+  theirs_["cards"].insert(0, card("new", ""));
+  sync();
+  theirs["note"] = "alice";
+  pinned["title"] = "C";
+  sync();
+  EXPECT_EQ(theirs_["cards"].get(), Value::array({card("new", ""), card("a", "first"),
+                                                  card("b", "alice"), card("C", "last")}));
+}
+
+TEST(RejectedEdits, AreResumedInTheirRecordsAlsoAfterACompaction) {
+  const test::TemporaryDirectory directory;
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(hub, kAlice));
+  const auto card = [](int id, const char* note) { return Value{{"id", id}, {"note", note}}; };
+  const Node cards =
+      alice
+          .create(kBoard, {{"cards", Value::array({card(1, ""), card(2, ""), card(3, "")})}},
+                  {.access = "open"})
+          .get()["cards"];
+  Syncer bob({.identity = kBob,
+              .hub = "ws://" + hub.address(),
+              .data = directory.path() + "/bob",
+              .poll = true});
+  const DataObject board = bob.subscribe(kBoard).get();
+  alice.set_access(kBoard, "owner").get();
+  board.transact([&] {
+    board["cards"][0]["note"] = "one";
+    board["cards"][2]["note"] = "three";
+  });
+  bob.flush().get();
+  cards[1]["note"] = "alice";
+  cards.insert(0, card(0, ""));
+  alice.flush().get();
+  alice.compact(kBoard).get();
+  alice.set_access(kBoard, "open").get();
+  bob.catch_up(kBoard).get();
+  bob.resume(bob.parked().at(0)).get();
+  bob.flush().get();
+  alice.catch_up(kBoard).get();
+  EXPECT_EQ(cards.get(),
+            Value::array({card(0, ""), card(1, "one"), card(2, "alice"), card(3, "three")}));
+}
+
 TEST(UndoSteps, AreLimitedAndReported) {
   const DataObject board = DataObject::local({{"n", 0}});
   const UndoHistory history(board, {.capture_timeout = {}, .steps_max = 2});
