@@ -26,6 +26,7 @@
 #include <boost/mp11/algorithm.hpp>
 #include <charconv>
 #include <concepts>
+#include <exception>
 #include <functional>
 #include <optional>
 #include <string>
@@ -336,6 +337,21 @@ Value write(const T& from) {
 template <typename T>
 const detail::Shape& shape_of();
 
+template <typename T>
+Value round_trip(const Value& stored) {
+  try {
+    Path at;
+    return write(read<T>(&stored, at));
+  } catch (const std::exception&) {
+    return stored;
+  }
+}
+
+template <typename T>
+concept Rounding =
+    Custom<T> || detail::Chrono<T> || std::same_as<T, float> ||
+    (!Composed<T> && detail::Range<T> && std::same_as<typename T::value_type, float>);
+
 /// Returns the stored form of a member's default.
 template <typename T, auto kMember>
 const Value& default_of() {
@@ -376,8 +392,8 @@ template <typename T>
 const detail::Shape& shape_of() {
   using Kind = detail::Shape::Kind;
   static const detail::Shape shape = [] {
-    if constexpr (Custom<T>) {
-      return detail::Shape();
+    if constexpr (Rounding<T>) {
+      return detail::Shape{.round_trip = &round_trip<T>};
     } else if constexpr (Optional<T>) {
       return shape_of<typename T::value_type>();
     } else if constexpr (Struct<T>) {
@@ -385,14 +401,21 @@ const detail::Shape& shape_of() {
     } else if constexpr (Variant<T>) {
       return shape_of_variant<T>();
     } else if constexpr (List<T>) {
-      return detail::Shape{Kind::kContainer, &shape_of<typename T::value_type>};
-    } else if constexpr (Dictionary<T>) {
-      return detail::Shape{Kind::kContainer, &shape_of<typename T::mapped_type>};
-    } else {
-      return detail::Shape{Enum<T> ? Kind::kEnum : Kind::kValue};
+      return detail::Shape{.kind = Kind::kContainer,
+                           .elements = &shape_of<typename T::value_type>,
+                           .is_fixed = requires {std::tuple_size<T>::value;
     }
-  }();
-  return shape;
+  };
+}
+else if constexpr (Dictionary<T>) {
+  return detail::Shape{Kind::kContainer, &shape_of<typename T::mapped_type>};
+}
+else {
+  return detail::Shape{Enum<T> ? Kind::kEnum : Kind::kValue};
+}
+}
+();
+return shape;
 }
 
 }  // namespace described
@@ -447,13 +470,15 @@ class View {
   /// Writes what differs, as one change. If `value` was copied from here, outside an observer, it
   /// writes what differs from that copy: the later changes of other clients stay.
   const View& operator=(const T& value) const {
-    if constexpr (requires { Mapping<T>::kIsDescribed; }) {
-      Mapping<T>::assign(place_, value, &value);
-    } else if constexpr (std::same_as<T, std::string>) {
-      place_.assign(value, detail::Shape::value(), &value);
-    } else {
-      place_ = value;
-    }
+    edit([&] {
+      if constexpr (requires { Mapping<T>::kIsDescribed; }) {
+        Mapping<T>::assign(place_, value, &value);
+      } else if constexpr (std::same_as<T, std::string>) {
+        place_.assign(value, detail::Shape::value(), &value);
+      } else {
+        place_ = value;
+      }
+    });
     return *this;
   }
   /// As for a Node: a named view is not assigned another.
@@ -470,26 +495,27 @@ class View {
         if (its == member) name = its_name;
       }
     });
-    View<M> view(place_[name]);
-    view.fallback_ = described::shape_of<Here>().fallback(name);
+    View<M> view = below<M>(place_[name]);
+    if (const Value* const value = described::shape_of<Here>().fallback(name))
+      view.defaults_.emplace_back(view.place_, value);
     return view;
   }
   /// An element of a list.
   auto operator[](std::size_t index) const
     requires described::List<Here>
   {
-    return View<typename Here::value_type>(place_[index]);
+    return below<typename Here::value_type>(place_[index]);
   }
   /// A member of a map.
   auto operator[](std::string_view key) const
     requires described::Dictionary<Here>
   {
-    return View<typename Here::mapped_type>(place_[key]);
+    return below<typename Here::mapped_type>(place_[key]);
   }
   template <described::Dictionary Map = Here>
     requires(!std::same_as<typename Map::key_type, std::string>)
   auto operator[](typename Map::key_type key) const {
-    return View<typename Map::mapped_type>(place_[described::write_key(key)]);
+    return below<typename Map::mapped_type>(place_[described::write_key(key)]);
   }
 
   /// Counts the elements of a list or map; 0 for an empty optional.
@@ -498,10 +524,10 @@ class View {
   {
     std::size_t count = 0;
     place_.object().read([&] {
-      if (place_.exists() || (fallback_ == nullptr && !described::Optional<T>)) {
+      if (const Value* const value = fallback()) {
+        count = value->is_array() ? value->items().size() : value->members().size();
+      } else if (!described::Optional<T> || place_.exists()) {
         count = place_.size();
-      } else if (fallback_ != nullptr) {
-        count = fallback_->is_array() ? fallback_->items().size() : fallback_->members().size();
       }
     });
     return count;
@@ -509,17 +535,18 @@ class View {
   /// As the calls of Node.
   template <described::List Items = Here>
   void push_back(const typename Items::value_type& element) const {
-    edit_list([&] { place_.push_back(described::write(element)); });
+    edit([&] { place_.push_back(described::write(element)); });
   }
   template <described::List Items = Here>
   void insert(std::size_t index, const typename Items::value_type& element) const {
-    edit_list([&] { place_.insert(index, described::write(element)); });
+    edit([&] { place_.insert(index, described::write(element)); });
   }
   void erase(std::size_t index, std::size_t count = 1) const
     requires described::List<Here>
   {
-    edit_list([&] { place_.erase(index, count); });
+    edit([&] { place_.erase(index, count); });
   }
+  /// Throws kNotFound while the value is only a default.
   View pin() const { return View(place_.pin()); }
 
   /// Calls `observer` with what is here after each change that concerns it (Node::observe). Where
@@ -535,27 +562,59 @@ class View {
   template <typename>
   friend class View;
 
-  /// A missing list that reads as its default first gets the elements of that.
-  template <typename Edit>
-  void edit_list(const Edit& edit) const {
-    if (fallback_ == nullptr || fallback_->items().empty()) return edit();
+  /// A member that keeps its default while it is missing.
+  struct Default {
+    Default(const Node& at, const Value* its) : member(at), value(its) {}
+    Node member;
+    const Value* value;
+  };
+
+  template <typename M>
+  View<M> below(const Node& node) const {
+    View<M> view(node);
+    for (const Default& one : defaults_) view.defaults_.emplace_back(one.member, one.value);
+    return view;
+  }
+
+  /// Returns the part of a default that stands for this value, or nullptr.
+  const Value* fallback() const {
+    const auto missing =
+        std::ranges::find_if(defaults_, [](const Default& one) { return !one.member.exists(); });
+    if (missing == defaults_.end() || !place_.current_path()) return nullptr;
+    const Value* part = missing->value;
+    const Path& path = place_.path();
+    for (std::size_t i = missing->member.path().size(); i < path.size() && part != nullptr; ++i) {
+      const auto* const index = std::get_if<std::size_t>(&path[i]);
+      part = index == nullptr ? part->find(std::get<std::string>(path[i]))
+             : part->is_array() && *index < part->items().size() ? &part->items()[*index]
+                                                                 : nullptr;
+    }
+    return part;
+  }
+
+  /// Runs `write`, after storing the default containers that it changes a part of.
+  template <typename Write>
+  void edit(const Write& write) const {
+    if (defaults_.empty()) return write();
     place_.object().transact([&] {
-      if (!place_.exists()) place_ = *fallback_;
-      edit();
+      for (const Default& one : defaults_)
+        if ((one.value->is_array() || one.value->is_object()) && !one.member.exists())
+          one.member = *one.value;
+      write();
     });
   }
 
   T copy_into(void* holder) const {
     std::optional<Value> here = place_.copy(holder);
-    if (!here && fallback_ != nullptr && place_.current_path()) here = *fallback_;
+    if (const Value* const value = here ? nullptr : fallback()) here = *value;
     if (!here && !described::Optional<T>) here = place_.get();
     Path at = place_.path();
     return described::read<T>(here ? &*here : nullptr, at);
   }
 
   Node place_;
-  /// What a struct reads if this member is missing.
-  const Value* fallback_ = nullptr;
+  /// This member and those around it, outermost first.
+  std::vector<Default> defaults_;
 };
 
 template <typename T>

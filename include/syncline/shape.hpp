@@ -31,6 +31,10 @@ struct Shape {
   Get elements = nullptr;
   /// Of a struct, in order; also the alternatives of a variant.
   std::vector<Member> members = {};
+  /// For a type that rounds what it reads: returns what it writes back for a stored value.
+  Value (*round_trip)(const Value&) = nullptr;
+  /// Whether it is a std::array, whose elements are identified by their indexes.
+  bool is_fixed = false;
 
   static const Shape& value() {
     static const Shape shape;

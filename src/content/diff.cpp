@@ -39,7 +39,7 @@ bool is_replaced_whole(const Element& stored, Wanted wanted, Seen seen, const Wr
       !is_tuple(*wanted.json, *wanted.shape) ||
       Array(*type_in(stored)).size() != wanted.json->items().size())
     return false;
-  const Value now = to_json(stored);
+  const Value now = project(to_json(stored), *wanted.shape);
   return now != *wanted.json && is_other_tuple(seen.json != nullptr ? *seen.json : now,
                                                *wanted.json, *wanted.shape, writer.replaces_once());
 }
@@ -86,6 +86,8 @@ Result<bool> Diff::revise(const Element& stored, Wanted wanted, Seen seen, const
   SharedType* const type = type_in(stored);
   if (grain_ == Grain::kReplace && (type != nullptr || json.is_object() || json.is_array()))
     return false;
+  if (wanted.shape->round_trip != nullptr && wanted.shape->round_trip(to_json(stored)) == json)
+    return true;
   if (is_typed_form(json) && !has_type_member(stored)) {
     SYNCLINE_TRY_ASSIGN(node, read_typed(json, {.path = place.path()}));
     prepare_comparison(nodes_.emplace_back(std::move(node)), likeness_);
@@ -175,7 +177,9 @@ Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, S
     const bool by_us = stored ? seen.is_own_write(map.type().doc(), map.entry_id(key))
                               : writer_.has_removed(seen.id());
     // As if both were concurrent: an edit goes with the container that it was made in.
-    const bool is_gone = (!stored || is_whole) && is_edited_container(wanted, seen);
+    const auto* const plain = stored ? std::get_if<Value>(&*stored) : nullptr;
+    const bool is_scalar = plain != nullptr && !plain->is_object() && !plain->is_array();
+    const bool is_gone = (!stored || is_whole || is_scalar) && is_edited_container(wanted, seen);
     if (!by_us && (is_gone || is_unchanged(wanted, seen))) return {};
   }
   const bool needs_models = !stored && wanted.json != nullptr;
@@ -206,7 +210,12 @@ Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
     for (const auto& [key, member] : wanted.json->members()) {
       if (map.has(key)) ++stored_count;
       if (is_unread_default(map, key, member, *wanted.shape, read[key])) continue;
-      SYNCLINE_TRY(plan_member(map, key, Wanted(member, *wanted.shape->member(key)), read[key]));
+      Seen part = read[key];
+      // The writer has edited a default, and another client has stored the member since.
+      if (part.has_baseline && part.json == nullptr && (member.is_object() || member.is_array()) &&
+          map.has(key))
+        part.json = wanted.shape->fallback(key);
+      SYNCLINE_TRY(plan_member(map, key, Wanted(member, *wanted.shape->member(key)), part));
     }
   }
   if (stored_count == map.size()) return {};
@@ -266,7 +275,24 @@ void Diff::plan_replacement(Array list, std::size_t index, Insertion made) {
   });
 }
 
+/// REQUIRES: `wanted`, the list and what was read of it have one length.
+Result<void> Diff::plan_by_index(Array list, Wanted wanted, Seen seen) {
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    const Wanted item(wanted.json->items()[i], wanted.shape->element());
+    const Seen part = seen.json != nullptr ? seen.at(i, seen.json->items()[i]) : Seen();
+    SYNCLINE_TRY_ASSIGN(stays, revise(list.get(i), item, part, {list.type(), i}));
+    if (!stays && !is_unchanged(item, part)) SYNCLINE_TRY(plan_replacement(list, i, item));
+  }
+  return {};
+}
+
 Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
+  const auto has_length = [&](const Value* json) {
+    return json != nullptr && json->is_array() && json->items().size() == Array(type).size();
+  };
+  if (has_length(wanted.json) && wanted.shape->is_fixed && grain_ == Grain::kFine &&
+      (seen.json == nullptr || has_length(seen.json)))
+    return plan_by_index(Array(type), wanted, seen);
   std::vector<Value> values;
   std::vector<std::optional<ID>> ids;
   if (wanted.node != nullptr) {

@@ -83,6 +83,7 @@ class Diff {
   Result<bool> revise(const Element& stored, Wanted wanted, Seen seen, const Place& place);
   Result<bool> revise_as_node(const Element& stored, const ContentNode& wanted);
   Result<void> plan_members(SharedType& type, Wanted wanted, Seen seen);
+  Result<void> plan_by_index(Array list, Wanted wanted, Seen seen);
   Result<void> plan_elements(SharedType& type, Wanted wanted, Seen seen);
   Result<std::optional<Insertion>> plan_step(Array list, const ListPlan& plan, std::size_t n,
                                              Wanted wanted, std::size_t next);

@@ -263,6 +263,7 @@ bool shows(const Element& element, const Value& json, Likeness likeness) {
 }
 
 Value overlay(const Value& old, const Value& json, const Shape& shape, Likeness likeness) {
+  if (shape.round_trip != nullptr && shape.round_trip(old) == json) return old;
   if (shape.kind == Shape::Kind::kValue && likeness == Likeness::kExact) return json;
   if (old.is_array() && json.is_array()) {
     const Value seen = project(old, shape);
@@ -298,6 +299,7 @@ bool is_unseen(std::string_view name, const Value* plain, const Shape& shape, Li
 }
 
 Value project(Value json, const Shape& shape) {
+  if (shape.round_trip != nullptr) return shape.round_trip(json);
   if (shape.kind != Shape::Kind::kStruct && shape.elements == nullptr && shape.members.empty())
     return json;
   if (json.is_array())

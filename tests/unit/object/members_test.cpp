@@ -180,6 +180,52 @@ TEST_F(Defaults, DoNotOverwriteAnotherClientsValue) {
   EXPECT_EQ(ann.object.get(), (Value{{"name", "second"}, {"volume", 3}}));
 }
 
+TEST_F(Defaults, AreEditedWithoutUndoingWhatAnotherClientStored) {
+  EXPECT_EQ(settings[&Settings::tags][0].get(), "new");
+  Settings copy = settings.get();
+  bob.object["tags"] = Value::array({"new", "bob"});
+  ship(bob, ann);
+  copy.tags.insert(copy.tags.begin(), "ann");
+  settings = copy;
+  EXPECT_EQ(ann.object["tags"].get(), Value::array({"ann", "new", "bob"}));
+}
+
+struct SharedRobot : testing::Test {
+  SharedRobot() {
+    ours = kRobot;
+    ann.object["timeout"] = 1500;
+    ann.object["reading"] = Wheel{1};
+    ship(ann, bob);
+  }
+  test::Replica ann{"ann", 1};
+  test::Replica bob{"bob", 2};
+  const View<Robot> ours = view<Robot>(ann.object);
+  const View<Robot> theirs = view<Robot>(bob.object);
+};
+
+TEST_F(SharedRobot, AMemberThatWasRoundedIsNotWrittenBack) {
+  ours = ours.get();
+  EXPECT_TRUE(ann.take().empty());
+  Robot copy = ours.get();
+  bob.object["timeout"] = 9000;
+  bob.object["reading"] = "off";
+  ship(bob, ann);
+  copy.period = 5ns;
+  std::get<Wheel>(copy.reading).radius = 2;
+  ours = copy;
+  EXPECT_EQ(ann.object["timeout"], 9000);
+  EXPECT_EQ(ann.object["reading"], "off");
+  EXPECT_EQ(ours.get().period, 5ns);
+}
+
+TEST_F(SharedRobot, AnArrayKeepsItsLength) {
+  ours[&Robot::pair] = std::array<Wheel, 2>{{{2}, {7}}};
+  theirs[&Robot::pair] = std::array<Wheel, 2>{{{1}, {8}}};
+  ship(ann, bob);
+  ship(bob, ann);
+  EXPECT_EQ(ours.get().pair, (std::array<Wheel, 2>{{{2}, {8}}}));
+}
+
 struct PinnedViews : testing::Test {
   PinnedViews() { ship(ann, bob); }
   View<std::vector<Leg>> legs() const {
