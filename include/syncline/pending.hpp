@@ -5,6 +5,7 @@
 //     auto board = co_await syncer.open(url);                       // in a coroutine
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <coroutine>
 #include <exception>
@@ -75,7 +76,10 @@ class [[nodiscard]] Pending {
   /// if the syncer was destroyed. In a callback, transact() or read() of the same syncer it cannot
   /// wait, and throws kConflict "inside" unless ready().
   T get(std::chrono::milliseconds timeout = std::chrono::seconds(30)) {
-    if (!ready() && !waiter_->wait([state = state_] { return state->done; }, timeout))
+    // A longer one would overflow in nanoseconds.
+    constexpr std::chrono::milliseconds kLongest = std::chrono::hours(24 * 365 * 100);
+    if (!ready() &&
+        !waiter_->wait([state = state_] { return state->done; }, std::min(timeout, kLongest)))
       throw Error(Code::kTimeout, "no answer within " + std::to_string(timeout.count()) + " ms");
     return await_resume();
   }

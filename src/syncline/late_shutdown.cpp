@@ -1,4 +1,5 @@
 #include "syncline/late_shutdown.hpp"
+#include "base/log.hpp"
 
 #include <algorithm>
 #include <condition_variable>
@@ -25,10 +26,18 @@ LateShutdowns& late_shutdowns() {
   return *all;
 }
 
+void wait_at_exit() {
+  wait_for_late_shutdowns();
+  const std::lock_guard lock(late_shutdowns().mutex);
+  if (!late_shutdowns().running.empty())
+    log::warning("syncline",
+                 "the program exits inside a syncer's callback, so its last writes may be lost");
+}
+
 }  // namespace
 
 void shut_down_later(std::shared_ptr<Runtime> runtime, std::function<void()> shut_down) {
-  [[maybe_unused]] static const int registered = std::atexit(wait_for_late_shutdowns);
+  [[maybe_unused]] static const int registered = std::atexit(wait_at_exit);
   LateShutdowns& all = late_shutdowns();
   const std::lock_guard lock(all.mutex);
   const auto entry = all.running.insert(all.running.end(), std::move(runtime));

@@ -205,18 +205,33 @@ void Syncer::Impl::warn_of_dropped_writes() const {
                                  ", which may be lost; wait for flush(), or set a data file");
 }
 
-void Syncer::Impl::stop() {
+void Syncer::Impl::flush_until(Duration deadline) {
   const auto flushed = std::make_shared<bool>(false);
+  adapters::AsioExecutor& executor = runtime->executor();
   {
-    const Executor::Guard guard = runtime->executor().enter();
+    const Executor::Guard guard = executor.enter();
     // What is kept need not wait for a host that is not there.
     if (storage && !host && !syncer->connected()) *flushed = true;
     syncer->flush([flushed](Result<void>) { *flushed = true; });
   }
-  runtime->executor().run_until([flushed] { return *flushed; }, kFlushTimeout);
+  executor.run_until([flushed] { return *flushed; }, deadline - executor.now());
+}
+
+void Syncer::Impl::stop() {
+  const Duration deadline = runtime->executor().now() + kFlushTimeout;
+  flush_until(deadline);
+  // Other threads and callbacks may have written meanwhile, and may go on until the objects end.
+  Executor::Guard ending = runtime->enter_between_tasks();
+  if (!syncer->unacknowledged().empty()) {
+    closed = true;
+    syncer->abandon();
+    ending.reset();
+    flush_until(deadline);
+    ending = runtime->enter_between_tasks();
+  }
   const auto stopped = std::make_shared<bool>(host == nullptr);
   {
-    const Executor::Guard guard = runtime->enter_between_tasks();
+    const Executor::Guard guard = std::move(ending);
     closed = true;
     warn_of_dropped_writes();
     syncer.reset();

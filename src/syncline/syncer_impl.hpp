@@ -140,6 +140,7 @@ class Syncer::Impl {
   void start_peer(const SyncerOptions& options);
   void open(const SyncerOptions& options);
   void host_objects(const SyncerOptions& options);
+  void flush_until(Duration deadline);
   void stop();
   void warn_of_dropped_writes() const;
   void tear_down();

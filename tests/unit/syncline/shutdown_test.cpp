@@ -173,6 +173,24 @@ TEST_P(Shutdown, WhileALargeObjectLoads) {
   EXPECT_EQ(Syncer(with_file).subscribe(kBoard).get().get(), content);
 }
 
+TEST_P(Shutdown, SendsEachWriteOfAnotherThreadThatHasReturned) {
+  std::optional<Syncer> alice(options(kAlice));
+  const DataObject board =
+      alice->create(kBoard, {{"n", 0}}, {.access = "open"}).get(std::chrono::milliseconds::max());
+  std::atomic<int> written = 0;
+  std::jthread writer([&] {
+    while (reason([&] { board["n"] = written + 1; }) == "none") {
+      ++written;
+      written.notify_one();
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+  });
+  written.wait(0);
+  alice.reset();
+  writer.join();
+  EXPECT_EQ(stored()["n"], written.load());
+}
+
 TEST(ShutdownOffline, LogsTheWritesThatItDrops) {
   std::mutex mutex;
   std::string logged;
