@@ -145,6 +145,7 @@ Result<void> Tree::apply_delta(const Path& path, const TextDelta& delta) {
     SYNCLINE_TRY(ask({.kind = TreeTouch::Kind::kChange, .type = &text.type()}));
     if (records_ != nullptr)
       std::ranges::move(records_of(checked, text, at), std::back_inserter(*records_));
+    checked.clear();
     return text.apply_delta(std::move(operations));
   });
 }

@@ -105,7 +105,7 @@ void Engine::text_remove(TypeState& of, std::size_t index, std::size_t length) {
 Result<void> Engine::text_apply_delta(TypeState& of, std::vector<TextOp> delta) {
   Result<void> done;
   change([&](RunningTransaction& transaction) {
-    done = apply_delta(transaction, of, std::move(delta));
+    done = apply_delta(transaction, of, std::exchange(delta, {}));
     // Now, so that the first key after a large paste does not wait for it.
     if (of.has_formats) format_index(of);
   });

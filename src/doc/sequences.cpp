@@ -1,5 +1,6 @@
 // Array, Text and Xml.
 #include <algorithm>
+#include <utility>
 
 #include "content/rich_values.hpp"
 #include "content/stored_kind.hpp"
@@ -153,7 +154,8 @@ void Text::apply_delta(const TextDelta& delta) const {
   std::erase_if(checked, [](const TextOperation& operation) {
     return operation.insert.is_null() && operation.retain + operation.erase == 0;
   });
-  text.apply_delta(content::to_engine_delta(checked).take_or_throw()).or_throw();
+  crdt::Delta operations = content::to_engine_delta(std::exchange(checked, {})).take_or_throw();
+  text.apply_delta(std::move(operations)).or_throw();
 }
 
 // ---- Xml ----
