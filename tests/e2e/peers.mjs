@@ -94,7 +94,8 @@ test("checkpoints arrive while editors type rich text, and disturb none of them"
     }
     await sleep(2);
   }
-  const content = ({ doc }) => [doc.getText("text").toDelta(), doc.getMap("map").toJSON()];
+  // Both make the same edits, so their content can be equal before each has the other's.
+  const content = ({ doc }) => [Y.encodeStateVector(doc), doc.getText("text").toDelta(), doc.getMap("map").toJSON()];
   await eventually("one document", () => isDeepStrictEqual(content(editors[0]), content(editors[1])));
   await eventually("pruning", async () => (await bob.json(["peers", "--json"])).objects[0].bytes < 5_000_000);
   assert.equal(await bob.json(["get", url, "--root", "text"]), editors[0].doc.getText("text").toString());

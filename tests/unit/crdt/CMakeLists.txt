@@ -2,7 +2,6 @@
 syncline_test(unit_crdt LABEL unit
   SOURCES
     id_test.cpp
-    indexes_test.cpp
     item_test.cpp
     listeners_test.cpp
     loader_test.cpp
@@ -33,6 +32,7 @@ syncline_test(unit_crdt LABEL unit
     remote_overwrite_test.cpp
     hot_keys_test.cpp
     compaction_test.cpp
+    indexes_test.cpp
   LINK syncline::content)
 target_compile_definitions(unit_crdt PRIVATE
   SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")

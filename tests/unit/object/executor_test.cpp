@@ -146,14 +146,14 @@ TEST_F(Entering, BodiesAndObserversRunInside) {
   EXPECT_EQ(observed, 1);
 }
 
-TEST_F(Entering, WithoutItsSyncerAnObjectLetsGoOfTheExecutor) {
+TEST_F(Entering, WithoutItsSyncerAnObjectStillTakesTheLock) {
   object["a"] = 1;
   Handle watching = object.observe([](const Changes&) {});
   live->set_events(nullptr);
   const int before = executor.entered;
   EXPECT_EQ(object["a"].as<int>(), 1);
   watching.reset();
-  EXPECT_EQ(executor.entered, before);
+  EXPECT_GT(executor.entered, before);
 }
 
 }  // namespace
