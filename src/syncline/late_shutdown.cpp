@@ -42,7 +42,9 @@ void shut_down_later(std::shared_ptr<Runtime> runtime, std::function<void()> shu
   const std::lock_guard lock(all.mutex);
   const auto entry = all.running.insert(all.running.end(), std::move(runtime));
   std::thread([&all, entry, shut_down = std::move(shut_down)] {
-    (*entry)->wait_for_callers();
+    // Destroyed after the mutex is released, since that takes the executor's lock.
+    const std::shared_ptr<Runtime> ending = *entry;
+    ending->wait_for_callers();
     shut_down();
     const std::lock_guard finishing(all.mutex);
     all.running.erase(entry);

@@ -165,11 +165,16 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   bool has_changed_ = false;
 };
 
-UndoHistory::UndoHistory(const DataObject& object, UndoHistoryOptions options)
-    : impl_(std::make_shared<Impl>(object.at(""), true, options)) {}
+// Under the lock, since another thread may call an Impl's listeners before make_shared has
+// returned.
+UndoHistory::UndoHistory(const DataObject& object, UndoHistoryOptions options) {
+  const Node top = object.at("");
+  object.read([&] { impl_ = std::make_shared<Impl>(top, true, options); });
+}
 
-UndoHistory::UndoHistory(const Node& scope, UndoHistoryOptions options)
-    : impl_(std::make_shared<Impl>(scope, false, options)) {}
+UndoHistory::UndoHistory(const Node& scope, UndoHistoryOptions options) {
+  scope.object().read([&] { impl_ = std::make_shared<Impl>(scope, false, options); });
+}
 
 bool UndoHistory::undo() const { return impl_->take_step(&crdt::UndoManager::undo); }
 bool UndoHistory::redo() const { return impl_->take_step(&crdt::UndoManager::redo); }
