@@ -40,11 +40,10 @@ void shut_down_later(std::shared_ptr<Runtime> runtime, std::function<void()> shu
   [[maybe_unused]] static const int registered = std::atexit(wait_at_exit);
   LateShutdowns& all = late_shutdowns();
   const std::lock_guard lock(all.mutex);
-  const auto entry = all.running.insert(all.running.end(), std::move(runtime));
-  std::thread([&all, entry, shut_down = std::move(shut_down)] {
-    // Destroyed after the mutex is released, since that takes the executor's lock.
-    const std::shared_ptr<Runtime> ending = *entry;
-    ending->wait_for_callers();
+  const auto entry = all.running.insert(all.running.end(), runtime);
+  // Its own pointer outlasts the mutex below: destroying a runtime takes the executor's lock.
+  std::thread([&all, entry, runtime = std::move(runtime), shut_down = std::move(shut_down)] {
+    runtime->wait_for_callers();
     shut_down();
     const std::lock_guard finishing(all.mutex);
     all.running.erase(entry);
