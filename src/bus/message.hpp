@@ -55,7 +55,7 @@ struct EditOp {
 
 /// The feature of whoever takes Piece.
 inline constexpr std::string_view kPieces = "pieces";
-/// The feature of whoever takes the deadlines of Execute and Asked, and the time in Pong.
+/// The feature of a client that accepts the deadline in Asked and the time in Pong.
 inline constexpr std::string_view kDeadlines = "deadlines";
 struct Hello {
   RequestId request = 0;
