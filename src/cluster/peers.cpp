@@ -136,7 +136,8 @@ void Peers::receive(ByteView bytes) {
     if (const auto record = decode_hub(reader.raw(reader.left()))) on_record_(*record);
     return;
   }
-  const Endpoint from{std::string(reader.var_string()), reader.var_uint()};
+  const Endpoint from{std::string(reader.var_string()),
+                      static_cast<std::size_t>(reader.var_uint())};
   // Otherwise it is for an earlier id of this hub.
   const bool for_self = reader.var_string() == view_->self;
   const LinkFrame frame{reader.var_uint(), reader.var_uint(), reader.raw(reader.left())};

@@ -166,7 +166,8 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   HubRecord record;
   record.hub = reader.var_string();
   record.threads = reader.var_uint();
-  if (!reader.at_end()) record.load = HubLoad{reader.var_uint(), reader.u8() != 0};
+  if (!reader.at_end())
+    record.load = HubLoad{static_cast<std::size_t>(reader.var_uint()), reader.u8() != 0};
   return unless_failed(reader, std::move(record));
 }
 

@@ -14,6 +14,7 @@
 // have no index.
 #pragma once
 
+#include <compare>
 #include <map>
 #include <optional>
 #include <unordered_map>
@@ -42,13 +43,22 @@ class ConflictIndex {
 
  private:
   /// Steps down from the start, unit by unit. A few forged structs are 2^53 units long each.
-  __extension__ using Depth = unsigned __int128;
-  static constexpr Depth kDeepest = ~Depth{0};
+  struct Depth {
+    std::uint64_t high;
+    std::uint64_t low;
+
+    Depth operator+(std::uint64_t steps) const {
+      const std::uint64_t sum = low + steps;
+      return {high + (sum < low ? 1 : 0), sum};
+    }
+    auto operator<=>(const Depth&) const = default;
+  };
+  static constexpr Depth kDeepest{~std::uint64_t{0}, ~std::uint64_t{0}};
   /// An item, or a node with all that is in it.
   struct Entry {
     std::uint32_t number = kNone;
     /// The highest.
-    Depth depth = 0;
+    Depth depth = {};
     /// The smallest of those as high.
     ClientId client = 0;
 
@@ -64,7 +74,9 @@ class ConflictIndex {
   };
 
   Depth depth_of(Unit unit) const;
-  Depth depth_behind(Unit origin) const { return origin == kNowhere ? 0 : depth_of(origin) + 1; }
+  Depth depth_behind(Unit origin) const {
+    return origin == kNowhere ? Depth{} : depth_of(origin) + 1;
+  }
   bool precedes(Ref left, Ref right) const;
   /// Whether a unit is `above`, or below it.
   bool is_below(Unit unit, Unit above) const;

@@ -154,7 +154,8 @@ DeleteSet Engine::delete_set() const {
   for (const auto& [id, index] : store.clients()) {
     const Client& of = store.client(index);
     if (of.structs.empty()) continue;
-    edges.resize(std::max(edges.size(), of.structs.count_from(of.structs.first()) + 1));
+    edges.resize(
+        std::max<std::size_t>(edges.size(), of.structs.count_from(of.structs.first()) + 1));
     std::size_t count = 0;
     bool deleted = false;
     of.structs.each(of.structs.first(), [&](Ref ref) {

@@ -13,6 +13,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/compiler.hpp"
 #include "crdt/update.hpp"
 
 namespace syncline::crdt {
@@ -103,7 +104,7 @@ class Item : public PackedItem {
   ClientIndex client() const { return is_boxed() ? box()->client : client_; }
   Clock clock() const { return is_boxed() ? box()->clock : clock_; }
   std::uint64_t length() const {
-    if (__builtin_expect(wide_ || boxed_, false)) return boxed_ ? box()->length : length_ & kHalf;
+    if (SYNCLINE_UNLIKELY(wide_ || boxed_)) return boxed_ ? box()->length : length_ & kHalf;
     return length_;
   }
   Clock end() const { return clock() + length(); }
@@ -123,7 +124,7 @@ class Item : public PackedItem {
   void set_length(std::uint64_t length) { set_length(length, length); }
   /// Of a string that takes so many bytes.
   void set_length(std::uint64_t length, std::uint64_t bytes) {
-    if (__builtin_expect(!wide_ && !boxed_ && length == bytes && length <= kMax, true)) {
+    if (SYNCLINE_LIKELY(!wide_ && !boxed_ && length == bytes && length <= kMax)) {
       length_ = static_cast<std::uint32_t>(length);
     } else {
       set_rare_length(length, bytes);
@@ -193,7 +194,7 @@ class Item : public PackedItem {
   }
   /// Of the slice. REQUIRES: a string.
   std::uint64_t bytes() const {
-    if (__builtin_expect(wide_ || boxed_, false)) return boxed_ ? box()->bytes : length_ >> 16;
+    if (SYNCLINE_UNLIKELY(wide_ || boxed_)) return boxed_ ? box()->bytes : length_ >> 16;
     return length_;
   }
 
@@ -269,11 +270,15 @@ class Item : public PackedItem {
     }
   }
   /// Hardly ever, which the compiler is to know.
-  bool is_boxed() const { return __builtin_expect(boxed_, false); }
+  bool is_boxed() const { return SYNCLINE_UNLIKELY(boxed_); }
   // In halves, since an item begins at any multiple of 4.
-  Numbers* box() const { return std::bit_cast<Numbers*>(std::array{clock_, length_}); }
+  Numbers* box() const {
+    const auto address = std::bit_cast<std::uint64_t>(std::array{clock_, length_});
+    return std::bit_cast<Numbers*>(static_cast<std::uintptr_t>(address));
+  }
   void set_box(Numbers* address) {
-    const auto halves = std::bit_cast<std::array<std::uint32_t, 2>>(address);
+    const auto halves = std::bit_cast<std::array<std::uint32_t, 2>>(
+        std::uint64_t{std::bit_cast<std::uintptr_t>(address)});
     clock_ = halves[0];
     length_ = halves[1];
   }

@@ -44,7 +44,7 @@ class Scanner {
   bool read(std::string_view& text) {
     std::uint64_t bytes = 0;
     if (!read(bytes) || bytes > static_cast<std::uint64_t>(end_ - at_)) return false;
-    text = text_of({std::exchange(at_, at_ + bytes), bytes});
+    text = text_of({std::exchange(at_, at_ + bytes), static_cast<std::size_t>(bytes)});
     return true;
   }
 

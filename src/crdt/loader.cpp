@@ -270,11 +270,11 @@ void Engine::Loader::link_all(RunningTransaction& transaction) {
     if (std::exchange(last, origin) == origin || origin == kNowhere) continue;
     const Section& section = sections_[section_of_[origin.client]];
     far[count] = {&section.begins[origin.clock >> section.shift], section.first};
-    __builtin_prefetch(far[count++].first);
+    SYNCLINE_PREFETCH(far[count++].first);
   }
   for (const auto& [begins, first] : std::span(far).first(count)) {
     for (const std::uint32_t slot : {begins[0], (begins[0] + begins[1]) / 2, begins[1]})
-      __builtin_prefetch(&store_[first + slot]);
+      SYNCLINE_PREFETCH(&store_[first + slot]);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 #include <set>
+#include <sstream>
 
 #include "encoding/json.hpp"
 #include "encoding/lib0.hpp"
@@ -53,6 +54,19 @@ bool is_too_large(std::string_view number) {
       std::errc{})
     return !negative;
   return magnitude + (negative ? -exponent : exponent) > 0;
+}
+
+/// Converts a JSON number, in any locale. Returns false if it is out of range.
+bool parse_double(std::string_view digits, double& number) {
+#ifdef __cpp_lib_to_chars
+  return std::from_chars(digits.data(), digits.data() + digits.size(), number).ec == std::errc{};
+#else
+  // libc++ 19 has no from_chars for double. Its streams store infinity or zero when out of range.
+  std::istringstream in{std::string(digits)};
+  in.imbue(std::locale::classic());
+  in >> number;
+  return true;
+#endif
 }
 
 /// Recursive descent over one text. After the first mistake `at_` stays there, and every function
@@ -264,8 +278,7 @@ class JsonReader {
     }
     const std::string_view digits = text_.substr(start, at_ - start);
     double number = 0;
-    const auto mistake = std::from_chars(digits.data(), digits.data() + digits.size(), number).ec;
-    if (mistake != std::errc{} || std::isinf(number)) {
+    if (!parse_double(digits, number) || std::isinf(number)) {
       if (is_too_large(digits)) {
         constexpr double kInfinity = std::numeric_limits<double>::infinity();
         if (large_ == LargeNumbers::kInfinite)

@@ -349,8 +349,9 @@ void HocuspocusSocket::send(const Bytes& message) {
 }
 
 void HocuspocusSocket::log_rejection(const std::string& name, const std::string& what) {
-  const std::string document = "Hocuspocus document " + bus::percent_encode(name.substr(
-                                                            0, std::min(name.find('\0'), 200UL)));
+  const std::string document =
+      "Hocuspocus document " +
+      bus::percent_encode(name.substr(0, std::min<std::size_t>(name.find('\0'), 200)));
   ports_.rejections.warning(document + what, document + " (" + connection_->peer() + "): " + what);
 }
 

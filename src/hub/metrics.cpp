@@ -1,5 +1,6 @@
 #include "hub/metrics.hpp"
 
+#include <concepts>
 #include <functional>
 #include <map>
 #include <string_view>
@@ -22,7 +23,7 @@ class MetricsPage {
   void add(double value, std::string_view suffix = {}) {
     text_ += name_ + std::string(suffix) + " " + encoding::write_number(value) + "\n";
   }
-  void add(std::uint64_t value, std::string_view suffix = {}) {
+  void add(std::unsigned_integral auto value, std::string_view suffix = {}) {
     text_ += name_ + std::string(suffix) + " " + std::to_string(value) + "\n";
   }
   std::string take() { return std::move(text_); }

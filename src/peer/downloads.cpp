@@ -41,7 +41,8 @@ void Downloads::receive(const PublicKey& neighbour, const Offer& offer) {
   if (download.source == neighbour ||
       (download.source && now - download.progressed_at < tuning::kPartTimeout))
     return;
-  if (download.url != offer.url || download.size != offer.size) download = {offer.url, offer.size};
+  if (download.url != offer.url || download.size != offer.size)
+    download = {offer.url, static_cast<std::size_t>(offer.size)};
   download.source = neighbour;
   download.requested = false;
   download.progressed_at = download.logged_at = now;

@@ -118,7 +118,8 @@ ssb::Appended LogGossip::append(const PublicKey& peer, const ssb::LogId& id, Seq
   objects_.receive(object.url(), std::move(decoded), peer);
   throttle(peer, object);
   const Sequence length = object.ledger().length(found->log);
-  return {.count = length < first ? 0 : std::min(count, length - first + 1)};
+  return {.count =
+              length < first ? 0 : static_cast<std::size_t>(std::min(count, length - first + 1))};
 }
 
 void LogGossip::on_duplicate(const PublicKey& peer, const ssb::LogId& id, Sequence sequence,

@@ -35,7 +35,12 @@ struct StateChunks::Pass {
     header.var_uint();
     header.var_uint();
     encoded.emplace_back(bytes.end() - static_cast<std::ptrdiff_t>(header.left()), bytes.end() - 1);
-    return {from, to, deleted_units(client, from, to), structs, kNotWritten, encoded.back().size()};
+    return {from,
+            to,
+            deleted_units(client, from, to),
+            static_cast<std::size_t>(structs),
+            kNotWritten,
+            encoded.back().size()};
   }
 
   /// Writes the section of `client`, whose clock is `end`, and updates its `chunks`.

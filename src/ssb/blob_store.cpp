@@ -32,7 +32,7 @@ Result<void> BlobStore::restore(const std::vector<storage::ListEntry>& entries) 
     SYNCLINE_TRY_ASSIGN(hash, stored_id(kBlobPrefix, name));
     encoding::Reader reader(head);
     const std::uint8_t format = reader.u8();
-    const Entry entry{.size = reader.var_uint(), .own = reader.u8() != 0};
+    const Entry entry{.size = static_cast<std::size_t>(reader.var_uint()), .own = reader.u8() != 0};
     if (format != kBlobFormat || reader.failed()) return damaged_object(name);
     index_[hash] = entry;
   }

@@ -106,7 +106,7 @@ void insert_as_yjs(std::vector<crdt::Input> inputs, const Insert& insert) {
 }
 
 void insert_text(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
+  const std::size_t at = index_field(operation, "at");
   const std::string& text = text_field(operation, "text");
   const std::optional<Value> attributes = attributes_of(operation);
   crdt::Text target = text_at(target_of(doc, operation));
@@ -117,15 +117,15 @@ void insert_text(crdt::Doc& doc, const Value& operation) {
 }
 
 void embed(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
+  const std::size_t at = index_field(operation, "at");
   crdt::Input value = read_embed(field(operation, "value"));
   const Value attributes = attributes_of(operation).value_or(Value());
   pass_on(text_at(target_of(doc, operation)).insert_embed(at, std::move(value), attributes));
 }
 
 void format_text(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
-  const std::uint64_t length = whole_field(operation, "length");
+  const std::size_t at = index_field(operation, "at");
+  const std::size_t length = index_field(operation, "length");
   const Value attributes = read_attributes(field(operation, "attributes"));
   pass_on(text_at(target_of(doc, operation)).format(at, length, attributes));
 }
@@ -136,13 +136,13 @@ void apply_delta(crdt::Doc& doc, const Value& operation) {
 }
 
 void delete_text(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
-  const std::uint64_t length = whole_field(operation, "length");
+  const std::size_t at = index_field(operation, "at");
+  const std::size_t length = index_field(operation, "length");
   text_at(target_of(doc, operation)).remove(at, length);
 }
 
 void insert_elements(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
+  const std::size_t at = index_field(operation, "at");
   auto inputs = inputs_of(operation);
   crdt::Array array = array_at(target_of(doc, operation));
   insert_as_yjs(std::move(inputs), [&](std::vector<crdt::Input> values) {
@@ -158,8 +158,8 @@ void push_elements(crdt::Doc& doc, const Value& operation) {
 }
 
 void delete_elements(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
-  const std::uint64_t length = whole_field(operation, "length");
+  const std::size_t at = index_field(operation, "at");
+  const std::size_t length = index_field(operation, "length");
   pass_on(array_at(target_of(doc, operation)).remove(at, length));
 }
 
@@ -180,7 +180,7 @@ void clear_map(crdt::Doc& doc, const Value& operation) {
 }
 
 void insert_children(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
+  const std::size_t at = index_field(operation, "at");
   auto inputs = inputs_of(operation);
   pass_on(children_at(target_of(doc, operation)).insert(at, std::move(inputs)));
 }
@@ -191,8 +191,8 @@ void push_children(crdt::Doc& doc, const Value& operation) {
 }
 
 void delete_children(crdt::Doc& doc, const Value& operation) {
-  const std::uint64_t at = whole_field(operation, "at");
-  const std::uint64_t length = whole_field(operation, "length");
+  const std::size_t at = index_field(operation, "at");
+  const std::size_t length = index_field(operation, "length");
   pass_on(children_at(target_of(doc, operation)).remove(at, length));
 }
 

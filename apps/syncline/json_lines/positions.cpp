@@ -33,7 +33,7 @@ Value write_target(const crdt::SharedType& type) {
 }  // namespace
 
 Value::Object create_position(crdt::Doc& doc, const Value& request) {
-  const std::uint64_t index = whole_field(request, "index");
+  const std::size_t index = index_field(request, "index");
   const std::int64_t assoc = read_assoc(request);
   auto& type = resolve(doc, field(request, "target"));
   const auto position = crdt::RelativePosition::at(type, index, assoc);

@@ -1,6 +1,7 @@
 #include "json_lines/request.hpp"
 
 #include <cmath>
+#include <limits>
 
 #include "encoding/base64.hpp"
 #include "encoding/lib0.hpp"
@@ -76,6 +77,12 @@ std::uint64_t whole_field(const Value& object, std::string_view name) {
     bad_request("\"" + std::string(name) + "\" must be " + kWanted + ", not " + value.to_json());
   }
   return static_cast<std::uint64_t>(number);
+}
+
+std::size_t index_field(const Value& object, std::string_view name) {
+  // Half, so that the sum of two does not overflow.
+  constexpr std::uint64_t kMost = std::numeric_limits<std::size_t>::max() / 2;
+  return static_cast<std::size_t>(std::min(whole_field(object, name), kMost));
 }
 
 Bytes bytes_of(const Value& value, std::string_view name) {

@@ -35,6 +35,8 @@ const Value::Array& list_field(const Value& object, std::string_view name);
 bool flag_field(const Value& object, std::string_view name, bool fallback);
 /// A whole number from 0 to 2^53 - 1.
 std::uint64_t whole_field(const Value& object, std::string_view name);
+/// A whole_field() that is a position or length. One that std::size_t cannot hold stays too large.
+std::size_t index_field(const Value& object, std::string_view name);
 /// Standard base64.
 Bytes bytes_field(const Value& object, std::string_view name);
 Bytes bytes_of(const Value& value, std::string_view name);

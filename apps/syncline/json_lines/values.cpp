@@ -246,9 +246,9 @@ crdt::Delta read_delta(const Value::Array& json, int depth) {
     if (const Value* insert = op.find("insert")) {
       delta.push_back(crdt::TextOp::inserted(read_embed(*insert, depth), std::move(holding)));
     } else if (op.find("retain") != nullptr) {
-      delta.push_back(crdt::TextOp::retained(whole_field(op, "retain"), std::move(holding)));
+      delta.push_back(crdt::TextOp::retained(index_field(op, "retain"), std::move(holding)));
     } else {
-      delta.push_back(crdt::TextOp::deleted(whole_field(op, "delete")));
+      delta.push_back(crdt::TextOp::deleted(index_field(op, "delete")));
     }
   }
   return delta;
