@@ -56,11 +56,11 @@ T read_chrono(const Value& from) {
     const double stored = from.as<double>();
     if constexpr (std::integral<Count>) {
       // A double rounds these two to just outside the range.
-      if (from == write_chrono(T::max())) return T::max();
-      if (from == write_chrono(T::min())) return T::min();
+      if (from == write_chrono((T::max)())) return (T::max)();
+      if (from == write_chrono((T::min)())) return (T::min)();
       const long double ticks = std::round(Ticks(ExactMilliseconds(stored)).count());
-      if (!(ticks >= static_cast<long double>(std::numeric_limits<Count>::min()) &&
-            ticks < static_cast<long double>(std::numeric_limits<Count>::max())))
+      if (!(ticks >= static_cast<long double>((std::numeric_limits<Count>::min)()) &&
+            ticks < static_cast<long double>((std::numeric_limits<Count>::max)())))
         throw_wrong_kind(from, "a number of milliseconds that the type can hold");
       return T(static_cast<Count>(ticks));
     } else {

@@ -130,7 +130,8 @@ class Node {
   /// assigning does.
   void replace(const Value& value) const;
   /// Throws if `value` cannot be stored here. It ignores rules and schema, and changes nothing.
-  void check(const Value& value) const;
+  /// Beside Unreal's macro of this name, call it as `(node.check)(value)`.
+  void(check)(const Value& value) const;
 
   bool exists() const;
   /// Returns a copy of the value. Throws kNotFound.

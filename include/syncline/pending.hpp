@@ -79,7 +79,7 @@ class [[nodiscard]] Pending {
     // A longer one would overflow in nanoseconds.
     constexpr std::chrono::milliseconds kLongest = std::chrono::hours(24 * 365 * 100);
     if (!ready() &&
-        !waiter_->wait([state = state_] { return state->done; }, std::min(timeout, kLongest)))
+        !waiter_->wait([state = state_] { return state->done; }, (std::min)(timeout, kLongest)))
       throw Error(Code::kTimeout, "no answer within " + std::to_string(timeout.count()) + " ms");
     return await_resume();
   }

@@ -2,7 +2,8 @@
 // libraries, and doc.hpp, which is the engine alone.
 #pragma once
 
-#if __cplusplus < 202002L
+// MSVC gives its language version in _MSVC_LANG.
+#if __cplusplus < 202002L && !(defined(_MSVC_LANG) && _MSVC_LANG >= 202002L)
 #error "Syncline requires C++20: compile with -std=c++20 or later"
 #endif
 

@@ -257,10 +257,10 @@ T Value::as() const {
   } else if constexpr (std::same_as<T, bool>) {
     return boolean();
   } else if constexpr (std::signed_integral<T>) {
-    return static_cast<T>(detail::signed_integer(*this, std::numeric_limits<T>::min(),
-                                                 std::numeric_limits<T>::max()));
+    return static_cast<T>(detail::signed_integer(*this, (std::numeric_limits<T>::min)(),
+                                                 (std::numeric_limits<T>::max)()));
   } else if constexpr (std::unsigned_integral<T>) {
-    return static_cast<T>(detail::unsigned_integer(*this, std::numeric_limits<T>::max()));
+    return static_cast<T>(detail::unsigned_integer(*this, (std::numeric_limits<T>::max)()));
   } else if constexpr (std::floating_point<T>) {
     if (kind() == Kind::kBigInt) return static_cast<T>(bigint().value);
     return static_cast<T>(number());
