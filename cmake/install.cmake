@@ -17,6 +17,9 @@ else()
   # A linker reads archives once, so each layer comes before the layers that it uses.
   list(TRANSFORM targets PREPEND -l OUTPUT_VARIABLE pc_libraries)
   list(REVERSE pc_libraries)
+  foreach(library IN LISTS SYNCLINE_WINDOWS_LIBRARIES)
+    list(APPEND pc_libraries -l${library})
+  endforeach()
   list(JOIN pc_libraries " " pc_libraries)
 endif()
 install(TARGETS ${targets} EXPORT SynclineTargets COMPONENT library INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
@@ -29,6 +32,7 @@ configure_package_config_file(cmake/SynclineConfig.cmake.in ${PROJECT_BINARY_DIR
 # A program that asks for an earlier 0.x version gets this one.
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/SynclineConfig.cmake ${PROJECT_BINARY_DIR}/SynclineConfigVersion.cmake
+              cmake/SynclineDependencies.cmake
         DESTINATION ${package_dir} COMPONENT library)
 
 # Paths are relative to the file itself, so it stays valid under any install prefix.

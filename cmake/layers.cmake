@@ -8,7 +8,7 @@
 
 set(SYNCLINE_LAYERS
   base encoding schema crdt content doc editors object bus access storage room transport ssb peer webhook host sync hub
-  adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
+  adapters_os adapters_asio adapters_openssl adapters_sodium adapters_sqlite simulation syncline)
 # Only the command links these, so programs that use the library need no NATS, libcurl or cmark-gfm.
 set(SYNCLINE_COMMAND_LAYERS cluster adapters_cmark adapters_curl adapters_nats server)
 list(APPEND SYNCLINE_LAYERS ${SYNCLINE_COMMAND_LAYERS})
@@ -35,17 +35,24 @@ set(SYNCLINE_USES_webhook room transport)
 set(SYNCLINE_USES_host room transport webhook)
 set(SYNCLINE_USES_sync object access bus storage transport)
 set(SYNCLINE_USES_hub host)
-set(SYNCLINE_USES_adapters_asio transport)
+set(SYNCLINE_USES_adapters_os base)
+set(SYNCLINE_USES_adapters_asio adapters_os transport)
 set(SYNCLINE_USES_adapters_cmark editors)
 set(SYNCLINE_USES_adapters_curl transport)
-set(SYNCLINE_USES_adapters_openssl access transport)
+set(SYNCLINE_USES_adapters_openssl adapters_os access transport)
 set(SYNCLINE_USES_adapters_sodium ssb)
-set(SYNCLINE_USES_adapters_sqlite storage)
+set(SYNCLINE_USES_adapters_sqlite adapters_os storage)
 set(SYNCLINE_USES_cluster host)
 set(SYNCLINE_USES_adapters_nats cluster)
 set(SYNCLINE_USES_simulation transport storage)
 set(SYNCLINE_USES_syncline doc hub sync peer adapters_asio adapters_openssl adapters_sodium adapters_sqlite)
 set(SYNCLINE_USES_server syncline adapters_nats)
+
+# The NATS adapter exists only for Linux.
+if(CMAKE_SYSTEM_NAME AND NOT LINUX)
+  list(REMOVE_ITEM SYNCLINE_LAYERS adapters_nats)
+  set(SYNCLINE_USES_server syncline cluster)
+endif()
 
 foreach(layer IN LISTS SYNCLINE_LAYERS)
   string(REPLACE "adapters_" "adapters/" folder ${layer})

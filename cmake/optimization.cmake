@@ -2,7 +2,7 @@
 #
 # Compile time and code size follow the amount of inlining, so only code that runs for every update gets much of it.
 # After changing this table, compare `make instructions`, `syncline bench hub` and `make build-time`.
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+if(MSVC OR NOT CMAKE_BUILD_TYPE STREQUAL "Release")
   return()
 endif()
 
@@ -21,6 +21,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND SYNCLINE_LEVEL_warm -Wno-maybe-uninitialized)
 endif()
 
+# Lets the linker drop what is unused. Windows' object files have too little room for the names of so many sections.
+if(NOT WIN32)
+  set(SYNCLINE_SECTIONS -ffunction-sections -fdata-sections)
+endif()
+
 # Compiles the given targets at `level`, unless an earlier call chose one. Targets that do not exist are skipped.
 function(syncline_optimize level)
   foreach(target IN LISTS ARGN)
@@ -29,7 +34,7 @@ function(syncline_optimize level)
     endif()
     get_property(chosen TARGET ${target} PROPERTY SYNCLINE_LEVEL SET)
     if(NOT chosen)
-      target_compile_options(${target} PRIVATE ${SYNCLINE_LEVEL_${level}} -ffunction-sections -fdata-sections)
+      target_compile_options(${target} PRIVATE ${SYNCLINE_LEVEL_${level}} ${SYNCLINE_SECTIONS})
       # Larger units instantiate the standard library's templates fewer times.
       set_target_properties(${target} PROPERTIES SYNCLINE_LEVEL ${level} UNITY_BUILD_BATCH_SIZE 18)
     endif()
@@ -69,7 +74,7 @@ endfunction()
 
 # The level of each target. A layer that is not named here is hot.
 syncline_optimize(engine syncline_encoding syncline_crdt syncline_content)
-syncline_optimize(warm syncline_hub syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
+syncline_optimize(warm syncline_hub syncline_adapters_os syncline_adapters_openssl syncline_adapters_sqlite syncline_syncline
                   syncline_editors syncline_webhook
                   syncline_ssb syncline_peer syncline_adapters_sodium syncline_command syncline_json_lines)
 syncline_optimize(hot ${SYNCLINE_ARCHIVES} syncline_bench)
@@ -93,7 +98,7 @@ syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 syncline_optimize_sources(hot syncline_room head)
 syncline_optimize_sources(hot syncline_bench bench/yjs_load)
 
-if(SYNCLINE_COMMAND)
+if(SYNCLINE_COMMAND AND LINUX)
   # Of several copies of an inline function, the linker keeps the first. So the best optimized come first.
   set(archives "")
   foreach(layer crdt content encoding room host sync transport bus)

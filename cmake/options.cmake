@@ -12,18 +12,39 @@ endif()
 
 # The flags of our own code; third-party headers come as SYSTEM and are spared.
 add_library(syncline_flags INTERFACE)
-target_compile_options(syncline_flags INTERFACE
-  -Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Wswitch-enum
-  # Nobody puts functions in the place of ours, so that one may become part of another.
-  $<$<CONFIG:Release>:-fno-semantic-interposition>
-  # g++ takes the sources of a unity build for headers.
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
-  -Wno-missing-field-initializers  # g++ 12 warns of members that a designated initializer leaves out on purpose
-  # clang reports libstdc++ 12's own use of std::get_temporary_buffer (in std::stable_sort) at our call.
-  $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
-  # g++ 12 warns of overlaps inside std::string where there are none (GCC bug 105329).
-  $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
-  $<$<BOOL:${SYNCLINE_WERROR}>:-Werror>)
+if(MSVC)
+  # C5030 reports the [[gnu::...]] attributes, which are only hints.
+  target_compile_options(syncline_flags INTERFACE /W3 /wd5030 /bigobj /utf-8 /permissive- /Zc:__cplusplus /Zc:preprocessor)
+else()
+  target_compile_options(syncline_flags INTERFACE
+    -Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Wswitch-enum
+    # Nobody puts functions in the place of ours, so that one may become part of another.
+    $<$<AND:$<CONFIG:Release>,$<PLATFORM_ID:Linux>>:-fno-semantic-interposition>
+    # g++ takes the sources of a unity build for headers.
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
+    -Wno-missing-field-initializers  # g++ 12 warns of members that a designated initializer leaves out on purpose
+    # clang reports libstdc++ 12's own use of std::get_temporary_buffer (in std::stable_sort) at our call.
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
+    # g++ 12 warns of overlaps inside std::string where there are none (GCC bug 105329).
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
+    $<$<BOOL:${SYNCLINE_WERROR}>:-Werror>)
+endif()
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(arm|aarch64)")
+  # g++ notes every argument that an older version passed differently.
+  target_compile_options(syncline_flags INTERFACE -Wno-psabi)
+endif()
+if(WIN32)
+  target_compile_definitions(syncline_flags INTERFACE _WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOMINMAX _CRT_SECURE_NO_WARNINGS)
+  set(SYNCLINE_WINDOWS_LIBRARIES bcrypt crypt32 iphlpapi mswsock ws2_32)
+  if(MINGW)
+    target_compile_options(syncline_flags INTERFACE -Wa,-mbig-obj)
+  endif()
+elseif(CMAKE_SIZEOF_VOID_P EQUAL 4)
+  # For files over 2 GiB.
+  target_compile_definitions(syncline_flags INTERFACE _FILE_OFFSET_BITS=64)
+  # The engine counts in 64 bits, and passes offsets into data in memory on as std::size_t.
+  target_compile_options(syncline_flags INTERFACE $<$<CXX_COMPILER_ID:GNU,Clang>:-Wno-conversion -Wno-sign-conversion>)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   # g++ 12 clears small structs with `rep stos`, which is slow to start: a seventh of the time of a received keystroke.
   target_compile_options(syncline_flags INTERFACE -mmemset-strategy=vector_loop:512:noalign,libcall:-1:noalign)
@@ -56,13 +77,15 @@ function(syncline_find_once variable program)
 endfunction()
 
 syncline_find_once(SYNCLINE_MOLD mold)
-if(SYNCLINE_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_link_options(-fuse-ld=mold)
-elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  add_link_options(-fuse-ld=lld)
+if(LINUX AND NOT CMAKE_CROSSCOMPILING)
+  if(SYNCLINE_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_link_options(-fuse-ld=mold)
+  elseif(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+    add_link_options(-fuse-ld=lld)
+  endif()
 endif()
 syncline_find_once(SYNCLINE_CCACHE ccache)
-if(SYNCLINE_CCACHE)
+if(SYNCLINE_CCACHE AND CMAKE_HOST_UNIX)
   # Paths count from the source folder, so that every clone finds what another one compiled.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${SYNCLINE_CCACHE})
   add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)

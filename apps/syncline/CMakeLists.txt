@@ -8,6 +8,29 @@ add_library(syncline_json_lines STATIC
 target_include_directories(syncline_json_lines PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_json_lines PRIVATE syncline_flags PUBLIC syncline::content)
 
+add_executable(syncline_command
+  bulk_import.cpp command_line.cpp connection.cpp
+  document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
+  maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
+  temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp
+  arguments/arguments.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp)
+target_include_directories(syncline_command PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
+set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+set_source_files_properties(arguments/arguments.cpp PROPERTIES
+  COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
+target_link_libraries(syncline_command PRIVATE
+  syncline_flags syncline_json_lines syncline::access syncline::adapters_cmark syncline::adapters_curl syncline::bus syncline::server CLI11::CLI11)
+
+if(WIN32)
+  enable_language(RC)
+  target_sources(syncline_command PRIVATE windows/syncline.rc)
+endif()
+if(NOT LINUX)
+  target_sources(syncline_command PRIVATE linux_only.cpp)
+  return()
+endif()
+
 # The engine's benchmarks: recordings in, CPU times out.
 find_package(ZLIB REQUIRED)
 add_library(syncline_bench STATIC
@@ -16,17 +39,8 @@ add_library(syncline_bench STATIC
 target_include_directories(syncline_bench PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(syncline_bench PRIVATE syncline_flags ZLIB::ZLIB PUBLIC syncline::room syncline_syncline)
 
-add_executable(syncline_command
-  bulk_import.cpp cluster.cpp cluster_backup.cpp command_line.cpp connection.cpp
-  document_upload.cpp engine.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
-  maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
-  temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp
-  arguments/arguments.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp
+target_sources(syncline_command PRIVATE
+  cluster.cpp cluster_backup.cpp
   bench/engine_command.cpp bench/history_command.cpp bench/hub_command.cpp bench/peers_command.cpp
   demo/cluster.cpp demo/demo.cpp demo/headless.cpp demo/machine.cpp demo/parts.cpp demo/peers.cpp demo/story.cpp)
-syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")
-set_target_properties(syncline_command PROPERTIES OUTPUT_NAME syncline RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-set_source_files_properties(arguments/arguments.cpp PROPERTIES
-  COMPILE_DEFINITIONS SYNCLINE_VERSION="${PROJECT_VERSION}")
-target_link_libraries(syncline_command PRIVATE
-  syncline_flags syncline_bench syncline_json_lines syncline::access syncline::adapters_cmark syncline::adapters_curl syncline::adapters_nats syncline::bus syncline::server CLI11::CLI11)
+target_link_libraries(syncline_command PRIVATE syncline_bench syncline::adapters_nats)

@@ -1,11 +1,9 @@
 #include "command_line.hpp"
 
-#include <pwd.h>
-#include <unistd.h>
-
 #include <cstdlib>
 
 #include "access/claims.hpp"
+#include "adapters/os/system.hpp"
 #include "bus/address.hpp"
 
 namespace syncline::command {
@@ -15,10 +13,8 @@ constexpr const char* kDefaultHub = "ws://127.0.0.1:4455";
 
 std::string user_identity() {
   std::string user = environment("USER", "");
-  if (user.empty()) {
-    const passwd* entry = getpwuid(geteuid());
-    user = entry != nullptr ? entry->pw_name : "user";
-  }
+  if (user.empty()) user = adapters::os::user_name();
+  if (user.empty()) user = "user";
   return "hyperty://local/" + bus::percent_encode(user);
 }
 

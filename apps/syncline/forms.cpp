@@ -1,7 +1,5 @@
 #include "forms.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -13,6 +11,7 @@
 #include "access/decide.hpp"
 #include "access/rules.hpp"
 #include "access/warnings.hpp"
+#include "adapters/os/system.hpp"
 #include "base/duration_text.hpp"
 #include "bus/address.hpp"
 #include "editors/document.hpp"
@@ -155,7 +154,7 @@ void write_file(const std::string& path, std::string_view content) {
   // A link stays, and leads to the new file as it did to the old one.
   const fs::path target = file && fs::exists(there) ? fs::canonical(path, error) : fs::path(path);
   fs::path written = target;
-  if (file) written += ".part-" + std::to_string(getpid());
+  if (file) written += ".part-" + std::to_string(adapters::os::process_id());
   std::ofstream out(written, std::ios::binary | std::ios::trunc);
   if (!out) throw file_error("write", path);
   out.write(content.data(), static_cast<std::streamsize>(content.size()));

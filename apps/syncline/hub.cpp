@@ -1,14 +1,12 @@
 // `syncline hub`: a hub on a real port and a real directory, until it is told to stop.
-#include <sys/resource.h>
-
 #include <algorithm>
 #include <charconv>
-#include <csignal>
 #include <filesystem>
 #include <memory>
 #include <thread>
 
 #include "adapters/curl/curl_client.hpp"
+#include "adapters/os/system.hpp"
 #include "base/log.hpp"
 #include "cluster.hpp"
 #include "commands.hpp"
@@ -52,17 +50,13 @@ std::size_t thread_count(const std::optional<std::string>& text) {
 
 /// Each connection is an open file, and shells give a program 1024 at first.
 void raise_file_limit(std::size_t connections, std::size_t threads) {
-  constexpr rlim_t kOthers = 100;   // of the data, and of the program itself
-  constexpr rlim_t kPerThread = 5;  // of its event loop, and to NATS
-  rlimit files{};
-  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
-  const rlim_t wanted = connections + kOthers + kPerThread * threads;
-  if (files.rlim_cur >= wanted) return;
-  files.rlim_cur = std::min(wanted, files.rlim_max);
-  ::setrlimit(RLIMIT_NOFILE, &files);
-  if (::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur < connections)
-    log::warning("hub", "this process may open " + std::to_string(files.rlim_cur) +
-                            " files, too few for " + std::to_string(connections) +
+  constexpr std::size_t kOthers = 100;   // of the data, and of the program itself
+  constexpr std::size_t kPerThread = 5;  // of its event loop, and to NATS
+  const std::uint64_t files =
+      adapters::os::raise_file_limit(connections + kOthers + kPerThread * threads);
+  if (files < connections)
+    log::warning("hub", "this process may open " + std::to_string(files) + " files, too few for " +
+                            std::to_string(connections) +
                             " connections: raise the limit (ulimit -n, LimitNOFILE) or lower "
                             "limits.connections");
 }
@@ -87,7 +81,8 @@ server::HubProcessOptions hub_options(const Hub& arguments, const server::Settin
 }
 
 int serve(const Hub& arguments) {
-  const bool outlives_terminal = hangups_are_ignored();  // asked before the hub catches them
+  // Asked before the hub catches them.
+  const bool outlives_terminal = adapters::os::hangups_are_ignored();
   const server::SettingsFiles files{arguments.config, arguments.auth, arguments.tls_cert,
                                     arguments.tls_key};
   const server::Settings settings = must_mean([&] { return server::load_settings(files); });
@@ -111,7 +106,7 @@ int serve(const Hub& arguments) {
   // Without files there is nothing to read again: then a SIGHUP stops it, as a closed terminal
   // does.
   const bool reads = !arguments.config.empty() || settings.keys || settings.certificate;
-  while (hub->wait_for_signal() == SIGHUP && (reads || outlives_terminal)) {
+  while (hub->wait_for_signal() == adapters::os::kHangupSignal && (reads || outlives_terminal)) {
     if (reads)
       server::reload(files, settings, *hub);
     else
@@ -127,7 +122,7 @@ int serve(const Hub& arguments) {
 
 int run(const Hub& arguments) {
   // The hub goes on when nobody reads its log any more.
-  std::signal(SIGPIPE, SIG_IGN);
+  adapters::os::survive_closed_pipes();
   const LogFormat format = log_format_of(arguments.log_format);
   log_to_stderr(log_level_of(arguments.log_level), format);
   if (format == LogFormat::kText) return serve(arguments);

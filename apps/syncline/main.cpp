@@ -1,9 +1,10 @@
 // `syncline`: one command for everything (docs/reference/cli.md). Each subcommand is a struct of
 // arguments and a run() in the file named after it.
-#include <csignal>
 #include <exception>
 
 #include "adapters/cmark/markdown_parser.hpp"
+#include "adapters/os/system.hpp"
+#include "adapters/os/terminal.hpp"
 #include "commands.hpp"
 #include "syncline/error.hpp"
 #include "terminal.hpp"
@@ -28,9 +29,8 @@ int carry_out(const command::Command& command) {
 }  // namespace
 
 int main(int count, char** arguments) {
-  command::open_standard_streams();
-  // A limit on the size of files (ulimit -f) is met as a full disk is: the write fails.
-  std::signal(SIGXFSZ, SIG_IGN);
+  adapters::os::prepare_standard_streams();
+  adapters::os::survive_file_size_limit();
   syncline::editors::install_markdown_parser(syncline::adapters::parse_markdown);
   try {
     return carry_out(command::read_command_line(count, arguments));

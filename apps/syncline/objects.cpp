@@ -1,10 +1,9 @@
 // create, get, set, delete, ls, info: one question to the hub each.
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
-#include <ctime>
 
+#include "adapters/os/terminal.hpp"
+#include "base/iso_time.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -45,12 +44,8 @@ std::string access_name(const Value* access) {
 
 std::string date(const Value* created_ms) {
   if (created_ms == nullptr || !created_ms->is_number()) return "";
-  const auto created = static_cast<std::time_t>(created_ms->number() / 1000);
-  std::tm parts{};
-  gmtime_r(&created, &parts);
-  std::array<char, 32> out{};
-  std::strftime(out.data(), out.size(), "%Y-%m-%d %H:%M:%S UTC", &parts);
-  return out.data();
+  const std::string time = format_iso_time(static_cast<std::int64_t>(created_ms->number()));
+  return time.substr(0, 10) + " " + time.substr(11, 8) + " UTC";
 }
 
 void only_data_root(const Location& location) {
@@ -89,7 +84,7 @@ int run(const Create& arguments) {
       warn_of_undefined_groups(hub, url, options.access);
     });
   }
-  if (::isatty(STDERR_FILENO) != 0 && !on_peer) tell("created " + url);
+  if (adapters::os::is_terminal(2) && !on_peer) tell("created " + url);
   return kDone;
 }
 

@@ -1,8 +1,8 @@
 // peer, peers, tickets, join, feed: running a peer, and the commands that only a peer answers.
-#include <csignal>
 #include <filesystem>
 #include <memory>
 
+#include "adapters/os/system.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
 #include "encoding/json.hpp"
@@ -82,8 +82,8 @@ std::string ticket_text(const Value& ticket) {
 
 int run(const Peer& arguments) {
   // The peer goes on when its log is no longer read.
-  std::signal(SIGPIPE, SIG_IGN);
-  const bool outlives_terminal = hangups_are_ignored();
+  adapters::os::survive_closed_pipes();
+  const bool outlives_terminal = adapters::os::hangups_are_ignored();
   log_to_stderr();
   if (arguments.listen.find(':') != std::string::npos && !hub::is_loopback_host(arguments.listen))
     throw Error(Code::kDenied, "cannot listen on " + arguments.listen +
@@ -106,7 +106,7 @@ int run(const Peer& arguments) {
   const auto peer =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("peer", "data directory: " + std::filesystem::canonical(arguments.data).string());
-  while (peer->wait_for_signal() == SIGHUP && outlives_terminal)
+  while (peer->wait_for_signal() == adapters::os::kHangupSignal && outlives_terminal)
     log::info("peer", "terminal closed: the peer keeps running");
   log::info("peer", "stopping");
   peer->stop();

@@ -1,16 +1,12 @@
 #include "progress_bar.hpp"
 
-#include <sys/ioctl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <condition_variable>
-#include <cstdio>
-#include <cstdlib>
 #include <mutex>
 #include <string_view>
 #include <utility>
 
+#include "adapters/os/terminal.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
@@ -19,20 +15,15 @@ namespace {
 constexpr const char* kEraseLine = "\r\x1b[K";
 constexpr std::chrono::seconds kLineEvery{10};
 
-bool stderr_can_redraw() {
-  const char* const term = std::getenv("TERM");
-  return isatty(STDERR_FILENO) == 1 && (term == nullptr || std::string_view(term) != "dumb");
-}
-
 std::size_t stderr_columns() {
-  winsize size{};
-  return ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+  const std::size_t columns = adapters::os::terminal_columns(2);
+  return columns > 0 ? columns : 80;
 }
 
 }  // namespace
 
 ProgressBar::ProgressBar(std::size_t total, std::string unit)
-    : total_(total), unit_(std::move(unit)), redraws_(stderr_can_redraw()) {}
+    : total_(total), unit_(std::move(unit)), redraws_(adapters::os::takes_escapes(2)) {}
 
 void ProgressBar::show(std::size_t done) {
   constexpr std::size_t kCells = 24;
@@ -55,13 +46,13 @@ void ProgressBar::show(std::size_t done) {
                           : ", " + std::to_string(seconds / 60) + " min left";
   }
   // A line that wraps cannot be erased.
-  std::fputs((kEraseLine + line.substr(0, stderr_columns() - 1)).c_str(), stderr);
+  adapters::os::write_error(kEraseLine + line.substr(0, stderr_columns() - 1));
   visible_ = true;
   drawn_ = now;
 }
 
 void ProgressBar::clear() {
-  if (std::exchange(visible_, false)) std::fputs(kEraseLine, stderr);
+  if (std::exchange(visible_, false)) adapters::os::write_error(kEraseLine);
 }
 
 StillWorking::StillWorking(std::string what)

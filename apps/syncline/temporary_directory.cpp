@@ -1,10 +1,9 @@
 #include "temporary_directory.hpp"
 
-#include <cerrno>
 #include <csignal>
-#include <cstdlib>
-#include <cstring>
 
+#include "adapters/asio/system.hpp"
+#include "adapters/os/file.hpp"
 #include "syncline/error.hpp"
 
 namespace syncline::command {
@@ -13,12 +12,15 @@ TemporaryDirectory::TemporaryDirectory(std::filesystem::path parent) {
   std::error_code error;
   if (parent.empty()) parent = std::filesystem::temp_directory_path(error);
   if (error) parent = "/tmp";
-  std::string made = (parent / "syncline-XXXXXX").string();
-  if (mkdtemp(made.data()) == nullptr) {
+  path_ = parent / ("syncline-" + std::to_string(adapters::SystemRandom().next()));
+  if (std::filesystem::create_directory(path_, error))
+    error = adapters::os::make_directory_private(path());
+  else if (!error)
+    error = std::make_error_code(std::errc::file_exists);
+  if (error) {
     throw Error(Code::kInternal,
-                "cannot create a directory in " + parent.string() + ": " + std::strerror(errno));
+                "cannot create a directory in " + parent.string() + ": " + error.message());
   }
-  path_ = made;
 }
 
 TemporaryDirectory::~TemporaryDirectory() {

@@ -1,18 +1,13 @@
 #include "terminal.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <climits>
-#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <utility>
 
+#include "adapters/os/terminal.hpp"
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
@@ -21,11 +16,12 @@
 namespace syncline::command {
 namespace {
 
+constexpr int kErrorStream = 2;
+
 bool coloured(int stream) {
   const char* no_color = std::getenv("NO_COLOR");
   if (no_color != nullptr && *no_color != '\0') return false;
-  const char* term = std::getenv("TERM");
-  return isatty(stream) == 1 && term != nullptr && std::string_view(term) != "dumb";
+  return adapters::os::takes_escapes(stream);
 }
 
 const char* code_of(Style style) {
@@ -59,11 +55,7 @@ std::string plain(std::string_view text) {
   return out;
 }
 
-void write_line(std::string line) {
-  line += '\n';
-  // One write a line: lines of several threads and processes do not mix.
-  std::fwrite(line.data(), 1, line.size(), stderr);
-}
+void write_line(const std::string& line) { adapters::os::write_error(line + '\n'); }
 
 /// 2026-01-31T12:00:00.123Z
 std::string time_stamp() {
@@ -78,26 +70,25 @@ std::string label(log::Level level) {
     case log::Level::kInfo:
       return "info";
     case log::Level::kWarning:
-      return styled(Style::kYellow, "warning", STDERR_FILENO);
+      return styled(Style::kYellow, "warning", kErrorStream);
     case log::Level::kError:
-      return styled(Style::kRed, "error", STDERR_FILENO);
+      return styled(Style::kRed, "error", kErrorStream);
   }
   return "";
 }
 
-/// A line and the notice of dropped lines before it fit into one atomic write.
-constexpr std::size_t kLogLineBytesMax = PIPE_BUF - 256;
-
 std::string json_log_line(log::Level level, std::string_view part, std::string_view message) {
   constexpr std::array kLevels{"debug", "info", "warning", "error"};
+  // Leaves room for the notice of dropped lines.
+  const std::size_t line_bytes_max = adapters::os::log_bytes_max() - 256;
   // The message is shortened instead of the line, which has to stay valid JSON.
-  for (std::size_t bytes = kLogLineBytesMax;; bytes = bytes * 3 / 4) {
+  for (std::size_t bytes = line_bytes_max;; bytes = bytes * 3 / 4) {
     std::string line = encoding::write_json(
         Value::object({{"time", time_stamp()},
                        {"level", kLevels.at(static_cast<std::size_t>(level))},
                        {"component", part},
                        {"message", encoding::to_wire_utf8(plain(message.substr(0, bytes)))}}));
-    if (line.size() <= kLogLineBytesMax) return line;
+    if (line.size() <= line_bytes_max) return line;
   }
 }
 
@@ -107,30 +98,9 @@ std::string log_line(LogFormat format, log::Level level, std::string_view part,
   return time_stamp() + " " + label(level) + " " + std::string(part) + ": " + plain(line);
 }
 
-/// A way to the terminal that never waits, where standard error is one; others that share it would
-/// not expect that of standard error itself. -1: it is something else.
-int open_terminal() {
-  if (isatty(STDERR_FILENO) != 1) return -1;
-  return ::open("/proc/self/fd/2", O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-}
-
-/// Writes a line of less than PIPE_BUF bytes, unless its reader stands still: a terminal after
-/// Ctrl-S, a log collector that was stopped.
-bool write_unless_stuck(std::string line, int terminal) {
-  if (terminal >= 0) {
-    line += '\n';
-    return ::write(terminal, line.data(), line.size()) == static_cast<ssize_t>(line.size());
-  }
-  // A pipe that can be written to takes so much at once.
-  pollfd stream{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-  if (::poll(&stream, 1, 0) == 0) return false;
-  write_line(std::move(line));
-  return true;
-}
-
 }  // namespace
 
-bool output_is_terminal() { return isatty(STDOUT_FILENO) == 1; }
+bool output_is_terminal() { return adapters::os::is_terminal(1); }
 
 std::string json_text(const Value& value, bool one_line) {
   // JSON has no word for it.
@@ -154,23 +124,12 @@ void tell(std::string_view line) { write_line(std::string(line)); }
 void note(std::string_view what) { write_line("syncline: " + plain(what)); }
 
 void complain(std::string_view why) {
-  write_line(styled(Style::kRed, "syncline:", STDERR_FILENO) + " " + plain(why));
-}
-
-void open_standard_streams() {
-  for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO})
-    // The lowest number that is free is taken.
-    if (fcntl(stream, F_GETFD) < 0) open("/dev/null", O_RDONLY);
-}
-
-bool hangups_are_ignored() {
-  struct sigaction found{};
-  return ::sigaction(SIGHUP, nullptr, &found) == 0 && found.sa_handler == SIG_IGN;
+  write_line(styled(Style::kRed, "syncline:", kErrorStream) + " " + plain(why));
 }
 
 void log_to_stderr(log::Level least, LogFormat format) {
   // Nobody waits for whoever reads the log.
-  log::install([least, format, terminal = open_terminal(), lost = 0](
+  log::install([least, format, write = adapters::os::open_log(), lost = 0](
                    log::Level level, std::string_view part, std::string_view line) mutable {
     if (level < least) return;
     std::string text;
@@ -180,8 +139,8 @@ void log_to_stderr(log::Level least, LogFormat format) {
                    std::to_string(lost) + " log lines were dropped: standard error was blocked") +
           "\n";
     text += log_line(format, level, part, line);
-    text.resize(std::min(text.size(), std::size_t{PIPE_BUF} - 1));  // a line end follows
-    lost = write_unless_stuck(std::move(text), terminal) ? 0 : lost + 1;
+    text.resize(std::min(text.size(), adapters::os::log_bytes_max() - 1));  // a line end follows
+    lost = write(text + '\n') ? 0 : lost + 1;
   });
 }
 

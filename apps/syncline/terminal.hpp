@@ -29,13 +29,6 @@ void note(std::string_view what);
 /// Why a command did not do what it was asked: the same, in red.
 void complain(std::string_view why);
 
-/// Opens what the caller closed of the three standard streams, or the next file or socket would be
-/// taken for it; to write to such an output fails.
-void open_standard_streams();
-
-/// Whether SIGHUP is ignored, as under nohup. Ask before catching signals.
-bool hangups_are_ignored();
-
 enum class LogFormat { kText, kJson };
 /// Sends log lines of this level or worse, with their time, to standard error.
 void log_to_stderr(log::Level least = log::Level::kInfo, LogFormat format = LogFormat::kText);

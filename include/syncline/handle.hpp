@@ -6,6 +6,13 @@
 
 namespace syncline {
 
+/// What the operating system can wait on: a HANDLE on Windows, a file descriptor elsewhere.
+#ifdef _WIN32
+using NativeHandle = void*;
+#else
+using NativeHandle = int;
+#endif
+
 /// Owns one registration. Movable; destroying or reset() ends it, release() lets it live as long as
 /// its subject.
 class [[nodiscard]] Handle {

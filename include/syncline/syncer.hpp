@@ -338,11 +338,12 @@ class Syncer {
   /// waiting. It does nothing inside a callback or transact().
   void poll();
   /// Returns a file descriptor that is readable while poll() has work, including due timers. Wait
-  /// on it in your event loop; do not read or close it. It is valid while the syncer lives.
+  /// on it in your event loop; do not read or close it. It is valid while the syncer lives. On
+  /// Windows it is the HANDLE of an event, which is signaled while poll() has work.
   ///
   /// This call and on_wakeup() start a thread that only waits for the network and timers. Both
   /// throw kMalformed unless the syncer is in poll mode.
-  int descriptor();
+  NativeHandle descriptor();
   /// Calls `callback` when poll() gets work, and not again until poll() has run. It is called on
   /// the waiting thread, or at once if there is work already. It should only post a call of poll()
   /// to your event loop, and must not use the syncer or its own handle.

@@ -1,3 +1,5 @@
+syncline_find_dependency(lz4 lz4.h)
+syncline_find_dependency(zstd zstd.h)
 syncline_layer(crdt SOURCES
   id.cpp
   awareness_codec.cpp
@@ -55,7 +57,7 @@ syncline_layer(crdt SOURCES
   rewrite.cpp
   squash.cpp
   tentative.cpp
-  LINK lz4 zstd)
+  LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.
 set_source_files_properties(event_deltas.cpp PROPERTIES

@@ -7,6 +7,8 @@
 #include <iostream>
 #include <iterator>
 
+#include "adapters/os/file.hpp"
+
 namespace syncline::server {
 
 Error file_error(const std::string& verb, const std::string& path) {
@@ -33,11 +35,7 @@ Bytes read_file(const std::string& path) {
 }
 
 std::optional<std::string> exposure_warning(const std::string& path) {
-  using std::filesystem::perms;
-  std::error_code error;
-  const std::filesystem::file_status status = std::filesystem::status(path, error);
-  if (!is_regular_file(status) || (status.permissions() & perms::others_read) == perms::none)
-    return std::nullopt;
+  if (!adapters::os::is_world_readable(path)) return std::nullopt;
   return "all users can read the secret in this file: restrict it with `chmod 640`";
 }
 

@@ -1,18 +1,12 @@
 #include "syncline/local_peer.hpp"
 
-#include <arpa/inet.h>
-#include <fcntl.h>
-#include <ifaddrs.h>
-#include <net/if.h>
-#include <unistd.h>
-
-#include <array>
-#include <cerrno>
-#include <cstdio>
+#include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "adapters/asio/broadcast.hpp"
+#include "adapters/os/file.hpp"
+#include "adapters/os/system.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "base/log.hpp"
 #include "peer/peer.hpp"
@@ -21,47 +15,42 @@
 namespace syncline::detail {
 namespace {
 
-/// Closes the file descriptor.
-struct OpenFile {
-  const int descriptor;
-  ~OpenFile() {
-    if (descriptor >= 0) ::close(descriptor);
-  }
-};
+namespace os = adapters::os;
 
-Error file_error(const std::string& action, const std::string& path) {
-  return {Code::kInternal,
-          "cannot " + action + " " + path + ": " + std::generic_category().message(errno)};
+Error file_error(const std::string& action, const std::string& path, std::error_code cause) {
+  return {Code::kInternal, "cannot " + action + " " + path + ": " + cause.message()};
 }
 
 /// The key must be durable before any entry is signed with it.
 void write_key_file(const std::string& directory, const std::string& path, std::string_view text) {
   const std::string draft = path + ".new";
-  ::unlink(draft.c_str());
-  const OpenFile file{::open(draft.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400)};
-  const OpenFile folder{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (file.descriptor < 0 ||
-      ::write(file.descriptor, text.data(), text.size()) != std::ssize(text) ||
-      ::fsync(file.descriptor) != 0 || std::rename(draft.c_str(), path.c_str()) != 0 ||
-      ::fsync(folder.descriptor) != 0)
-    throw file_error("write", path);
+  std::error_code failed;
+  std::filesystem::remove(draft, failed);
+  if (std::optional<os::File> file = os::File::open(draft, os::File::Mode::kCreateSecret, failed)) {
+    failed = file->write(text);
+    if (!failed) failed = file->flush();
+  }
+  if (!failed) std::filesystem::rename(draft, path, failed);
+  if (!failed) failed = os::flush_directory(directory);
+  if (failed) throw file_error("write", path, failed);
 }
 
 ssb::KeyPair load_or_make_keys(ssb::Crypto& crypto, const std::string& directory) {
   const ssb::KeyPair fresh = crypto.key_pair(crypto.random<ssb::Key>());
   if (directory.empty()) return fresh;
   const std::string path = directory + "/secret";
-  const OpenFile file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  if (file.descriptor < 0 && errno == ENOENT) {
+  std::error_code failed;
+  const std::optional<os::File> file = os::File::open(path, os::File::Mode::kRead, failed);
+  if (failed == std::errc::no_such_file_or_directory) {
     write_key_file(directory, path, ssb::write_secret(fresh));
     log::info("peer", "made a new key in " + path + ": back it up, and keep it private");
     return fresh;
   }
   Bytes text(ssb::tuning::kSecretBytesMax + 1);
-  const ssize_t size = file.descriptor < 0 ? -1 : ::read(file.descriptor, text.data(), text.size());
-  if (size < 0) throw file_error("read", path);
-  const Result<ssb::KeyPair> keys =
-      ssb::parse_secret(crypto, text_of(text).substr(0, static_cast<std::size_t>(size)));
+  const std::size_t size =
+      file ? file->read({reinterpret_cast<char*>(text.data()), text.size()}, failed) : 0;
+  if (failed) throw file_error("read", path, failed);
+  const Result<ssb::KeyPair> keys = ssb::parse_secret(crypto, text_of(text).substr(0, size));
   crypto.wipe(text);
   if (!keys.ok()) throw Error(Code::kInternal, path + ": " + keys.error().message());
   return *keys;
@@ -70,17 +59,8 @@ ssb::KeyPair load_or_make_keys(ssb::Crypto& crypto, const std::string& directory
 /// The IPv4 addresses of this machine; the loopback address only if there is no other.
 std::vector<std::string> interface_hosts() {
   std::vector<std::string> hosts;
-  ifaddrs* interfaces = nullptr;
-  if (::getifaddrs(&interfaces) != 0) interfaces = nullptr;
-  for (const ifaddrs* one = interfaces; one != nullptr; one = one->ifa_next) {
-    if (one->ifa_addr == nullptr || one->ifa_addr->sa_family != AF_INET ||
-        (one->ifa_flags & (IFF_UP | IFF_LOOPBACK)) != IFF_UP)
-      continue;
-    std::array<char, INET_ADDRSTRLEN> text{};
-    const auto* const address = reinterpret_cast<const sockaddr_in*>(one->ifa_addr);
-    hosts.emplace_back(::inet_ntop(AF_INET, &address->sin_addr, text.data(), text.size()));
-  }
-  if (interfaces != nullptr) ::freeifaddrs(interfaces);
+  for (const os::Ipv4Interface& one : os::ipv4_interfaces())
+    hosts.push_back(os::ipv4_text(one.address));
   if (hosts.empty()) hosts.emplace_back("127.0.0.1");
   return hosts;
 }

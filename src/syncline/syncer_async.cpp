@@ -63,7 +63,7 @@ Handle Syncer::on_connection(Callback<void(const ConnectionStatus&)> callback) {
   });
 }
 
-int Syncer::descriptor() { return impl_->runtime->wakeup().descriptor(); }
+NativeHandle Syncer::descriptor() { return impl_->runtime->wakeup().descriptor(); }
 
 Handle Syncer::on_wakeup(Callback<void()> callback) {
   const std::shared_ptr<Runtime> runtime = impl_->runtime;

@@ -19,8 +19,8 @@ foreach(layer IN LISTS SYNCLINE_LAYERS)
 endforeach()
 
 # Third-party and system headers that only the rim may name.
-set(rim_only "^(boost/|asio|cmark|nats/|sqlite3|openssl/|sodium|sys/|netinet/|arpa/|unistd|fcntl|poll\\.h|thread$|mutex$|condition_variable$|shared_mutex$|future$|fstream$|filesystem$)")
-set(rim adapters_asio adapters_cmark adapters_curl adapters_nats adapters_openssl adapters_sodium adapters_sqlite syncline server)
+set(rim_only "^(boost/|asio|cmark|nats/|sqlite3|openssl/|sodium|sys/|netinet/|arpa/|unistd|fcntl|windows\\.h|winsock|poll\\.h|thread$|mutex$|condition_variable$|shared_mutex$|future$|fstream$|filesystem$)")
+set(rim adapters_asio adapters_cmark adapters_curl adapters_nats adapters_openssl adapters_os adapters_sodium adapters_sqlite syncline server)
 
 # The layer of a folder below src/, or of the nearest folder above it. Empty if there is none.
 function(layer_of_folder folder result)

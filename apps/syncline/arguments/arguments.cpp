@@ -81,6 +81,8 @@ Command complain_about(const CLI::App& app, const CLI::ParseError& error, int co
 Command read_command_line(int count, char** arguments) {
   CommandLine line;
   CLI::App& app = line.app();
+  // On Windows, a JSON pointer would be taken for an option.
+  app.allow_windows_style_options(false);
   app.set_version_flag("--version", "syncline " SYNCLINE_VERSION);
   app.require_subcommand(1);
   app.get_formatter()->column_width(34);

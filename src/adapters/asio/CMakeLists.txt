@@ -3,6 +3,7 @@ syncline_layer(adapters_asio SOURCES
   broadcast.cpp
   executor.cpp
   network.cpp
+  sockets_$<IF:$<PLATFORM_ID:Windows>,windows,posix>.cpp
   stream.cpp
   system.cpp
   wakeup.cpp
@@ -22,6 +23,9 @@ target_include_directories(syncline_adapters_asio SYSTEM PRIVATE ${Boost_INCLUDE
 target_compile_definitions(syncline_adapters_asio PRIVATE
   BOOST_ASIO_SEPARATE_COMPILATION
   BOOST_ASIO_NO_DEPRECATED
+  BOOST_SYSTEM_USE_UTF8
+  # MSVC would link compiled Boost libraries by itself.
+  BOOST_ALL_NO_LIB
   # A program may link an Asio of its own, of another version or configuration, so ours has other symbol names.
   boost=syncline_boost
   boost_asio_signal_handler=syncline_asio_signal_handler

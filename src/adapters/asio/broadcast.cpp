@@ -1,13 +1,10 @@
 #include "adapters/asio/broadcast.hpp"
 
-#include <ifaddrs.h>
-#include <net/if.h>
-
 #include <boost/asio/ip/udp.hpp>
-#include <cstring>
 
 #include "adapters/asio/executor_core.hpp"
 #include "adapters/asio/sockets.hpp"
+#include "adapters/os/system.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -75,12 +72,6 @@ class UdpSocket final : public std::enable_shared_from_this<UdpSocket> {
   std::array<std::uint8_t, 2048> buffer_{};
 };
 
-std::uint32_t ipv4_of(const sockaddr* address) {
-  sockaddr_in ipv4{};
-  std::memcpy(&ipv4, address, sizeof(ipv4));
-  return ntohl(ipv4.sin_addr.s_addr);
-}
-
 class UdpBroadcast final : public transport::Broadcast {
  public:
   explicit UdpBroadcast(AsioExecutor& executor)
@@ -92,20 +83,10 @@ class UdpBroadcast final : public transport::Broadcast {
   }
 
   std::vector<Subnet> subnets() const override {
-    ifaddrs* first = nullptr;
-    if (getifaddrs(&first) != 0) return {};
-    const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, freeifaddrs);
-    constexpr unsigned kRequired = IFF_UP | IFF_BROADCAST;
     std::vector<Subnet> found;
-    for (const ifaddrs* entry = first; entry != nullptr; entry = entry->ifa_next) {
-      if (entry->ifa_addr == nullptr || entry->ifa_addr->sa_family != AF_INET ||
-          entry->ifa_netmask == nullptr || (entry->ifa_flags & kRequired) != kRequired)
-        continue;
-      const std::uint32_t host = ipv4_of(entry->ifa_addr);
-      found.push_back(
-          {boost::asio::ip::address_v4(host).to_string(),
-           boost::asio::ip::address_v4(host | ~ipv4_of(entry->ifa_netmask)).to_string()});
-    }
+    for (const os::Ipv4Interface& one : os::ipv4_interfaces())
+      if (one.broadcasts)
+        found.push_back({os::ipv4_text(one.address), os::ipv4_text(one.address | ~one.mask)});
     return found;
   }
 

@@ -1,8 +1,6 @@
 // Executors over an io_context: the queue, the timers, waiting from outside.
 #include "adapters/asio/executor.hpp"
 
-#include <sys/eventfd.h>
-
 #include <algorithm>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
@@ -311,11 +309,8 @@ std::size_t PollExecutor::poll() {
 Result<Wakeup*> PollExecutor::wakeup() {
   const Turn turn(*core_);
   if (context_->wakeup == nullptr) {
-    const int descriptor = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (descriptor < 0)
-      return Error(Code::kInternal,
-                   "cannot create an eventfd: " + std::generic_category().message(errno));
-    context_->wakeup = std::make_unique<Wakeup>(descriptor);
+    SYNCLINE_TRY_ASSIGN(event, os::Event::create());
+    context_->wakeup = std::make_unique<Wakeup>(std::move(event));
     core_->wakeup = context_->wakeup.get();
     context_->watcher = std::thread([&context = context_->context] { context.run(); });
   }

@@ -85,6 +85,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
       : core_(std::move(core)),
         on_accept_(std::move(on_accept)),
         acceptor_(core_->context),
+        next_(core_->context),
         spare_(core_->context),
         rest_(core_->context) {}
 
@@ -92,7 +93,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
     error_code error = open_socket(acceptor_, endpoint.protocol());
     // A restarted hub takes its port back at once, without waiting for the old connections' time to
     // pass.
-    if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) error = allow_restart(acceptor_);
     if (!error) acceptor_.bind(endpoint, error);
     if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     if (!error) acceptor_.non_blocking(true, error);
@@ -104,11 +105,11 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
   const tcp::endpoint& endpoint() const { return endpoint_; }
 
   void accept() {
-    acceptor_.async_wait(tcp::acceptor::wait_read,
-                         core_->relayed([self = shared_from_this()](const error_code&) {
-                           const Turn turn(*self->core_);
-                           if (!self->core_->closed && !self->closed_) self->accept_one();
-                         }));
+    await_connection(acceptor_, next_,
+                     core_->relayed([self = shared_from_this()](const error_code&) {
+                       const Turn turn(*self->core_);
+                       if (!self->core_->closed && !self->closed_) self->accept_one();
+                     }));
   }
 
   void close() {
@@ -122,13 +123,12 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
 
  private:
   void accept_one() {
-    tcp::socket socket(core_->context);
-    const error_code error = accept_socket(acceptor_, endpoint_.protocol(), socket);
+    const error_code error = accept_socket(acceptor_, endpoint_.protocol(), next_);
     if (error == asio::error::no_descriptors || error == asio::error::no_memory ||
         error == asio::error::no_buffer_space ||
         error == boost::system::errc::too_many_files_open_in_system)
       return rest(error);
-    if (!error) on_accept_(make_stream(core_, std::move(socket)));
+    if (!error) on_accept_(make_stream(core_, std::exchange(next_, tcp::socket(core_->context))));
     if (!closed_) accept();
   }
 
@@ -164,6 +164,7 @@ class Acceptor final : public std::enable_shared_from_this<Acceptor> {
   const std::shared_ptr<ExecutorCore> core_;
   const OnStream on_accept_;
   tcp::acceptor acceptor_;
+  tcp::socket next_;
   /// Reserves a descriptor for refuse_backlog().
   tcp::socket spare_;
   asio::steady_timer rest_;

@@ -1,25 +1,18 @@
 // Randomness and signals.
 #include "adapters/asio/system.hpp"
 
-#include <sys/random.h>
-
 #include <boost/asio/signal_set.hpp>
-#include <cerrno>
-#include <csignal>
 
 #include "adapters/asio/executor_core.hpp"
+#include "adapters/os/system.hpp"
 
 namespace syncline::adapters {
 
 std::uint64_t SystemRandom::next() {
   if (left_ == 0) {
-    // A block of 256 bytes or less is never cut short once the kernel's generator is ready.
     static_assert(sizeof(block_) <= 256);
-    ssize_t got = 0;
-    do {
-      got = getrandom(block_.data(), sizeof(block_), 0);
-    } while (got < 0 && errno == EINTR);
-    SYNCLINE_CHECK(got == ssize_t{sizeof(block_)}, "getrandom() failed");
+    SYNCLINE_CHECK(os::fill_random(std::as_writable_bytes(std::span(block_))),
+                   "the system gives no random numbers");
     left_ = block_.size();
   }
   return block_[--left_];
@@ -31,7 +24,9 @@ class SignalWatch::Core final : public std::enable_shared_from_this<Core> {
   Core(std::shared_ptr<ExecutorCore> executor, std::function<void(int)> on_signal)
       : executor_(std::move(executor)),
         on_signal_(std::move(on_signal)),
-        signals_(executor_->context, SIGHUP, SIGINT, SIGTERM) {}
+        signals_(executor_->context) {
+    for (const int signal : os::stop_signals()) signals_.add(signal);
+  }
 
   void await() {
     signals_.async_wait(executor_->relayed(

@@ -21,8 +21,8 @@ class SystemRandom final : public Random {
   std::size_t left_ = 0;
 };
 
-/// Calls back, under the executor, for every SIGHUP, SIGINT and SIGTERM while it lives; they end
-/// the program no longer.
+/// Calls back, under the executor, for each of os::stop_signals() while it lives; they no longer
+/// end the program.
 class SignalWatch {
  public:
   SignalWatch(AsioExecutor& executor, std::function<void(int signal)> on_signal);

@@ -1,15 +1,9 @@
 #include "adapters/asio/wakeup.hpp"
 
-#include <poll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <utility>
 
 namespace syncline::adapters {
-
-Wakeup::~Wakeup() { ::close(eventfd_); }
 
 Handle Wakeup::listen(std::function<void()> listener) {
   const std::lock_guard lock(listeners_mutex_);
@@ -30,7 +24,7 @@ void Wakeup::push(std::function<void()> work) {
     const std::lock_guard lock(queue_mutex_);
     queue_.push_back(std::move(work));
     if (queue_.size() > 1) return;
-    ::eventfd_write(eventfd_, 1);
+    event_->set();
   }
   const std::lock_guard lock(listeners_mutex_);
   for (const auto& [number, listener] : listeners_) listener();
@@ -41,8 +35,7 @@ std::size_t Wakeup::run() {
   {
     const std::lock_guard lock(queue_mutex_);
     batch.swap(queue_);
-    eventfd_t count = 0;
-    if (!batch.empty()) ::eventfd_read(eventfd_, &count);
+    if (!batch.empty()) event_->reset();
   }
   for (const auto& work : batch) work();
   return batch.size();
@@ -52,8 +45,7 @@ void Wakeup::wait(Duration timeout) const {
   // Bounded, because another thread may run the work that the caller waits for.
   constexpr std::chrono::milliseconds kLongest(100);
   const auto rounded = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  pollfd readable{.fd = eventfd_, .events = POLLIN, .revents = 0};
-  ::poll(&readable, 1, static_cast<int>(std::clamp(rounded, {}, kLongest).count()));
+  event_->wait(std::clamp(rounded, {}, kLongest));
 }
 
 }  // namespace syncline::adapters

@@ -5,8 +5,10 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 
+#include "adapters/os/event.hpp"
 #include "base/executor.hpp"
 
 namespace syncline::adapters {
@@ -14,13 +16,11 @@ namespace syncline::adapters {
 /// A queue whose descriptor is readable while it has work. Thread: any.
 class Wakeup {
  public:
-  /// Takes over a non-blocking eventfd.
-  explicit Wakeup(int eventfd) : eventfd_(eventfd) {}
-  ~Wakeup();
+  explicit Wakeup(std::unique_ptr<os::Event> event) : event_(std::move(event)) {}
   Wakeup(const Wakeup&) = delete;
   Wakeup& operator=(const Wakeup&) = delete;
 
-  int descriptor() const { return eventfd_; }
+  NativeHandle descriptor() const { return event_->handle(); }
   /// Calls `listener` whenever the empty queue gets work, and now if it has some. Ending the handle
   /// waits for a running call. REQUIRES: this outlives the handle.
   Handle listen(std::function<void()> listener);
@@ -32,7 +32,7 @@ class Wakeup {
   void wait(Duration timeout) const;
 
  private:
-  const int eventfd_;
+  const std::unique_ptr<os::Event> event_;
   std::mutex queue_mutex_;
   std::deque<std::function<void()>> queue_;
   std::mutex listeners_mutex_;

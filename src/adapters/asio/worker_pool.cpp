@@ -1,9 +1,9 @@
 #include "adapters/asio/worker_pool.hpp"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <utility>
+
+#include "adapters/os/system.hpp"
 
 namespace syncline::adapters {
 
@@ -50,7 +50,7 @@ Handle WorkerPool::run(Executor& executor, std::function<void()> job, std::funct
 }
 
 void WorkerPool::work() {
-  pthread_setname_np(pthread_self(), "syncline-worker");
+  os::name_thread("syncline-worker");
   std::unique_lock lock(mutex_);
   for (;;) {
     queued_.wait(lock, [this] { return stopping_ || !queue_.empty(); });

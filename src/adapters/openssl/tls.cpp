@@ -6,12 +6,13 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
-#include <cstdlib>
+#include <filesystem>
 #include <fstream>
 #include <mutex>
 #include <sstream>
 
 #include "adapters/openssl/tls_stream.hpp"
+#include "adapters/os/system.hpp"
 #include "base/check.hpp"
 #include "encoding/text_input.hpp"
 
@@ -23,10 +24,10 @@ using OnStream = std::function<void(Result<std::unique_ptr<Stream>>)>;
 
 /// Adds the certificates of SSL_CERT_FILE if it is UTF-16, which OpenSSL does not read.
 void trust_utf16_certificates(SSL_CTX* context) {
-  const char* const path = ::secure_getenv(X509_get_default_cert_file_env());
-  if (path == nullptr) return;
+  const std::optional<std::string> path = os::trusted_environment(X509_get_default_cert_file_env());
+  if (!path) return;
   std::ostringstream content;
-  content << std::ifstream(path, std::ios::binary).rdbuf();
+  content << std::ifstream(std::filesystem::path(*path), std::ios::binary).rdbuf();
   if (encoding::detect_encoding(content.view()) == encoding::TextEncoding::kUtf8) return;
   const Result<std::string> pem = encoding::decode_text(content.view());
   if (!pem.ok()) return;
@@ -38,11 +39,22 @@ void trust_utf16_certificates(SSL_CTX* context) {
   ERR_clear_error();
 }
 
+void trust_stored_authorities(SSL_CTX* context) {
+  for (const Bytes& der : os::stored_authorities()) {
+    const std::uint8_t* next = der.data();
+    X509* const certificate = d2i_X509(nullptr, &next, static_cast<long>(der.size()));
+    if (certificate != nullptr) X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate);
+    X509_free(certificate);
+  }
+  ERR_clear_error();
+}
+
 std::shared_ptr<SSL_CTX> make_context() {
   std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
   SYNCLINE_CHECK(context != nullptr, "OpenSSL does not start");
   SSL_CTX_set_default_verify_paths(context.get());
   trust_utf16_certificates(context.get());
+  trust_stored_authorities(context.get());
   SSL_CTX_set_verify(context.get(), SSL_VERIFY_PEER, nullptr);
   return context;
 }

@@ -79,7 +79,10 @@ std::string TlsCertificate::expiry_date() const {
 std::int64_t TlsCertificate::end_ms() const {
   std::tm time{};
   ASN1_TIME_to_tm(not_after(context_.get()), &time);
-  return std::int64_t{timegm(&time)} * 1000;
+  using namespace std::chrono;
+  const sys_days date = year(time.tm_year + 1900) / (time.tm_mon + 1) / time.tm_mday;
+  const auto end = date + hours(time.tm_hour) + minutes(time.tm_min) + seconds(time.tm_sec);
+  return milliseconds(end.time_since_epoch()).count();
 }
 
 bool TlsCertificate::expired() const {

@@ -123,6 +123,8 @@ Result<Database> Database::open(const std::string& path, Mode mode, const std::s
   sqlite3_wal_hook(handle, remember_pages, database.wal_pages_.get());
   // The folder of the data may be the only place that can be written.
   SYNCLINE_TRY(database.execute("PRAGMA temp_store=MEMORY"));
+  // Without it, macOS leaves committed data in the drive's cache. Other systems ignore it.
+  SYNCLINE_TRY(database.execute("PRAGMA fullfsync=ON"));
   return database;
 }
 

@@ -2,9 +2,11 @@
 // and on the database.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "adapters/os/file.hpp"
 #include "base/result.hpp"
 
 namespace syncline::adapters {
@@ -16,23 +18,20 @@ class FileLock {
   /// Errors: {kConflict, "in_use"} naming the holder's process id; {kInternal, "not_writable"}.
   static Result<FileLock> acquire(const std::string& path);
 
-  /// Locks the database, too: then it does no harm if somebody removes the file beside it. SQLite's
-  /// own locks are of another kind, so its tools may still read. REQUIRES: the database exists, and
-  /// this process closes it before the lock ends. Errors: {kConflict, "in_use"}.
+  /// On Linux, locks the database too: then it does no harm if somebody removes the file beside it.
+  /// SQLite's own locks are of another kind, so its tools may still read. REQUIRES: the database
+  /// exists, and this process closes it before the lock ends. Errors: {kConflict, "in_use"}.
   Result<void> extend_to(const std::string& database);
 
-  FileLock(FileLock&& other) noexcept
-      : path_(std::move(other.path_)),
-        descriptor_(std::exchange(other.descriptor_, -1)),
-        database_(std::exchange(other.database_, -1)) {}
+  FileLock(FileLock&& other) noexcept = default;
   ~FileLock();
 
  private:
-  FileLock(std::string path, int descriptor) : path_(std::move(path)), descriptor_(descriptor) {}
+  FileLock(std::string path, os::File file) : path_(std::move(path)), file_(std::move(file)) {}
 
   std::string path_;
-  int descriptor_ = -1;
-  int database_ = -1;
+  os::File file_;
+  std::optional<os::File> database_;
 };
 
 }  // namespace syncline::adapters

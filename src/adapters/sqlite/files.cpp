@@ -1,16 +1,18 @@
 #include "adapters/sqlite/files.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <system_error>
 #include <utility>
+
+#include "adapters/os/file.hpp"
 
 namespace syncline::adapters {
 namespace {
 
 void remove_database(const std::string& path) {
-  for (const char* suffix : {"", "-wal", "-shm", "-journal"}) ::unlink((path + suffix).c_str());
+  std::error_code ignored;
+  for (const char* suffix : {"", "-wal", "-shm", "-journal"})
+    if (!std::filesystem::is_directory(path + suffix, ignored))
+      std::filesystem::remove(path + suffix, ignored);
 }
 
 }  // namespace
@@ -34,30 +36,29 @@ std::filesystem::path followed(std::filesystem::path file) {
 }
 
 void sync_directory(const std::filesystem::path& directory) {
-  const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return;
-  ::fsync(descriptor);  // File systems that do not support this do not need it.
-  ::close(descriptor);
+  os::flush_directory(directory.string());
 }
 
 Result<void> make_data_directory(const std::string& directory) {
   const std::filesystem::path path(directory);
   std::error_code failed;
   const bool made = std::filesystem::create_directories(path, failed);
-  if (made) std::filesystem::permissions(path, std::filesystem::perms::owner_all, failed);
+  if (made) failed = os::make_directory_private(directory);
   if (failed) return not_writable("the data directory " + directory, failed.message());
   sync_directory(folder_of(path));
   return {};
 }
 
 void make_private(const std::string& path) {
-  const int made = ::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (made >= 0) ::close(made);
+  std::error_code ignored;
+  os::File::open(path, os::File::Mode::kCreatePrivate, ignored);
 }
 
 std::string unused_name(const std::string& path) {
   const auto used = [](const std::string& name) {
-    return ::access(name.c_str(), F_OK) == 0 || ::access((name + "-wal").c_str(), F_OK) == 0;
+    std::error_code ignored;
+    return std::filesystem::exists(name, ignored) ||
+           std::filesystem::exists(name + "-wal", ignored);
   };
   std::string name = path;
   for (int number = 2; used(name); ++number) name = path + "-" + std::to_string(number);

@@ -27,7 +27,7 @@ void sync_directory(const std::filesystem::path& directory);
 Result<void> make_data_directory(const std::string& directory);
 
 /// Creates an empty file that only this user can read, unless it exists. SQLite gives its other
-/// files the same permissions.
+/// files the same permissions, except on Windows, where they get those of the directory.
 void make_private(const std::string& path);
 
 /// `path` if no database has that name, otherwise the first free one of `path-2`, `path-3`, ...

@@ -1,14 +1,13 @@
 #include "adapters/sqlite/maintenance.hpp"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/file.hpp"
+#include "adapters/os/system.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/repair.hpp"
@@ -55,13 +54,6 @@ Result<std::vector<std::string>> check_structure(Database& database) {
   if (!row.ok() && !is_corruption(row.error())) return row.error();
   if (!row.ok() && problems.empty()) problems.emplace_back("SQLite reports a damaged page");
   return problems;
-}
-
-/// A restore run by root must not lock the hub's own user out.
-void inherit_owner(const std::string& path, const std::string& model) {
-  struct stat found{};
-  if (::geteuid() != 0 || ::stat(model.c_str(), &found) != 0) return;
-  [[maybe_unused]] const int status = ::chown(path.c_str(), found.st_uid, found.st_gid);
 }
 
 /// Puts `replacement` at `file`, and the old database with its write-ahead log at `previous`. Some
@@ -130,7 +122,7 @@ Result<Findings> back_up_database(const std::string& file, const std::string& ba
     return Error(Code::kConflict, "exists",
                  backup + " exists and is not an earlier backup; choose another file name");
   SYNCLINE_TRY_ASSIGN(database, open_for_inspection(file));
-  ScratchFile copy(target + ".tmp-" + std::to_string(::getpid()));
+  ScratchFile copy(target + ".tmp-" + std::to_string(os::process_id()));
   make_private(copy.path());
   if (!file_exists(copy.path()))
     return not_writable(backup, "its directory is missing or read-only");
@@ -167,7 +159,8 @@ Result<Replacement> restore_database(const std::string& backup, const std::strin
                                  " is damaged, so nothing was restored. Use another backup, or "
                                  "keep what is readable with `syncline check --repair " +
                                  backup + "` and try again");
-  inherit_owner(restored.path(), replaces ? file : directory);
+  // A restore run by root must not lock the hub's own user out.
+  os::inherit_owner(restored.path(), replaces ? file : directory);
   const std::string previous = unused_name(file + ".replaced");
   SYNCLINE_TRY(swap_in(restored, file, previous));
   return Replacement{std::move(findings), replaces ? previous : std::string()};

@@ -29,7 +29,7 @@ Result<bool> log_is_foreign(Database& database) {
   const std::int64_t in_file = failed ? 0 : static_cast<std::int64_t>(file_bytes) / page_bytes;
 
   std::set<std::int64_t> beyond_file;
-  std::ifstream wal(database.path() + "-wal", std::ios::binary);
+  std::ifstream wal(std::filesystem::path(database.path() + "-wal"), std::ios::binary);
   std::array<char, 4> number{};
   std::int64_t at = kLogHeaderBytes;
   for (; wal.seekg(at).read(number.data(), number.size()); at += kFrameHeaderBytes + page_bytes) {

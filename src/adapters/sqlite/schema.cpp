@@ -1,14 +1,12 @@
 #include "adapters/sqlite/schema.hpp"
 
 #include <array>
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
 #include <filesystem>
 #include <memory>
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/file.hpp"
 #include "adapters/sqlite/crc32c.hpp"
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/tuning.hpp"
@@ -44,15 +42,12 @@ Error not_a_database(const std::string& path, const std::string& why) {
 /// Up to the first 100 bytes of a file (https://www.sqlite.org/fileformat2.html, section 1.3).
 /// Empty if the file does not exist.
 Result<std::string> read_header(const std::string& path) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rbe"),
-                                                             &std::fclose);
-  if (!file) {
-    if (errno == ENOENT) return std::string();
-    return not_writable(path, std::strerror(errno));
-  }
+  std::error_code failed;
+  const std::optional<os::File> file = os::File::open(path, os::File::Mode::kRead, failed);
+  if (failed == std::errc::no_such_file_or_directory) return std::string();
   std::array<char, 100> header{};
-  const std::size_t size = std::fread(header.data(), 1, header.size(), file.get());
-  if (std::ferror(file.get()) != 0) return not_writable(path, std::strerror(errno));
+  const std::size_t size = file ? file->read(header, failed) : 0;
+  if (failed) return not_writable(path, failed.message());
   return std::string(header.data(), size);
 }
 

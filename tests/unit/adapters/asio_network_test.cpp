@@ -2,12 +2,14 @@
 // them.
 #include "adapters/asio/network.hpp"
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
+#ifndef _WIN32
+#include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#endif
 
 #include <numeric>
 #include <optional>
@@ -229,6 +231,7 @@ TEST_F(AsioNetworkTest, NamesAndIpv6AreUnderstood) {
   EXPECT_FALSE((*any)->loopback_only());
 }
 
+#ifndef _WIN32
 /// A port of 127.0.0.1 that answers nobody: one connection waits to be accepted, and there is no
 /// place for a second.
 class SilentPort {
@@ -276,6 +279,7 @@ TEST_F(AsioNetworkTest, AnAddressThatIsSilentOrRefusesDoesNotKeepFromTheNext) {
   silent.reset();
   reaches_the_next();
 }
+#endif
 
 TEST_F(AsioNetworkTest, APortInUseIsAConflictThatSaysWhich) {
   listen();
@@ -288,6 +292,7 @@ TEST_F(AsioNetworkTest, APortInUseIsAConflictThatSaysWhich) {
       << again.error().message();
 }
 
+#ifndef _WIN32
 TEST_F(AsioNetworkTest, WithoutDescriptorsConnectionsAreRefusedAndLoggedOnce) {
   std::vector<std::string> warnings;
   log::install(
@@ -311,6 +316,7 @@ TEST_F(AsioNetworkTest, WithoutDescriptorsConnectionsAreRefusedAndLoggedOnce) {
   ASSERT_EQ(warnings.size(), 1u);
   EXPECT_NE(warnings[0].find("ulimit -n"), std::string::npos) << warnings[0];
 }
+#endif
 
 TEST_F(AsioNetworkTest, BadAddressesAreMalformed) {
   for (const char* address :

@@ -5,8 +5,10 @@
 #include <gtest/gtest.h>
 #include <signal.h>
 #include <sqlite3.h>
-#include <sys/wait.h>
 #include <unistd.h>
+#ifndef _WIN32
+#include <sys/wait.h>
+#endif
 
 #include <array>
 #include <atomic>
@@ -527,6 +529,7 @@ TEST_F(SqliteStorageTest, OfALogWithADamagedEndTheBeginningIsThere) {
   }
 }
 
+#ifndef _WIN32
 /// The child of the test below: appends without end and writes the seq of each durable one to a
 /// pipe.
 [[noreturn]] void append_until_killed(const std::string& directory, std::uint64_t after, int pipe) {
@@ -578,6 +581,7 @@ TEST_F(SqliteStorageTest, WhatIsDurableSurvivesKill9) {
     EXPECT_EQ((*found)->head, bytes_of(std::to_string(stored))) << "head and update come together";
   }
 }
+#endif
 
 TEST(Crc32c, AgreesWithThePublishedVectors) {
   // RFC 3720 appendix B.4.

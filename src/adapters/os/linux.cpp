@@ -1,0 +1,47 @@
+// Where Linux differs from macOS.
+#include <fcntl.h>
+#include <pthread.h>
+#include <sys/eventfd.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include <cstdlib>
+
+#include "adapters/os/file.hpp"
+#include "adapters/os/posix.hpp"
+#include "adapters/os/system.hpp"
+
+namespace syncline::adapters::os {
+
+int flush_to_drive(int descriptor) { return ::fsync(descriptor); }
+
+// SQLite uses fcntl(), whose locks are independent of those of flock() here.
+bool can_lock_databases() { return true; }
+
+bool open_event(int& readable, int& writable) {
+  readable = writable = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+  return readable >= 0;
+}
+
+int reopen_error_terminal() {
+  return ::open("/proc/self/fd/2", O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+}
+
+bool fill_random(std::span<std::byte> bytes) {
+  // Up to 256 bytes are never cut short once the kernel's generator is ready.
+  ssize_t size = 0;
+  do {
+    size = ::getrandom(bytes.data(), bytes.size(), 0);
+  } while (size < 0 && errno == EINTR);
+  return size == std::ssize(bytes);
+}
+
+void name_thread(const char* name) { ::pthread_setname_np(::pthread_self(), name); }
+
+std::optional<std::string> trusted_environment(const char* name) {
+  const char* const value = ::secure_getenv(name);
+  if (value == nullptr) return std::nullopt;
+  return value;
+}
+
+}  // namespace syncline::adapters::os
