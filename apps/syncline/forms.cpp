@@ -11,6 +11,7 @@
 #include "access/decide.hpp"
 #include "access/rules.hpp"
 #include "access/warnings.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "base/duration_text.hpp"
 #include "bus/address.hpp"
@@ -85,7 +86,7 @@ Value access_of(const std::string& text, const access::Policy* policy) {
   // What can only be a file is looked for as every other.
   std::error_code unreadable;
   if (text.find_first_of("./") == std::string::npos &&
-      !std::filesystem::is_regular_file(text, unreadable))
+      !std::filesystem::is_regular_file(adapters::os::to_path(text), unreadable))
     throw Usage{"invalid access \"" + text + "\": expected owner, open, private or a rules file"};
   Warnings repeated;
   return read_json_file(text, repeated, [&](Value source) {
@@ -149,10 +150,11 @@ void write_file(const std::string& path, std::string_view content) {
   namespace fs = std::filesystem;
   if (path == kStandardStream || path == "/dev/stdout") return print(content);
   std::error_code error;
-  const fs::file_status there = fs::status(path, error);
+  const fs::path named = adapters::os::to_path(path);
+  const fs::file_status there = fs::status(named, error);
   const bool file = !fs::exists(there) || fs::is_regular_file(there);
   // A link stays, and leads to the new file as it did to the old one.
-  const fs::path target = file && fs::exists(there) ? fs::canonical(path, error) : fs::path(path);
+  const fs::path target = file && fs::exists(there) ? fs::canonical(named, error) : named;
   fs::path written = target;
   if (file) written += ".part-" + std::to_string(adapters::os::process_id());
   std::ofstream out(written, std::ios::binary | std::ios::trunc);

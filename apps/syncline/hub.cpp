@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "adapters/curl/curl_client.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "base/log.hpp"
 #include "cluster.hpp"
@@ -102,7 +103,8 @@ int serve(const Hub& arguments) {
   const auto hub =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
   log::info("hub", nats ? "data is in the cluster \"" + nats->cluster_name + "\""
-                        : "data directory: " + std::filesystem::canonical(arguments.data).string());
+                        : "data directory: " + adapters::os::to_text(std::filesystem::canonical(
+                                                   adapters::os::to_path(arguments.data))));
   // Without files there is nothing to read again: then a SIGHUP stops it, as a closed terminal
   // does.
   const bool reads = !arguments.config.empty() || settings.keys || settings.certificate;

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <map>
 
+#include "adapters/os/path.hpp"
 #include "adapters/sqlite/hocuspocus_file.hpp"
 #include "bus/address.hpp"
 #include "crdt/doc.hpp"
@@ -28,6 +29,18 @@ class HocuspocusSource final : public DocumentSource {
   std::vector<std::string> names_;
 };
 
+using adapters::os::to_path;
+using adapters::os::to_text;
+
+/// The path of `file` below `directory`, with "/" between its parts on every system.
+std::string relative_name(const std::filesystem::path& file,
+                          const std::filesystem::path& directory) {
+  std::string name;
+  for (const std::filesystem::path& part : file.lexically_relative(directory))
+    name += (name.empty() ? "" : "/") + to_text(part);
+  return name;
+}
+
 /// One update in each file. Hidden files count only if they have the extension of a document.
 class DirectorySource final : public DocumentSource {
  public:
@@ -37,17 +50,17 @@ class DirectorySource final : public DocumentSource {
     for (std::error_code ignored; !failure && entry != end(entry); entry.increment(failure)) {
       if (entry->is_directory(ignored) && !entry->is_symlink(ignored)) continue;
       if (const char* const why = why_skipped(entry->path(), directory))
-        skipped_.push_back({entry->path().lexically_relative(directory).generic_string(), why});
+        skipped_.push_back({relative_name(entry->path(), directory), why});
       else
         files_.push_back(entry->path());
     }
     if (failure)
-      throw Error(Code::kNotFound, "cannot list " + directory.string() + ": " + failure.message());
+      throw Error(Code::kNotFound, "cannot list " + to_text(directory) + ": " + failure.message());
     std::ranges::sort(files_);
     std::ranges::sort(skipped_, {}, &SkippedFile::path);
     for (std::filesystem::path file : files_) {
       if (has_document_extension(file)) file.replace_extension();
-      const std::string name = file.lexically_relative(directory).generic_string();
+      const std::string name = relative_name(file, directory);
       names_.push_back(file_names == FileNames::kEncoded ? bus::decode_room_name(name) : name);
     }
     for (const std::string& name : names_) ++files_by_name_[name];
@@ -58,12 +71,12 @@ class DirectorySource final : public DocumentSource {
 
   Result<Bytes> read(std::size_t index) override try {
     if (files_by_name_.at(names_[index]) > 1)
-      return Error(Code::kConflict, files_[index].filename().string() +
+      return Error(Code::kConflict, to_text(files_[index].filename()) +
                                         " and another file give this room name: rename one");
     // Reading a pipe would block.
     if (std::error_code ignored; !std::filesystem::is_regular_file(files_[index], ignored))
       return Error(Code::kMalformed, "it is not a regular file");
-    return read_file(files_[index].string());
+    return read_file(to_text(files_[index]));
   } catch (const Error& error) {
     return error;
   }
@@ -72,20 +85,20 @@ class DirectorySource final : public DocumentSource {
   static bool has_document_extension(const std::filesystem::path& file) {
     constexpr std::array<std::string_view, 6> kExtensions = {".yjs",  ".yjs-v1", ".yjs-v2",
                                                              ".ydoc", ".update", ".bin"};
-    return std::ranges::find(kExtensions, file.extension().string()) != kExtensions.end();
+    return std::ranges::find(kExtensions, to_text(file.extension())) != kExtensions.end();
   }
 
   /// Returns nullptr for a document.
   static const char* why_skipped(const std::filesystem::path& file,
                                  const std::filesystem::path& directory) {
-    const std::string name = file.filename().string();
+    const std::string name = to_text(file.filename());
     if (std::error_code ignored;
         name.size() > 2 && name.starts_with("._") &&
-        std::filesystem::exists(file.parent_path() / name.substr(2), ignored))
+        std::filesystem::exists(file.parent_path() / to_path(name.substr(2)), ignored))
       return "it holds the macOS attributes of another file";
     const bool is_hidden = std::ranges::any_of(
         file.lexically_relative(directory),
-        [](const std::filesystem::path& part) { return part.string().starts_with('.'); });
+        [](const std::filesystem::path& part) { return to_text(part).starts_with('.'); });
     return is_hidden && !has_document_extension(file)
                ? "it is hidden; if it is a document, add the extension .yjs"
                : nullptr;
@@ -102,7 +115,7 @@ class DirectorySource final : public DocumentSource {
 std::unique_ptr<DocumentSource> open_source(const std::string& kind, const std::string& path,
                                             FileNames file_names) {
   if (kind == "hocuspocus-sqlite") return std::make_unique<HocuspocusSource>(path);
-  if (kind == "directory") return std::make_unique<DirectorySource>(path, file_names);
+  if (kind == "directory") return std::make_unique<DirectorySource>(to_path(path), file_names);
   throw Usage{"invalid --from \"" + kind + "\": expected hocuspocus-sqlite or directory"};
 }
 

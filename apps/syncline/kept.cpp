@@ -9,6 +9,7 @@
 #include <thread>
 #include <utility>
 
+#include "adapters/os/path.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
@@ -267,7 +268,7 @@ int run(const ParkedEdits& arguments) {
   const bool decides = arguments.merge || !arguments.rename.empty();
   if (decides && url.empty()) throw Usage{"--merge and --rename need an object URL"};
   // Opening would make one.
-  if (!std::filesystem::exists(arguments.caller.data))
+  if (!std::filesystem::exists(adapters::os::to_path(arguments.caller.data)))
     throw Error(Code::kNotFound, "data file not found: " + arguments.caller.data);
   const auto asked = std::make_shared<bool>(false);
   DataFile file(arguments.caller, chosen(arguments, url, asked));

@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/path.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "cluster.hpp"
 #include "commands.hpp"
@@ -172,7 +173,8 @@ int run(const Check& arguments) {
     note("rebuilt " + file + "; the previous file is kept as " + repaired.previous);
     for (const std::string& loss : repaired.findings.problems) note(loss);
     findings = check_file(file);
-  } else if (std::error_code failed; std::filesystem::exists(file + ".damaged", failed)) {
+  } else if (std::error_code failed;
+             std::filesystem::exists(adapters::os::to_path(file + ".damaged"), failed)) {
     note("this database was repaired earlier; `syncline check " + file +
          ".damaged` shows the damage at that time");
   }

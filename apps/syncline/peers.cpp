@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "commands.hpp"
 #include "connection.hpp"
@@ -105,7 +106,8 @@ int run(const Peer& arguments) {
                              .network = arguments.network};
   const auto peer =
       must_mean([&] { return std::make_unique<server::HubProcess>(std::move(options)); });
-  log::info("peer", "data directory: " + std::filesystem::canonical(arguments.data).string());
+  log::info("peer", "data directory: " + adapters::os::to_text(std::filesystem::canonical(
+                                             adapters::os::to_path(arguments.data))));
   while (peer->wait_for_signal() == adapters::os::kHangupSignal && outlives_terminal)
     log::info("peer", "terminal closed: the peer keeps running");
   log::info("peer", "stopping");

@@ -4,6 +4,7 @@
 
 #include "adapters/asio/system.hpp"
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "syncline/error.hpp"
 
 namespace syncline::command {
@@ -18,8 +19,8 @@ TemporaryDirectory::TemporaryDirectory(std::filesystem::path parent) {
   else if (!error)
     error = std::make_error_code(std::errc::file_exists);
   if (error) {
-    throw Error(Code::kInternal,
-                "cannot create a directory in " + parent.string() + ": " + error.message());
+    throw Error(Code::kInternal, "cannot create a directory in " + adapters::os::to_text(parent) +
+                                     ": " + error.message());
   }
 }
 
@@ -27,6 +28,8 @@ TemporaryDirectory::~TemporaryDirectory() {
   std::error_code error;
   std::filesystem::remove_all(path_, error);
 }
+
+std::string TemporaryDirectory::path() const { return adapters::os::to_text(path_); }
 
 std::function<void(int)> TemporaryDirectory::end_with_signal() const {
   return [path = path_](int signal) {

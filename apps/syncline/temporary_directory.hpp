@@ -15,7 +15,7 @@ class TemporaryDirectory {
   ~TemporaryDirectory();
   TemporaryDirectory(const TemporaryDirectory&) = delete;
   TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-  std::string path() const { return path_.string(); }
+  std::string path() const;
 
   /// What to do with a signal that ends the program: the directory goes, too.
   std::function<void(int signal)> end_with_signal() const;

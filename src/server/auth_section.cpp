@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "adapters/os/path.hpp"
 #include "base/ascii.hpp"
 #include "base/duration_text.hpp"
 #include "encoding/fields.hpp"
@@ -36,12 +37,13 @@ std::string read_trusted_url(const Value& value, const std::string& field) {
 
 void add_key_files(const Value& value, const std::string& config_path, adapters::KeySet& keys,
                    access::Warnings& warnings) {
-  const std::filesystem::path folder = std::filesystem::path(config_path).parent_path();
+  const std::filesystem::path folder = adapters::os::to_path(config_path).parent_path();
   for (const std::string& name : encoding::read_strings(value, "auth.key_files").take_or_throw()) {
     if (name.find("-----BEGIN") != name.npos)
       throw Error(Code::kMalformed, "auth.key_files: expected the path of a file, not its content");
     try {
-      const adapters::KeySet read = read_key_file((folder / name).string(), warnings);
+      const adapters::KeySet read =
+          read_key_file(adapters::os::to_text(folder / adapters::os::to_path(name)), warnings);
       for (const adapters::Key& key : read.keys()) keys.add(key);
     } catch (const Error& error) {
       throw Error(Code::kMalformed, "auth.key_files: " + error.message());

@@ -8,6 +8,7 @@
 #include <iterator>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 
 namespace syncline::server {
 
@@ -23,9 +24,9 @@ Bytes read_file(const std::string& path) {
     content = read_all(std::cin);
   } else {
     std::error_code error;
-    if (std::filesystem::is_directory(path, error))
+    if (std::filesystem::is_directory(adapters::os::to_path(path), error))
       throw Error(Code::kNotFound, "cannot read " + path + ": it is a directory");
-    std::ifstream in(path, std::ios::binary);
+    std::ifstream in(adapters::os::to_path(path), std::ios::binary);
     if (!in) throw file_error("read", path);
     content = read_all(in);
     if (in.bad()) throw file_error("read", path);

@@ -6,6 +6,7 @@
 
 #include "adapters/asio/broadcast.hpp"
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "base/log.hpp"
@@ -25,12 +26,12 @@ Error file_error(const std::string& action, const std::string& path, std::error_
 void write_key_file(const std::string& directory, const std::string& path, std::string_view text) {
   const std::string draft = path + ".new";
   std::error_code failed;
-  std::filesystem::remove(draft, failed);
+  std::filesystem::remove(os::to_path(draft), failed);
   if (std::optional<os::File> file = os::File::open(draft, os::File::Mode::kCreateSecret, failed)) {
     failed = file->write(text);
     if (!failed) failed = file->flush();
   }
-  if (!failed) std::filesystem::rename(draft, path, failed);
+  if (!failed) std::filesystem::rename(os::to_path(draft), os::to_path(path), failed);
   if (!failed) failed = os::flush_directory(directory);
   if (failed) throw file_error("write", path, failed);
 }

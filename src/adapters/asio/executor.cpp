@@ -8,6 +8,7 @@
 
 #include "adapters/asio/executor_core.hpp"
 #include "adapters/asio/tuning.hpp"
+#include "adapters/os/thread.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -258,16 +259,21 @@ std::int64_t AsioExecutor::wall_ms() const {
 struct AsioLoop::Core {
   explicit Core(unsigned threads_wanted)
       : context(static_cast<int>(threads_wanted)), work(context.get_executor()) {
-    for (unsigned i = 0; i < threads_wanted; ++i) threads.emplace_back([this] { context.run(); });
+    try {
+      for (unsigned i = 0; i < threads_wanted; ++i) threads.emplace_back([this] { context.run(); });
+    } catch (...) {
+      context.stop();
+      throw;
+    }
   }
   ~Core() {
     context.stop();
-    for (std::thread& thread : threads) thread.join();
+    threads.clear();
   }
 
   asio::io_context context;
   Work work;
-  std::vector<std::thread> threads;
+  std::deque<os::Thread> threads;
 };
 
 AsioLoop::AsioLoop(unsigned threads) : core_(std::make_unique<Core>(std::max(threads, 1u))) {}

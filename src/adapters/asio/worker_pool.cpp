@@ -1,6 +1,7 @@
 #include "adapters/asio/worker_pool.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "adapters/os/system.hpp"
@@ -34,7 +35,7 @@ WorkerPool::~WorkerPool() {
     stopping_ = true;
   }
   queued_.notify_all();
-  for (std::thread& thread : threads_) thread.join();
+  threads_.clear();
 }
 
 Handle WorkerPool::run(Executor& executor, std::function<void()> job, std::function<void()> done) {

@@ -6,9 +6,8 @@
 #include <deque>
 #include <memory>
 #include <mutex>
-#include <thread>
-#include <vector>
 
+#include "adapters/os/thread.hpp"
 #include "base/workers.hpp"
 
 namespace syncline::adapters {
@@ -38,7 +37,7 @@ class WorkerPool final : public Workers {
   std::condition_variable queued_;
   // Under the mutex.
   std::deque<std::shared_ptr<Job>> queue_;
-  std::vector<std::thread> threads_;
+  std::deque<os::Thread> threads_;
   bool stopping_ = false;
 };
 

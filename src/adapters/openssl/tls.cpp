@@ -6,12 +6,12 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
-#include <filesystem>
 #include <fstream>
 #include <mutex>
 #include <sstream>
 
 #include "adapters/openssl/tls_stream.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "base/check.hpp"
 #include "encoding/text_input.hpp"
@@ -27,7 +27,7 @@ void trust_utf16_certificates(SSL_CTX* context) {
   const std::optional<std::string> path = os::trusted_environment(X509_get_default_cert_file_env());
   if (!path) return;
   std::ostringstream content;
-  content << std::ifstream(std::filesystem::path(*path), std::ios::binary).rdbuf();
+  content << std::ifstream(os::to_path(*path), std::ios::binary).rdbuf();
   if (encoding::detect_encoding(content.view()) == encoding::TextEncoding::kUtf8) return;
   const Result<std::string> pem = encoding::decode_text(content.view());
   if (!pem.ok()) return;

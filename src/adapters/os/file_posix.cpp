@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/posix.hpp"
 
 namespace syncline::adapters::os {
@@ -25,6 +26,10 @@ int open_descriptor(const char* path, File::Mode mode) {
 }
 
 }  // namespace
+
+std::filesystem::path to_path(std::string_view text) { return text; }
+
+std::string to_text(const std::filesystem::path& path) { return path.native(); }
 
 std::optional<File> File::open(const std::string& path, Mode mode, std::error_code& error) {
   const int descriptor = open_descriptor(path.c_str(), mode);

@@ -1,4 +1,5 @@
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/windows.hpp"
 
 // These need windows.h.
@@ -62,6 +63,10 @@ HANDLE open_handle(const std::wstring& path, File::Mode mode) {
 bool rewind_file(HANDLE file) { return ::SetFilePointerEx(file, {}, nullptr, FILE_BEGIN) != 0; }
 
 }  // namespace
+
+std::filesystem::path to_path(std::string_view text) { return to_wide(text); }
+
+std::string to_text(const std::filesystem::path& path) { return to_utf8(path.native()); }
 
 std::optional<File> File::open(const std::string& path, Mode mode, std::error_code& error) {
   HANDLE handle = open_handle(to_wide(path), mode);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -11,8 +12,8 @@ namespace {
 void remove_database(const std::string& path) {
   std::error_code ignored;
   for (const char* suffix : {"", "-wal", "-shm", "-journal"})
-    if (!std::filesystem::is_directory(path + suffix, ignored))
-      std::filesystem::remove(path + suffix, ignored);
+    if (const auto file = os::to_path(path + suffix); !std::filesystem::is_directory(file, ignored))
+      std::filesystem::remove(file, ignored);
 }
 
 }  // namespace
@@ -23,29 +24,39 @@ Error not_writable(const std::string& path, const std::string& why) {
               "; choose another path, or give this user write permission"};
 }
 
-std::filesystem::path folder_of(const std::filesystem::path& path) {
-  return path.has_parent_path() ? path.parent_path() : std::filesystem::path(".");
+std::string database_in(const std::string& directory) {
+  return os::to_text(os::to_path(directory) / kDatabaseName);
 }
 
-std::filesystem::path followed(std::filesystem::path file) {
+std::string folder_of(const std::string& path) {
+  const std::filesystem::path parent = os::to_path(path).parent_path();
+  return parent.empty() ? "." : os::to_text(parent);
+}
+
+bool file_exists(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(os::to_path(path), ignored);
+}
+
+std::string followed(std::string file) {
   constexpr int kLinksMax = 40;  // as many as Linux follows
   std::error_code failed;
-  for (int links = 0; links < kLinksMax && std::filesystem::is_symlink(file, failed); ++links)
-    file = folder_of(file) / std::filesystem::read_symlink(file, failed);
+  for (int links = 0; links < kLinksMax; ++links) {
+    const std::filesystem::path link = os::to_path(file);
+    if (!std::filesystem::is_symlink(link, failed)) break;
+    file = os::to_text(os::to_path(folder_of(file)) / std::filesystem::read_symlink(link, failed));
+  }
   return file;
 }
 
-void sync_directory(const std::filesystem::path& directory) {
-  os::flush_directory(directory.string());
-}
+void sync_directory(const std::string& directory) { os::flush_directory(directory); }
 
 Result<void> make_data_directory(const std::string& directory) {
-  const std::filesystem::path path(directory);
   std::error_code failed;
-  const bool made = std::filesystem::create_directories(path, failed);
+  const bool made = std::filesystem::create_directories(os::to_path(directory), failed);
   if (made) failed = os::make_directory_private(directory);
   if (failed) return not_writable("the data directory " + directory, failed.message());
-  sync_directory(folder_of(path));
+  sync_directory(folder_of(directory));
   return {};
 }
 
@@ -56,9 +67,7 @@ void make_private(const std::string& path) {
 
 std::string unused_name(const std::string& path) {
   const auto used = [](const std::string& name) {
-    std::error_code ignored;
-    return std::filesystem::exists(name, ignored) ||
-           std::filesystem::exists(name + "-wal", ignored);
+    return file_exists(name) || file_exists(name + "-wal");
   };
   std::string name = path;
   for (int number = 2; used(name); ++number) name = path + "-" + std::to_string(number);
@@ -73,7 +82,7 @@ ScratchFile::~ScratchFile() {
 
 Result<void> ScratchFile::move_to(const std::string& target) {
   std::error_code failed;
-  std::filesystem::rename(path_, target, failed);
+  std::filesystem::rename(os::to_path(path_), os::to_path(target), failed);
   if (failed) return not_writable(target, failed.message());
   sync_directory(folder_of(target));
   return {};

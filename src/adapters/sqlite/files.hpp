@@ -1,7 +1,6 @@
 // File system operations on a database and the files that SQLite keeps beside it.
 #pragma once
 
-#include <filesystem>
 #include <string>
 #include <string_view>
 
@@ -15,13 +14,18 @@ inline constexpr std::string_view kDatabaseName = "syncline.db";
 /// The error {kInternal, "not_writable"}.
 Error not_writable(const std::string& path, const std::string& why);
 
-std::filesystem::path folder_of(const std::filesystem::path& path);
+/// The path of the database in a hub's data directory.
+std::string database_in(const std::string& directory);
+
+std::string folder_of(const std::string& path);
+
+bool file_exists(const std::string& path);
 
 /// Resolves symbolic links, also those to a file that does not exist yet.
-std::filesystem::path followed(std::filesystem::path file);
+std::string followed(std::string file);
 
 /// Makes the names in a directory survive power loss.
-void sync_directory(const std::filesystem::path& directory);
+void sync_directory(const std::string& directory);
 
 /// Creates a data directory that only this user can read, unless it exists.
 Result<void> make_data_directory(const std::string& directory);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
@@ -20,14 +21,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool file_exists(const std::string& path) {
-  std::error_code failed;
-  return fs::exists(path, failed);
-}
-
 bool same_file(const std::string& one, const std::string& other) {
   std::error_code failed;
-  return fs::equivalent(one, other, failed);
+  return fs::equivalent(os::to_path(one), os::to_path(other), failed);
 }
 
 SalvageVisitor verifying(const VerifyObject& verify) {
@@ -63,21 +59,22 @@ Result<void> swap_in(ScratchFile& replacement, const std::string& file,
   std::error_code failed;
   std::error_code ignored;
   if (file_exists(file)) {
-    fs::create_hard_link(file, previous, failed);
-    if (failed) fs::copy_file(file, previous, failed);
+    fs::create_hard_link(os::to_path(file), os::to_path(previous), failed);
+    if (failed) fs::copy_file(os::to_path(file), os::to_path(previous), failed);
   }
   const bool has_log = file_exists(file + "-wal");
-  if (!failed && has_log) fs::rename(file + "-wal", previous + "-wal", failed);
+  if (!failed && has_log)
+    fs::rename(os::to_path(file + "-wal"), os::to_path(previous + "-wal"), failed);
   if (failed) {
-    fs::remove(previous, ignored);
+    fs::remove(os::to_path(previous), ignored);
     return not_writable(previous, failed.message());
   }
-  fs::remove(file + "-shm", ignored);
+  fs::remove(os::to_path(file + "-shm"), ignored);
   sync_directory(folder_of(file));
   Result<void> moved = replacement.move_to(file);
   if (moved.ok()) return moved;
-  if (has_log) fs::rename(previous + "-wal", file + "-wal", failed);
-  if (!failed) fs::remove(previous, ignored);
+  if (has_log) fs::rename(os::to_path(previous + "-wal"), os::to_path(file + "-wal"), failed);
+  if (!failed) fs::remove(os::to_path(previous), ignored);
   return moved;
 }
 
@@ -85,11 +82,10 @@ Result<void> swap_in(ScratchFile& replacement, const std::string& file,
 
 Result<std::string> find_database(const std::string& path) {
   std::error_code failed;
-  const fs::path file =
-      fs::is_directory(path, failed) ? fs::path(path) / kDatabaseName : fs::path(path);
-  if (fs::is_regular_file(file, failed)) return followed(file).string();
-  return Error(Code::kNotFound, "cannot read " + file.string() + ": " +
-                                    (failed ? failed.message() : "not a regular file"));
+  const std::string file = fs::is_directory(os::to_path(path), failed) ? database_in(path) : path;
+  if (fs::is_regular_file(os::to_path(file), failed)) return followed(file);
+  return Error(Code::kNotFound,
+               "cannot read " + file + ": " + (failed ? failed.message() : "not a regular file"));
 }
 
 Result<Findings> check_database(const std::string& file, const VerifyObject& verify) {
@@ -116,7 +112,7 @@ Result<Replacement> repair_database(const std::string& file) {
 }
 
 Result<Findings> back_up_database(const std::string& file, const std::string& backup) {
-  const std::string target = followed(backup).string();
+  const std::string target = followed(backup);
   const bool replaces = file_exists(target);
   if (replaces && (same_file(file, target) || !is_backup(target)))
     return Error(Code::kConflict, "exists",
@@ -141,7 +137,7 @@ Result<Findings> back_up_database(const std::string& file, const std::string& ba
 
 Result<Replacement> restore_database(const std::string& backup, const std::string& directory,
                                      const VerifyObject& verify) {
-  const std::string file = followed(fs::path(directory) / kDatabaseName).string();
+  const std::string file = followed(database_in(directory));
   if (same_file(backup, file))
     return Error(Code::kConflict, backup + " is the database of " + directory + ", not a backup");
   SYNCLINE_TRY_ASSIGN(source, open_for_inspection(backup));

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/path.hpp"
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/salvage.hpp"
 #include "adapters/sqlite/schema.hpp"
@@ -25,11 +26,11 @@ Result<bool> log_is_foreign(Database& database) {
   SYNCLINE_TRY_ASSIGN(pages, database.query_integer("PRAGMA page_count"));
   SYNCLINE_TRY_ASSIGN(page_bytes, database.query_integer("PRAGMA page_size"));
   std::error_code failed;
-  const auto file_bytes = std::filesystem::file_size(database.path(), failed);
+  const auto file_bytes = std::filesystem::file_size(os::to_path(database.path()), failed);
   const std::int64_t in_file = failed ? 0 : static_cast<std::int64_t>(file_bytes) / page_bytes;
 
   std::set<std::int64_t> beyond_file;
-  std::ifstream wal(std::filesystem::path(database.path() + "-wal"), std::ios::binary);
+  std::ifstream wal(os::to_path(database.path() + "-wal"), std::ios::binary);
   std::array<char, 4> number{};
   std::int64_t at = kLogHeaderBytes;
   for (; wal.seekg(at).read(number.data(), number.size()); at += kFrameHeaderBytes + page_bytes) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/sqlite/crc32c.hpp"
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/tuning.hpp"
@@ -124,8 +125,7 @@ Result<Database> open_for_writing(const std::string& path, const SchemaOptions& 
   if (!opened.ok()) return not_writable(path, opened.error().message());
   Database& database = *opened;
   // Until the writer has started: the log may belong to another file (repair.cpp).
-  std::error_code failed;
-  database.keep_log_on_close(std::filesystem::exists(path + "-wal", failed));
+  database.keep_log_on_close(file_exists(path + "-wal"));
 
   SYNCLINE_TRY_ASSIGN(tables, database.query_integer("SELECT count(*) FROM sqlite_master"));
   if (database.read_only()) return not_writable(path, "the file is read-only");
@@ -159,8 +159,7 @@ Result<Database> open_for_repair(const std::string& path, const SchemaOptions& o
 Result<Database> open_for_inspection(const std::string& path) {
   // A read-only connection leaves an existing write-ahead log alone, but cannot remove the one
   // that it creates otherwise.
-  std::error_code failed;
-  const bool has_log = std::filesystem::exists(path + "-wal", failed);
+  const bool has_log = file_exists(path + "-wal");
   return open_existing(path, has_log ? Database::Mode::kReadOnly : Database::Mode::kReadWrite, {});
 }
 
@@ -176,7 +175,7 @@ bool is_backup(const std::string& path) {
   constexpr std::size_t kJournalModeAt = 18;
   constexpr std::size_t kApplicationIdAt = 68;
   std::error_code failed;
-  if (!std::filesystem::is_regular_file(path, failed)) return false;
+  if (!std::filesystem::is_regular_file(os::to_path(path), failed)) return false;
   const Result<std::string> header = read_header(path);
   return header.ok() && header->size() > kApplicationIdAt && (*header)[kJournalModeAt] == 1 &&
          header->substr(kApplicationIdAt, 4) == "SynL";

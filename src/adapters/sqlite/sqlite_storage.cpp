@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/path.hpp"
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
@@ -35,7 +36,7 @@ struct SqliteStorage::Threads {
   /// for too few.
   std::atomic<std::uint64_t> writes = 0;
 
-  std::filesystem::path folder;
+  std::string folder;
 
   explicit Threads(FileLock file_lock) : lock(std::move(file_lock)) {}
 };
@@ -44,7 +45,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
                                                                 Executor& executor,
                                                                 const Options& options) {
   // One lock for one file, whatever it is called here.
-  const std::string file = followed(path).string();
+  const std::string file = followed(path);
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   auto threads = std::make_shared<Threads>(std::move(lock));
   threads->folder = folder_of(file);
@@ -80,7 +81,7 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_directory(const std::
                                                                      Executor& executor,
                                                                      const Options& options) {
   SYNCLINE_TRY(make_data_directory(directory));
-  return open_file((std::filesystem::path(directory) / kDatabaseName).string(), executor, options);
+  return open_file(database_in(directory), executor, options);
 }
 
 std::unique_ptr<SqliteStorage> SqliteStorage::share_with(Executor& executor) {
@@ -139,7 +140,8 @@ Result<void> SqliteStorage::writable() const {
   if (state == WriteState::kFailing)
     return storage::storage_error("the disk is full or rejects writes; see the hub's log");
   std::error_code failed;
-  const std::filesystem::space_info space = std::filesystem::space(threads_->folder, failed);
+  const std::filesystem::space_info space =
+      std::filesystem::space(os::to_path(threads_->folder), failed);
   if (!failed && space.capacity > 0 && space.available < kDiskFullBytes)
     return storage::storage_error("the disk is full; free some space");
   return {};

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "adapters/os/path.hpp"
 #include "adapters/sqlite/files.hpp"
 #include "adapters/sqlite/tuning.hpp"
 #include "base/log.hpp"
@@ -102,13 +103,14 @@ Result<bool> Upkeep::release_some(Load load) {
 /// new file in memory or outside the data directory. Row ids stay the same.
 Result<bool> Upkeep::enable_auto_vacuum(std::int64_t used_bytes) {
   std::error_code failed;
-  const auto space = std::filesystem::space(folder_of(database_.path()), failed);
+  const auto space = std::filesystem::space(os::to_path(folder_of(database_.path())), failed);
   // The copy, and the same again in the write-ahead log.
   if (failed || space.available / 2 < static_cast<std::uintmax_t>(used_bytes)) return false;
   const ScratchFile compact(database_.path() + ".tmp");
   make_private(compact.path());
   // An absolute path cannot be mistaken for a URI.
-  const std::string target = std::filesystem::absolute(compact.path(), failed).string();
+  const std::string target =
+      os::to_text(std::filesystem::absolute(os::to_path(compact.path()), failed));
   SYNCLINE_TRY(database_.execute("PRAGMA auto_vacuum=INCREMENTAL"));
   SYNCLINE_TRY_ASSIGN(vacuum, database_.prepare("VACUUM INTO ?1"));
   SYNCLINE_TRY(vacuum.bind(1, target).run());
@@ -120,7 +122,8 @@ Result<bool> Upkeep::enable_auto_vacuum(std::int64_t used_bytes) {
 
 Result<bool> Upkeep::shrink_log() {
   std::error_code failed;
-  const std::uintmax_t bytes = std::filesystem::file_size(database_.path() + "-wal", failed);
+  const std::uintmax_t bytes =
+      std::filesystem::file_size(os::to_path(database_.path() + "-wal"), failed);
   if (failed || (bytes <= kIdleWalBytesMax && !released_pages_)) return true;
   SYNCLINE_TRY_ASSIGN(truncated, database_.truncate_log());
   if (truncated) released_pages_ = false;

@@ -11,9 +11,9 @@
 #include <unistd.h>
 #endif
 
+#include <future>
 #include <numeric>
 #include <optional>
-#include <semaphore>
 
 #include "adapters/asio/system.hpp"
 #include "base/log.hpp"
@@ -121,20 +121,21 @@ TEST_F(AsioNetworkTest, WhatIsWrittenFromOutsideLeavesThoughTheLoopIsBusy) {
   const Handle attempt = AsioNetwork(*far).connect(
       listener_->address(), [&](auto stream) { reader.take(std::move(stream).take_or_throw()); });
   ASSERT_TRUE(wait([&] { return !accepted_.empty(); }));
-  std::binary_semaphore busy(0);
-  std::binary_semaphore over(0);
+  // Not semaphores, with which this test hangs on MinGW 12.
+  std::promise<void> busy;
+  std::promise<void> over;
   const auto other = loop_.make_executor();  // its end waits for its task
   other->post([&] {
-    busy.release();
-    over.acquire();
+    busy.set_value();
+    over.get_future().wait();
   });
-  busy.acquire();
+  busy.get_future().wait();
   {
     const auto guard = executor_->enter();
     accepted_[0]->stream->write(view_of("hello"));
   }
   EXPECT_TRUE(far->run_until([&] { return text_of(reader.received) == "hello"; }, seconds(5)));
-  over.release();
+  over.set_value();
   const auto guard = far->enter();
   reader.stream.reset();
 }

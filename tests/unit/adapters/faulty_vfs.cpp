@@ -119,7 +119,7 @@ const sqlite3_io_methods kMethods{2,
 
 FaultyVfs& owner_of(sqlite3_vfs* vfs) { return *static_cast<FaultyVfs*>(vfs->pAppData); }
 sqlite3_vfs* system_vfs() {
-  static sqlite3_vfs* const vfs = sqlite3_vfs_find("unix");
+  static sqlite3_vfs* const vfs = sqlite3_vfs_find(nullptr);
   return vfs;
 }
 
@@ -192,7 +192,7 @@ void FaultyVfs::lose_power(const std::string& from, const std::string& to, std::
   const std::lock_guard lock(mutex_);
   std::filesystem::create_directories(to);
   for (const auto& [path, image] : images_) {
-    if (!path.starts_with(from + "/")) continue;
+    if (std::filesystem::path(path).parent_path() != from) continue;
     std::string content = image.synced;
     for (const Write& write : image.since) {
       const auto offset = static_cast<std::size_t>(write.offset);

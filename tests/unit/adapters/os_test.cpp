@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "adapters/os/file.hpp"
+#include "adapters/os/path.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/sqlite/database.hpp"
 #include "support/temporary_directory.hpp"
@@ -45,6 +46,8 @@ TEST_F(OsFile, PathsAreUtf8AndBytesStayAsTheyAre) {
   const std::filesystem::directory_iterator only(directory_.path());
   EXPECT_TRUE(std::ranges::equal(only->path().filename().u8string(), name_,
                                  [](char8_t a, char b) { return a == static_cast<char8_t>(b); }));
+  EXPECT_EQ(only->path(), to_path(path_));
+  EXPECT_EQ(to_text(only->path().filename()), name_);
 }
 
 TEST_F(OsFile, ErrorsAreThoseOfErrno) {
@@ -67,7 +70,7 @@ TEST_F(OsFile, ALockKeepsOutOtherLocksButNotReaders) {
   EXPECT_FALSE(open(File::Mode::kLockFile).try_lock());
   EXPECT_EQ(content(), "42\n");
   holder.close_and_remove(path_);
-  EXPECT_FALSE(std::filesystem::exists(path_));
+  EXPECT_FALSE(std::filesystem::exists(to_path(path_)));
   EXPECT_TRUE(open(File::Mode::kLockFile).try_lock());
 }
 

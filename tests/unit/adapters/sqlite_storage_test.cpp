@@ -177,6 +177,7 @@ TEST_F(SqliteStorageTest, ASingleFileServesAClient) {
   EXPECT_EQ((*load(**storage, "comm://a/x"))->tail.size(), 1U);
 }
 
+#ifndef _WIN32
 TEST_F(SqliteStorageTest, NobodyElseReadsTheData) {
   namespace fs = std::filesystem;
   const fs::path made = fs::path(directory_.path()) / "data";
@@ -187,6 +188,7 @@ TEST_F(SqliteStorageTest, NobodyElseReadsTheData) {
   for (const char* file : {"syncline.db", "syncline.db-wal", "syncline.db-shm"})
     EXPECT_EQ(fs::status(made / file).permissions() & others, fs::perms::none) << file;
 }
+#endif
 
 TEST_F(SqliteStorageTest, TheSecondOpenerHearsWhoHoldsTheData) {
   auto storage = must_open();
@@ -201,6 +203,7 @@ TEST_F(SqliteStorageTest, TheSecondOpenerHearsWhoHoldsTheData) {
   EXPECT_TRUE(open().ok());
 }
 
+#ifndef _WIN32
 TEST_F(SqliteStorageTest, ALinkLeadsToTheSameLock) {
   const std::string link = directory_.file("link.db");
   std::filesystem::create_symlink("syncline.db", link);
@@ -215,6 +218,7 @@ TEST_F(SqliteStorageTest, ALinkLeadsToTheSameLock) {
     }
   }
 }
+#endif
 
 TEST(FileLock, HasOneHolderAlsoWhereOthersLetGo) {
   const TemporaryDirectory directory;
@@ -233,6 +237,10 @@ TEST(FileLock, HasOneHolderAlsoWhereOthersLetGo) {
   std::vector<std::thread> threads;
   for (int i = 0; i < 3; ++i) threads.emplace_back(contend);
   for (std::thread& thread : threads) thread.join();
+#ifdef _WIN32
+  // The last holder cannot remove the file while a contender has it open.
+  EXPECT_TRUE(FileLock::acquire(file).ok());
+#endif
   EXPECT_FALSE(std::filesystem::exists(file));
 }
 
@@ -270,7 +278,6 @@ TEST_F(SqliteStorageTest, AFileThatIsNoDatabaseIsLeftAlone) {
 
 TEST_F(SqliteStorageTest, ABackupBesideTheLogOfTheFileBeforeItSaysWhatToRemove) {
   using std::filesystem::copy_file;
-  constexpr auto kOver = std::filesystem::copy_options::overwrite_existing;
   const std::string log = database() + "-wal";
   must_open().reset();
   copy_file(database(), directory_.file("backup"));
@@ -286,8 +293,8 @@ TEST_F(SqliteStorageTest, ABackupBesideTheLogOfTheFileBeforeItSaysWhatToRemove) 
     append_some(*storage, 1001);
     copy_file(log, directory_.file("log"));
   }
-  copy_file(directory_.file("backup"), database(), kOver);
-  copy_file(directory_.file("log"), log, kOver);
+  std::filesystem::rename(directory_.file("backup"), database());
+  std::filesystem::rename(directory_.file("log"), log);
   const Opened opened = open({.repairs = true});
   ASSERT_FALSE(opened.ok());
   EXPECT_NE(opened.error().message().find("remove " + log), std::string::npos)

@@ -52,12 +52,14 @@ class Keystrokes {
     return below(std::uint64_t{1} << bits);
   }
   void write_erased(encoding::Writer& out, ClientId client) {
-    for (const std::uint64_t field : {0UL, 1UL, client, 1UL, number(), number()})
+    for (const std::uint64_t field :
+         std::vector<std::uint64_t>{0, 1, client, 1, number(), number()})
       out.var_uint(field);
   }
   void write_typed(encoding::Writer& out, ClientId client) {
     constexpr const char* kTexts[] = {"a", "word", "é", "😀", "\xED\xA0\xBD", "\xFF", ""};
-    for (const std::uint64_t field : {1UL, 1UL, client, number()}) out.var_uint(field);
+    for (const std::uint64_t field : std::vector<std::uint64_t>{1, 1, client, number()})
+      out.var_uint(field);
     const std::uint64_t origins = 1 + below(3);
     out.u8(static_cast<std::uint8_t>(origins << 6 | static_cast<int>(StructKind::kString)));
     for (int i = 0; i < (origins == 3 ? 2 : 1); ++i) {
