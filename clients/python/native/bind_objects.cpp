@@ -1,6 +1,7 @@
 // Binds what concerns a data object as a whole: its state, roots, transactions and editors'
 // formats.
 #include "bindings.hpp"
+#include "classes.hpp"
 #include "editors/document.hpp"
 
 namespace syncline::python {
@@ -15,14 +16,20 @@ class OpenTransaction {
   /// Rolls back one that was entered and never left.
   ~OpenTransaction() {
     if (!is_open_ || owner_ != std::this_thread::get_id()) return;
+    document_->session()->transaction_task = outer_task_;
     document_->end(true);
     document_->session()->leave();
   }
 
   void enter() {
     if (is_open_) throw std::runtime_error("this transaction is already open");
-    document_->session()->enter();
+    Session& session = *document_->session();
+    const nb::object task = call_python(classes.current_task);
+    const Session::Entry entry(session);
+    session.require_transaction_task();
+    session.enter();
     document_->begin();
+    outer_task_ = std::exchange(session.transaction_task, task.is_none() ? nullptr : task.ptr());
     owner_ = std::this_thread::get_id();
     is_open_ = true;
   }
@@ -32,6 +39,7 @@ class OpenTransaction {
       throw std::runtime_error("a transaction must end on the thread that began it");
     is_open_ = false;
     Session& session = *document_->session();
+    session.transaction_task = outer_task_;
     try {
       document_->end(!exception[0].is_none());
     } catch (...) {
@@ -44,6 +52,7 @@ class OpenTransaction {
  private:
   const std::shared_ptr<Document> document_;
   std::thread::id owner_;
+  const void* outer_task_ = nullptr;
   bool is_open_ = false;
 };
 

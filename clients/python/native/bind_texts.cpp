@@ -56,6 +56,7 @@ Value cursor_at(const TextPart& part, std::size_t index, bool follows_next) {
 void bind_text(nb::module_& module) {
   nb::class_<TextPart>(module, "Text")
       .def("string", reading<LiveText>(&LiveText::string))
+      .def("size", reading<LiveText>(&LiveText::size))
       .def("delta",
            reading<LiveText>([](const LiveText& text) { return delta_to_value(text.delta()); }))
       .def("observe", &TextPart::observe)

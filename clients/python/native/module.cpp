@@ -20,13 +20,15 @@ void raise_in_python(const std::exception_ptr& thrown, void*) {
 }
 
 void register_classes(nb::handle view, nb::handle shared_dict, nb::handle shared_list,
-                      nb::handle data_object, nb::handle make_error, nb::handle as_builtin) {
+                      nb::handle data_object, nb::handle make_error, nb::handle as_builtin,
+                      nb::handle current_task) {
   classes = {.view = view.inc_ref(),
              .shared_dict = shared_dict.inc_ref(),
              .shared_list = shared_list.inc_ref(),
              .data_object = data_object.inc_ref(),
              .make_error = make_error.inc_ref(),
              .as_builtin = as_builtin.inc_ref(),
+             .current_task = current_task.inc_ref(),
              .place_slot = PyUnicode_InternFromString("_place"),
              .dispatcher_slot = PyUnicode_InternFromString("_dispatcher")};
 }

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "classes.hpp"
 #include "log_queue.hpp"
 #include "tuning.hpp"
 
@@ -97,6 +98,13 @@ void Session::require_outside() const {
     throw Error(Code::kConflict, "inside",
                 "this call cannot be made inside a transaction or hook of its syncer: make it "
                 "afterwards");
+}
+
+void Session::require_transaction_task() const {
+  if (transaction_task != nullptr && call_python(classes.current_task).ptr() != transaction_task)
+    throw Error(Code::kConflict, "inside",
+                "another task awaits inside a transaction of this syncer: move that await out of "
+                "the transaction");
 }
 
 void Session::dispose(std::shared_ptr<void> garbage) noexcept {

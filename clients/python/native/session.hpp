@@ -71,6 +71,7 @@ class Session {
   void write(const Body& body) {
     enter();
     try {
+      require_transaction_task();
       body();
     } catch (...) {
       leave();
@@ -80,6 +81,9 @@ class Session {
   }
   /// Throws kConflict "inside" if this thread has the lock.
   void require_outside() const;
+  /// Throws kConflict "inside" if another asyncio task awaits in a transaction, whose rollback
+  /// would discard this task's write. REQUIRES: the lock.
+  void require_transaction_task() const;
   /// Destroys `garbage` under the lock, now or when its holder releases it. Never waits.
   /// REQUIRES: it has no Python object.
   void dispose(std::shared_ptr<void> garbage) noexcept;
@@ -106,6 +110,8 @@ class Session {
   nb::object dispatcher() const { return call_python(dispatcher_); }
   /// Limits each wait for the lock.
   Seconds lock_timeout{30};
+  /// Identifies the asyncio task of the open transaction; null if there is none. Under the lock.
+  const void* transaction_task = nullptr;
   /// The objects that Python has views of. Guarded by the GIL.
   std::map<const object::LiveObject*, std::weak_ptr<Document>> documents;
 

@@ -123,3 +123,27 @@ async def test_syncing_goes_on_after_an_await_inside_a_transaction(hub, bob, url
                 await ann.flush()
             assert board == {}
         assert (await anext(stream))[0].new == 1
+
+
+@in_a_loop
+async def test_a_rollback_cannot_discard_the_write_of_another_task(hub, url):
+    async def other_task():
+        with raises(syncline.ConflictError, "inside"):
+            board["two"] = 1
+        with raises(syncline.ConflictError, "inside"):
+            board.text("notes").append("x")
+        with raises(syncline.ConflictError, "inside"), board.transaction():
+            pass
+
+    async def later_task():
+        board["two"] = 2
+
+    async with connect_async(hub.url, "ann") as ann:
+        board = await ann.create(url, {"notes": ""})
+        with pytest.raises(LookupError), board.transaction():
+            board["one"] = 1
+            await asyncio.create_task(other_task())
+            board["still"] = "mine"
+            raise LookupError
+        await asyncio.create_task(later_task())
+        assert board == {"notes": "", "two": 2}

@@ -104,6 +104,7 @@ def test_python_code_that_runs_during_a_write_cannot_break_it():
     [
         ({"hub": 4455}, TypeError, "hub must be a str, not int"),
         ({"hub": "nonsense"}, syncline.MalformedError, "nonsense"),
+        ({"identity": None}, syncline.MalformedError, "needs an identity"),
         ({"identity": "hyperty://"}, syncline.MalformedError, "hyperty"),
         ({"timeout": math.nan}, ValueError, "invalid timeout"),
         ({"timeout": "3"}, TypeError, "timeout must be a number"),

@@ -93,3 +93,11 @@ def test_a_document_is_written_and_read_in_the_editors_formats(pair):
     assert users.ours.root_text("quill") == "Hi\n"
     with pytest.raises(syncline.SchemaError):
         users.ours.write_as("prosemirror", [1])
+
+
+def test_appending_does_not_read_the_text(monkeypatch):
+    text = local(notes="😀").text("notes")
+    monkeypatch.setattr(syncline.SharedText, "__str__", None)
+    text.append("a")
+    text.append("b", {"bold": True})
+    assert text.delta() == [{"insert": "😀a"}, {"insert": "b", "attributes": {"bold": True}}]

@@ -13,6 +13,7 @@ from ._conflicts import Conflict, Resolution
 from ._containers import Container as _Container
 from ._containers import SharedDict, SharedList
 from ._dispatch import Subscription
+from ._dispatch import current_task as _current_task
 from ._errors import (
     ConflictError,
     DeniedError,
@@ -115,7 +116,9 @@ __all__ = [
 ]
 __version__ = _native.VERSION
 
-_native.register_classes(_Container, SharedDict, SharedList, DataObject, _make_error, _as_builtin)
+_native.register_classes(
+    _Container, SharedDict, SharedList, DataObject, _make_error, _as_builtin, _current_task
+)
 
 # Tracebacks show the public names.
 for _error in (Error, *Error.__subclasses__()):

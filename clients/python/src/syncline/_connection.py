@@ -12,7 +12,7 @@ from typing import Any
 from . import _native, _process
 from ._conflicts import ConflictHook
 from ._dispatch import Dispatcher, Subscription, report_log_records
-from ._errors import Error, TimedOutError, error_or_none
+from ._errors import Error, MalformedError, TimedOutError, error_or_none
 from ._peers import PeerOptions
 from ._records import ConnectionStatus
 from ._requests import Request
@@ -92,6 +92,8 @@ class Connection(ABC):
         self._offline_because: Error | None = None
         if peer is not None and not isinstance(peer, PeerOptions):
             raise TypeError(f"peer must be PeerOptions, not {type(peer).__name__}")
+        if not (identity or token or data or peer):
+            raise MalformedError('a syncer needs an identity, such as "hyperty://example.org/ann"')
         if on_conflict is not None:
             dispatcher.check_callback(on_conflict)
         dispatcher.conflict_hook = on_conflict

@@ -61,8 +61,9 @@ class Container(Observable):
         """Makes the writes to the object in a `with` block one change, or none if it raises.
 
         No remote change arrives during the block, and other threads wait for it. Requests to the
-        syncer raise ConflictError in it, and it should not `await`. An inner transaction is part of
-        the outer one, which fails with it. A rollback takes as long as loading the object.
+        syncer raise ConflictError in it, and so do other tasks' writes while it awaits. An inner
+        transaction is part of the outer one, which fails with it. A rollback takes as long as
+        loading the object.
         """
         return _native.Transaction(self._place)
 

@@ -183,6 +183,13 @@ class Dispatcher:
             return {"choice": "undecided"}
 
 
+def current_task() -> object:
+    try:
+        return asyncio.current_task()
+    except RuntimeError:
+        return None
+
+
 def report_log_records() -> None:
     """Passes the library's log to the logger "syncline"."""
     for level, component, message in _native.take_log_records():

@@ -80,8 +80,15 @@ class SharedText(Observable):
         return self
 
     def append(self, text: str, attributes: Mapping[str, Any] | None = None) -> None:
+        """As `insert` at the end, but its cost does not depend on the text's length."""
+        if not isinstance(text, str):
+            raise TypeError(f"text must be a str, not {type(text).__name__}")
         with self._dispatcher.session:
-            self.insert(len(self), text, attributes)
+            end = self._text.size()
+            if attributes is None:
+                self._text.splice(end, 0, text)
+            else:
+                self.apply_delta([{"retain": end}, {"insert": text, "attributes": attributes}])
 
     def insert(
         self, index: SupportsIndex, text: str, attributes: Mapping[str, Any] | None = None
