@@ -65,6 +65,10 @@ instructions: setup-test release
 soak: setup-test
 	tools/soak.sh $(ARGS)
 
+## ports: build for Windows, ARM and macOS, with other compilers, Conan and pip, and test (make ports ARGS=windows)
+ports: setup-test release
+	@tools/ports/run.sh $(ARGS)
+
 ## build-time: the CPU time of a cold `make build`, beside that of another commit (make build-time ARGS=COMMIT)
 build-time: setup-build
 	@bench/build_time.sh $(ARGS)
@@ -95,5 +99,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package examples docs test check format bench bench-hub instructions soak build-time clean \
+.PHONY: demo build install package examples docs test check format bench bench-hub instructions soak ports build-time clean \
         release dev help setup-build setup-package setup-docs setup-test setup-bench

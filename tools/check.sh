@@ -18,6 +18,9 @@ build/python/bin/ruff format --check --quiet --no-cache clients/python
 echo "check: layers"
 cmake -P tests/tidy/check_layers.cmake
 
+echo "check: the code for Windows and macOS"
+tools/ports/check.sh
+
 echo "check: lint of C++"
 tools/lint/cpp.sh
 

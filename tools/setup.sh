@@ -6,6 +6,7 @@
 #   tools/setup.sh docs    what `make build` and `make docs` need
 #   tools/setup.sh test    all of those, and what `make test`, `make check` and `make soak` need
 #   tools/setup.sh bench   what `make build` needs, and all npm packages, the rivals of `make bench` among them
+#   tools/setup.sh ports-TARGET   the Debian packages of one target of `make ports` (tools/ports/setup.sh)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -17,7 +18,7 @@ package_packages=(dpkg-dev "${python_packages[@]}")
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
                clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
-               nlohmann-json3-dev qt6-base-dev nginx iproute2)
+               nlohmann-json3-dev qt6-base-dev nginx iproute2 g++-mingw-w64-x86-64-posix)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 
@@ -27,6 +28,11 @@ case "${1:-}" in
   docs) packages=("${build_packages[@]}" "${docs_packages[@]}") ;;
   test) packages=("${build_packages[@]}" "${package_packages[@]}" "${docs_packages[@]}" "${test_packages[@]}") ;;
   bench) packages=("${build_packages[@]}" "${python_packages[@]}" chromium redis-server) ;;
+  ports-windows) packages=(g++-mingw-w64-x86-64-posix wine64 wine lld-19) ;;
+  ports-arm64) packages=(g++-aarch64-linux-gnu qemu-user) ;;
+  ports-armhf) packages=(g++-arm-linux-gnueabihf qemu-user) ;;
+  ports-libc++) packages=(libc++-19-dev libc++abi-19-dev) ;;
+  ports-macos | ports-gcc | ports-conan | ports-pip) packages=("${python_packages[@]}") ;;
   *) printf 'usage: %s build|package|docs|test|bench\n' "$0" >&2; exit 2 ;;
 esac
 # Node may come from elsewhere, and Debian's npm cannot be installed beside it: ask the path, not dpkg.
@@ -63,20 +69,26 @@ if [ ${#missing[@]} -gt 0 ]; then
   fi
 fi
 
+[[ $1 != ports-* ]] || exit 0
+
 # A test checks that hubs reject Debian's NATS server, and says so if this fails.
 if [ "$1" = test ]; then tools/nats_server.sh --old >/dev/null 2>&1 || true; fi
 
 node_major=$(node -p 'process.versions.node.split(".")[0]')
 [ "$node_major" -ge 18 ] || fail "node $(node --version) is too old: 18 or newer is needed to build the demo page"
 
+# python_requirements FILE STAMP
+python_requirements() {
+  ! cmp -s "$1" "build/python/$2" || return 0
+  printf 'setup: installing %s\n' "$1"
+  { python3 -m venv build/python && build/python/bin/pip install -q --disable-pip-version-check -r "$1"; } >&2 ||
+    fail "pip could not install $1 (is PyPI reachable?)"
+  cp "$1" "build/python/$2"
+}
 # What builds, checks and tests the Python client, and pycrdt.
-python_stamp=build/python/.installed
-if [[ $1 =~ ^(package|test|bench)$ ]] && ! cmp -s tests/requirements.txt "$python_stamp"; then
-  printf 'setup: installing Python packages\n'
-  { python3 -m venv build/python && build/python/bin/pip install -q --disable-pip-version-check -r tests/requirements.txt; } >&2 ||
-    fail "pip could not install tests/requirements.txt (is PyPI reachable?)"
-  cp tests/requirements.txt "$python_stamp"
-fi
+if [[ $1 =~ ^(package|test|bench)$ ]]; then python_requirements tests/requirements.txt .installed; fi
+# zig, which has the headers of macOS.
+if [ "$1" = test ]; then python_requirements tests/ports/requirements.txt .installed-ports; fi
 
 # The stock Scuttlebutt peers have a lock file of their own.
 ssb_stamp=tests/ssb/node_modules/.installed

@@ -2,10 +2,13 @@
 //
 // Each line of standard input is a request, {"op": ..., "path": [...], "value": ..., "index": ...}.
 // Each gets one line of output: {"result": ...}, or {"error": ..., "code": ...}.
+#ifndef _WIN32
 #include <poll.h>
 #include <unistd.h>
+#endif
 
 #include <array>
+#include <future>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -260,6 +263,23 @@ Value answer(std::unique_ptr<Session>& session, const Value& request) try {
 
 }  // namespace ledger
 
+#ifdef _WIN32
+// Windows cannot wait for a pipe and an event together, so another thread reads.
+int main() {
+  std::unique_ptr<ledger::Session> session;
+  std::string line;
+  while (true) {
+    std::future<bool> read =
+        std::async(std::launch::async, [&] { return std::getline(std::cin, line).good(); });
+    for (bool ready = false; !ready;) {
+      ready = read.wait_for(std::chrono::milliseconds(1)) == std::future_status::ready;
+      if (session) session->syncer().poll();
+    }
+    if (!read.get()) return 0;
+    std::cout << ledger::answer(session, syncline::Value::parse(line)) << '\n' << std::flush;
+  }
+}
+#else
 int main() {
   std::unique_ptr<ledger::Session> session;
   std::string input;
@@ -280,3 +300,4 @@ int main() {
     }
   }
 }
+#endif

@@ -49,6 +49,25 @@ print("-isystem", nanobind.include_dir(), "-isystem", sysconfig.get_path("includ
   jobs+=("build/tidy/python.cpp -- -std=c++20 -Iinclude -Isrc -DSYNCLINE_PYTHON_VERSION=0 $python")
 fi
 
+# The code for other platforms, as one unit for each.
+foreign() {
+  local name=$1 pattern=$2 files=() file
+  for file in "${!pending[@]}"; do
+    if [[ $file =~ $pattern ]]; then files+=("$file"); cover "$file"; fi
+  done
+  [ ${#files[@]} -gt 0 ] || return 0
+  printf '#include "%s"\n' "${files[@]}" | sort >"build/tidy/$name.cpp"
+  jobs+=("build/tidy/$name.cpp -- -std=c++20 -Iinclude -Isrc ${*:3}")
+}
+mkdir -p build/tidy/boost
+ln -sfn /usr/include/boost build/tidy/boost/
+foreign windows '_windows\.cpp$|/os/windows\.hpp$' --target=x86_64-w64-mingw32 -D_WIN32_WINNT=0x0A00 -DWIN32_LEAN_AND_MEAN \
+  -isystem build/tidy/boost
+# With the headers of macOS, and the definitions that zig passes to its libc++.
+zig=$(build/python/bin/python -m ziglang c++ -target aarch64-macos.13.3 -v -E -xc++ /dev/null 2>&1 |
+  grep -oE -- '-isystem [^ ]+/(libcxx/include|any-darwin-any)|-D _LIBCPP[^ ]+' | xargs)
+foreign macos '/os/macos\.cpp$' --target=arm64-apple-macos13.3 -nostdinc++ "$zig"
+
 headers=()
 for file in "${!pending[@]}"; do
   if [[ $file == *.cpp ]]; then alone "$file"; cover "$file"; else headers+=("$file"); fi

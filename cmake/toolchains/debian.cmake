@@ -1,0 +1,10 @@
+# Debian's cross compiler for `triplet`, with Debian's packages for the target unpacked in CMAKE_FIND_ROOT_PATH.
+set(CMAKE_SYSTEM_NAME Linux)
+set(CMAKE_CXX_COMPILER ${triplet}-g++)
+set(CMAKE_LIBRARY_ARCHITECTURE ${triplet})
+if(CMAKE_FIND_ROOT_PATH)
+  set(root ${CMAKE_FIND_ROOT_PATH})
+  set(CMAKE_CXX_FLAGS_INIT "-isystem ${root}/usr/include/${triplet}")
+  set(CMAKE_EXE_LINKER_FLAGS_INIT "-Wl,-rpath-link,${root}/usr/lib/${triplet}:${root}/lib/${triplet}")
+endif()
+include(${CMAKE_CURRENT_LIST_DIR}/cross.cmake)

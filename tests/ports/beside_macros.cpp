@@ -1,0 +1,27 @@
+// The public headers compile beside the macros of windows.h and of Unreal Engine.
+#ifdef _WIN32
+#include <windows.h>
+#endif
+
+// libstdc++ does not stand these macros, and MSVC's library does. So its headers come first.
+#include <bits/stdc++.h>
+
+// NOLINTBEGIN: these imitate other projects' macros.
+#define min(a, b) ((a) < (b) ? (a) : (b))
+#define max(a, b) ((a) > (b) ? (a) : (b))
+#define check(condition) static_cast<void>(condition)
+#define verify(condition) check(condition)
+#define ensure(condition) (condition)
+#define PI 3.1415927F
+// NOLINTEND
+
+#include <syncline/chrono_values.hpp>
+#include <syncline/doc.hpp>
+#include <syncline/syncline.hpp>
+
+void use_templates(const syncline::Node& node, syncline::Pending<void>& pending) {
+  (node.check)(node.as<int>());
+  (node.check)(node.as<unsigned>());
+  node = node.as<std::chrono::seconds>();
+  pending.get(std::chrono::seconds(1));
+}
