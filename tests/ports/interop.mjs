@@ -4,8 +4,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { execFileSync } from "node:child_process";
-import { X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { randomBytes, X509Certificate } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import test from "node:test";
@@ -137,6 +137,19 @@ test("a directory of documents with any names is imported", async (t) => {
   await ok(native, hub, ["export", url, "-o", join(documents, "é", "日本.yjs")]);
   await ok(ported, hub, ["import", "--from", "directory", documents]);
   assert.deepEqual(await get(native, hub, "é/日本"), { n: 1 });
+});
+
+test("a database that ends inside a page is repaired", async (t) => {
+  const hub = await start(t, native);
+  const [small, large] = [unique(), unique()];
+  await ok(native, hub, ["create", small, "--access", "open", "--data", '{"n":1}']);
+  await ok(native, hub, ["create", large, "--data", "-"], JSON.stringify({ text: randomBytes(100_000).toString("hex") }));
+  await interrupt(hub);
+  const file = join(hub.data, "syncline.db");
+  truncateSync(file, statSync(file).size - 100);
+  const { stderr } = await run(ported, OFFLINE, ["check", "--repair", "--data", hub.data]);
+  assert.match(stderr, /1 of 2 objects damaged/);
+  assert.deepEqual(await get(native, await start(t, native, { data: hub.data }), small), { n: 1 });
 });
 
 test("Ctrl-C ends a watch", async (t) => {

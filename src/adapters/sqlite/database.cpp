@@ -30,9 +30,10 @@ Error Connection::error() {
   if (code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC) sync_failed = true;
   std::string message = "storage: " + path + ": " + sqlite3_errmsg(handle) + " (SQLite error " +
                         std::to_string(code) + ")";
-  // Our statements violate a constraint, or read an oversized value, only in a damaged file.
-  if (primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB || primary == SQLITE_CONSTRAINT ||
-      primary == SQLITE_TOOBIG)
+  // Our statements violate a constraint, or read an oversized value, only in a damaged file. Newer
+  // versions of SQLite report a file that ends inside a page as a short read.
+  if (code == SQLITE_IOERR_SHORT_READ || primary == SQLITE_CORRUPT || primary == SQLITE_NOTADB ||
+      primary == SQLITE_CONSTRAINT || primary == SQLITE_TOOBIG)
     return {Code::kInternal, kCorruptReason, message + "; run `syncline check " + path + "`"};
   if (primary == SQLITE_FULL || code == SQLITE_IOERR_WRITE)
     message += "; the write was not stored: free space on the disk and try again";
