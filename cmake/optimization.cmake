@@ -14,6 +14,13 @@ set(SYNCLINE_LEVEL_engine -O3)
 set(SYNCLINE_LEVEL_hot -O2)
 set(SYNCLINE_LEVEL_warm -Os)
 set(SYNCLINE_LEVEL_cold -O0)
+# One level for all, such as -O0. That is the quickest build, because its units are larger than a Debug build's.
+set(SYNCLINE_OPTIMIZE "$ENV{SYNCLINE_OPTIMIZE}" CACHE STRING "The optimization flag for all of a Release build; empty: by part")
+if(SYNCLINE_OPTIMIZE)
+  foreach(level engine hot warm)
+    set(SYNCLINE_LEVEL_${level} ${SYNCLINE_OPTIMIZE})
+  endforeach()
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ stops inlining in a unit that has grown too far, which costs a keystroke a fifth more instructions.
   list(APPEND SYNCLINE_LEVEL_engine --param=large-unit-insns=1000000)

@@ -16,7 +16,7 @@ build() {
 }
 
 # Only the library, and unoptimized: these targets ask whether a compiler accepts the code.
-build_library() { build -D SYNCLINE_COMMAND=OFF -D CMAKE_BUILD_TYPE=Debug -D CMAKE_CXX_FLAGS_DEBUG= "$@"; }
+build_library() { build -D SYNCLINE_COMMAND=OFF -D SYNCLINE_OPTIMIZE=-O0 "$@"; }
 
 unit_tests() { ctest --test-dir "$work/tree" -j "$jobs" --timeout 1200 --output-on-failure --no-tests=error; }
 
@@ -89,9 +89,9 @@ macos() {
 }
 
 conan() {
-  export CONAN_HOME=$work/home
+  export CONAN_HOME=$work/home SYNCLINE_OPTIMIZE=-O0
   "$deps/python/bin/conan" profile detect --force >/dev/null 2>&1
-  "$deps/python/bin/conan" create packaging/conan --no-remote -s compiler.cppstd=20 -s build_type=Debug
+  "$deps/python/bin/conan" create packaging/conan --no-remote -s compiler.cppstd=20
 }
 
 # The install from source. `make test` covers the wheel.
@@ -99,8 +99,7 @@ pip() {
   rm -rf "$work/clone" "$work/environment"
   git clone -q . "$work/clone"
   python3 -m venv "$work/environment"
-  # Unoptimized, which takes half as long.
-  (cd "$work/clone" && SKBUILD_CMAKE_BUILD_TYPE=None "$work/environment/bin/pip" install -q --disable-pip-version-check ./clients/python)
+  (cd "$work/clone" && SYNCLINE_OPTIMIZE=-O0 "$work/environment/bin/pip" install -q --disable-pip-version-check ./clients/python)
   rm -rf "$work/clone"
   "$work/environment/bin/python" -I tests/ports/installed.py
 }
