@@ -32,9 +32,12 @@ echo "check: lint of Python"
 git ls-files -z '*.py' '*.pyi' ':!tests/release/*/*' ':!tests/unit/bus/golden/make_vectors.py' |
   xargs -0 build/python/bin/ruff check --quiet --no-cache
 
-echo "check: types of the Python client"
+echo "check: types of the Python sources"
 MYPYPATH=clients/python/src build/python/bin/mypy --config-file clients/python/pyproject.toml --cache-dir build/mypy \
   --no-error-summary clients/python/src clients/python/tests/typed_usage.py examples/python
+# Conan has no type information.
+build/python/bin/mypy --strict --ignore-missing-imports --allow-subclassing-any --cache-dir build/mypy-conan \
+  --no-error-summary packaging/conan/conanfile.py
 
 echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.

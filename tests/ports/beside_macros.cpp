@@ -15,7 +15,7 @@
 #define PI 3.1415927F
 // NOLINTEND
 
-#include <syncline/chrono_values.hpp>
+#include <syncline/described.hpp>
 #include <syncline/doc.hpp>
 #include <syncline/syncline.hpp>
 

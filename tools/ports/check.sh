@@ -16,7 +16,7 @@ unit() {
 
 windows() {
   local compiler=(x86_64-w64-mingw32-g++-posix "${flags[@]}" -fsyntax-only -I. -D_WIN32_WINNT=0x0A00)
-  "${compiler[@]}" -DWIN32_LEAN_AND_MEAN "$(unit windows src/adapters/*/*_windows.cpp apps/syncline/linux_only.cpp)"
+  "${compiler[@]}" -DWIN32_LEAN_AND_MEAN "$(unit windows apps/syncline/linux_only.cpp src/adapters/*/*_windows.cpp)"
   "${compiler[@]}" tests/ports/beside_macros.cpp
 }
 
