@@ -5,6 +5,10 @@ set(SYNCLINE_GTEST_SOURCE /usr/src/googletest/googletest CACHE PATH "The sources
 add_compile_options(-O0)
 add_library(port_gtest STATIC ${SYNCLINE_GTEST_SOURCE}/src/gtest-all.cc ${SYNCLINE_GTEST_SOURCE}/src/gtest_main.cc)
 target_include_directories(port_gtest SYSTEM PUBLIC ${SYNCLINE_GTEST_SOURCE}/include PRIVATE ${SYNCLINE_GTEST_SOURCE})
+if(APPLE)
+  # After <math.h>, zig's <float.h> defines nothing.
+  target_compile_definitions(port_gtest PUBLIC FLT_MAX=__FLT_MAX__ DBL_MAX=__DBL_MAX__)
+endif()
 
 # As in tests/CMakeLists.txt, but one ctest test per binary, because an emulator starts slowly.
 function(syncline_test name)
