@@ -151,6 +151,9 @@ class MessageReader final : public beast::http::basic_parser<kIsRequest> {
     if (this->is_header_done()) return;
     message_.headers.add({name.data(), name.size()}, {value.data(), value.size()});
   }
+  // Boost 1.81 passes trailers to on_field_impl(), and has no such function to override.
+  void on_trailer_field_impl(beast::http::field, beast::string_view, beast::string_view,
+                             beast::error_code&) {}
   void on_header_impl(beast::error_code&) override {
     if (this->is_done() || this->chunked()) return;
     announce(this->content_length().value_or(std::numeric_limits<std::uint64_t>::max()));
