@@ -3,8 +3,11 @@
 #include <windows.h>
 #endif
 
-// libstdc++ does not stand these macros, and MSVC's library does. So its headers come first.
+// libstdc++ and Boost do not compile beside these macros, so they come first.
 #include <bits/stdc++.h>
+
+#include <boost/describe.hpp>
+#include <boost/mp11.hpp>
 
 // NOLINTBEGIN: these imitate other projects' macros.
 #define min(a, b) ((a) < (b) ? (a) : (b))
@@ -19,9 +22,9 @@
 #include <syncline/doc.hpp>
 #include <syncline/syncline.hpp>
 
-void use_templates(const syncline::Node& node, syncline::Pending<void>& pending) {
+void use_templates(const syncline::Node& node, syncline::Pending<syncline::DataObject>& pending) {
   (node.check)(node.as<int>());
   (node.check)(node.as<unsigned>());
-  node = node.as<std::chrono::seconds>();
+  (node.check)(node.as<std::chrono::seconds>().count());
   pending.get(std::chrono::seconds(1));
 }

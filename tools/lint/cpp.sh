@@ -62,11 +62,12 @@ foreign() {
 mkdir -p build/tidy/boost
 ln -sfn /usr/include/boost build/tidy/boost/
 foreign windows '_windows\.cpp$|/os/windows\.hpp$' --target=x86_64-w64-mingw32 -D_WIN32_WINNT=0x0A00 -DWIN32_LEAN_AND_MEAN \
-  -isystem build/tidy/boost
+  -DBOOST_ASIO_NO_DEPRECATED -isystem build/tidy/boost
 # With the headers of macOS, and the definitions that zig passes to its libc++.
 zig=$(build/python/bin/python -m ziglang c++ -target aarch64-macos.13.3 -v -E -xc++ /dev/null 2>&1 |
-  grep -oE -- '-isystem [^ ]+/(libcxx/include|any-darwin-any)|-D _LIBCPP[^ ]+' | xargs)
-foreign macos '/os/macos\.cpp$' --target=arm64-apple-macos13.3 -nostdinc++ "$zig"
+  grep -oE -- '-isystem [^ ]+/(libcxx/include|any-darwin-any)|-D _LIBCPP[^ ]+' |
+  sed '/darwin/s/-isystem/-idirafter/' | xargs)
+foreign macos '/os/macos\.cpp$' --target=arm64-apple-macos13.3 -nostdlibinc "$zig"
 
 headers=()
 for file in "${!pending[@]}"; do
