@@ -49,7 +49,9 @@ std::string followed(std::string file) {
   return file;
 }
 
-void sync_directory(const std::string& directory) { os::flush_directory(directory); }
+void sync_directory(const std::string& directory) {
+  [[maybe_unused]] const std::error_code ignored = os::flush_directory(directory);
+}
 
 Result<void> make_data_directory(const std::string& directory) {
   std::error_code failed;
