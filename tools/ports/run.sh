@@ -91,7 +91,7 @@ macos() {
 conan() {
   export CONAN_HOME=$work/home SYNCLINE_OPTIMIZE=-O0
   "$deps/python/bin/conan" profile detect --force >/dev/null 2>&1
-  "$deps/python/bin/conan" create packaging/conan --no-remote -s compiler.cppstd=20
+  "$deps/python/bin/conan" create packaging/conan --no-remote --build=missing -s compiler.cppstd=20
 }
 
 # The install from source. `make test` covers the wheel.

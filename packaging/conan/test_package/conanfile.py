@@ -24,4 +24,4 @@ class SynclineTest(ConanFile):
 
     def test(self) -> None:
         if can_run(self):
-            self.run(str(Path(self.cpp.build.bindir) / "two_syncers"), env="conanrun")
+            self.run(str(Path(self.build_folder, self.cpp.build.bindir, "two_syncers")), env="conanrun")
