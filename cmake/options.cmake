@@ -18,7 +18,7 @@ if(MSVC)
 else()
   target_compile_options(syncline_flags INTERFACE
     -Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Wswitch-enum
-    # Nobody puts functions in the place of ours, so that one may become part of another.
+    # Programs do not interpose our functions, so the compiler may inline them.
     $<$<AND:$<CONFIG:Release>,$<PLATFORM_ID:Linux>>:-fno-semantic-interposition>
     # g++ takes the sources of a unity build for headers.
     $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>

@@ -46,7 +46,7 @@ HANDLE open_handle(const std::wstring& path, File::Mode mode) {
     case File::Mode::kRead:
       break;
     case File::Mode::kLockFile:
-      // Without FILE_SHARE_DELETE, nobody can remove or rename it while it is open.
+      // Without FILE_SHARE_DELETE, no process can remove or rename it while it is open.
       return ::CreateFileW(path.c_str(), kReadWrite, kShared, nullptr, OPEN_ALWAYS, 0, nullptr);
     case File::Mode::kCreatePrivate:
     case File::Mode::kCreateSecret: {

@@ -18,7 +18,7 @@ class FileLock {
   /// Errors: {kConflict, "in_use"} naming the holder's process id; {kInternal, "not_writable"}.
   static Result<FileLock> acquire(const std::string& path);
 
-  /// On Linux, locks the database too: then it does no harm if somebody removes the file beside it.
+  /// On Linux, locks the database too: it stays locked if a user removes the lock file.
   /// SQLite's own locks are of another kind, so its tools may still read. REQUIRES: the database
   /// exists, and this process closes it before the lock ends. Errors: {kConflict, "in_use"}.
   Result<void> extend_to(const std::string& database);
