@@ -27,6 +27,7 @@ endif()
 
 # Included by path, so that a parent project's modules of the same names are not picked up.
 include(cmake/options.cmake)
+include(cmake/precompiled.cmake)
 include(cmake/layers.cmake)
 include(cmake/SynclineDependencies.cmake)
 

@@ -87,6 +87,7 @@ endif()
 syncline_find_once(SYNCLINE_CCACHE ccache)
 if(SYNCLINE_CCACHE AND CMAKE_HOST_UNIX)
   # Paths count from the source folder, so that every clone finds what another one compiled.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} ${SYNCLINE_CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_SLOPPINESS=pch_defines,time_macros
+                                  ${SYNCLINE_CCACHE})
   add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
 endif()

@@ -17,7 +17,7 @@ python_packages=(python3-dev python3-venv)
 package_packages=(dpkg-dev "${python_packages[@]}")
 docs_packages=(doxygen)
 test_packages=(ccache mold libgtest-dev librapidcheck-dev clang-19 lld-19 clang-format-19
-               clang-tidy-19 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
+               clang-22 clang-tidy-22 libclang-rt-19-dev chromium openssl procps valgrind curl jq git pkg-config
                nlohmann-json3-dev qt6-base-dev nginx iproute2 g++-mingw-w64-x86-64-posix)
 
 fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }

@@ -12,11 +12,11 @@ namespace {
 
 /// Names the record that says whose the storage is. No object has it: their URLs have an authority.
 constexpr const char* kOwnerRecord = "syncline:replicas";
-constexpr std::uint64_t kFormat = 1;
+constexpr std::uint64_t kStoreFormat = 1;
 
 Bytes encode_owner(const std::string& identity) {
   encoding::Writer writer;
-  writer.var_uint(kFormat);
+  writer.var_uint(kStoreFormat);
   writer.var_string(identity);
   return writer.take();
 }
@@ -25,7 +25,7 @@ Result<std::string> decode_owner(ByteView bytes) {
   encoding::Reader reader(bytes);
   const std::uint64_t format = reader.var_uint();
   std::string identity(reader.var_string());
-  if (!reader.failed() && format > kFormat)
+  if (!reader.failed() && format > kStoreFormat)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline: run that version");
   if (reader.failed() || !reader.at_end())

@@ -4,7 +4,9 @@
 #   tools/lint/cpp.sh [PATH...]   only the files below these paths
 #
 # Most of clang-tidy's time goes into headers. So it reads the unity build's units, which have several sources each,
-# after the exempt sources have been cut out of them. build/tidy is never compiled, and CMake restores its units.
+# after the exempt sources have been cut out of them, and with precompiled headers. Unlike version 19, version 22 does
+# not run its checks on system headers.
+# build/tidy is never compiled, and CMake restores its units.
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 
@@ -18,6 +20,16 @@ jobs=()    # one line of arguments for each run of clang-tidy
 sources=() # the sources that these runs read
 cover() { sources+=("$1"); unset 'pending[$1]'; }
 
+precompile() {
+  clang++-22 -std=c++20 -xc++-header -fpch-instantiate-templates -w -Iinclude "${@:2}" cmake/precompiled.hpp \
+    -o "build/tidy/$1.pch"
+}
+precompile product &
+precompile tests -include gtest/gtest.h -include random
+wait $!
+# The units differ in flags that do not affect these headers.
+precompiled() { printf -- '--extra-arg=%s ' -Xclang -fno-validate-pch -include-pch "$PWD/build/tidy/$1.pch" | xargs; }
+
 while read -r unit; do
   if [[ $unit == */Unity/* ]]; then
     includes=()
@@ -30,7 +42,8 @@ while read -r unit; do
     [ -n "${pending[$unit]:-}" ] || continue
     cover "$unit"
   fi
-  jobs+=("-p build/tidy ${unit#"$PWD/"}")
+  if [[ $unit == "$PWD"/*tests/* ]]; then kind=tests; else kind=product; fi
+  jobs+=("-p build/tidy ${unit#"$PWD/"} $(precompiled $kind)")
 done < <(jq -r '.[].file' build/tidy/compile_commands.json)
 
 # Sources of stand-alone projects, such as the examples, and then the headers that no linted source includes.
@@ -83,6 +96,6 @@ if [ ${#jobs[@]} -eq 0 ]; then
 fi
 exempt_headers=$(grep '\.hpp$' tools/lint/exempt.txt | paste -sd '|')
 printf '%s\n' "${jobs[@]}" |
-  xargs -P "$(nproc)" -L 1 clang-tidy-19 --quiet --warnings-as-errors='*' \
+  xargs -P "$(nproc)" -L 1 clang-tidy-22 --quiet --warnings-as-errors='*' \
     --header-filter='.*' --exclude-header-filter="(^|/)($exempt_headers)\$" \
     2> >(grep -v 'warnings\? generated' >&2 || true)
