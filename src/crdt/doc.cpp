@@ -36,9 +36,13 @@ void Doc::set_client(ClientId client) {
 
 void Doc::continue_client(const Doc& earlier) {
   const ClientId client = earlier.client();
-  SYNCLINE_CHECK(!engine_->in_transaction(), "the client id changes between transactions");
   SYNCLINE_CHECK(engine_->store.state(client) == earlier.engine_->store.state(client),
                  "a client id goes on where it ended");
+  continue_client(client);
+}
+
+void Doc::continue_client(ClientId client) {
+  SYNCLINE_CHECK(!engine_->in_transaction(), "the client id changes between transactions");
   engine_->set_client(client);
 }
 

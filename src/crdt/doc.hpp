@@ -92,6 +92,8 @@ class Doc {
   /// Takes over the client id of a document whose place this one takes. REQUIRES: that id's clock
   /// is the same in both, so that no id is made twice; no open transaction.
   void continue_client(const Doc& earlier);
+  /// Writes under `client` from its current clock. REQUIRES: no other document writes under it.
+  void continue_client(ClientId client);
   /// From now on, writes keys that are overwritten often under client IDs of their own, so that the
   /// document does not grow with its age (hot_keys.hpp).
   void use_hot_keys();

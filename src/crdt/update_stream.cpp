@@ -152,6 +152,38 @@ class PendingPieces {
 
 }  // namespace
 
+Result<DeleteSet> each_struct(ByteView update, FunctionRef<void(const StructView&)> visit) {
+  SYNCLINE_TRY_ASSIGN(deletes,
+                      stream_structs<wire::UpdateDecoderV1>(update, wire::Bounds::kOwn, visit));
+  return DeleteSet::of(std::move(deletes));
+}
+
+struct StructWriter::Output {
+  wire::SectionWriter<wire::UpdateEncoderV1> sections{wire::KeyBit::kKeep};
+};
+
+StructWriter::StructWriter() : out_(std::make_unique<Output>()) {}
+StructWriter::~StructWriter() = default;
+
+void StructWriter::write(const StructView& item) {
+  const bool is_gc = item.kind == StructKind::kGC;
+  if (!is_gc || item.id != ID{gc_.client, gc_.clock + gc_.length}) write_gc();
+  if (!is_gc) return out_->sections.write(item);
+  if (gc_.length == 0) gc_ = {item.id.client, item.id.clock, 0};
+  gc_.length += item.length;
+}
+
+void StructWriter::write_gc() {
+  if (gc_.length == 0) return;
+  out_->sections.write(StructView{.id = {gc_.client, gc_.clock}, .length = gc_.length});
+  gc_ = {};
+}
+
+Bytes StructWriter::finish(const DeleteSet& deletes) {
+  write_gc();
+  return out_->sections.finish(deletes.ranges());
+}
+
 Result<std::vector<Bytes>> split_into_pending_pieces(ByteView update, std::size_t piece_bytes) {
   std::map<ClientId, Clock> firsts;
   const auto note = [&firsts](const StructView& item) {

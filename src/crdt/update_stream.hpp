@@ -2,11 +2,35 @@
 // these functions need memory for their input and output only.
 #pragma once
 
+#include <memory>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "crdt/update.hpp"
 
 namespace syncline::crdt {
+
+/// Calls `visit` for each struct of a v1 update that the engine wrote, and returns its delete set.
+Result<DeleteSet> each_struct(ByteView update, FunctionRef<void(const StructView&)> visit);
+
+/// Writes a v1 update from structs in written order, and joins neighbouring GC structs.
+class StructWriter {
+ public:
+  StructWriter();
+  ~StructWriter();
+
+  void write(const StructView& item);
+  /// REQUIRES: called once.
+  Bytes finish(const DeleteSet& deletes);
+
+ private:
+  struct Output;
+  void write_gc();
+
+  std::unique_ptr<Output> out_;
+  /// The GC struct that the next one may still extend.
+  IdRange gc_;
+};
 
 /// Splits a v1 update into pieces that a Yjs document applies in one transaction.
 ///
