@@ -117,11 +117,14 @@ int run(const PolicyCheck& arguments) {
 
   const access::NamedActions asked = must_mean(
       [&] { return access::NamedActions::parse(arguments.action, "--action").take_or_throw(); });
-  const auto [decision, rules_below] =
+  const auto [decision, rules_below, hides_below] =
       access::check(rules, subject, now, asked, target, OneCreator(arguments.creator));
   if (rules_below)
     tell("some rules apply below " + (arguments.path.empty() ? "the root" : arguments.path) +
          ": removing or replacing it also needs permission to remove the values below it");
+  if (hides_below)
+    tell("some rules may hide values below " +
+         (arguments.path.empty() ? "the root" : arguments.path));
   tell_memberships(policy.rules(), subject, now);
   tell_memberships(rules, subject, now);
   tell_of_elements(arguments);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "access/sight.hpp"
 #include "access/standing.hpp"
 #include "crdt/inspect.hpp"
 #include "syncline/path.hpp"
@@ -76,6 +77,23 @@ Check check_write(const Rules& rules, Subject subject, const Circumstances& now,
   return result;
 }
 
+Check check_read(const Rules& rules, Subject subject, const Circumstances& now,
+                 const Target& target, const Authors& authors) {
+  Check result{.decision = decide(rules, subject, Action::kRead, {}, now)};
+  if (!result.decision.allow || subject.grant == Role::kAdmin) return result;
+  subject.owner = subject.acts_as_owner();
+  const PathVerdict verdict = PathVerdict::of_reads(rules, subject, now);
+  if (verdict.verdict() == Verdict::kAll) return result;
+  const PathVerdict::Way way = verdict.way_to(target.place);
+  const Shown shown = verdict.shown(way, authors);
+  result.hides_below = shown == Shown::kPassage || shown == Shown::kSome;
+  // A passage keeps the rule that opens a part.
+  const PathVerdict::Ruling ruling = verdict.decide(way, Action::kRead, authors);
+  if (shown == Shown::kNone || (ruling.allow && ruling.rule >= 0))
+    result.decision = {ruling.allow, verdict.name_of(ruling)};
+  return result;
+}
+
 }  // namespace
 
 Result<NamedActions> NamedActions::parse(const std::string& word, std::string_view what) {
@@ -130,6 +148,10 @@ Check check(const Rules& rules, const Subject& subject, const Circumstances& now
             const NamedActions& asked, const Target& target, const Authors& authors) {
   if (!(asked.actions & kWrite).empty())
     return check_write(rules, subject, now, asked.actions, target, authors);
+  if (asked.actions.contains(Action::kRead))
+    return check_read(rules, subject, now, target, authors);
+  if (asked.actions.contains(Action::kHistory) && Sight::of(rules, subject, now))
+    return {.decision = {false, kHiddenParts}};
   for (std::size_t i = 0; i < kActions; ++i)
     if (const auto action = static_cast<Action>(i); asked.actions.contains(action))
       return {.decision = decide(rules, subject, action, asked.method, now)};

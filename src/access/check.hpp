@@ -36,10 +36,12 @@ struct Check {
   Decision decision;
   /// Rules name nodes below the target, and removing or replacing it must pass those too.
   bool rules_below = false;
+  /// For `read`: rules may hide nodes below the target.
+  bool hides_below = false;
 };
 
-/// Decides `asked` as a room would. `target` and `authors` matter only for writes. "write" means
-/// `add` where the target does not exist, and `change` where it does.
+/// Decides `asked` as a room would. `target` and `authors` matter only for reads and writes.
+/// "write" means `add` where the target does not exist, and `change` where it does.
 Check check(const Rules& rules, const Subject& subject, const Circumstances& now,
             const NamedActions& asked, const Target& target, const Authors& authors);
 

@@ -42,6 +42,29 @@ Standing::Match Standing::match(const Rule& rule, Action action) const {
   return creator ? Match::kCreator : Match::kNo;
 }
 
+bool Standing::matches_self(const Rule& rule) const {
+  return rule.asks(Who::Kind::kSelf) && !is_anonymous(subject_.identity) &&
+         (!rule.when || rule.when->holds(now_, subject_));
+}
+
+bool Standing::overrides(const Rules& rules, std::size_t index, std::size_t other) {
+  if (rules.combine() == Combine::kFirstApplicable) return index < other;
+  return (rules.combine() == Combine::kAllowOverrides) ==
+         (rules.rules()[index].effect == Effect::kAllow);
+}
+
+std::optional<std::size_t> Standing::opening_part(std::optional<std::size_t> whole,
+                                                  Action action) const {
+  for (std::size_t i = 0; i < rules_.rules().size(); ++i) {
+    const Rule& rule = rules_.rules()[i];
+    if (rule.reads_part() && rule.effect == Effect::kAllow &&
+        (!whole || overrides(rules_, i, *whole)) &&
+        (match(rule, action) != Match::kNo || matches_self(rule)))
+      return i;
+  }
+  return std::nullopt;
+}
+
 bool Standing::is(const Who& who, Action action) const {
   const auto among = [&](const std::vector<std::string>& names) {
     return std::find(names.begin(), names.end(), who.text) != names.end() ||
@@ -53,6 +76,7 @@ bool Standing::is(const Who& who, Action action) const {
     case Who::Kind::kOwner:
       return subject_.owner;
     case Who::Kind::kCreator:
+    case Who::Kind::kSelf:
       return false;
     case Who::Kind::kSubscriber:
       return action != Action::kSubscribe && may_subscribe();
@@ -87,12 +111,14 @@ std::optional<std::size_t> Standing::decide(Action action, std::string_view meth
       return match(rule, action) == Match::kYes;
     });
   };
-  if (action == Action::kSubscribe || action == Action::kHistory) {
-    // Both show all of the object.
-    const auto read = decide_as(Action::kRead);
-    if (read && rules_.rules()[*read].effect == Effect::kDeny) return read;
-  }
-  return decide_as(action);
+  if (action != Action::kRead && action != Action::kSubscribe && action != Action::kHistory)
+    return decide_as(action);
+  std::optional<std::size_t> read = decide_as(Action::kRead);
+  const auto is_denied = [&] { return read && rules_.rules()[*read].effect == Effect::kDeny; };
+  if (!read || is_denied())
+    if (const auto part = opening_part(read, action)) read = part;
+  // The other two show the content as well.
+  return action == Action::kRead || is_denied() ? read : decide_as(action);
 }
 
 Decision decide(const Rules& rules, const Subject& subject, Action action, std::string_view method,
@@ -124,6 +150,7 @@ std::string explain(const Decision& decision, const Subject& subject, std::strin
   out += " ";
   out += object;
   if (decision.rule == "default") return out + ": no rule of the object allows it";
+  if (decision.rule == kHiddenParts) return out + ": its rules hide a part of it";
   if (decision.rule == "grant")
     return out + ": its token grants " + std::string(name(subject.grant)) + " there";
   return out + (decision.allow ? ": allowed by " : ": denied by ") + decision.rule;

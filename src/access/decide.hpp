@@ -16,8 +16,12 @@ struct Decision {
   std::string rule;
 };
 
+/// The Decision::rule for an action that needs all of an object, of which rules hide a part.
+inline constexpr const char* kHiddenParts = "hidden";
+
 /// Decides about the object as a whole: rules with a path or a root, and rules about creators, do
-/// not apply here. Nothing applicable: deny. `method` matters for kExecute only.
+/// not apply here, except that the right to read a part counts as `read` (see sight.hpp). Nothing
+/// applicable: deny. `method` matters for kExecute only.
 Decision decide(const Rules& rules, const Subject& subject, Action action,
                 std::string_view method = {}, const Circumstances& now = {});
 

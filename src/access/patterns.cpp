@@ -1,6 +1,7 @@
 #include "access/patterns.hpp"
 
 #include <bit>
+#include <utility>
 
 #include "access/tuning.hpp"
 #include "syncline/path.hpp"
@@ -43,6 +44,22 @@ Result<Pattern> Pattern::parse(std::string_view text) {
     out.keys_.push_back(std::move(key));
   }
   return out;
+}
+
+Pattern Pattern::with_last_wildcard(std::string key) const {
+  const Met last = std::bit_floor(any_);
+  Pattern out = *this;
+  out.any_ ^= last;
+  out.keys_[static_cast<std::size_t>(std::countr_zero(last))] = std::move(key);
+  return out;
+}
+
+void Pattern::write(encoding::Writer& writer) const {
+  writer.var_uint(keys_.size());
+  for (std::size_t i = 0; i < keys_.size(); ++i) {
+    writer.var_uint((any_ >> i & 1) + 2 * (many_ >> i & 1));
+    writer.var_bytes(view_of(keys_[i]));
+  }
 }
 
 Pattern::Met Pattern::below(Met met, const Step& step) const {

@@ -49,6 +49,13 @@ class Pattern {
   /// Whether it can name a node below that one.
   bool reaches_below(Met met) const { return (met & (end() - 1)) != 0; }
 
+  /// Whether some step is `*`.
+  bool has_wildcard() const { return any_ != 0; }
+  /// Returns the pattern with `key` in place of its last `*`. REQUIRES: has_wildcard().
+  Pattern with_last_wildcard(std::string key) const;
+  /// Appends bytes that only an equal pattern has.
+  void write(encoding::Writer& writer) const;
+
   friend bool operator==(const Pattern&, const Pattern&) = default;
 
  private:

@@ -26,9 +26,10 @@ struct Word {
   std::string_view text;
   Who::Kind kind;
 };
-constexpr std::array<Word, 6> kWords{{{"*", Who::Kind::kAnyone},
+constexpr std::array<Word, 7> kWords{{{"*", Who::Kind::kAnyone},
                                       {"owner", Who::Kind::kOwner},
                                       {"creator", Who::Kind::kCreator},
+                                      {"self", Who::Kind::kSelf},
                                       {"subscriber", Who::Kind::kSubscriber},
                                       {"invited", Who::Kind::kInvited},
                                       {"anonymous", Who::Kind::kUnnamed}}};
@@ -90,10 +91,11 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
     if (!spelt.ok()) return malformed(where, spelt.error().message());
     return Who{Who::Kind::kIdentity, *std::move(spelt)};
   }
-  return malformed(where, "unknown subject \"" + text +
-                              "\"; expected owner, creator, subscriber, invited, anonymous, *, "
-                              "group:NAME, role:NAME or an identity (hyperty://DOMAIN/NAME, "
-                              "with * and ** as wildcards)");
+  return malformed(where,
+                   "unknown subject \"" + text +
+                       "\"; expected owner, creator, self, subscriber, invited, anonymous, *, "
+                       "group:NAME, role:NAME or an identity (hyperty://DOMAIN/NAME, "
+                       "with * and ** as wildcards)");
 }
 
 std::string print_who(const Who& who) {
@@ -162,10 +164,16 @@ Result<Rule> read_rule(const Value& value, std::size_t number) {
     if (!value.find(field))
       return malformed(rule_name, std::string("missing required field \"") + field + "\"");
   const bool narrow = !rule.paths.empty() || !rule.root.empty();
-  if (narrow && (rule.actions & kWrite) != rule.actions)
+  constexpr ActionSet kByPath{Action::kRead, Action::kAdd, Action::kChange, Action::kRemove};
+  if (narrow && (rule.actions & kByPath) != rule.actions)
     return malformed(rule_name,
-                     "path and root apply to add, change, remove and write only; "
+                     "path and root apply to read, add, change, remove and write only; "
                      "move the other actions to a separate rule");
+  if (rule.asks(Who::Kind::kSelf) &&
+      (rule.patterns.empty() || !std::ranges::all_of(rule.patterns, &Pattern::has_wildcard)))
+    return malformed(rule_name,
+                     "the subject self needs a path with * where the identity is the key, as in "
+                     "/hands/*");
   // What names every node of every root says no more than a rule without path and root.
   if (rule.paths == std::vector<std::string>{"/**"} && rule.root == "*") {
     rule.paths.clear();
@@ -355,6 +363,8 @@ bool Rules::needs_paths() const {
   });
 }
 
+bool Rules::reads_parts() const { return std::ranges::any_of(*rules_, &Rule::reads_part); }
+
 bool Rules::depends_on_time() const {
   return std::ranges::any_of(
       *rules_, [](const Rule& rule) { return rule.when && rule.when->depends_on_time(); });
@@ -365,13 +375,21 @@ Rules Rules::for_subdocuments() const {
     return rule.everywhere() && !(rule.when && rule.when->asks_schema());
   };
   if (std::ranges::all_of(*rules_, is_elsewhere_too)) return *this;
+  // Subscribing alone shows everything, unless reading is denied.
+  const bool opens_parts = std::ranges::any_of(
+      *rules_, [](const Rule& rule) { return rule.reads_part() && rule.effect == Effect::kAllow; });
   std::vector<Rule> kept;
   for (const Rule& rule : *rules_) {
     const bool whole = is_elsewhere_too(rule);
     if (!whole && rule.effect == Effect::kAllow) continue;
     Rule& one = kept.emplace_back(rule);
     one.name = name_of(static_cast<std::size_t>(&rule - rules_->data()));
+    if (opens_parts && rule.effect == Effect::kAllow && !rule.actions.contains(Action::kRead))
+      one.actions.remove(Action::kSubscribe);
+    if (one.actions.empty()) kept.pop_back();
     if (whole) continue;
+    if (rule.asks(Who::Kind::kSelf) || (rule.reads_part() && rule.asks(Who::Kind::kCreator)))
+      one.who = {Who{}};
     one.paths.clear();
     one.patterns.clear();
     one.root.clear();

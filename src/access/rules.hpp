@@ -45,6 +45,7 @@ class ActionSet {
   }
   constexpr void add(Action action) { bits_ = static_cast<std::uint16_t>(bits_ | bit(action)); }
   constexpr void add(ActionSet other) { bits_ = static_cast<std::uint16_t>(bits_ | other.bits_); }
+  constexpr void remove(Action action) { bits_ = static_cast<std::uint16_t>(bits_ & ~bit(action)); }
   constexpr bool contains(Action action) const { return (bits_ & bit(action)) != 0; }
   constexpr bool empty() const { return bits_ == 0; }
   constexpr ActionSet operator&(ActionSet other) const {
@@ -69,7 +70,8 @@ struct Who {
   enum class Kind : std::uint8_t {
     kAnyone,      ///< "*"
     kOwner,       ///< "owner"
-    kCreator,     ///< "creator": of the node that is written
+    kCreator,     ///< "creator": of the node that a path names
+    kSelf,        ///< "self": whose identity is the key at the last `*` of a path
     kSubscriber,  ///< "subscriber": whoever may subscribe now
     kInvited,     ///< "invited"
     kUnnamed,     ///< "anonymous"
@@ -108,6 +110,8 @@ struct Rule {
     return root == "*" || root == of;
   }
   bool asks(Who::Kind kind) const;
+  /// Whether it allows or denies reading a part of the object.
+  bool reads_part() const { return actions.contains(Action::kRead) && !everywhere(); }
 
   friend bool operator==(const Rule&, const Rule&) = default;
 };
@@ -138,6 +142,8 @@ class Rules {
   /// Whether deciding on writes takes more than "all or none": rules with paths or a root, rules
   /// about creators, and rules that tell add, change and remove apart.
   bool needs_paths() const;
+  /// Whether some rule allows or denies reading a part of the object.
+  bool reads_parts() const;
   /// Whether decisions may change with time alone.
   bool depends_on_time() const;
 

@@ -26,6 +26,9 @@ class Standing {
   /// who may subscribe, nobody is a subscriber.
   Match match(const Rule& rule, Action action) const;
 
+  /// Whether a rule is about this subject, now, at the keys that are its identity.
+  bool matches_self(const Rule& rule) const;
+
   /// Whether this subject is whom a rule means with `who`; of nodes it created, nothing is said.
   bool is(const Who& who, Action action) const;
 
@@ -47,11 +50,16 @@ class Standing {
     return allowed ? allowed : denied;
   }
 
-  /// The rule that decides about the object as a whole.
+  /// Whether the rule `index` would decide in place of `other`, which has the opposite effect.
+  static bool overrides(const Rules& rules, std::size_t index, std::size_t other);
+
+  /// The rule that decides about the object as a whole. Reading is allowed if any part is.
   std::optional<std::size_t> decide(Action action, std::string_view method = {}) const;
 
  private:
   bool may_subscribe() const;
+  /// Returns a rule that allows reading a part, although `whole` denies it or no rule applies.
+  std::optional<std::size_t> opening_part(std::optional<std::size_t> whole, Action action) const;
 
   const Rules& rules_;
   const Rules& object_;

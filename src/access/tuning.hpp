@@ -21,6 +21,9 @@ inline constexpr std::size_t kMemberListsMax = 10'000;
 /// Bytes of one glob, name or method. Matching costs at most glob times text.
 inline constexpr std::size_t kRuleTextBytesMax = 1024;
 
+/// Paths that one subscription selects.
+inline constexpr std::size_t kSelectedPathsMax = 1000;
+
 /// Steps of one path pattern: which of them are met fits the bits of one number.
 inline constexpr std::size_t kPatternStepsMax = 63;
 /// Nodes above an edit whose authors are unknown where it is judged beforehand: every combination

@@ -33,11 +33,25 @@ std::string_view name(Verdict verdict) {
 
 PathVerdict::PathVerdict(const Rules& rules, const Subject& subject, const Circumstances& now)
     : identity_(subject.identity) {
-  if (now.hub != nullptr) add_layer(now.hub->rules(), rules, subject, now);
-  add_layer(rules, rules, subject, now);
+  if (now.hub != nullptr) add_layer(now.hub->rules(), rules, subject, now, kWrite);
+  add_layer(rules, rules, subject, now, kWrite);
+  settle({Action::kAdd, Action::kChange, Action::kRemove});
+}
+
+PathVerdict PathVerdict::of_reads(const Rules& rules, const Subject& subject,
+                                  const Circumstances& now) {
+  PathVerdict verdict(subject.identity);
+  if (now.hub != nullptr && now.hub->rules().reads_parts())
+    verdict.add_layer(now.hub->rules(), rules, subject, now, {Action::kRead});
+  if (rules.reads_parts()) verdict.add_layer(rules, rules, subject, now, {Action::kRead});
+  verdict.settle({Action::kRead});
+  return verdict;
+}
+
+void PathVerdict::settle(std::initializer_list<Action> actions) {
   bool all = true;
   bool none = true;
-  for (const Action action : kWrites) {
+  for (const Action action : actions) {
     bool allowed = true;
     bool denied = false;
     for (const Layer& layer : layers_) {
@@ -53,19 +67,32 @@ PathVerdict::PathVerdict(const Rules& rules, const Subject& subject, const Circu
 }
 
 void PathVerdict::add_layer(const Rules& rules, const Rules& object, const Subject& subject,
-                            const Circumstances& now) {
+                            const Circumstances& now, ActionSet about) {
   const Standing standing(rules, object, subject, now);
   Layer layer{.rules = rules, .hub = &rules != &object, .relevant = {}};
-  for (std::size_t i = 0; i < rules.rules().size(); ++i) {
+  for (std::uint32_t i = 0; i < rules.rules().size(); ++i) {
     const Rule& rule = rules.rules()[i];
-    if ((rule.actions & kWrite).empty()) continue;
+    if ((rule.actions & about).empty()) continue;
     const Standing::Match match = standing.match(rule, Action::kChange);
-    if (match == Standing::Match::kNo) continue;
-    layer.relevant.push_back({static_cast<std::uint32_t>(i), match == Standing::Match::kCreator});
-    for (const Pattern& pattern : patterns_of(rule))
-      clauses_.push_back({&rule, &pattern, layers_.size(), layer.relevant.back()});
+    const bool is_creator = match == Standing::Match::kCreator;
+    // Without a path or a root, `creator` has never applied to reads.
+    if (match == Standing::Match::kYes || (is_creator && (about == kWrite || !rule.everywhere())))
+      add_clauses(layer, {i, is_creator}, patterns_of(rule));
+    if (match == Standing::Match::kYes || !standing.matches_self(rule)) continue;
+    std::vector<Pattern> own;
+    for (const Pattern& pattern : rule.patterns)
+      own.push_back(pattern.with_last_wildcard(identity_));
+    own_.push_back(std::make_shared<const std::vector<Pattern>>(std::move(own)));
+    add_clauses(layer, {i, false}, *own_.back());
   }
   layers_.push_back(std::move(layer));
+}
+
+void PathVerdict::add_clauses(Layer& layer, Relevant relevant,
+                              const std::vector<Pattern>& patterns) {
+  layer.relevant.push_back(relevant);
+  for (const Pattern& pattern : patterns)
+    clauses_.push_back({&layer.rules.rules()[relevant.rule], &pattern, layers_.size(), relevant});
 }
 
 /// What a layer says about an action wherever it happens.
@@ -139,7 +166,7 @@ bool PathVerdict::applies(const Way::Lead& lead, const Way& way, Action action,
                           const Authors& authors) const {
   const Clause& clause = clauses_[lead.clause];
   const bool itself = lead.depth == way.depth_;
-  if (!itself) action = lead.removed ? Action::kRemove : Action::kChange;
+  if (!itself && action != Action::kRead) action = lead.removed ? Action::kRemove : Action::kChange;
   if (!clause.rule->actions.contains(action)) return false;
   if (!clause.relevant.creator_only) return true;
   if (itself && action == Action::kAdd) return true;
@@ -155,7 +182,8 @@ std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action act
   for (auto lead = way.leads_.begin(); lead != way.leads_.end();) {
     const Clause& clause = clauses_[lead->clause];
     const auto of_this_rule = [&](const Clause& it) {
-      return it.layer == clause.layer && it.rule == clause.rule;
+      return it.layer == clause.layer && it.rule == clause.rule &&
+             it.relevant.creator_only == clause.relevant.creator_only;
     };
     const Way::Lead* deepest = nullptr;
     for (; lead != way.leads_.end() && of_this_rule(clauses_[lead->clause]); ++lead) {
@@ -186,6 +214,50 @@ PathVerdict::Ruling PathVerdict::decide(const Way& way, Action action,
     if (!ruling.allow) break;
   }
   return ruling;
+}
+
+Shown PathVerdict::shown(const Way& way, const Authors& authors) const {
+  Shown least = Shown::kAll;
+  for (std::size_t i = 0; i < layers_.size(); ++i) {
+    const Rules& rules = layers_[i].rules;
+    const std::int32_t found = deciding(i, way, Action::kRead, authors);
+    const auto index = static_cast<std::size_t>(found);
+    const bool allow = found < 0 ? layers_[i].hub : rules.rules()[index].effect == Effect::kAllow;
+    const bool may_change = std::ranges::any_of(way.leads_, [&](const Way::Lead& lead) {
+      const Clause& clause = clauses_[lead.clause];
+      if (clause.layer != i || !clause.pattern->reaches_below(lead.met)) return false;
+      if (found >= 0 && clause.relevant.rule == index) return clause.relevant.creator_only;
+      return (clause.rule->effect == Effect::kAllow) != allow &&
+             (found < 0 || Standing::overrides(rules, clause.relevant.rule, index));
+    });
+    least = std::min(least, allow        ? (may_change ? Shown::kSome : Shown::kAll)
+                            : may_change ? Shown::kPassage
+                                         : Shown::kNone);
+  }
+  return least;
+}
+
+bool PathVerdict::asks_creators() const {
+  return std::ranges::any_of(clauses_, [](const Clause& one) { return one.relevant.creator_only; });
+}
+
+void PathVerdict::write(encoding::Writer& writer) const {
+  writer.var_bytes(view_of(asks_creators() ? std::string_view(identity_) : std::string_view()));
+  writer.var_uint(layers_.size());
+  for (const Layer& layer : layers_)
+    writer.var_uint(2 * static_cast<unsigned>(layer.rules.combine()) + (layer.hub ? 1 : 0));
+  writer.var_uint(clauses_.size());
+  const Rule* previous = nullptr;
+  for (const Clause& clause : clauses_) {
+    const Rule& rule = *clause.rule;
+    // Rule numbers are left out, since they change with rules that do not matter here.
+    for (const bool flag :
+         {clause.layer > 0, std::exchange(previous, &rule) == &rule, rule.effect == Effect::kAllow,
+          clause.relevant.creator_only, rule.paths.empty()})
+      writer.u8(flag ? 1 : 0);
+    writer.var_bytes(view_of(rule.root));
+    clause.pattern->write(writer);
+  }
 }
 
 std::string PathVerdict::name_of(const Ruling& ruling) const {

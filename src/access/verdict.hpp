@@ -29,8 +29,16 @@ class Authors {
   }
 };
 
-/// The rules of one object that concern one session's writes, with everything settled but the
-/// place, the action, and who created what. Immutable.
+/// How much of a node a reader gets. A smaller value shows less.
+enum class Shown : std::uint8_t {
+  kNone,
+  kPassage,  ///< only as the way to nodes below it
+  kSome,     ///< the node, but perhaps not all below it
+  kAll,
+};
+
+/// The rules of one object that concern one session's writes, or else its reads, with everything
+/// settled but the place, the action, and who created what. Immutable.
 ///
 /// A rule is asked at the deepest node that one of its own patterns names: that node added, changed
 /// or removed, or, where something below it is touched, changed. `creator` is then who made what
@@ -39,6 +47,8 @@ class Authors {
 class PathVerdict {
  public:
   PathVerdict(const Rules& rules, const Subject& subject, const Circumstances& now);
+  /// The same for reads. A rule set that never reads parts is left out: decide() has asked it.
+  static PathVerdict of_reads(const Rules& rules, const Subject& subject, const Circumstances& now);
 
   /// `kAll` or `kNone` where no path makes a difference.
   Verdict verdict() const { return verdict_; }
@@ -98,7 +108,16 @@ class PathVerdict {
   void go(Way& way, const Step& step) const;
   Ruling decide(const Way& way, Action action, const Authors& authors) const;
 
+  // For a verdict on reads.
+  Shown shown(const Way& way, const Authors& authors) const;
+  /// Whether the creator of a node can make a difference.
+  bool asks_creators() const;
+  /// Appends bytes that are equal for two verdicts only if those decide alike.
+  void write(encoding::Writer& writer) const;
+
  private:
+  explicit PathVerdict(std::string identity) : identity_(std::move(identity)) {}
+
   struct Relevant {
     std::uint32_t rule = 0;
     bool creator_only = false;
@@ -109,7 +128,7 @@ class PathVerdict {
     bool hub = false;
     std::vector<Relevant> relevant;
   };
-  /// One pattern of a relevant rule. Both lie in a layer's rules, which copies share.
+  /// One pattern of a relevant rule. Both lie in a layer's rules or in `own_`, which copies share.
   struct Clause {
     const Rule* rule = nullptr;
     const Pattern* pattern = nullptr;
@@ -120,7 +139,9 @@ class PathVerdict {
 
   /// `object`: the object's rules, which are the layer itself unless that is the hub's.
   void add_layer(const Rules& rules, const Rules& object, const Subject& subject,
-                 const Circumstances& now);
+                 const Circumstances& now, ActionSet about);
+  void add_clauses(Layer& layer, Relevant relevant, const std::vector<Pattern>& patterns);
+  void settle(std::initializer_list<Action> actions);
   static Status status(const Layer& layer, Action action);
   /// Whether a rule applies, given its lead that names the deepest node.
   bool applies(const Way::Lead& lead, const Way& way, Action action, const Authors& authors) const;
@@ -130,6 +151,8 @@ class PathVerdict {
   std::string identity_;
   std::vector<Layer> layers_;
   std::vector<Clause> clauses_;  ///< by layer and rule
+  /// The patterns of rules for `self`, with the identity as the key.
+  std::vector<std::shared_ptr<const std::vector<Pattern>>> own_;
   Verdict verdict_ = Verdict::kNone;
 };
 

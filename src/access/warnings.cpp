@@ -110,8 +110,10 @@ Problem identity_problem(std::string_view identity) {
 void check_subject(const Who& who, const Rule& rule, const Policy* policy, const std::string& where,
                    WarningList& out) {
   if (who.kind == Who::Kind::kIdentity) out.add(where, who.text, identity_problem(who.text));
-  if (who.kind == Who::Kind::kCreator && (rule.actions & kWrite).empty())
-    out.add(where, "creator", "matches only add, change, remove and write; did you mean owner?");
+  if (who.kind == Who::Kind::kCreator && (rule.actions & kWrite).empty() && !rule.reads_part())
+    out.add(
+        where, "creator",
+        "matches only add, change, remove and write, and read with a path; did you mean owner?");
   if (who.kind == Who::Kind::kSubscriber && rule.actions == ActionSet{Action::kSubscribe})
     out.add(where, "subscriber", "never matches the action subscribe; name who may subscribe");
   if (who.kind != Who::Kind::kGroup && who.kind != Who::Kind::kRole) return;

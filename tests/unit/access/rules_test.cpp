@@ -106,9 +106,9 @@ TEST(Rules, RefuseWhatTheyDoNotKnow) {
   EXPECT_NE(error_of(R"({"rules": [{"effect": "maybe", "actions": "read", "who": "*"}]})")
                 .find(R"(must be allow or deny, got "maybe")"),
             std::string::npos);
-  EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "read", "who": "*",
+  EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "subscribe", "who": "*",
                                     "path": "/secret"}]})")
-                .find("apply to add, change, remove"),
+                .find("apply to read, add, change, remove"),
             std::string::npos);
   EXPECT_NE(error_of(R"({"rules": [{"effect": "allow", "actions": "write", "who": "*",
                                     "path": "secret"}]})")

@@ -1,0 +1,39 @@
+// Keeps a partial copy from removing what it does not have.
+//
+// An update may delete a unit that is absent from its sender's copy only by naming it, which shows
+// that an earlier, wider copy had it. The one exception is the removal of a record whose hidden
+// members the sender may write. A resent state names everything, so it is cleaned first.
+#pragma once
+
+#include <vector>
+
+#include "access/mask.hpp"
+#include "access/touches.hpp"
+
+namespace syncline::access {
+
+/// Removes the view marks from `update`, and returns the view that they name.
+ViewMark take_view_marks(crdt::Update& update);
+
+/// Removes from a resent state the deletions of units that `mask` makes absent.
+void drop_masked_deletions(crdt::Update& update, const crdt::Doc& doc, Mask& mask);
+
+/// Whether the reader gets all of these units unchanged, as far as `doc` has them.
+bool shows_unchanged(const crdt::IdRange& units, const crdt::Doc& doc, Mask& mask);
+
+/// Whether new structs of a resent state may stand for masked content, which the hub has lost.
+/// Taking them would keep the full copies from restoring it.
+bool may_hold_placeholders(const Touches& touches, Mask& mask);
+
+enum class Blindness : std::uint8_t {
+  kNone,
+  kAbsentValue,  ///< it writes a key whose value the copy lacks
+  kAbsentParts,  ///< it removes or replaces a value of which the copy lacks a part
+};
+
+/// Returns an entry for each of `touches.touches`. REQUIRES: the document as it was traced.
+std::vector<Blindness> find_blind_writes(const crdt::Update& update, const Touches& touches,
+                                         const crdt::Doc& doc, const Authors& authors, Mask& mask,
+                                         const WriteVerdict& writes);
+
+}  // namespace syncline::access
