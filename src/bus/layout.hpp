@@ -287,6 +287,10 @@ SYNCLINE_LAYOUT(Extended<Execute>, 30, "timed_execute") {
   Layout<Execute>::fields(io, m);
   io("deadline_ms", m.deadline_ms);
 }
+SYNCLINE_LAYOUT(Extended<Subscribe>, 31, "partial_subscribe") {
+  Layout<Subscribe>::fields(io, m);
+  io("only", m.only);
+}
 SYNCLINE_LAYOUT(Extended<Asked>, 52, "timed_asked") {
   Layout<Asked>::fields(io, m);
   io("deadline_ms", m.deadline_ms);
@@ -297,6 +301,7 @@ SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
 }
 inline bool is_extended(const Update& m) { return m.tentative != nullptr; }
 inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
+inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }
 inline bool is_extended(const Asked& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Pong& m) { return m.time_ms != 0; }
 

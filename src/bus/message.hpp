@@ -57,6 +57,11 @@ struct EditOp {
 inline constexpr std::string_view kPieces = "pieces";
 /// The feature of a client that accepts the deadline in Asked and the time in Pong.
 inline constexpr std::string_view kDeadlines = "deadlines";
+/// The feature of a client that accepts partial copies, and of a host that accepts `only`.
+inline constexpr std::string_view kPartial = "partial";
+/// The reason why a subscription ends or fails when its copy has another part than it would get
+/// now.
+inline constexpr const char* kViewChanged = "view_changed";
 struct Hello {
   RequestId request = 0;
   std::uint64_t version = 1;
@@ -88,6 +93,10 @@ struct Subscribe {
   bool live = true;  ///< false: one answer, no updates after it
   /// Bus only: an object that does not exist is made, `open` for all, as plain Yjs clients expect.
   bool create_open = false;
+  /// The paths to send (access/sight.hpp); null: all.
+  Value only = {};
+  /// Bus only: the session has the feature kPartial.
+  bool takes_partial = false;
 };
 /// The reason for rejecting an update whose tentative creation has a rival.
 inline constexpr const char* kCreatedMeanwhile = "created_meanwhile";

@@ -225,12 +225,16 @@ bus::Body substitute_for(ByteView frame, const bus::Address& to, const Error& er
 void write_appendix(FieldWriter& out, const bus::Body& body) {
   if (const auto* edit = std::get_if<bus::Edit>(&body); edit && edit->import) out(*edit->import);
   if (const auto* event = std::get_if<bus::Event>(&body); event && event->standalone) out(true);
+  if (const auto* subscribe = std::get_if<bus::Subscribe>(&body);
+      subscribe && subscribe->takes_partial)
+    out(true);
 }
 
 void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* update = std::get_if<bus::Update>(&body)) update->tentative = share(in.next<Bytes>());
   if (auto* edit = std::get_if<bus::Edit>(&body)) edit->import = share(in.next<Bytes>());
   if (auto* event = std::get_if<bus::Event>(&body)) in(event->standalone);
+  if (auto* subscribe = std::get_if<bus::Subscribe>(&body)) in(subscribe->takes_partial);
 }
 
 bus::Body read_body(FieldReader& in, const bus::Address& to) {

@@ -182,6 +182,7 @@ void SyncApiSession::greet(bus::Body body) {
   greeted_ = true;
   takes_pieces_ = std::ranges::find(hello->features, bus::kPieces) != hello->features.end();
   takes_deadlines_ = std::ranges::find(hello->features, bus::kDeadlines) != hello->features.end();
+  takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
   connection_->let_in();
   expiry_.watch(who_.until_ms);
   welcome(hello->request);
@@ -247,7 +248,7 @@ void SyncApiSession::welcome(bus::RequestId request) {
                     .session = name_,
                     .limits = std::move(limits),
                     .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
-                                 std::string(bus::kTentative)}});
+                                 std::string(bus::kTentative), std::string(bus::kPartial)}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {
@@ -256,6 +257,7 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
         using M = std::decay_t<decltype(message)>;
         if constexpr (std::is_same_v<M, bus::Subscribe>) {
           const auto kind = message.live ? Asked::Kind::kFollow : Asked::Kind::kOther;
+          message.takes_partial = takes_partial_;
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
           ask_object(std::move(body), Asked::Kind::kFollow);

@@ -234,9 +234,11 @@ Result<void> accept(RestCall& call, const RestRequest& request) {
               if (taken.ok()) return call.answer(no_content());
               if (taken.error().code() != Code::kDenied) return call.fail(taken.error());
               // There is no offer of ownership. Subscribing accepts an invitation.
-              call.send(bus::Subscribe{.request = kRequest, .url = request.url}, nullptr,
-                        call.on<bus::Subscribed>(
-                            [&call](const bus::Subscribed&) { call.answer(no_content()); }));
+              call.send(
+                  bus::Subscribe{.request = kRequest, .url = request.url, .takes_partial = true},
+                  nullptr, call.on<bus::Subscribed>([&call](const bus::Subscribed&) {
+                    call.answer(no_content());
+                  }));
             });
   return {};
 }

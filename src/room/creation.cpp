@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "access/blind_writes.hpp"
 #include "bus/address.hpp"
 #include "crdt/doc.hpp"
 #include "object/live_object.hpp"
@@ -18,6 +19,8 @@ Result<std::optional<crdt::Update>> state_of(const Bytes& bytes) {
   if (bytes.empty()) return std::optional<crdt::Update>();
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(bytes));
   if (update.empty()) return std::optional<crdt::Update>();
+  // A new object may begin with the content of a partial copy, but is not partial itself.
+  access::take_view_marks(update);
   const crdt::Doc nothing({});
   if (!nothing.unmet(update).empty())
     return Error(Code::kMalformed, "the initial state depends on changes that it does not contain");

@@ -78,6 +78,15 @@ bool RoomGate::may(access::Action action, const std::string& identity,
       .allow;
 }
 
+std::shared_ptr<const access::Sight> RoomGate::sight(const std::string& identity,
+                                                     const access::Token* token,
+                                                     access::Selection selection) const {
+  if (!selection && !head_.rules.reads_parts() && !(policy_ && policy_->rules().reads_parts()))
+    return nullptr;
+  return access::Sight::of(head_.rules, head_.subject(identity, token), circumstances(),
+                           std::move(selection));
+}
+
 access::Decision RoomGate::decide(const bus::Message& message, const Question& asked) const {
   const access::Subject subject = head_.subject(message.identity, message.token.get());
   const access::Circumstances now = circumstances();
@@ -93,7 +102,12 @@ access::Decision RoomGate::decide(const bus::Message& message, const Question& a
     const access::WriteVerdict verdict = access::decide_writes(head_.rules, subject, now);
     return {verdict.verdict != access::Verdict::kNone, verdict.rule};
   }
-  return access::decide(head_.rules, subject, asked.action, asked.method, now);
+  access::Decision decision = access::decide(head_.rules, subject, asked.action, asked.method, now);
+  // Past versions have no authorship to apply the rules with.
+  if (decision.allow && asked.action == access::Action::kHistory &&
+      sight(message.identity, message.token.get()))
+    return {false, access::kHiddenParts};
+  return decision;
 }
 
 Result<void> RoomGate::pass(const bus::Message& message) const {
@@ -154,7 +168,7 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
                                     action, head_.url);
   if (asked.action == access::Action::kHistory && decision.rule == "default")
     why += "; it needs a rule for history or administer, or a grant of the role owner or admin";
-  return Error(Code::kDenied, "denied", why);
+  return Error(Code::kDenied, decision.rule == access::kHiddenParts ? kPartialRead : "denied", why);
 }
 
 std::string RoomGate::rule(const bus::Message& message) const {

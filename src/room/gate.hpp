@@ -2,7 +2,7 @@
 // it. What is not known is denied.
 #pragma once
 
-#include "access/verdict.hpp"
+#include "access/sight.hpp"
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "room/counters.hpp"
@@ -17,6 +17,9 @@ namespace syncline::room {
 Result<void> seen(const bus::Message& message);
 /// What is answered where there is no object.
 Error missing(const std::string& url);
+
+/// The reason for rejecting a request that needs the right to read everything.
+inline constexpr const char* kPartialRead = "partial_read";
 
 /// Asks the rules of the head in force. Whether a subscriber's update may be taken is judged by the
 /// room, update by update; the gate asks whether they may (still) subscribe.
@@ -43,6 +46,10 @@ class RoomGate final : public bus::Gate {
   access::Circumstances circumstances() const;
   access::WriteVerdict write_verdict(const std::string& identity, const access::Token* token) const;
   bool may(access::Action action, const std::string& identity, const access::Token* token) const;
+  /// Returns the part of the object that a reader gets; null for all of it.
+  std::shared_ptr<const access::Sight> sight(const std::string& identity,
+                                             const access::Token* token,
+                                             access::Selection selection = {}) const;
 
  private:
   struct Question {

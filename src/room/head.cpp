@@ -23,7 +23,14 @@ constexpr std::uint64_t kOutboxFormat = 9;
 constexpr std::uint64_t kHistoryFormat = 10;
 /// Adds `templates`, and a flag before `history`. Only objects with templates have it.
 constexpr std::uint64_t kTemplatesFormat = 11;
-constexpr std::uint64_t kFormat = kTemplatesFormat;
+/// Adds nothing. Only objects whose rules hide parts or name `self` have it, so that older versions
+/// refuse to open them.
+constexpr std::uint64_t kPartialFormat = 12;
+constexpr std::uint64_t kFormat = kPartialFormat;
+
+bool needs_partial_format(const access::Rule& rule) {
+  return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
+}
 
 /// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
 std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
@@ -153,6 +160,7 @@ Bytes Head::encode() const {
   if (!outbox.empty()) format = kOutboxFormat;
   if (history) format = kHistoryFormat;
   if (!templates.empty()) format = kTemplatesFormat;
+  if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);

@@ -142,11 +142,13 @@ Result<Value> check_access(const ObjectState& state, const access::Circumstances
     SYNCLINE_TRY_ASSIGN(actions, access::NamedActions::parse(word, "action"));
     const access::Check result =
         access::check(head.rules, subject, now, actions, target, state.authorship);
-    rules_below = rules_below || result.rules_below;
-    const bool writes = !(actions.actions & access::kWrite).empty();
+    rules_below = rules_below || result.rules_below || result.hides_below;
+    const bool by_path = !(actions.actions & access::kWrite).empty() ||
+                         (actions.actions.contains(access::Action::kRead) && !path.empty() &&
+                          head.rules.reads_parts());
     const std::string text =
         kicked ? subject.identity + " was kicked out of " + head.url
-               : access::explain(result.decision, subject, word, writes ? node : head.url);
+               : access::explain(result.decision, subject, word, by_path ? node : head.url);
     decisions.push_back(Value::object({{"action", word},
                                        {"allow", result.decision.allow},
                                        {"rule", kicked ? "kicked" : result.decision.rule},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/blind_writes.hpp"
 #include "access/same_units.hpp"
 #include "access/touches.hpp"
 #include "crdt/inspect.hpp"
@@ -170,13 +171,17 @@ class Partition {
  public:
   Partition(const crdt::Update& update, const crdt::Doc& doc, const Head& head,
             const access::Authors& authors, const Writer& writer)
-      : head_(head), writer_(writer), touches_(access::trace(update, doc, authors)) {
+      : head_(head),
+        authors_(authors),
+        writer_(writer),
+        touches_(access::trace(update, doc, authors)) {
     std::vector<bool> refuse(touches_.touches.size());
     if (writer.verdict.verdict == access::Verdict::kByPath) {
       access::Denials denials(*writer.verdict.by_path, doc, authors);
       for (std::size_t i = 0; i < refuse.size(); ++i)
         refuse[i] = !allowed(touches_.touches[i], denials, doc);
     }
+    if (writer.sight != nullptr) refuse_blind_writes(update, doc, refuse);
     for (const access::NewStruct& added : touches_.structs) {
       if (added.touch == access::kNoTouch) continue;
       const Result<void> taken = may_take_room(*added.from, head, writer);
@@ -201,7 +206,7 @@ class Partition {
       out.message = "it depends on changes of " + head_.url + " that were refused";
     } else {
       out.code = Code::kDenied;
-      out.reason = "denied";
+      out.reason = is_blind_ ? "hidden" : "denied";
       out.message = message_;
       out.rule = rule_;
     }
@@ -210,26 +215,57 @@ class Partition {
   }
 
  private:
+  std::string path_of(const crdt::Doc& doc, const access::Node& node) const {
+    access::Place place = access::place_of(doc, node);
+    if (writer_.sight != nullptr) place = writer_.sight->visible_part(std::move(place), authors_);
+    return place.print();
+  }
+
+  void refuse_blind_writes(const crdt::Update& update, const crdt::Doc& doc,
+                           std::vector<bool>& refuse) {
+    access::Mask mask(*writer_.sight, doc, authors_);
+    const std::vector<access::Blindness> found =
+        access::find_blind_writes(update, touches_, doc, authors_, mask, writer_.verdict);
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      if (found[i] == access::Blindness::kNone || refuse[i]) continue;
+      refuse[i] = true;
+      const std::string path = path_of(doc, touches_.touches[i].node);
+      if (paths_.size() < kRefusedPaths && std::ranges::count(paths_, path) == 0)
+        paths_.push_back(path);
+      if (!rule_.empty()) continue;
+      is_blind_ = true;
+      rule_ = access::kHiddenParts;
+      message_ =
+          named(writer_.identity) + " may not " +
+          (found[i] == access::Blindness::kAbsentValue
+               ? "overwrite " + path + " of " + head_.url + ": its value is"
+               : "replace, move or remove " + path + " of " + head_.url + ": a part of it is") +
+          " hidden or not subscribed";
+    }
+  }
+
   bool allowed(const access::Touch& touch, access::Denials& denials, const crdt::Doc& doc) {
     const auto denial = denials.of(touch);
     if (!denial) return true;
-    if (paths_.size() < kRefusedPaths) paths_.push_back(access::place_of(doc, touch.node).print());
+    if (paths_.size() < kRefusedPaths) paths_.push_back(path_of(doc, touch.node));
     if (!rule_.empty()) return false;
     const access::Subject subject = head_.subject(writer_.identity, writer_.token);
     rule_ = writer_.verdict.by_path->name_of(denial->ruling);
-    const std::string path = access::place_of(doc, denial->node).print();
+    const std::string path = path_of(doc, denial->node);
     message_ = access::explain({false, rule_}, subject, access::name(denial->action),
                                (path.empty() ? "the root" : path) + " of " + head_.url);
     return false;
   }
 
   const Head& head_;
+  const access::Authors& authors_;
   const Writer& writer_;
   const access::Touches touches_;
   access::Remainder rest_;
   std::vector<std::string> paths_;
   std::string rule_;
   std::string message_;
+  bool is_blind_ = false;
 };
 
 /// Ranges of refused units: all, and those that came from one writer.
@@ -312,7 +348,7 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
     return refused(bounded.error().code(), std::string(bounded.error().reason()),
                    bounded.error().message(), {});
   if (writer.verdict.verdict == access::Verdict::kByPath || !head.refused.empty() ||
-      !may_take_rooms(update, head, writer)) {
+      writer.sight != nullptr || !may_take_rooms(update, head, writer)) {
     Partition partition(update, doc, head, authors, writer);
     if (partition.refuses()) {
       out.refusal = partition.refusal();
@@ -347,6 +383,40 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   return out;
 }
 
+/// Whether `structs` repeat units that the writer does not get. Comparing them with the stored ones
+/// would let it test guesses.
+bool resends_masked(const std::vector<crdt::Struct>& structs, const crdt::Doc& doc,
+                    const access::Authors& authors, const Writer& writer) {
+  if (writer.sight == nullptr || structs.empty()) return false;
+  access::Mask mask(*writer.sight, doc, authors);
+  const crdt::ID first = structs.front().id;
+  const crdt::Clock end = structs.back().id.clock + structs.back().length;
+  return !access::shows_unchanged({first.client, first.clock, end - first.clock}, doc, mask);
+}
+
+bool resends_placeholders(const crdt::Update& update, const crdt::Doc& doc,
+                          const access::Authors& authors, const Writer& writer) {
+  if (writer.sight == nullptr || !writer.relayed) return false;
+  access::Mask mask(*writer.sight, doc, authors);
+  return access::may_hold_placeholders(access::trace(update, doc, authors), mask);
+}
+
+/// Whether a tentative creation meets a rival that the writer can merge its edits into. A hidden
+/// rival is none: the write is rejected later.
+bool meets_visible_rival(const crdt::Update& update, crdt::IdSet tentative, const crdt::Doc& doc,
+                         const access::Authors& authors, const Writer& writer) {
+  if (!crdt::has_rival_creation(doc, update, tentative)) return false;
+  if (writer.sight == nullptr) return true;
+  access::Mask mask(*writer.sight, doc, authors);
+  const access::Touches touches = access::trace(update, doc, authors);
+  const std::vector<access::Blindness> found =
+      access::find_blind_writes(update, touches, doc, authors, mask, writer.verdict);
+  for (const access::NewStruct& added : touches.structs)
+    if (added.touch != access::kNoTouch && found[added.touch] == access::Blindness::kAbsentValue)
+      tentative.remove(added.from->id.client, added.from->id.clock, added.from->length);
+  return crdt::has_rival_creation(doc, update, tentative);
+}
+
 /// Whose ids an update uses.
 struct Ids {
   /// It brings structs that the room lacks.
@@ -367,7 +437,7 @@ std::optional<Judgement> judge_ids(const crdt::Update& update, const crdt::Doc& 
   const bool brings_back = writer.relayed && writer.verdict.verdict == access::Verdict::kAll;
   for (const auto& [client, structs] : update.structs) {
     const crdt::Clock known = crdt::clock_of(doc, client);
-    if (own) {
+    if (own && !resends_masked(structs, doc, authors, writer)) {
       auto other = access::others_units(doc, known, authors, structs, writer.identity);
       if (other) {
         Judgement out = taken_client_id(client, writer.identity);
@@ -443,6 +513,11 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   if (const Result<void> placement = check_placement(update, doc); !placement.ok())
     return refused(placement.error().code(), std::string(placement.error().reason()),
                    placement.error().message(), {});
+  // The reason makes a client wait until those with the content have restored it.
+  if (resends_placeholders(update, doc, authors, writer))
+    return refused(
+        Code::kConflict, "client_id_taken",
+        "a partial copy cannot restore content of " + head.url + " that may have hidden parts", {});
   crdt::IdSet tentative;
   if (!writer.tentative.empty()) {
     encoding::Reader reader(writer.tentative);
@@ -453,7 +528,7 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
     if (!writer.relayed && is_superseded(update, doc))
       return refused(Code::kConflict, "depends_on_refused",
                      "another tab has reapplied this client's edits to " + head.url, {});
-    if (crdt::has_rival_creation(doc, update, tentative))
+    if (meets_visible_rival(update, tentative, doc, authors, writer))
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
   }

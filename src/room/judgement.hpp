@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "access/verdict.hpp"
+#include "access/sight.hpp"
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
 #include "room/head.hpp"
@@ -28,6 +28,8 @@ struct Writer {
   access::WriteVerdict verdict;
   /// Null: there are none.
   const access::Token* token = nullptr;
+  /// What its copy has of the object. Null: everything.
+  const access::Sight* sight = nullptr;
   /// Part of a step 2: other people's structs may be in it.
   bool relayed = false;
   /// A plain Yjs client: what it must not relay is left out quietly.

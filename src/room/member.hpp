@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "access/verdict.hpp"
+#include "access/sight.hpp"
 #include "bus/message.hpp"
 #include "crdt/id.hpp"
 #include "room/tail.hpp"
@@ -63,6 +63,8 @@ struct Member {
   std::shared_ptr<const access::Token> token;
   bool plain = false;
   access::WriteVerdict verdict;
+  /// Null if it gets the whole object. It never changes: the member is removed instead.
+  std::shared_ptr<const access::Sight> sight;
   /// Of the head that it last heard of.
   std::uint64_t epoch = 0;
 

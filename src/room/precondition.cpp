@@ -3,6 +3,7 @@
 #include "bus/precondition.hpp"
 #include "crdt/inspect.hpp"
 #include "room/edits.hpp"
+#include "room/views.hpp"
 
 namespace syncline::room {
 namespace {
@@ -15,23 +16,23 @@ struct ConditionTarget {
   bool written = true;
 };
 
-Result<ConditionTarget> condition_target(const bus::Message& message, const ObjectState& state) {
-  const std::string& url = state.head.url;
+Result<ConditionTarget> condition_target(const bus::Message& message, const std::string& url,
+                                         crdt::Doc& doc) {
   const auto* const edit = std::get_if<bus::Edit>(&message.body);
   // A Yjs provider creates an empty room by connecting, usually before the application seeds it.
   if (std::holds_alternative<bus::Update>(message.body) ||
       std::holds_alternative<bus::Create>(message.body) || (edit != nullptr && edit->import))
-    return ConditionTarget{.name = url, .written = !state.doc->state_vector().clocks().empty()};
+    return ConditionTarget{.name = url, .written = !doc.state_vector().clocks().empty()};
   if (edit == nullptr || edit->ops.empty()) return ConditionTarget{.name = url};
   const std::string& pointer = edit->ops.front().pointer;
   if (pointer.empty()) {
-    SYNCLINE_TRY_ASSIGN(root, root_to_edit(*state.doc, *edit));
-    const crdt::RootContent content = crdt::content_of_root(*state.doc, root);
+    SYNCLINE_TRY_ASSIGN(root, root_to_edit(doc, *edit));
+    const crdt::RootContent content = crdt::content_of_root(doc, root);
     return ConditionTarget{.name = "root \"" + root + "\" of " + url,
                            .written = content.had_keys || content.had_sequence};
   }
   const Result<Value> value =
-      read_value(*state.doc, {.root = edit->root, .kind = edit->kind, .pointer = pointer});
+      read_value(doc, {.root = edit->root, .kind = edit->kind, .pointer = pointer});
   if (!value.ok() && value.error().code() != Code::kNotFound) return value.error();
   return ConditionTarget{
       .name = pointer + " in " + url, .exists = value.ok(), .written = value.ok()};
@@ -48,7 +49,7 @@ std::string version_of(const ObjectState& state) {
 }
 
 Result<void> check_precondition(const bus::Message& message, const ObjectState& state,
-                                bool may_read) {
+                                bool may_read, const access::Sight* sight) {
   const std::string& url = state.head.url;
   if (!may_read)
     return Error(Code::kDenied, "denied",
@@ -65,7 +66,8 @@ Result<void> check_precondition(const bus::Message& message, const ObjectState& 
   const bool must_exist = if_match && if_match->any;
   const bool must_be_new = if_none_match && if_none_match->any;
   if (!must_exist && !must_be_new) return {};
-  SYNCLINE_TRY_ASSIGN(target, condition_target(message, state));
+  const auto find = [&](crdt::Doc& doc) { return condition_target(message, url, doc); };
+  SYNCLINE_TRY_ASSIGN(target, read_visible(state, sight, find));
   if (must_exist && !target.exists)
     return precondition_failed("If-Match: * failed: " + target.name + " does not exist");
   if (must_be_new && target.written)

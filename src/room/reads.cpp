@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/mask.hpp"
 #include "access/warnings.hpp"
 #include "crdt/rewrite.hpp"
 #include "room/edits.hpp"
@@ -71,8 +72,10 @@ void Reads::reply(const bus::Message& request, Result<Value> value, std::string 
 void Reads::read(const bus::Message& message) {
   room_.jobs.run(
       room_.jobs.is_large(), message,
-      [this](const bus::Message& request) {
-        return read_reply(*room_.state.doc, std::get<bus::Read>(request.body));
+      [this, sight = sight_of(message)](const bus::Message& request) {
+        return read_visible(room_.state, sight.get(), [&](crdt::Doc& doc) {
+          return read_reply(doc, std::get<bus::Read>(request.body));
+        });
       },
       [this](const bus::Message& request, Result<Value> value) {
         reply(request, std::move(value), version_of(room_.state));
@@ -82,10 +85,10 @@ void Reads::read(const bus::Message& message) {
 void Reads::describe(const bus::Message& message, bool has_history) {
   room_.jobs.run(
       room_.jobs.is_large(), message,
-      [this](const bus::Message&) {
+      [this, sight = sight_of(message)](const bus::Message&) {
         return Extent{.bytes = whole_state()->size(),
                       .content_bytes = crdt::usage_of(*room_.state.doc).content_bytes,
-                      .roots = describe_roots(*room_.state.doc)};
+                      .roots = read_visible(room_.state, sight.get(), describe_roots)};
       },
       [this, has_history](const bus::Message& request, Extent extent) {
         keep_whole_state();
@@ -119,8 +122,11 @@ void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
                                     ": another identity or token needs the right to administer"));
   room_.jobs.run(
       room_.jobs.is_large(), message,
-      [this, root = asked->root, path = asked->path](const bus::Message&) {
-        return access::Target::find(*room_.state.doc, root, path);
+      [this, root = asked->root, path = asked->path,
+       sight = sight_of(message)](const bus::Message&) {
+        return read_visible(room_.state, sight.get(), [&](const crdt::Doc& doc) {
+          return access::Target::find(doc, root, path);
+        });
       },
       [this, check = *asked](const bus::Message& to, const Result<access::Target>& target) {
         if (!target.ok()) return reply(to, target.error());
@@ -128,8 +134,35 @@ void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
       });
 }
 
+Result<std::shared_ptr<const access::Sight>> Reads::sight_of_subscriber(
+    const bus::Message& message, const crdt::StateVector& theirs) const {
+  const auto& request = std::get<bus::Subscribe>(message.body);
+  SYNCLINE_TRY_ASSIGN(selection, access::parse_selection(request.only));
+  // Every peer has the whole object anyway.
+  if (room_.log.replicated()) selection.reset();
+  auto sight = room_.gate.sight(message.identity, message.token.get(), std::move(selection));
+  if (sight && !request.takes_partial)
+    return Error(Code::kDenied, kPartialRead,
+                 message.identity + " may read only a part of " + room_.url() +
+                     ", and this client or export needs all of it: use a Syncline client that "
+                     "supports partial copies");
+  if (!theirs.empty() && access::view_of_copy(theirs) != access::mark_of(sight.get()))
+    return other_view(room_.url(), bus::kViewChanged);
+  return sight;
+}
+
 std::vector<bus::Part> Reads::missing(const crdt::StateVector& theirs,
-                                      std::optional<std::uint64_t> after) {
+                                      std::optional<std::uint64_t> after,
+                                      const access::Sight* sight) {
+  std::vector<bus::Part> parts = all_missing(theirs, after);
+  if (sight == nullptr) return parts;
+  access::Mask mask(*sight, *room_.state.doc, room_.state.authorship);
+  for (bus::Part& part : parts) part.update = share(mask.apply(*part.update).update);
+  return parts;
+}
+
+std::vector<bus::Part> Reads::all_missing(const crdt::StateVector& theirs,
+                                          std::optional<std::uint64_t> after) {
   const ObjectState& state = room_.state;
   if (!after && theirs.empty()) return {{{}, whole_state()}};
   if (!after) return {{{}, share(state.doc->encode_state_as_update_v1(theirs))}};

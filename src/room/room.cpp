@@ -106,7 +106,9 @@ void Room::dispatch(const bus::Message& message) {
     return history_.record_baseline(message, [this](const auto& waiting) { dispatch(waiting); });
   if (message.precondition) {
     const bool reads = gate_.may(access::Action::kRead, message.identity, message.token.get());
-    if (const Result<void> held = check_precondition(message, state_, reads); !held.ok())
+    const auto sight = gate_.sight(message.identity, message.token.get());
+    if (const Result<void> held = check_precondition(message, state_, reads, sight.get());
+        !held.ok())
       return services_.refuse(message, held.error());
   }
   std::visit(
@@ -199,7 +201,7 @@ void Room::create_again(const bus::Message& message, const bus::Create& request)
 }
 
 void Room::answer_created(const bus::Message& message) {
-  const MemberId id = join(message).id;
+  const Member& member = join(message);
   // The creator's copy has the first IDs, even if it repeats its request after a compaction.
   const bus::Position created =
       state_.head.is_compacted() ? bus::Position{state_.head.origin().incarnation, 0} : position();
@@ -208,7 +210,8 @@ void Room::answer_created(const bus::Message& message) {
                                             .access = state_.head.rules.print(),
                                             .owner = state_.head.owner,
                                             .position = created});
-  activate(id);
+  // The creator has the whole first state, which the rules may not let it keep.
+  if (!end_if_view_changed(member)) activate(member.id);
 }
 
 void Room::subscribe(const bus::Message& message, const bus::Subscribe& request) {
@@ -224,40 +227,48 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
   const auto is_retired = [this](const auto& of) { return state_.is_retired(of.first, of.second); };
   if (message.plain && std::ranges::any_of(theirs.clocks(), is_retired))
     return services_.refuse(message, outdated_copy(url(), Code::kGone));
+  Result<std::shared_ptr<const access::Sight>> found = reads_.sight_of_subscriber(message, theirs);
+  if (!found.ok()) return services_.refuse(message, found.error());
+  const std::shared_ptr<const access::Sight> sight = *std::move(found);
+  crdt::StateVector clocks = state_.doc->state_vector();
+  if (sight) clocks.set(sight->mark(), access::kViewMarkUnits);
   bus::Subscribed answer{.request = request.request,
                          .access = head.rules.print(),
                          .owner = head.owner,
                          .epoch = head.epoch,
                          .position = position(),
-                         .state_vector = state_.doc->state_vector().encode(),
+                         .state_vector = clocks.encode(),
                          .durable = head.durable,
                          .schema = head.schema};
   answer.may_write =
       access::name(gate_.write_verdict(message.identity, message.token.get()).verdict);
 
-  const auto& since = request.since;
+  // Only the mark in its state vector shows that a position is that of the same view.
+  const std::optional<bus::Position> since = sight && theirs.empty() ? std::nullopt : request.since;
   const bool current = since && since->incarnation == head.incarnation && since->seq == state_.seq;
   const bool resumes = since && since->incarnation == head.incarnation &&
                        since->seq <= state_.seq && state_.tail.covers(since->seq) &&
                        (since->seq > head.base_seq || !head.is_compacted());
   answer.complete = current || resumes;
   const bool had_content = !theirs.empty();
-  if (current) return answer_subscribed(message, std::move(answer), had_content);
+  if (current) return answer_subscribed(message, std::move(answer), had_content, sight);
   const bool is_whole = !resumes && !had_content;
   jobs_.run(
-      is_whole ? reads_.is_whole_state_costly() : jobs_.is_large(), message,
-      [this, theirs = std::move(theirs), seq = resumes ? std::optional(since->seq) : std::nullopt](
-          const bus::Message&) { return reads_.missing(theirs, seq); },
-      [this, answer = std::move(answer), had_content](const bus::Message& asked,
-                                                      std::vector<bus::Part> parts) mutable {
+      is_whole && !sight ? reads_.is_whole_state_costly() : jobs_.is_large(), message,
+      [this, sight, theirs = std::move(theirs),
+       seq = resumes ? std::optional(since->seq) : std::nullopt](const bus::Message&) {
+        return reads_.missing(theirs, seq, sight.get());
+      },
+      [this, answer = std::move(answer), had_content, sight](const bus::Message& asked,
+                                                             std::vector<bus::Part> parts) mutable {
         reads_.keep_whole_state();
         answer.missing = std::move(parts);
-        answer_subscribed(asked, std::move(answer), had_content);
+        answer_subscribed(asked, std::move(answer), had_content, sight);
       });
 }
 
-void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer,
-                             bool had_content) {
+void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content,
+                             std::shared_ptr<const access::Sight> sight) {
   const Head& head = state_.head;
   const auto& request = std::get<bus::Subscribe>(message.body);
   if (const Invited* invited = head.find_invited(message.identity);
@@ -269,6 +280,7 @@ void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer
   if (!request.live) return services_.send(message.from, std::move(answer));
   Member& member = join(message);
   member.had_content = had_content;
+  member.sight = views_.share(std::move(sight));
   if (message.plain && had_content) {
     crdt::StateVector theirs = crdt::StateVector::decode(request.state_vector).value();
     if (Templates::is_candidate(theirs))
@@ -326,7 +338,8 @@ void Room::catch_up(Member& member) {
   // The tail no longer reaches back to it: it gets everything, as of now, once that is durable.
   member.catching_up = true;
   jobs_.run(
-      reads_.is_whole_state_costly(), [this] { return reads_.whole_state(); },
+      member.sight ? jobs_.is_large() : reads_.is_whole_state_costly(),
+      [this, sight = member.sight] { return reads_.missing({}, {}, sight.get()).front().update; },
       [this, id = member.id](const SharedBytes& state) {
         reads_.keep_whole_state();
         log_.outputs().push(ActionOutput{[this, id, seq = state_.seq, state] {

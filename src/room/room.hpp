@@ -143,7 +143,8 @@ class Room final : public std::enable_shared_from_this<Room>,
   void create_again(const bus::Message& message, const bus::Create& request);
   void answer_created(const bus::Message& message);
   void subscribe(const bus::Message& message, const bus::Subscribe& subscribe);
-  void answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content);
+  void answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content,
+                         std::shared_ptr<const access::Sight> sight);
   void unsubscribe(const bus::Message& message, const bus::Unsubscribe& unsubscribe);
   Member& join(const bus::Message& message);
   /// Starts the fan-out to a member once its first reply has left.
@@ -167,6 +168,9 @@ class Room final : public std::enable_shared_from_this<Room>,
   /// Gives every member the rights that it has now, and tells it of a difference.
   void renew_rights();
   void shut_out(const Member& member);
+  /// Ends the subscription if the member would get another part of the object now.
+  bool end_if_view_changed(const Member& member);
+  void end_subscription(const Member& member, bus::Unsubscribed farewell);
   void watch_the_clock();
   /// Passes the object's rights to all its subdocuments, when it stops being public.
   void share_rights_with_all(const std::shared_ptr<const access::Token>& token);
@@ -198,8 +202,9 @@ class Room final : public std::enable_shared_from_this<Room>,
   RoomLog log_;
   Subscribers subscribers_;
   RoomGate gate_;
+  Views views_;
   Life life_ = Life::kOpen;
-  const RoomServices services_{ports_, life_, state_, log_, subscribers_, gate_, jobs_};
+  const RoomServices services_{ports_, life_, state_, log_, subscribers_, gate_, jobs_, views_};
 
   Reads reads_{services_};
   PresenceRelay presence_{services_};

@@ -17,7 +17,8 @@ RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
       known_durably_(state.stored),
       replicated_(ports.replicator != nullptr && ports.replicator->replicates(state.head.url)) {}
 
-void RoomLog::append_update(Bytes update, const std::string& author, MemberId from) {
+void RoomLog::append_update(Bytes update, const std::string& author, MemberId from,
+                            std::shared_ptr<const MaskedUpdates> masked) {
   state_.next_seq(ports_.random);
   ++state_.unfolded_updates;
   const std::size_t bytes = update.size();
@@ -46,7 +47,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
   }
   SharedBytes shared = share(std::move(update));
   if (state_.guard) state_.guard->keep(shared);
-  state_.tail.push({state_.seq, author, std::move(shared), from});
+  state_.tail.push({state_.seq, author, std::move(shared), from, std::move(masked)});
   head_changed_ = state_.owner_changed = false;
   append(std::move(records), bytes);
 }

@@ -40,7 +40,8 @@ class RoomLog {
 
   /// Gives `update` the next sequence number, adds it to the tail and appends it, together with the
   /// head if that has changed. `from`: the member that already has the update, or 0.
-  void append_update(Bytes update, const std::string& author, MemberId from);
+  void append_update(Bytes update, const std::string& author, MemberId from,
+                     std::shared_ptr<const MaskedUpdates> masked = nullptr);
   /// Gives the next sequence number to an update that a replicator has stored already.
   void add_remote_update(bus::Part update);
   void append_head(const std::string& author);

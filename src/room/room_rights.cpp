@@ -81,6 +81,7 @@ void Room::renew_rights() {
       shut_out(member);
       continue;
     }
+    if (end_if_view_changed(member)) continue;
     if (now != before || member.epoch != head.epoch)
       services_.send(session, bus::Changed{.epoch = head.epoch,
                                            .owner = head.owner,
@@ -97,17 +98,31 @@ void Room::renew_rights() {
   watch_the_clock();
 }
 
-/// It stays until that is durable: it hears of all that came before, and, should it not be stored,
-/// that the room begins anew.
 void Room::shut_out(const Member& member) {
   const std::string* const kicked = state_.head.find_kicked(member.identity);
-  std::string reason = kicked == nullptr ? "denied"
-                       : kicked->empty() ? "kicked"
-                                         : "kicked: " + *kicked;
-  log_.outputs().push(
-      ActionOutput{[this, session = member.session, id = member.id, reason = std::move(reason)] {
+  end_subscription(member, {.code = Code::kDenied,
+                            .reason = kicked == nullptr ? "denied"
+                                      : kicked->empty() ? "kicked"
+                                                        : "kicked: " + *kicked});
+}
+
+bool Room::end_if_view_changed(const Member& member) {
+  const auto now = gate_.sight(member.identity, member.token.get(),
+                               member.sight ? member.sight->selection() : access::Selection());
+  if (now && member.sight ? now->key() == member.sight->key() : now == member.sight) return false;
+  // A client that takes no partial copies learns that when it subscribes again.
+  end_subscription(member, member.plain
+                               ? bus::Unsubscribed{.code = Code::kDenied, .reason = kPartialRead}
+                               : bus::Unsubscribed{.reason = bus::kViewChanged});
+  return true;
+}
+
+/// The member stays until the cause is durable, so it gets all earlier changes and no later one.
+void Room::end_subscription(const Member& member, bus::Unsubscribed farewell) {
+  log_.outputs().push(ActionOutput{
+      [this, session = member.session, id = member.id, farewell = std::move(farewell)] {
         if (subscribers_.find(id) == nullptr) return;
-        subscribers_.send(session, bus::Unsubscribed{.code = Code::kDenied, .reason = reason});
+        subscribers_.send(session, farewell);
         leave(session);
       }});
 }

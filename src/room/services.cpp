@@ -9,6 +9,13 @@ Error unsubscribed(const std::string& url) {
           "this session is not subscribed to " + url + ": subscribe again"};
 }
 
+Error other_view(const std::string& url, const char* reason) {
+  return {Code::kConflict, reason,
+          "this copy has another part of " + url +
+              " than this session gets, and merging it would delete the rest: start with an empty "
+              "document"};
+}
+
 Error outdated_copy(const std::string& url, Code code) {
   return {code, bus::kCompacted,
           "this copy is from before " + url + " was compacted, and would duplicate its content"};

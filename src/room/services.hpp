@@ -7,15 +7,22 @@
 #include "room/job_queue.hpp"
 #include "room/room_log.hpp"
 #include "room/subscribers.hpp"
+#include "room/views.hpp"
 
 namespace syncline::room {
 
 enum class Life { kOpen, kClosing, kDeleted, kReplaced, kFailed };
 
+/// The reason for rejecting the state of a partial copy from another reader.
+inline constexpr const char* kPartialCopy = "partial_copy";
+
 /// The error for a session that must be subscribed for its request.
 Error unsubscribed(const std::string& url);
 /// The error for a state or an update from before a compaction.
 Error outdated_copy(const std::string& url, Code code);
+
+/// The error for a state of a copy that has another part of the object than its sender gets now.
+Error other_view(const std::string& url, const char* reason);
 
 /// Refers to fields of the room. Thread: the room's executor.
 struct RoomServices {
@@ -26,6 +33,7 @@ struct RoomServices {
   Subscribers& subscribers;
   const RoomGate& gate;
   JobQueue& jobs;
+  Views& views;
 
   const std::string& url() const { return state.head.url; }
   /// Why a room that is not open rejects requests.

@@ -71,9 +71,11 @@ void Subscribers::deliver() {
 
 void Subscribers::fan_out(std::uint64_t base) {
   std::size_t batch_bytes = 0;
+  bool is_masked = false;
   for (const TailEntry& entry : state_.tail.since(base)) {
     if (entry.seq > released_) break;
     batch_bytes += entry.update->size();
+    is_masked = is_masked || entry.masked;
     if (Member* const author = find(entry.member)) author->batch_bytes += entry.update->size();
   }
   std::vector<bus::Address> recipients;
@@ -81,7 +83,8 @@ void Subscribers::fan_out(std::uint64_t base) {
     const std::size_t own_bytes = std::exchange(member.batch_bytes, 0);
     if (!member.active || member.congested) continue;
     const bool takes_echo = member.plain && own_bytes < batch_bytes && own_bytes <= kEchoBytes;
-    if (member.position == base && member.told == base && (own_bytes == 0 || takes_echo)) {
+    if (member.position == base && member.told == base && (own_bytes == 0 || takes_echo) &&
+        !(is_masked && member.sight)) {
       if (recipients.empty()) recipients.reserve(members_.size());
       recipients.push_back(session);
       member.position = member.told = released_;
@@ -98,7 +101,8 @@ void Subscribers::fan_out(std::uint64_t base) {
 
 void Subscribers::deliver_to(Member& member) {
   if (member.position >= released_) return;
-  std::vector<bus::Part> parts = state_.tail.parts(member.position, released_, member.id);
+  std::vector<bus::Part> parts =
+      state_.tail.parts(member.position, released_, member.id, member.sight.get());
   member.position = released_;
   if (parts.empty()) return;
   const std::uint64_t first = std::exchange(member.told, released_) + 1;

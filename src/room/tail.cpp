@@ -20,10 +20,17 @@ bool any_deleted(const crdt::Doc& doc, crdt::ID from, crdt::Clock end) {
 
 }  // namespace
 
+std::size_t TailEntry::bytes() const {
+  std::size_t all = update->size();
+  if (masked)
+    for (const auto& [sight, other] : *masked) all += other->size();
+  return all;
+}
+
 void Tail::push(TailEntry entry) {
   SYNCLINE_CHECK(entry.seq > (entries_.empty() ? after_ : entries_.back().seq),
                  "the numbers of a log grow");
-  bytes_ += entry.update->size();
+  bytes_ += entry.bytes();
   entries_.push_back(std::move(entry));
 }
 
@@ -36,11 +43,16 @@ std::span<const TailEntry> Tail::since(std::uint64_t after) const {
   return {std::ranges::upper_bound(entries_, after, {}, &TailEntry::seq), entries_.end()};
 }
 
-std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, MemberId except) const {
+std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, MemberId except,
+                                   const access::Sight* sight) const {
   const std::span<const TailEntry> entries = since(after);
   std::vector<bus::Part> out;
   for (const TailEntry& entry : entries) {
     if (entry.seq > upto) break;
+    if (entry.masked && entry.masked->contains(sight)) {
+      out.push_back({entry.by, entry.masked->at(sight)});
+      continue;
+    }
     if (except != 0 && entry.member == except) continue;
     if (out.empty()) out.reserve(entries.size());
     out.push_back({entry.by, entry.update});
@@ -64,15 +76,14 @@ SharedBytes without_deleted(SharedBytes bytes, const crdt::Doc& doc) {
 }
 
 void Tail::drop_upto(std::uint64_t seq) {
-  while (!entries_.empty() && entries_.front().seq <= seq)
-    bytes_ -= entries_.pop_front().update->size();
+  while (!entries_.empty() && entries_.front().seq <= seq) bytes_ -= entries_.pop_front().bytes();
   after_ = std::max(after_, seq);
 }
 
 void Tail::trim(std::uint64_t keep_after) {
   while (!entries_.empty() && entries_.front().seq <= keep_after &&
          (entries_.size() > kTailUpdates || bytes_ > kTailBytes)) {
-    bytes_ -= entries_.front().update->size();
+    bytes_ -= entries_.front().bytes();
     after_ = entries_.front().seq;
     entries_.pop_front();
   }

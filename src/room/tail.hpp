@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -11,10 +13,18 @@
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
 
+namespace syncline::access {
+class Sight;
+}
+
 namespace syncline::room {
 
 /// Numbers a member for as long as it is one; 0 for none.
 using MemberId = std::uint64_t;
+
+/// What partial subscribers get in place of an update. The keys are only compared, and only with
+/// the sights of members that were subscribed when the update was applied.
+using MaskedUpdates = std::map<const access::Sight*, SharedBytes>;
 
 /// One integrated update.
 struct TailEntry {
@@ -22,6 +32,10 @@ struct TailEntry {
   std::string by;
   SharedBytes update;
   MemberId member = 0;  ///< who sent it, and has it
+  /// Null if every subscriber gets `update`.
+  std::shared_ptr<const MaskedUpdates> masked = nullptr;
+
+  std::size_t bytes() const;
 };
 
 /// Sequence numbers ascend; they jump after each load. Value type.
@@ -38,9 +52,10 @@ class Tail {
   bool covers(std::uint64_t seq) const;
   /// The number before the oldest entry.
   std::uint64_t after() const { return after_; }
-  /// What numbers `after` + 1 to `upto` brought, without what `except` sent. REQUIRES:
-  /// covers(after).
-  std::vector<bus::Part> parts(std::uint64_t after, std::uint64_t upto, MemberId except = 0) const;
+  /// What numbers `after` + 1 to `upto` brought, as `sight` shows it, and without what `except`
+  /// sent and may keep. REQUIRES: covers(after).
+  std::vector<bus::Part> parts(std::uint64_t after, std::uint64_t upto, MemberId except = 0,
+                               const access::Sight* sight = nullptr) const;
 
   /// The entries after number `after`, oldest first. REQUIRES: covers(after).
   std::span<const TailEntry> since(std::uint64_t after) const;

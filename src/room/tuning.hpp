@@ -266,4 +266,8 @@ inline constexpr std::size_t kEventAuthors = 100;
 /// again makes more than four. Past it: the oldest is dropped.
 inline constexpr std::size_t kEventsPerReceiver = 16;
 
+/// Types and keys of which a room remembers whether all partial subscribers get them. Past it, they
+/// are found again.
+inline constexpr std::size_t kOpenSpots = 10'000;
+
 }  // namespace syncline::room

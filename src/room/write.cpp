@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "access/blind_writes.hpp"
 #include "content/assign.hpp"
 #include "crdt/inspect.hpp"
 #include "room/edits.hpp"
@@ -44,15 +45,31 @@ std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, std::stri
   return connected;
 }
 
+/// Returns the update that `edit` makes in a copy of what `sight` shows.
+Result<Bytes> edit_visible(const bus::Edit& edit, content::Grain grain, const access::Sight& sight,
+                           const ObjectState& state) {
+  // The document would give up its own client ID if an update used it.
+  crdt::ClientId client = state.doc->client() ^ 0x80000000U;
+  while (state.is_retired(client) || state.head.holders.find(client) != nullptr) ++client;
+  const std::unique_ptr<crdt::Doc> copy = visible_copy(state, sight);
+  copy->continue_client(client);
+  SYNCLINE_TRY_ASSIGN(made, apply_edit(*copy, edit, grain));
+  if (!made.empty()) SYNCLINE_TRY(crdt::check_root_kinds(*state.doc, made));
+  return std::move(made);
+}
+
 /// Judges `edit` by making it in a copy of the document.
 Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer& writer,
                        const ObjectState& state) {
-  SYNCLINE_TRY_ASSIGN(made, rehearse_edit(*state.doc, edit, grain));
+  SYNCLINE_TRY_ASSIGN(made, writer.sight != nullptr
+                                ? edit_visible(edit, grain, *writer.sight, state)
+                                : rehearse_edit(*state.doc, edit, grain));
   // Even an empty edit would open its root, which fixes the root's kind for all clients.
   if (made.empty()) return Write::unchanged();
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
   if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer))
     return rejected_by(*std::move(refusal));
+  if (writer.sight != nullptr) return Write{.judgement = {.update = std::move(update)}};
   return Write{.judgement = {}, .edit = &edit, .grain = grain};
 }
 
@@ -79,6 +96,13 @@ Write Write::rejected(const Error& error) { return rejected_by(refusal_for(error
 
 Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
                       const Presence& presence) {
+  if (const access::ViewMark view = access::take_view_marks(update);
+      view != access::kWholeView && view != access::mark_of(writer.sight))
+    return Write::rejected(other_view(state.head.url, kPartialCopy));
+  if (writer.sight != nullptr && writer.relayed) {
+    access::Mask mask(*writer.sight, *state.doc, state.authorship);
+    access::drop_masked_deletions(update, *state.doc, mask);
+  }
   const auto is_retired = [&state](const auto& of) {
     const std::vector<crdt::Struct>& structs = of.second;
     return !structs.empty() &&
@@ -101,7 +125,7 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
 
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
                             const ObjectState& state) {
-  if (writer.verdict.verdict != access::Verdict::kByPath)
+  if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr)
     return Write{.judgement = {}, .edit = &edit};
   Result<Write> write = rehearse(edit, content::Grain::kFine, writer, state);
   const auto is_rejected = [](const Result<Write>& one) {

@@ -28,6 +28,8 @@ struct Write {
   // Set when the write is checked.
   /// What the subscribers are sent; empty if nothing changed.
   Bytes relay = {};
+  /// What partial subscribers are sent instead, if any.
+  std::unique_ptr<const MaskedUpdates> masked = nullptr;
   /// The rooms of the subdocuments that it adds.
   std::vector<std::string> subdocuments = {};
   /// The bytes that did not fit into the object.

@@ -31,6 +31,12 @@ void reject_whole(Write& write, const Error& error) {
   write.relay.clear();
 }
 
+Error unfit_edit(const std::string& url) {
+  return {
+      Code::kSchema, "schema",
+      "the edit does not fit the structure or schema of " + url + "; details require read access"};
+}
+
 ByteView bytes_of(const bus::Update& update) {
   return update.update ? ByteView(*update.update) : ByteView();
 }
@@ -106,8 +112,10 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
     state.guard->watch(*state.doc);
   } else if (const auto violation = state.guard ? state.guard->violation() : std::nullopt) {
     state.take_back(random);
-    reject_whole(write, violation->error(room_.url()));
-    write.judgement.refusal->paths = {to_pointer(violation->path)};
+    // The message may quote the invalid value.
+    const bool is_readable = !author.sight || author.sight->may_read_all(violation->path);
+    reject_whole(write, is_readable ? violation->error(room_.url()) : unfit_edit(room_.url()));
+    if (is_readable) write.judgement.refusal->paths = {to_pointer(violation->path)};
   }
 
   if (write.relay.empty()) return {};
@@ -119,6 +127,7 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
         crdt::wire::read_by_client(write.relay, crdt::UpdateFormat::kV1, Bounds::kOwn).value(), {},
         author.identity);
   }
+  write.masked = room_.views.mask(write.relay, state);
   return {};
 }
 
@@ -144,7 +153,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
   if (changed) {
     if (!write.subdocuments.empty())
       on_subdocuments_(write.subdocuments, {author.identity, author.token});
-    log_update(std::move(write.relay), author.identity, author.member);
+    log_update(std::move(write.relay), author.identity, author.member, std::move(write.masked));
     // Copies that have these units with content, including the author's, must delete them.
     crdt::IdSet& gone = write.collected;
     gone.add(judgement.refused);
@@ -161,8 +170,9 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     log.outputs().push(ChangeOutput{changed ? room_.state.seq : 0, author.member, sequence});
 }
 
-void Writes::log_update(Bytes update, const std::string& author, MemberId from) {
-  room_.log.append_update(std::move(update), author, from);
+void Writes::log_update(Bytes update, const std::string& author, MemberId from,
+                        std::unique_ptr<const MaskedUpdates> masked) {
+  room_.log.append_update(std::move(update), author, from, std::move(masked));
   room_.state.tail.trim(room_.subscribers.released());
   written_ = true;
 }
@@ -197,12 +207,15 @@ void Writes::run_request(bool large, const bus::Message& message, Judge judge, R
   room_.jobs.run(
       large, message,
       [this, judge = std::move(judge), random = random_for_job(room_),
+       sight = room_.gate.sight(message.identity, message.token.get()),
        verdict = room_.gate.write_verdict(message.identity, message.token.get())](
           const bus::Message& request) mutable -> Result<Write> {
-        const Writer writer{
-            .identity = request.identity, .verdict = verdict, .token = request.token.get()};
+        const Writer writer{.identity = request.identity,
+                            .verdict = verdict,
+                            .token = request.token.get(),
+                            .sight = sight.get()};
         SYNCLINE_TRY_ASSIGN(write, judge(request, writer));
-        SYNCLINE_TRY(check(write, {request.identity, request.token}, random));
+        SYNCLINE_TRY(check(write, {request.identity, request.token, 0, sight.get()}, random));
         return std::move(write);
       },
       [this, reply = std::move(reply)](const bus::Message& request, Result<Write> write) {
@@ -240,9 +253,7 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
           return refusal && refusal->code == Code::kSchema;
         };
         if (!reads && (!write.ok() || is_unfit(write->judgement.refusal)))
-          return room_.refuse(request, {Code::kSchema, "schema",
-                                        "the edit does not fit the structure or schema of " +
-                                            room_.url() + "; details require read access"});
+          return room_.refuse(request, unfit_edit(room_.url()));
         if (reply_failure(request, write)) return;
         room_.send(request.from,
                    bus::Done{.request = id, .version = reads ? version_of(room_.state) : ""});
@@ -392,6 +403,7 @@ Write Writes::judge_update(const Member& member, bool relayed, crdt::Update upda
       {.identity = member.identity,
        .verdict = member.verdict,
        .token = member.token.get(),
+       .sight = member.sight.get(),
        .relayed = relayed,
        .plain = member.plain,
        .own_id = member.plain && !relayed ? presence.own_id(member.session) : std::nullopt,
@@ -400,7 +412,8 @@ Write Writes::judge_update(const Member& member, bool relayed, crdt::Update upda
 }
 
 void Writes::check_update(Write& write, const Member& member, bool relayed, Random& random) {
-  const Result<void> checked = check(write, {member.identity, member.token, member.id}, random);
+  const Result<void> checked =
+      check(write, {member.identity, member.token, member.id, member.sight.get()}, random);
   SYNCLINE_CHECK(checked.ok(), "only an edit can be invalid");
   if (!write.excess) return;
   // A Yjs client sends what does not fit with every sync step 2. Its deletions must still count.

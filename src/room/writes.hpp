@@ -66,6 +66,8 @@ class Writes {
     const std::shared_ptr<const access::Token>& token;
     /// The member that already has the change, or 0.
     MemberId member = 0;
+    /// Null if it reads the whole object.
+    const access::Sight* sight = nullptr;
   };
   /// The second argument is the sender's standing under the access rules.
   using Judge = std::function<Result<Write>(const bus::Message&, const Writer&)>;
@@ -75,7 +77,8 @@ class Writes {
   Result<void> check(Write& write, const Author& author, Random& random);
   /// Logs a write that check() has applied. If `sequence` is not 0, acknowledges it to its author.
   void commit(Write& write, const Author& author, std::uint64_t sequence = 0);
-  void log_update(Bytes update, const std::string& author, MemberId from);
+  void log_update(Bytes update, const std::string& author, MemberId from,
+                  std::unique_ptr<const MaskedUpdates> masked = nullptr);
 
   /// Runs the write of a caller that need not be subscribed.
   void run_request(bool large, const bus::Message& message, Judge judge, Reply reply);

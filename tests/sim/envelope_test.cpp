@@ -28,5 +28,15 @@ TEST(Envelope, CarriesAnImportAndAStandaloneEvent) {
   EXPECT_FALSE(std::get<bus::Event>(through(bus::Event{})).standalone);
 }
 
+TEST(Envelope, CarriesWhatASubscriberSelectsAndWhetherItTakesPartialCopies) {
+  for (const bool takes : {false, true}) {
+    bus::Message message;
+    message.body = bus::Subscribe{.only = Value::array({"/a"}), .takes_partial = takes};
+    const bus::Message received = decode_envelope(encode_envelope(message)).take_or_throw();
+    EXPECT_EQ(std::get<bus::Subscribe>(received.body).only, Value::array({"/a"}));
+    EXPECT_EQ(std::get<bus::Subscribe>(received.body).takes_partial, takes);
+  }
+}
+
 }  // namespace
 }  // namespace syncline::cluster

@@ -87,6 +87,9 @@ void HistoryRecorder::ask(const bus::Message& message, const bus::History& reque
     const auto answer = std::make_shared<Result<History::Answer>>(std::move(result));
     room_.jobs.when_free([this, message, is_revert, answer] {
       if (!answer->ok()) return room_.refuse(message, answer->error());
+      // The rules may have changed while the query waited.
+      if (const Result<void> allowed = room_.gate.judge(message); !allowed.ok())
+        return room_.refuse(message, allowed.error());
       if (is_revert)
         return writes_.revert(message, (*answer)->target,
                               [this](const Error& cause) { return history().damage(cause); });
