@@ -40,7 +40,8 @@ struct Change {
   bool local = false;
   /// Why the object was rebuilt, where that made the change: "refused" (without a refused write),
   /// "recreated" (it was deleted and made anew), "dropped" (what was made here was given up),
-  /// "rebuilt" (without what its room has lost); otherwise empty.
+  /// "rebuilt" (without what its room has lost), "view_changed" (with another part of the object);
+  /// otherwise empty.
   std::string cause;
 
   /// The root that `path` starts from (DataObject::root).

@@ -8,10 +8,12 @@
 
 #include <chrono>
 #include <functional>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "syncline/callback.hpp"
@@ -72,6 +74,22 @@ struct CreateOptions {
   /// A JSON Schema that the object must always satisfy (docs/guides/schemas.md), or null. A write
   /// that violates it throws kSchema.
   Value schema{};
+};
+
+/// The paths of a partial subscription, such as `{"/rooms/kitchen", "/players/*/name"}`.
+struct SelectedPaths {
+  /// Selects the whole object. An empty vector selects nothing.
+  SelectedPaths() = default;
+  SelectedPaths(std::initializer_list<std::string> list) : paths(list) {}
+  // NOLINTNEXTLINE(google-explicit-constructor): it stands for a list
+  SelectedPaths(std::vector<std::string> list) : paths(std::move(list)) {}
+
+  std::optional<std::vector<std::string>> paths;
+};
+
+struct SubscribeOptions {
+  /// The part of the object to subscribe to (docs/guides/partial.md).
+  SelectedPaths only{};
 };
 
 struct TransferOptions {
@@ -210,6 +228,9 @@ class Syncer {
   /// Returns a live copy. One that `data` has is returned at once, in its last known state. Errors:
   /// kNotFound, kDenied, kGone.
   Pending<DataObject> subscribe(const std::string& url);
+  /// The same for a part of the object. Each call of subscribe() or open() sets the paths of the
+  /// one copy, and waits for their content unless the hub is out of reach. Also kMalformed.
+  Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
   /// Ends the local copy once the hub has its edits. While offline, a syncer with `data` parks
   /// them; one without gives up after a while with kTimeout, and they are lost.
   Pending<Unit> unsubscribe(const std::string& url);

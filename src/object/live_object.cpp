@@ -477,13 +477,20 @@ void LiveObject::set_schema(std::optional<schema::Schema> schema) {
   const Executor::Guard guard = enter();
   SYNCLINE_CHECK(!in_transaction(), "another schema inside a transaction");
   guard_ = schema ? std::make_unique<SchemaGuard>(*std::move(schema)) : nullptr;
+  unchecked_schema_ = {};
   if (guard_) guard_->watch(*doc_);
   listen();
 }
 
+void LiveObject::set_unchecked_schema(Value source) {
+  const Executor::Guard guard = enter();
+  set_schema(std::nullopt);
+  unchecked_schema_ = std::move(source);
+}
+
 Value LiveObject::schema() const {
   const Executor::Guard guard = enter();
-  return guard_ ? guard_->schema().source() : Value();
+  return guard_ ? guard_->schema().source() : unchecked_schema_;
 }
 
 Result<void> LiveObject::check_schema(const Value& tree) const {

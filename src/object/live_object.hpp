@@ -122,6 +122,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// transaction that breaks it throws kSchema, and nothing of it stands; what others do is
   /// reported (on_violation). nullopt: anything is right. REQUIRES: !in_transaction().
   void set_schema(std::optional<schema::Schema> schema);
+  /// Makes schema() return `source`, and checks nothing.
+  void set_unchecked_schema(Value source);
   /// As it was given; null where there is none.
   Value schema() const;
   /// Whether this would be right. Error kSchema.
@@ -266,6 +268,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   crdt::SharedType* root_ = nullptr;
   /// Of objects with a schema.
   std::unique_ptr<SchemaGuard> guard_;
+  Value unchecked_schema_;
   Delivery delivery_;
   Phase phase_ = Phase::kIdle;
   /// may_write() allowed the transaction that is open.

@@ -22,6 +22,8 @@ using encoding::Writer;
 /// Up to the fourth, queued updates had no tentative marks. Up to the third, all that is parked was
 /// written here; up to the second, a snapshot had the base as an update; the first had no schemas.
 constexpr std::uint64_t kFormat = 5;
+/// Adds `only` to the facts. Only partial subscriptions have it.
+constexpr std::uint64_t kSelectionFormat = 6;
 
 constexpr std::string_view kMissing = "missing";
 
@@ -57,11 +59,11 @@ Result<void> finished(Reader& reader, const char* what) {
 }
 
 Result<void> known_format(Reader& reader, std::uint64_t format) {
-  if (!reader.failed() && format > kFormat)
+  if (!reader.failed() && format > kSelectionFormat)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline (format " +
-                     std::to_string(format) + ", this one reads up to " + std::to_string(kFormat) +
-                     "): run that version");
+                     std::to_string(format) + ", this one reads up to " +
+                     std::to_string(kSelectionFormat) + "): run that version");
   if (format == 0) reader.fail("invalid format 0");
   return {};
 }
@@ -274,7 +276,7 @@ Result<void> check_updates(const Kept& kept) {
 
 Bytes Facts::encode() const {
   Writer writer;
-  writer.var_uint(kFormat);
+  writer.var_uint(only.is_null() ? kFormat : kSelectionFormat);
   writer.var_string(owner);
   writer.var_uint(epoch);
   // Once the room's verdict on writes, which is another by the next run.
@@ -290,6 +292,7 @@ Bytes Facts::encode() const {
     writer.u8(creation->durable ? 1 : 0);
   }
   writer.any(schema ? *schema : Value());
+  if (!only.is_null()) writer.any(only);
   return writer.take();
 }
 
@@ -316,6 +319,7 @@ Result<Facts> Facts::decode(ByteView bytes) {
   if (format >= 2)
     if (Value schema = reader.any(); !schema.is_null())
       facts.schema = std::make_shared<const Value>(std::move(schema));
+  if (format >= kSelectionFormat) facts.only = reader.any();
   SYNCLINE_TRY(finished(reader, "head"));
   return facts;
 }

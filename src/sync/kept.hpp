@@ -55,6 +55,8 @@ struct Facts {
   bool missing = false;
   /// False: the copy was given up; only parked edits are left.
   bool followed = true;
+  /// The selected paths of a partial subscription; null: all.
+  Value only = {};
 
   Bytes encode() const;
   /// kMalformed for damaged bytes, kUnavailable for a format that a newer version wrote.

@@ -240,7 +240,8 @@ bool is_mechanical(const Error& why) {
   return why.reason() == "client_id_taken" || why.reason() == "gap" || why.reason() == "rebuilt";
 }
 
-void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused) {
+void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused,
+                 bool view_changed) {
   Untaken beyond{.units = refused, .deletes = {}};
   const crdt::StateVector room = rebuilt.doc->state_vector();
   beyond.add(decoded(local.encode_state_as_update_v1(room)), {}, *rebuilt.doc);
@@ -258,6 +259,7 @@ void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused)
       for (const crdt::IdSet::Range& range : ranges)
         beyond.deletes.remove(client, range.clock, range.length);
   }
+  if (view_changed) beyond.deletes = {};
   drop_replaced(beyond.deletes, queued, local);
   if (beyond.units.empty() && beyond.deletes.empty()) return;
   rebuilt.beyond = changes_of(beyond, *rebuilt.doc, local);

@@ -52,7 +52,8 @@ void replay(Rebuilt& rebuilt, bool same_history, bool stolen);
 
 /// Finds the content of `local` that the room has lost and the queue does not bring back.
 /// `refused`: the part of it whose IDs the room has recorded without their content.
-void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused);
+/// `view_changed`: the deletions of `local` may stand for what was hidden, and do not count.
+void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused, bool view_changed);
 
 /// Returns the lost updates as change records, for all roots. `kept` is the journal's content from
 /// before the rebuild; without it the result is empty.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
@@ -119,17 +120,33 @@ void Replica::created(const bus::Created& created, bool lacks) {
   follow(created.channel, created.position.incarnation, created.position.seq);
   keep({Confirmed{position_->seq}});
   settle();
-  if (lacks) {
+  if (lacks || !only_.is_null()) {
     subscribe(Want::kDiff);
   } else {
     pump();
   }
 }
 
-void Replica::use_schema(const Value& schema) {
+bool Replica::select(Value only) {
+  if (only == only_) return false;
+  only_ = std::move(only);
+  if (empty_ || phase_ == Phase::kEnded) return true;
+  keep({});
+  if (creation_.is_open()) return true;
+  // The answer to a pending subscription would have the old selection.
+  if (phase_ == Phase::kSubscribing) phase_ = Phase::kDown;
+  ++attempt_;
+  subscribe(Want::kResume);
+  return true;
+}
+
+void Replica::use_schema(const Value& schema, bool is_partial) {
   const bool none = schema.is_null() || schema.is_undefined();
-  if (none ? !schema_ : schema_ && *schema_ == schema) return;
+  if (std::exchange(skips_schema_, is_partial) == is_partial &&
+      (none ? !schema_ : schema_ && *schema_ == schema))
+    return;
   schema_ = none ? nullptr : std::make_shared<const Value>(schema);
+  if (is_partial) return live_->set_unchecked_schema(none ? Value() : schema);
   std::optional<schema::Schema> compiled;
   if (!none) {
     Result<schema::Schema> result = schema::Schema::compile(schema);
@@ -200,7 +217,7 @@ void Replica::subscribe(Want want) {
 }
 
 void Replica::request_subscription() {
-  bus::Subscribe request{.url = url_};
+  bus::Subscribe request{.url = url_, .only = only_};
   compaction_.reset();
   if (compacted_) request_id_map();
   const bool whole = want_ == Want::kRebuild || compacted_;
@@ -228,6 +245,10 @@ void Replica::subscribe_later(Want want) {
 void Replica::answered(Want asked, Result<Answer> answer) {
   if (phase_ != Phase::kSubscribing) return;  // The connection broke; on_up() asks again.
   phase_ = Phase::kDown;
+  if (!answer.ok() && answer.error().reason() == bus::kViewChanged) {
+    view_changed_ = true;
+    return subscribe(Want::kRebuild);
+  }
   if (!answer.ok()) {
     const bool gone = answer.error().code() == Code::kNotFound;
     if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
@@ -276,7 +297,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     return {};
   }
   if (!compacted) compacted_ = false;
-  if (replaced && !compacted && asked != Want::kRebuild) {
+  if (replaced && !compacted && (asked != Want::kRebuild || (view_changed_ && !refused_))) {
     // The state of an older incarnation is never merged into a newer one. The position stays that
     // of the state that is here until the other one has taken its place.
     refused_ = Error(Code::kGone, "recreated", url_ + " was deleted and made anew");
@@ -284,11 +305,15 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     subscribe(Want::kRebuild);
     return {};
   }
+  const access::ViewMark view = access::view_of_copy(room);
+  const bool is_partial = view != access::kWholeView;
+  view_changed_ = !empty_ && view != access::view_of_copy(live_->doc().state_vector());
   has_rival_ = !replaced && position_ && (has_rival_ || brings_rival(subscribed.missing));
-  if (has_rival_ && asked != Want::kRebuild) {
+  if ((has_rival_ || (view_changed_ && !compacted)) && asked != Want::kRebuild) {
     subscribe(Want::kRebuild);
     return {};
   }
+  if (is_partial) use_schema(subscribed.schema, true);
   if (has_rival_)
     compaction_ =
         std::make_unique<Compaction>(Compaction{incarnation, crdt::IdMap::identity(room)});
@@ -303,7 +328,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     SYNCLINE_TRY(compaction_ ? follow_compaction(subscribed) : rebuild(subscribed));
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
-    use_schema(subscribed.schema);
+    use_schema(subscribed.schema, is_partial);
     keep({});
   } else {
     if (!weigh(subscribed, room)) return {};
@@ -311,7 +336,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     SYNCLINE_TRY(apply(subscribed.missing, room));
     if (phase_ == Phase::kEnded) return {};
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
-    use_schema(subscribed.schema);
+    use_schema(subscribed.schema, is_partial);
     if (std::exchange(empty_, false)) {
       keep_everything(loaded);
       if (loaded && !subscribed.missing.empty()) keep_came(subscribed.missing);
@@ -504,7 +529,8 @@ void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
   } else {
     leave_channel();
     compacted_ = compacted_ || why.reason() == bus::kCompacted;
-    compacted_ ? subscribe(Want::kResume) : subscribe_later(Want::kResume);
+    compacted_ || why.reason() == bus::kViewChanged ? subscribe(Want::kResume)
+                                                    : subscribe_later(Want::kResume);
   }
 }
 
@@ -542,7 +568,8 @@ Result<void> Replica::may_write() {
   }
   // A change made now would be made on top of one that is about to disappear. With a journal what
   // that takes along is made anew, or parked.
-  if (want_ == Want::kRebuild && !(journal_ && position_) && (refused_ || !has_rival_)) {
+  if (want_ == Want::kRebuild && !(journal_ && position_) &&
+      (refused_ || !(has_rival_ || view_changed_))) {
     return Error(Code::kUnavailable, "rebuilding",
                  url_ + " is being brought back into step with its room: try again in a moment");
   }

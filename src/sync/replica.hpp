@@ -143,8 +143,10 @@ class Replica final : public object::LiveObjectEvents,
   /// REQUIRES: a journal.
   void begin(Creation creation, SharedBytes state, const Value& schema);
   /// The object has to keep to this from here on (null: to nothing); what is here now counts as
-  /// right.
-  void use_schema(const Value& schema);
+  /// right. A partial copy leaves the check to the room, since it may lack required members.
+  void use_schema(const Value& schema, bool is_partial = false);
+  /// Subscribes to these paths from now on; null: to all. Returns whether that is a change.
+  bool select(Value only);
   /// Ends it, and what is kept of it. Local changes go with it.
   void forget(const Error& why);
 
@@ -313,6 +315,9 @@ class Replica final : public object::LiveObjectEvents,
   /// A queued creation has a rival. No remote update applies until the queue has been reapplied on
   /// the hub's state.
   bool has_rival_ = false;
+  /// The room would send another part of the object than the document has, so a rebuild is due.
+  bool view_changed_ = false;
+  Value only_;
   /// Of the attempt that is under way.
   std::unique_ptr<Compaction> compaction_;
   std::string owner_;
@@ -324,6 +329,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Who made what came since the object is followed here, where the rules ask for creators.
   access::Authorship authors_;
   std::shared_ptr<const Value> schema_;
+  bool skips_schema_ = false;
 
   Outbox outbox_;
   std::uint64_t made_ = 0;

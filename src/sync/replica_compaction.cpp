@@ -154,7 +154,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   }
   Changes rejected = journal_ && rejected_count > 0 ? find_unsent(kept) : Changes();
 
-  compacted_ = room_went_back_ = missing_ = false;
+  compacted_ = room_went_back_ = missing_ = view_changed_ = false;
   want_ = Want::kResume;
   position_ = subscribed.position;
   rebuild_cause_.clear();

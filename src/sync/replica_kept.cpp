@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
@@ -51,7 +52,8 @@ Facts Replica::facts() const {
           .creation = creation_.to_keep(),
           .schema = schema_,
           .missing = missing_,
-          .followed = phase_ != Phase::kEnded};
+          .followed = phase_ != Phase::kEnded,
+          .only = only_};
 }
 
 void Replica::keep(std::vector<JournalEntry> entries) {
@@ -116,7 +118,9 @@ void Replica::restore(const Kept& kept) {
     learn_rules(creation->access, "paths");
     creation_ = {*creation, kept.first, true};
   }
-  use_schema(kept.facts.schema ? *kept.facts.schema : Value());
+  only_ = kept.facts.only;
+  use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
+             access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
     resolver_.restore(held->second.why);

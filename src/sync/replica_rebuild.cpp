@@ -28,12 +28,14 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   const Error why = std::exchange(refused_, std::nullopt)
                         .value_or(Error(Code::kConflict, "rebuilt",
                                         "this copy of " + url_ + " had to be rebuilt"));
-  if (rebuild_cause_.empty()) rebuild_cause_ = "rebuilt";
+  const bool view_changed = std::exchange(view_changed_, false);
+  if (rebuild_cause_.empty()) rebuild_cause_ = view_changed ? bus::kViewChanged : "rebuilt";
   const bool stolen = why.reason() == "client_id_taken";
   const auto not_taken_back = std::exchange(not_taken_back_, std::nullopt);
   rebuilt.queue = outbox_.take();
   // The state of an older incarnation is never merged into a newer one.
-  const bool same_history = position_ && position_->incarnation == subscribed.position.incarnation;
+  const bool same_history = position_ ? position_->incarnation == subscribed.position.incarnation
+                                      : view_changed && creation_.is_joining();
   replay(rebuilt, same_history, stolen);
   if (std::exchange(missing_, false) && !same_history && journal_) {
     // Nobody else may have what was here.
@@ -42,7 +44,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   }
   // Others bring back what is under their ids; of all else nobody knows whether anybody will.
   if (same_history && !(stolen && not_taken_back))
-    find_beyond(rebuilt, live_->doc(), not_taken_back.value_or(crdt::IdSet()));
+    find_beyond(rebuilt, live_->doc(), not_taken_back.value_or(crdt::IdSet()), view_changed);
   const crdt::Doc& here = live_->doc();
   const bool used_up =
       rebuilt.doc->state_vector().get(here.client()) == here.state_vector().get(here.client());

@@ -128,7 +128,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// As create, from a document (update v1): import.
   void create_from(const std::string& url, Bytes state, CreateRequest request, Done<Object> done);
   /// Gets a live copy; the same one for everybody who asks. Errors: kNotFound, kDenied, kGone.
-  void subscribe(const std::string& url, Done<Object> done);
+  void subscribe(const std::string& url, Done<Object> done) { subscribe(url, {}, std::move(done)); }
+  /// The same for the paths `only` (access/sight.hpp). A copy that has others is changed first,
+  /// unless the host cannot be reached. Also kMalformed.
+  void subscribe(const std::string& url, const Value& only, Done<Object> done);
   /// Subscribes, or creates the object if it does not exist (syncer_open.cpp). With a storage and
   /// no connection it begins here.
   void open(const std::string& url, const Value& initial, CreateRequest request, Done<Object> done);
@@ -309,7 +312,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::optional<Result<void>> outcome(const CatchUp& waiting) const;
   /// Applies the large state of an object that has no copy yet to `loaded_`, without the lock.
   void load_first_state(bus::Subscribed& subscribed);
-  void subscribed(const std::string& url, Result<Answer> answer);
+  /// Gets the copy that is here, or else a new one with the paths `only`.
+  void get_copy(const std::string& url, const Value& only, Done<Object> done);
+  void subscribed(const std::string& url, const Value& only, Result<Answer> answer);
   /// As request(), for the program's own requests, which it can withdraw.
   void request_for_caller(bus::Body body, Repeat repeat, Requests::Done done);
   /// Wraps the next step of such a request, which stays withdrawable while it waits for that step.

@@ -113,7 +113,7 @@ bool Syncer::on_not_created(Replica& replica, const Error& error) {
   later([this, url = replica.url(), creating = std::move(found.mapped().done),
          subscribing = std::move(found.mapped().subscribing), error] {
     creating(error);
-    for (const Done<Object>& done : subscribing) subscribe(url, done);
+    for (const Done<Object>& done : subscribing) get_copy(url, {}, done);
   });
   return true;
 }

@@ -5,6 +5,7 @@
 #include <ranges>
 #include <utility>
 
+#include "access/sight.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "encoding/base64.hpp"
@@ -125,15 +126,27 @@ void Syncer::create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc,
                      });
 }
 
-void Syncer::subscribe(const std::string& url, Done<Object> done) {
+void Syncer::subscribe(const std::string& url, const Value& only, Done<Object> done) {
+  if (const auto selection = access::parse_selection(only); !selection.ok())
+    return later([done, error = selection.error()] { done(error); });
+  get_copy(url, only, [this, alive = scope_.watch(), only, done](Result<Object> copy) {
+    const auto known = copy.ok() && !alive.expired() ? replica((*copy)->url()) : nullptr;
+    if (!known || !known->select(only)) return done(std::move(copy));
+    catch_up(known->url(), [known, copy, done](const Result<void>&) {
+      done(known->ended() ? Result<Object>(*known->ended()) : copy);
+    });
+  });
+}
+
+void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> done) {
   Result<std::string> canonical = own_url(url, identity_);
   if (!canonical.ok()) {
     later([done, error = canonical.error()] { done(error); });
     return;
   }
   if (!ready_ || !ready_->ok()) {
-    when_ready(withdrawable([this, url, done](const Result<void>& ready) {
-      ready.ok() ? subscribe(url, done) : done(ready.error());
+    when_ready(withdrawable([this, url, only, done](const Result<void>& ready) {
+      ready.ok() ? get_copy(url, only, done) : done(ready.error());
     }));
     return;
   }
@@ -151,9 +164,9 @@ void Syncer::subscribe(const std::string& url, Done<Object> done) {
   waiting.push_back(std::move(done));
   if (waiting.size() > 1) return;
   request_for_caller(
-      bus::Subscribe{.url = *canonical, .state_vector = crdt::StateVector().encode()}, Repeat::kYes,
-      [this, canonical = *canonical](Result<Answer> answer) {
-        subscribed(canonical, std::move(answer));
+      bus::Subscribe{.url = *canonical, .state_vector = crdt::StateVector().encode(), .only = only},
+      Repeat::kYes, [this, canonical = *canonical, only](Result<Answer> answer) {
+        subscribed(canonical, only, std::move(answer));
       });
 }
 
@@ -173,12 +186,12 @@ void Syncer::load_first_state(bus::Subscribed& subscribed) {
   loaded_ = {std::move(doc), first.update};
 }
 
-void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
+void Syncer::subscribed(const std::string& url, const Value& only, Result<Answer> answer) {
   const std::vector<Done<Object>> waiting = std::move(subscribing_[url]);
   subscribing_.erase(url);
   if (!answer.ok() && answer.error().reason() == Withdrawal::kCancelled) {
     // Only the first caller has withdrawn.
-    for (const Done<Object>& other : waiting | std::views::drop(1)) subscribe(url, other);
+    for (const Done<Object>& other : waiting | std::views::drop(1)) get_copy(url, only, other);
     return waiting.front()(answer.error());
   }
   Result<bus::Subscribed> subscribed = expect<bus::Subscribed>(std::move(answer));
@@ -194,6 +207,7 @@ void Syncer::subscribed(const std::string& url, Result<Answer> answer) {
                                       loaded.doc ? std::move(loaded.doc) : make_doc(random_),
                                       store_ ? store_->journal(url) : nullptr);
     replicas_[url] = known;
+    known->select(only);
     opened = known->subscribed(*subscribed, loaded.state);
     if (!opened.ok()) known->end(opened.error());
   }
@@ -359,9 +373,14 @@ void Syncer::subscribe_existing(const std::string& url, const Error& why, Done<O
 
 void Syncer::fetch(const std::string& url, Done<Bytes> done) {
   request(bus::Subscribe{.url = url, .state_vector = crdt::StateVector().encode(), .live = false},
-          Repeat::kYes, [done = std::move(done)](Result<Answer> answer) {
+          Repeat::kYes, [url, done = std::move(done)](Result<Answer> answer) {
             Result<bus::Subscribed> subscribed = expect<bus::Subscribed>(std::move(answer));
             if (!subscribed.ok()) return done(subscribed.error());
+            const auto clocks = crdt::StateVector::decode(subscribed->state_vector);
+            if (clocks.ok() && access::view_of_copy(*clocks) != access::kWholeView)
+              return done(Error(Code::kDenied, "partial_read",
+                                "an export needs the right to read all of " + url +
+                                    ", but its rules hide a part"));
             std::vector<Bytes> parts;
             for (const bus::Part& part : subscribed->missing) parts.push_back(*part.update);
             if (parts.empty()) return done(crdt::encode_update_v1({}));

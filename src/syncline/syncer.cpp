@@ -297,6 +297,13 @@ Pending<DataObject> Syncer::subscribe(const std::string& url) {
       [&](auto done) { impl_->syncer->subscribe(url, handle(std::move(done))); });
 }
 
+Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOptions& options) {
+  Value only;
+  if (const auto& paths = options.only.paths) only = Value::Array(paths->begin(), paths->end());
+  return impl_->ask<DataObject>(
+      [&](auto done) { impl_->syncer->subscribe(url, only, handle(std::move(done))); });
+}
+
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {
   return impl_->ask<Unit>(
       [&](auto done) { impl_->syncer->unsubscribe(url, unit(std::move(done))); });

@@ -136,6 +136,12 @@ struct Call : Arguments {
   Parked parked() const { return {.url = url(), .id = count("id")}; }
 };
 
+AnyPending subscribe(const Call& c) {
+  SubscribeOptions options;
+  if (c.has("only")) options.only = c.texts("only");
+  return c.syncer.subscribe(c.url(), options);
+}
+
 AnyPending execute(const Call& c) {
   if (!c.has("deadline")) return c.syncer.execute(c.url(), c.text("method"), c.value("parameters"));
   return c.syncer.execute(c.url(), c.text("method"), c.value("parameters"), c.duration("deadline"));
@@ -166,7 +172,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
   static const auto* const table = new std::remove_cvref_t<decltype(requests())>{
       {"open", [](C c) { return c.syncer.open(c.url(), initial_of(c), create_options(c)); }},
       {"create", [](C c) { return c.syncer.create(c.url(), initial_of(c), create_options(c)); }},
-      {"subscribe", [](C c) { return c.syncer.subscribe(c.url()); }},
+      {"subscribe", subscribe},
       {"unsubscribe", [](C c) { return c.syncer.unsubscribe(c.url()); }},
       {"remove", [](C c) { return c.syncer.remove(c.url()); }},
       {"objects", [](C c) { return c.syncer.objects(); }},

@@ -30,6 +30,18 @@ def test_objects_are_created_found_and_deleted(ann, bob, url):
     assert isinstance(endings.next(), syncline.GoneError)
 
 
+def test_a_subscription_selects_paths_and_changes_them(ann, bob, url):
+    ann.create(url, {"rooms": {"kitchen": {"n": 0}, "cellar": {"n": 0}}}, access="open")
+    world = bob.subscribe(url, only=["/rooms/kitchen"])
+    assert world == {"rooms": {"kitchen": {"n": 0}}}
+    world["rooms"] = {"kitchen": {"n": 1}}
+    assert bob.subscribe(url, only=("/rooms/cellar",)) is world
+    assert world == {"rooms": {"cellar": {"n": 0}}}
+    with pytest.raises(TypeError, match="only"):
+        bob.subscribe(url, only="/rooms")
+    assert bob.subscribe(url) == {"rooms": {"kitchen": {"n": 1}, "cellar": {"n": 0}}}
+
+
 def test_a_bare_name_is_the_room_that_the_command_uses(hub, ann):
     ann.open("notes", initial={"title": "Plan"})["steps"] = [1]
     ann.flush()

@@ -26,6 +26,20 @@ bool wait_for(Syncer& syncer, const std::function<bool()>& done) {
   return true;
 }
 
+TEST(FacadeSyncer, ASubscriptionSelectsPaths) {
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(hub, kAlice));
+  Syncer bob(through(hub, kBob));
+  const Value all = Value::object({{"a", 1}, {"b", 2}, {"c", 3}});
+  alice.create(kBoard, all).get();
+  const DataObject copy = bob.subscribe(kBoard, {.only = {"/a", "/b"}}).get();
+  EXPECT_EQ(copy.get(), Value::object({{"a", 1}, {"b", 2}}));
+  bob.subscribe(kBoard, {.only = std::vector<std::string>()}).get();
+  EXPECT_EQ(copy.get(), Value::object());
+  bob.subscribe(kBoard, {}).get();
+  EXPECT_EQ(copy.get(), all);
+}
+
 TEST(FacadeSyncer, TwoHypertiesShareAnObjectThroughAHub) {
   HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
   Syncer alice(through(hub, kAlice));

@@ -106,9 +106,15 @@ class Calls(Connection):
         return Request("create", timeout, {"url": url, "initial": initial, **options})
 
     @request
-    def subscribe(self, url: str, *, timeout: float | None = None) -> Request[DataObject]:
-        """Returns a live copy. Raises NotFoundError, DeniedError or GoneError."""
-        return Request("subscribe", timeout, {"url": url})
+    def subscribe(
+        self, url: str, *, only: Sequence[str] | None = None, timeout: float | None = None
+    ) -> Request[DataObject]:
+        """Returns a live copy. Raises NotFoundError, DeniedError or GoneError.
+
+        `only` lists the paths to subscribe to, such as "/rooms/kitchen". Each call sets the paths
+        of the one copy, and None selects the whole object.
+        """
+        return Request("subscribe", timeout, {"url": url, "only": only})
 
     @request
     def unsubscribe(self, url: str, *, timeout: float | None = None) -> Request[None]:
