@@ -7,10 +7,10 @@ import { Assigned, slotOf } from "./view/assigned.js";
 export type Path = (string | number)[];
 
 /**
- * Why a copy was made anew: without a refused write, as the object that has its URL now, or after a
- * compaction. Others' changes that came meanwhile are told with it.
+ * Why a copy was made anew: without a refused write, as the object that has its URL now, after a
+ * compaction, or with another part of the object. Others' changes that came meanwhile are told with it.
  */
-export type Cause = "refused" | "recreated" | "compacted";
+export type Cause = "refused" | "recreated" | "compacted" | "view_changed";
 
 /** One change. `path` leads to the member, or, for a splice, to the list or text. */
 export type Change = { path: Path; by: string | null; local: boolean; cause?: Cause } & (

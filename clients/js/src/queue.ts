@@ -9,6 +9,7 @@ import type { Write } from "./recovery/writes.js";
 import { mergeMarks } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
 import { deletionsFrom, standsOn, updateOf, without } from "./updates.js";
+import { isViewMark } from "./view_mark.js";
 
 /** An update, with how it was made. */
 export interface Edit {
@@ -96,7 +97,7 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
 /** Whether a document has structs that neither the room has nor the queue brings. */
 export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: Pick<Queued, "update">[]): boolean {
   const known = clocksAfter(queue, roomStateVector);
-  return [...clocksOf(doc)].some(([client, clock]) => clock > (known.get(client) ?? 0));
+  return [...clocksOf(doc)].some(([client, clock]) => clock > (known.get(client) ?? 0) && !isViewMark(client, clock));
 }
 
 /** What a document has deleted and none of these updates deletes, as an update; null for nothing. */
@@ -153,7 +154,8 @@ export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: Pick<Queue
 function impliedIn(doc: Y.Doc): Uint8Array {
   const isImplied = (struct: Y.Item | Y.GC): boolean =>
     !(struct instanceof Y.Item) || (struct.parentSub !== null && struct.right !== null) || (struct.parent as Y.AbstractType<unknown>)._item?.deleted === true;
-  const structs = [...doc.store.clients.values()].flatMap((all) => all.filter((struct) => struct.deleted && isImplied(struct)));
+  // A view mark stays, so that the hub knows which deletions stand for hidden values.
+  const structs = [...doc.store.clients.values()].flatMap((all) => all.filter((struct) => struct.deleted && isImplied(struct) && !isViewMark(struct.id.client, struct.length)));
   return updateOf([], deletionsFrom(structs.map(({ id, length }) => ({ ...id, len: length }))));
 }
 

@@ -33,6 +33,7 @@ import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
 import type { Units } from "./updates.js";
+import { viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
@@ -73,6 +74,8 @@ export class Replica {
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
   readonly compactions = new Compactions();
+  /** The paths to subscribe to, or null for all. */
+  only: readonly string[] | null = null;
 
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
   private readonly notices: Notices;
@@ -84,6 +87,8 @@ export class Replica {
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
   private whole = false;
+  /** The paths that the last subscription has asked for. */
+  private asked: readonly string[] | null = null;
   /** The stored base, from the last read until the next subscription. */
   private stored: (() => Uint8Array[]) | null = null;
   private applying = false;
@@ -119,6 +124,11 @@ export class Replica {
     return this.incarnation !== "";
   }
 
+  /** Whether the document has the paths of `only`, and follows the hub. */
+  get hasSelection(): boolean {
+    return this.channel !== 0 && !this.rebuilding && this.asked === this.only;
+  }
+
   /** Returns a test for whether the hub has answered everything that is queued now. */
   watchQueue(): () => boolean {
     const { last } = this.outbox;
@@ -148,6 +158,7 @@ export class Replica {
     this.compactions.crossings = copy.crossings;
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
+      this.only = copy.only;
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
@@ -159,6 +170,7 @@ export class Replica {
   /** The fields of the next `subscribe` request. */
   request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
     const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
+    this.asked = this.only;
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
     return { url: this.url, since: whole ? this.recovery.position : this.position, state_vector, live: true };
   }
@@ -172,7 +184,7 @@ export class Replica {
     this.journal?.received(this.creation!.state);
     this.creation = null;
     this.whole = false;
-    if (earlier || this.rebuilding) return this.wire.resubscribe(this.url);
+    if (earlier || this.rebuilding || this.only) return this.wire.resubscribe(this.url);
     this.position = position;
     this.openChannel(channel);
   }
@@ -185,6 +197,7 @@ export class Replica {
     const { whole, creation, doc } = this;
     this.closeChannel();
     this.setChannel(channel);
+    if (this.asked !== this.only) return this.reopen();
     const from = this.incarnationAt(position.incarnation);
     if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
     const clocks = Y.decodeStateVector(message.state_vector);
@@ -197,6 +210,7 @@ export class Replica {
     this.rights.learn({ owner, access, epoch, durable, mayWrite, schema });
     if (!message.complete) this.rights.foresight.forgetAuthors();
     this.whole = false;
+    if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();
     if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return;
     if (!whole) return this.reopen();
 
@@ -209,6 +223,13 @@ export class Replica {
     this.position = position;
     this.cancelRetry();
     this.continueRebuild();
+  }
+
+  /** The hub would send another part of the object than the document has. */
+  viewChanged(): void {
+    if (!this.rebuilding) this.cause = "view_changed";
+    // The new document may lack the places of the queued edits, so they are sent first.
+    this.recovery.begin({ wait: true });
   }
 
   /** The connection is gone, and the channel with it. */
@@ -421,8 +442,9 @@ export class Replica {
     return parts.some(({ update }) => this.outbox.collides(update, this.doc));
   }
 
-  private catchUp({ position, missing }: MessageOf<"subscribed">): void {
+  private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
     this.markIncarnation(this.doc, position.incarnation);
+    this.journal?.select(this.only, viewOf(Y.decodeStateVector(state_vector)));
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.apply(missing);
   }
@@ -490,7 +512,7 @@ export class Replica {
       this.compactions.want(this.incarnation);
       return this.reopen();
     }
-    if (code === 503) return this.retryLater();
+    if (code === 503) return reason === "view_changed" ? this.reopen() : this.retryLater();
     // An explanation may follow the reason: "kicked: be kind".
     this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), `the hub ended the subscription to ${this.url} (${reason})`));
   }
@@ -600,6 +622,7 @@ export class Replica {
     this.creation = null;
     this.compactions.clear();
     this.markIncarnation(doc, incarnation);
+    journal?.select(this.asked, viewOfDocument(doc));
     journal?.keepMerged(merged);
     journal?.keepCrossings(crossings);
     journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);

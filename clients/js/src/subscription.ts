@@ -24,6 +24,8 @@ export interface Intent {
   creation: Creation | null;
   /** Waits for the hub without a timeout. */
   patient: boolean;
+  /** The paths to subscribe to, or null for all. A stored copy begins with its own. */
+  only: readonly string[] | null;
 }
 
 export class Subscription {
@@ -76,6 +78,20 @@ export class Subscription {
     }
   }
 
+  /** Changes the copy to these paths, and waits for their content while the hub can be reached. */
+  async select(only: readonly string[] | null): Promise<DataObject> {
+    const { object, session } = this;
+    const { replica } = await this.opened;
+    if (JSON.stringify(only) === JSON.stringify(replica.only)) return object;
+    replica.only = only;
+    if (!replica.creation) replica.reopen();
+    let off: (() => void)[] = [];
+    await session.offline(new Promise<void>((resolve) => (off = [object.on("access", () => replica.hasSelection && resolve()), object.on("ended", () => resolve())])));
+    off.forEach((end) => end());
+    if (object.ended) throw object.ended;
+    return object;
+  }
+
   /** Ends the copy once the hub has its edits, unless `keepOpen` is called first. */
   close(): Promise<void> {
     if (this.closing) return this.closing;
@@ -87,8 +103,9 @@ export class Subscription {
     this.closing = null;
   }
 
-  private async open({ creation, patient }: Intent): Promise<void> {
+  private async open({ creation, patient, only }: Intent): Promise<void> {
     const { replica } = this.object;
+    replica.only = only;
     const stored = replica.journal && (await replica.journal.load());
     if (this.object.ended) return;
     if (stored && creation && !creation.orOpen) {
@@ -121,7 +138,14 @@ export class Subscription {
     const { replica } = this.object;
     const subscribe = async (): Promise<void> => {
       for (const incarnation of replica.compactions.wanted) await this.askIdMap(incarnation);
-      await this.ask({ type: "subscribe", ...replica.request() }, options);
+      const [fields, { only }] = [replica.request(), replica];
+      try {
+        await this.ask(only ? { type: "partial_subscribe", ...fields, only: [...only] } : { type: "subscribe", ...fields }, options);
+      } catch (error) {
+        if ((error as SynclineError).reason !== "view_changed") throw error;
+        replica.viewChanged();
+        await subscribe();
+      }
     };
     if (replica.creation?.orOpen === false) {
       // If the program already uses the object, it continues with the one that exists.

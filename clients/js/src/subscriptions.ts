@@ -33,12 +33,12 @@ export class Subscriptions {
    */
   async open(url: string, intent: Intent, doc?: Y.Doc): Promise<DataObject> {
     const known = this.all.get(url);
-    if (!known) return this.add(url, intent, doc).opened;
+    if (!known) return this.add(url, intent, doc).select(intent.only);
     const creates = intent.creation?.orOpen === false;
     if (!creates && (!doc || doc === known.object.doc)) {
       known.keepOpen();
       known.fallback ??= intent.creation;
-      return known.opened;
+      return known.select(intent.only);
     }
     if (!known.closing) throw new SynclineError(409, "exists", `${url} is already open in this syncer${creates ? "" : ", with another Y.Doc"}`);
     await known.closing.catch(() => {});
@@ -53,7 +53,7 @@ export class Subscriptions {
     for (const url of urlsWith(REJECTED)) await this.wire.rejected.read(url);
     if (this.session.state() === "closed") return;
     const unsent = [...urlsWith(EDIT, CREATION)];
-    await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false })).opened));
+    await Promise.allSettled(unsent.map((url) => (this.all.get(url) ?? this.add(url, { creation: null, patient: false, only: null })).opened));
   }
 
   /** Ends the copy of `url` at once, and deletes everything that is stored for it. */

@@ -17,6 +17,7 @@ import { RejectedEdits } from "./recovery/rejected.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
 import { after, atMost, isTransient, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
+import { selectionOf } from "./selection.js";
 import type { Storage } from "./storage/storage.js";
 import { Store } from "./storage/store.js";
 import { UserStorage } from "./storage/users.js";
@@ -47,6 +48,13 @@ export interface SyncerOptions {
 export interface OpenOptions<T extends object = Content> extends CreateOptions {
   /** The content of a new object; `{}` by default. */
   initial?: Initial<T>;
+}
+
+export interface SubscribeOptions {
+  /** A document that the program persists itself. */
+  doc?: Y.Doc;
+  /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. */
+  only?: readonly string[] | null;
 }
 
 export interface ReadOptions {
@@ -157,7 +165,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     url = objectUrl(url);
     const { initial = {}, ...settings } = options;
     const creation = creationOf(initialState(url, initial), settings, true);
-    return (await this.subscriptions.open(url, { creation, patient: false })) as DataObject<T>;
+    return (await this.subscriptions.open(url, { creation, patient: false, only: null })) as DataObject<T>;
   }
 
   /**
@@ -171,18 +179,19 @@ export class Syncer extends Emitter<SyncerEvents> {
     const creation = creationOf(stateOf(doc), options, false);
     this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });
     this.wire.trace?.({ from: "syncer", to: "bus", message: "post shared object", url, by: this.identity });
-    return (await this.subscriptions.open(url, { creation, patient: false }, doc)) as DataObject<T>;
+    return (await this.subscriptions.open(url, { creation, patient: false, only: null }, doc)) as DataObject<T>;
   }
 
   /**
    * Opens an object that exists. The same URL gives the same copy, and a stored copy is returned at
    * once. With `doc`, a document that the program persists itself, the call waits for the hub without
-   * a timeout. Errors: 404, 403, 408, 410; 409 if the object is open with another `doc`.
+   * a timeout. Each call of `subscribe` or `open` sets the paths of the one copy, and waits for their
+   * content unless the hub is out of reach. Errors: 400, 404, 403, 408, 410; 409 if the object is open with another `doc`.
    */
-  async subscribe<T extends object = Content>(url: string, { doc, ...rest }: { doc?: Y.Doc } = {}): Promise<DataObject<T>> {
+  async subscribe<T extends object = Content>(url: string, { doc, only = null, ...rest }: SubscribeOptions = {}): Promise<DataObject<T>> {
     url = objectUrl(url);
     refuseUnknown(rest);
-    return (await this.subscriptions.open(url, { creation: null, patient: doc !== undefined }, doc)) as DataObject<T>;
+    return (await this.subscriptions.open(url, { creation: null, patient: doc !== undefined, only: selectionOf(only) }, doc)) as DataObject<T>;
   }
 
   /**

@@ -2,7 +2,7 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Edit } from "../queue.js";
+import type { Edit, Queued } from "../queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
@@ -73,12 +73,13 @@ export class Reapplier {
     readonly ids: Translation,
     private readonly made: Made,
     private readonly queue: QueueUnits,
+    private readonly isPartial: boolean,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
 
   /** Makes the writes of `edit` that the new document lacks. */
-  reapply(edit: Edit): Reapplied {
+  reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
     if (this.fits(edit, structs, ds)) {
       const changes = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet.clients.size > 0));
@@ -238,7 +239,7 @@ export class Reapplier {
   }
 
   /** Whether the edit can be sent as it is. */
-  private fits(edit: Edit, structs: Y.Item[], ds: Deletions): boolean {
+  private fits(edit: Queued, structs: Y.Item[], ds: Deletions): boolean {
     const { ids, doc } = this;
     const units = structs.map(({ id, length }) => ({ ...id, len: length }));
     if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
@@ -246,7 +247,8 @@ export class Reapplier {
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
     if (this.isOvertaken(edit)) return false;
     // The hub has GC structs in the place of what it rejected in part.
-    const isIntact = (each: Units): boolean => structsIn(doc, each).every((struct) => struct instanceof Y.Item);
+    // A partial copy also has them for what it does not get, where the hub may accept the edit.
+    const isIntact = (each: Units): boolean => (this.isPartial && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);

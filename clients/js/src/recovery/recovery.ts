@@ -12,6 +12,7 @@ import type { Edit, Queued } from "../queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
+import { viewOfDocument, viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import { placesOf } from "./paths.js";
@@ -48,6 +49,7 @@ export interface Rebuilt {
 
 class Attempt {
   readonly doc: Y.Doc;
+  readonly view: string;
   /** The index of the first queued edit that has not been reapplied. */
   next = 0;
   batch: Queued[] = [];
@@ -76,6 +78,7 @@ class Attempt {
     const { gc, gcFilter, guid, meta } = before;
     this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
     this.doc.transact(() => base.forEach((update) => Y.applyUpdate(this.doc, update)));
+    this.view = viewOfDocument(this.doc);
     if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
   }
 
@@ -84,7 +87,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.view !== "")));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -128,9 +131,11 @@ export class Recovery {
   /** Starts an attempt. `missing` continues the earlier state if it is `complete`, and is the whole state otherwise. */
   start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
     this.base = complete && this.position ? [...this.base, ...missing] : missing;
-    this.position = position;
     this.active = true;
-    const { doc } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
+    const { doc, view } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
+    // The next attempt may get another view, which cannot continue this one.
+    this.position = view === "" ? position : null;
+    this.leaveOtherViews(viewOfDocument(before), view);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
@@ -193,6 +198,13 @@ export class Recovery {
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
     return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
+  }
+
+  /** Removes from the resent states what only holds in the view that they were taken from. */
+  private leaveOtherViews(old: string, view: string): void {
+    for (const item of this.outbox.items.filter(({ relayed }) => relayed)) {
+      if (![view, ""].includes(viewOfUpdate(item.update) || old)) item.update = withoutView(item.update);
+    }
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {

@@ -1,6 +1,6 @@
 // One object in the storage. docs/internals/decisions/0032-javascript-storage.md has the reasons.
 //
-//   object                 the metadata and incarnation, once the hub has confirmed the object
+//   object                 the metadata, incarnation, view and selected paths, once the hub has confirmed the object
 //   creation               the request that will create the object, until then
 //   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
@@ -8,6 +8,8 @@
 //   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
 //   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
+//
+// For a partial copy, INCARNATION is followed by ~VIEW, since tabs with different views cannot share a base.
 //
 // Tabs may share the records. An ID is ORDER-WRITER, and a journal deletes only records that it has
 // taken in or written, so no tab can drop another tab's edit unseen.
@@ -48,6 +50,8 @@ export interface StoredCopy {
   metadata: Metadata | null;
   /** Empty until the hub has confirmed the object. */
   incarnation: string;
+  /** The selected paths, or null for all. */
+  only: readonly string[] | null;
   creation: Creation | null;
   base: Map<string, Uint8Array>;
   /** Returns the whole base, also what the replica has seen. */
@@ -61,10 +65,21 @@ export interface StoredCopy {
   rebuilt: string | null;
 }
 
+interface ObjectRecord {
+  metadata: Metadata;
+  incarnation: string;
+  only?: readonly string[];
+  view?: string;
+}
+
+const baseName = (incarnation: string, view: string): string => (view ? `${incarnation}~${view}` : incarnation);
+
 export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") + 1);
 
 export class Journal {
   private incarnation = "";
+  private view = "";
+  private only: readonly string[] | null = null;
   private rebuilt: string | null = null;
   private readonly base: Base;
   /** The stored edits that the replica has queued, by key. */
@@ -77,16 +92,17 @@ export class Journal {
     private readonly url: string,
     private readonly rejected: RejectedEdits,
   ) {
-    this.base = new Base(store, url, () => `${BASE}${this.incarnation}/`, () => this.nextId());
+    this.base = new Base(store, url, () => `${BASE}${baseName(this.incarnation, this.view)}/`, () => this.nextId());
   }
 
   /** Reads the stored copy, or returns null if there is none. */
   async load(): Promise<StoredCopy | null> {
-    const copy = await this.read((records, incarnation) => {
-      this.incarnation = incarnation;
+    const copy = await this.read((records, incarnation, view) => {
+      Object.assign(this, { incarnation, view });
       // A tab has written these to a copy that was already replaced.
-      for (const key of records.keys()) if (key.startsWith(BASE) && !key.startsWith(`${BASE}${incarnation}/`)) this.delete(key);
+      for (const key of records.keys()) if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`)) this.delete(key);
     });
+    this.only = copy.only;
     return copy.metadata || copy.creation ? copy : null;
   }
 
@@ -137,9 +153,15 @@ export class Journal {
     this.put(CREATION, creation);
   }
 
+  /** Notes which part of the object the records from now on have. */
+  select(only: readonly string[] | null, view: string): void {
+    Object.assign(this, { only, view });
+  }
+
   described(metadata: Metadata, incarnation: string): void {
+    const { only, view } = this;
     this.incarnation = incarnation;
-    this.put(OBJECT, { metadata, incarnation });
+    this.put(OBJECT, { metadata, incarnation, ...(only && { only }), ...(view && { view }) } satisfies ObjectRecord);
     this.delete(CREATION);
   }
 
@@ -193,7 +215,7 @@ export class Journal {
   replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: Queued[], doc: Y.Doc): void {
     this.clear();
     this.described(metadata, incarnation);
-    this.put(REBUILT, (this.rebuilt = `${randomId()} ${incarnation}`));
+    this.put(REBUILT, (this.rebuilt = `${randomId()} ${baseName(incarnation, this.view)}`));
     this.received(state);
     for (const item of queue) this.queued(item, doc);
   }
@@ -205,16 +227,17 @@ export class Journal {
     this.base.clear();
   }
 
-  private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string) => void): Promise<StoredCopy> {
+  private async read(prepare?: (records: Map<string, Uint8Array>, incarnation: string, view: string) => void): Promise<StoredCopy> {
     const known = new Set(this.edits.keys());
     const records = await this.rejected.read(this.url);
     const optional = <T>(key: string): T | null => (records.has(key) ? decodeRecord<T>(records.get(key)!) : null);
-    const { metadata = null, incarnation: described = "" } = optional<{ metadata: Metadata; incarnation: string }>(OBJECT) ?? {};
+    const { metadata = null, incarnation: described = "", only = null, view: describedView = "" } = optional<ObjectRecord>(OBJECT) ?? {};
     const rebuilt = optional<string>(REBUILT);
     // A tab that has missed a rebuild may store new metadata, with the incarnation of its own copy.
     const rebuiltAt = rebuilt?.slice(rebuilt.indexOf(" ") + 1);
-    const incarnation = rebuiltAt && [...records.keys()].some((key) => key.startsWith(`${BASE}${rebuiltAt}/`)) ? rebuiltAt : described;
-    prepare?.(records, incarnation);
+    const hasBase = rebuiltAt && [...records.keys()].some((key) => key.startsWith(`${BASE}${rebuiltAt}/`));
+    const [incarnation = "", view = ""] = hasBase ? rebuiltAt.split("~") : [described, describedView];
+    prepare?.(records, incarnation, view);
     const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
     const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
     for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
@@ -222,6 +245,7 @@ export class Journal {
     return {
       metadata,
       incarnation,
+      only,
       creation: metadata ? null : optional<Creation>(CREATION),
       base: this.base.read(records),
       confirmed: () => this.base.all(records),
