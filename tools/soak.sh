@@ -56,6 +56,7 @@ printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/obje
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_python node tests/ledger/ledger.mjs build/release/syncline python\n' >>"$plan"
+printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery\n' >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
@@ -66,6 +67,7 @@ printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncl
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
+printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"
 printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_peers\n' >>"$plan"
 printf 'Simulation env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then

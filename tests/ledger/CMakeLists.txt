@@ -18,6 +18,7 @@ endfunction()
 syncline_ledger(writes writes)
 syncline_ledger(python python)
 set_property(TEST ledger.python APPEND PROPERTY FIXTURES_REQUIRED client_python)
+syncline_ledger(partial partial)
 syncline_ledger(recovery recovery)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 

@@ -59,6 +59,7 @@ export async function chooseEdit(run, writer, chance, number) {
 
 /** Whether `error` is a correct refusal to write, after which nothing has changed. */
 function isRefusal(error, idiom, edit, step) {
+  if (error.code === 403 && /hidden|secret/.test(error.message)) return true;
   if (idiom.fromCopy && error.code === 412) return true;
   return [403, 422].includes(error.code) && (edit.guarded || CHANGES[step.change].needs === "schema");
 }

@@ -115,6 +115,30 @@ export const EVENTS = {
   "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
   "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },
 
+  "write a secret": {
+    needs: "hidden paths",
+    weight: 10,
+    choose: (chance) => chance.pick(["board", "point", "card", "vault"]),
+    perform: ({ hub }, _writer, place) => hub.secrets.write(place),
+  },
+  "show the vault": { needs: "hidden paths", weight: 8, perform: ({ hub }) => hub.secrets.showVault(true) },
+  "hide the vault": { needs: "hidden paths", weight: 8, perform: ({ hub }) => hub.secrets.showVault(false) },
+  select: {
+    needs: "hidden paths",
+    weight: 8,
+    for: isTab,
+    choose: (chance) => chance.pick([null, [""], ["", "vault:"]]),
+    perform: (_run, writer, only) => writer.select(only),
+  },
+  "try a revert": {
+    needs: "hidden paths",
+    weight: 1,
+    async perform({ hub }) {
+      const { status } = await hub.request("POST", "/revert", { body: { at: 2 }, identity: "hyperty://example.org/ann" });
+      if (status !== 403) throw new Fault("wrong revert", `a partial reader got ${status}`);
+    },
+  },
+
   "save and restart": {
     needs: "restarts",
     weight: 8,

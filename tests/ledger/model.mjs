@@ -29,6 +29,8 @@ export class Ledger {
   edits = [];
   /** When the hub was last restored. A copy from before may hold content that the hub has lost. */
   restoredAt = 0;
+  /** Whether the point and a card have hidden members, so that replacing or moving them is rejected. */
+  hasSecrets = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -63,8 +65,10 @@ export class Ledger {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
+    // The hub also rejects the other insertions into that list which it gets with a move.
+    const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
     const mayBeRejected =
-      invalid || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
+      invalid || meetsSecrets || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
     if (turn) this.#joinTurn(edit);
     for (const { token, place, register, count, copy } of effects.puts) {

@@ -20,6 +20,12 @@ export const PROFILES = {
     features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1 },
     members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
+  partial: {
+    steps: 50,
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], cat: ["cpp", 0.6], rest: ["rest", 0.3] },
+    features: { "hidden paths": 1, offline: 0.4, undo: 0.3, compaction: 0.4, restarts: 0.4, "hub restarts": 0.1 },
+    members: [...ALL_MEMBERS, "point", "point", "point", "cards", "cards", "cards", "cards"],
+  },
   recovery: {
     steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.6], rest: ["rest", 0.3] },

@@ -9,6 +9,7 @@ import { chooseEdit, EDITS_MAX, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Fault, Ledger } from "./model.mjs";
 import { describeStep } from "./script.mjs";
+import { Secrets } from "./secrets.mjs";
 import { clock } from "./world/clock.mjs";
 import { Disk } from "./world/disk.mjs";
 import { JavaScriptWriter } from "./writers/javascript.mjs";
@@ -55,6 +56,9 @@ export class Run {
     const doc = new Y.Doc();
     for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
     await this.hub.create(doc, features.includes("schema") ? SCHEMA : undefined);
+    this.hub.secrets = features.includes("hidden paths") ? new Secrets(this.hub) : null;
+    await this.hub.secrets?.start();
+    this.ledger.hasSecrets = Boolean(this.hub.secrets);
     for (const [name, kind] of Object.entries(writers)) {
       const writer = this.#newWriter(name, kind);
       this.writers.push(writer);
@@ -171,6 +175,7 @@ export class Run {
       for (const writer of this.writers) await this.sync(writer);
     }
     this.ledger.audit(await this.hub.stored());
+    await this.hub.secrets?.audit(this.writers);
   }
 
   async #until(problem, attempt) {

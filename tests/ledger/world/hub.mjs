@@ -5,6 +5,7 @@ import { Agent, request } from "node:http";
 import { join } from "node:path";
 import * as Y from "yjs";
 import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
+import { withoutSecrets } from "../secrets.mjs";
 
 const OWNER = "hyperty://owners.example.org/olga";
 
@@ -17,6 +18,8 @@ export class Hub {
   #content = null;
   /** Counts the calls of `touch`. While it stays the same, there is no need to ask the hub again. */
   epoch = 0;
+  /** Set in a run with hidden paths. */
+  secrets = null;
 
   get url() {
     return this.#process.url;
@@ -69,7 +72,11 @@ export class Hub {
       request(options, (response) => {
         const chunks = [];
         response.on("data", (chunk) => chunks.push(chunk));
-        response.on("end", () => resolve({ status: response.statusCode, etag: response.headers.etag, bytes: Buffer.concat(chunks) }));
+        response.on("end", () => {
+          const bytes = Buffer.concat(chunks);
+          if (identity !== OWNER) this.secrets?.inspect(bytes);
+          resolve({ status: response.statusCode, etag: response.headers.etag, bytes });
+        });
       })
         .on("error", (error) => reject(new Error(`${error.message}; the hub logged: ${this.#process.stderr.slice(-1000)}`)))
         .end(body instanceof Uint8Array ? body : JSON.stringify(body));
@@ -95,7 +102,7 @@ export class Hub {
 
   /** Resolves to `{ etag, value }`, once the hub has stored and answered every update that it has read. */
   content() {
-    return (this.#content ??= this.ok("GET", "/data").then(({ etag, bytes }) => ({ etag, value: JSON.parse(bytes) })));
+    return (this.#content ??= this.ok("GET", "/data").then(({ etag, bytes }) => ({ etag, value: withoutSecrets(bytes) })));
   }
 
   /** The content as a Y.Map, which shows the stored kinds. */

@@ -81,6 +81,7 @@ export class Link {
     const socket = (connection.socket = new WebSocket(this.hub.url + client.path, client.protocols, { perMessageDeflate: false }));
     socket.on("error", () => {}); // "close" follows
     socket.on("message", (frame) => down.push(() => client.received(frame)));
+    socket.on("message", (frame) => this.hub.secrets?.inspect(frame));
     socket.on("close", (code) => down.push(() => this.cut(code)));
     await new Promise((resolve) => socket.once("open", resolve).once("close", resolve));
     if (socket.readyState === WebSocket.OPEN && this.#connection === connection) await client.opened();

@@ -14,6 +14,8 @@ const { act, create } = require("react-test-renderer");
 
 export class JavaScriptWriter {
   idioms = IDIOMS;
+  /** The paths that it subscribes to. */
+  only = null;
   #syncer;
   #storage;
   #window;
@@ -34,7 +36,7 @@ export class JavaScriptWriter {
     globalThis.addEventListener = this.#window.addEventListener.bind(this.#window);
     this.#syncer = new Syncer({ url: `${HUB_URL}/sync`, identity, storage, WebSocket, timeout: Infinity });
     this.#flush = null;
-    this.object = await this.#syncer.subscribe(this.hub.room);
+    this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
     this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
     this.#reports.push(...this.object.rejected);
     const Page = () => {
@@ -52,6 +54,12 @@ export class JavaScriptWriter {
     act(() => this.#page?.unmount());
     this.#syncer.close().catch(() => {});
     await this.link.cut();
+    await turn();
+  }
+
+  async select(only) {
+    this.only = only;
+    this.#syncer.subscribe(this.hub.room, { only }).catch(() => {}); // the page may end first
     await turn();
   }
 
