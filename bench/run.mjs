@@ -24,12 +24,13 @@ const hubJob = 'hub'
 const clusterJob = 'cluster'
 // Measured by game/run.sh, in one long round.
 const gameJob = 'game'
-// Measured by gossip/run.sh and history/run.sh, likewise.
+// Measured by gossip/run.sh, history/run.sh and partial/run.sh, likewise.
 const gossipJob = 'gossip'
 const historyJob = 'history'
+const partialJob = 'partial'
 // Measured by python/run.sh.
 const pythonJob = 'python'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, apiJob, pythonJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, apiJob, pythonJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -151,7 +152,7 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob, apiJob, pythonJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, partialJob, apiJob, pythonJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
   execFileSync(`bench/${own}/run.sh`, ['--rounds', String(rounds)], { stdio: 'inherit' })

@@ -1,0 +1,69 @@
+// A hub in another process, with its clients and their costs.
+import { spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Syncer } from "@syncline/client";
+import type { SyncerOptions } from "@syncline/client";
+import { WebSocket } from "ws";
+
+export const identityOf = (name: string): string => `hyperty://bench/${name}`;
+
+export class Hub {
+  /** The bytes of all messages that its clients have received, without compression. */
+  received = 0;
+  private log = "";
+  private url = "";
+  private readonly clients: Syncer[] = [];
+  private readonly directory = mkdtempSync(join(tmpdir(), "syncline-bench-"));
+  private readonly process: ChildProcess;
+
+  private constructor([program, ...rest]: string[]) {
+    const options = ["hub", "--listen", "127.0.0.1:0", "--data", this.directory];
+    this.process = spawn(program, [...rest, ...options], { stdio: ["ignore", "ignore", "pipe"] });
+    this.process.stderr!.on("data", (text: Buffer) => (this.log += text.toString()));
+  }
+
+  /** Runs `body` with a new hub, and returns the hub's log. `command` ends with the path of `syncline`. */
+  static async run(command: string[], body: (hub: Hub) => Promise<void>): Promise<string> {
+    const hub = new Hub(command);
+    const closed = once(hub.process, "close");
+    const ended = closed.then(() => Promise.reject(new Error(`the hub ended:\n${hub.log}`)));
+    try {
+      await Promise.race([ended, hub.listening().then(() => body(hub))]);
+    } finally {
+      await Promise.all(hub.clients.map((client) => client.close()));
+      hub.process.kill();
+      await closed;
+      rmSync(hub.directory, { recursive: true });
+    }
+    return hub.log;
+  }
+
+  connect(name: string): Syncer {
+    const count = (message: ArrayBuffer): number => (this.received += message.byteLength);
+    class Counting extends WebSocket {
+      constructor(url: string, protocol: string) {
+        super(url, protocol, { perMessageDeflate: false });
+        this.on("message", count);
+      }
+    }
+    const client = new Syncer({ url: this.url, identity: identityOf(name), WebSocket: Counting as unknown as SyncerOptions["WebSocket"] });
+    this.clients.push(client);
+    return client;
+  }
+
+  /** The CPU time of all its threads, with the kernel's share. */
+  cpuMicroseconds(): number {
+    const tasks = `/proc/${this.process.pid}/task`;
+    return readdirSync(tasks).reduce((sum, task) => sum + Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, "utf8")) / 1000, 0);
+  }
+
+  private async listening(): Promise<void> {
+    const address = (): string | undefined => /listening on (\S+:\d+)/.exec(this.log)?.[1];
+    while (!address()) await once(this.process.stderr!, "data");
+    this.url = `ws://${address()}`;
+  }
+}
