@@ -1,4 +1,4 @@
 syncline_layer(access SOURCES
   authorship.cpp claims.cpp grant_pattern.cpp login.cpp same_units.cpp verifier.cpp
   conditions.cpp decide.cpp denied.cpp foresight.cpp identity.cpp patterns.cpp policy.cpp remainder.cpp rules.cpp trace.cpp verdict.cpp warnings.cpp check.cpp
-  blind_writes.cpp mask.cpp sight.cpp)
+  blind_writes.cpp mask.cpp moves.cpp sight.cpp)

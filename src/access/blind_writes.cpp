@@ -4,6 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "access/moves.hpp"
+
 namespace syncline::access {
 namespace {
 
@@ -19,58 +21,86 @@ crdt::IdRange range_of(const crdt::UnitView& unit) {
   return {unit.id.client, unit.id.clock, unit.length};
 }
 
+/// Whether the sender's copy has all that is in `type`.
+bool has_all_of(const PartialWrite& write, const crdt::TypeView& type) {
+  return write.earlier_view == kWholeView && write.mask.way_into(type).shown() == Shown::kAll;
+}
+
+/// Why the sender's copy lacked a unit that the update does not name; kPresent if it need not have.
+Absence absence_of_unnamed(const PartialWrite& write, const crdt::UnitView& unit) {
+  const Absence now = write.mask.absence(unit);
+  if (now != Absence::kPresent || write.earlier_view == kWholeView) return now;
+  return has_selection(write.earlier_view) ? Absence::kNotSelected : Absence::kHidden;
+}
+
 /// What the removal of some values would take along, although the copy lacks it.
 class UnseenLoss {
  public:
-  UnseenLoss(const crdt::Update& update, const crdt::Doc& doc, const Authors& authors, Mask& mask,
-             const WriteVerdict& writes)
-      : named_(update.deletes), doc_(doc), authors_(authors), mask_(mask), writes_(writes) {}
+  explicit UnseenLoss(const PartialWrite& write) : write_(write) {}
 
   /// Adds the units `part` of `unit`, and all below them.
   void add(const crdt::UnitView& unit, const crdt::IdRange& part) {
-    visit(unit, part);
-    while (!open_.empty() && !is_forbidden_) {
+    const std::size_t first = records_.size();
+    visit(unit, part, nullptr);
+    while (!open_.empty()) {
       const crdt::TypeView type{.holder = open_.back()};
       open_.pop_back();
-      if (mask_.way_into(type).shown() == Shown::kAll) continue;
-      crdt::each_value(doc_, type, [this](const auto& inner) { visit(inner, range_of(inner)); });
+      if (has_all_of(write_, type)) continue;
+      RecordOutline record;
+      crdt::each_value(write_.doc, type,
+                       [&](const auto& inner) { visit(inner, range_of(inner), &record); });
+      records_.push_back(std::move(record));
     }
+    are_named_ = are_named_ && records_.size() > first && records_[first].name;
   }
 
-  /// `replaces`: the update puts another value there, which cannot have the absent parts.
-  bool is_blind(bool replaces) const { return is_forbidden_ || (has_any_ && replaces); }
+  bool has_any() const { return has_any_; }
+  /// Whether even a plain removal must not take it along.
+  bool is_forbidden() const { return is_forbidden_; }
+  /// Whether each removed value is a record with a member such as "id".
+  bool are_named() const { return are_named_; }
+  /// The visible members of the maps in the removed values.
+  const std::vector<RecordOutline>& records() const { return records_; }
 
  private:
-  void visit(const crdt::UnitView& unit, const crdt::IdRange& part) {
-    const Absence why = mask_.absence(unit);
-    const auto named = named_.intersection(part);
+  void visit(const crdt::UnitView& unit, const crdt::IdRange& part, RecordOutline* parent) {
+    const auto named = write_.update.deletes.intersection(part);
     // Denials asks the rules about the removal of each such unit.
-    if (why != Absence::kPresent && (named.size() != 1 || named[0].length != part.length))
-      return note(why);
-    if (unit.kind == crdt::StructKind::kType) return open_.push_back(unit.id);
-    mask_.each_stripped(unit, part, [&](const std::vector<Step>& steps, Absence stripped) {
-      note(stripped);
-      if (is_forbidden_ || !writes_.by_path) return;
-      Place place = place_of(doc_, {unit.parent, std::nullopt});
+    if (named.size() != 1 || named[0].length != part.length)
+      if (const Absence why = absence_of_unnamed(write_, unit); why != Absence::kPresent)
+        return note(why, false);
+    if (write_.mask.absence(unit) != Absence::kPresent) return;
+    const std::vector<Value> values = write_.mask.visible_values(unit, part);
+    for (const Value& value : values) outline_plain(value, records_);
+    if (parent != nullptr && unit.key)
+      parent->add(*unit.key, values.empty() ? nullptr : &values.back());
+    if (unit.kind == crdt::StructKind::kType) {
+      if (write_.mask.way_into({.holder = unit.id}).shown() == Shown::kNone)
+        note(Absence::kHidden, true);
+      return open_.push_back(unit.id);
+    }
+    write_.mask.each_stripped(unit, part, [&](const std::vector<Step>& steps, Absence why) {
+      note(why, steps.back().element);
+      if (is_forbidden_ || !write_.writes.by_path) return;
+      Place place = place_of(write_.doc, {unit.parent, std::nullopt});
       place.steps.insert(place.steps.end(), steps.begin(), steps.end());
-      is_forbidden_ = !writes_.by_path->decide(place, Action::kRemove, authors_).allow;
+      is_forbidden_ = !write_.writes.by_path->decide(place, Action::kRemove, write_.authors).allow;
     });
   }
 
-  void note(Absence why) {
+  /// Hidden list elements all look alike, so a client cannot mean a certain one.
+  void note(Absence why, bool is_element) {
     has_any_ = true;
-    is_forbidden_ = is_forbidden_ || why == Absence::kNotSelected;
+    is_forbidden_ = is_forbidden_ || is_element || why == Absence::kNotSelected;
   }
 
-  const crdt::DeleteSet& named_;
-  const crdt::Doc& doc_;
-  const Authors& authors_;
-  Mask& mask_;
-  const WriteVerdict& writes_;
+  const PartialWrite& write_;
   /// The holders of the types that are still to be visited.
   std::vector<crdt::ID> open_;
+  std::vector<RecordOutline> records_;
   bool has_any_ = false;
   bool is_forbidden_ = false;
+  bool are_named_ = true;
 };
 
 /// Whether `added` was written by a copy that had `last`, the key's last value.
@@ -79,22 +109,89 @@ bool follows_value(const NewStruct& added, const crdt::UnitView& last) {
          added.from->origin == crdt::ID{last.id.client, last.end() - 1};
 }
 
-Blindness blindness_of_entry(const Touch& touch, const Touches& touches, const crdt::Update& update,
-                             const crdt::Doc& doc, Mask& mask, UnseenLoss& loss) {
-  const auto last = crdt::value_at(doc, touch.node.type, touch.node.step->key);
-  if (!last) return Blindness::kNone;
-  const bool sets = !touch.structs.empty();
-  if (last->deleted) {
-    // A value that does not follow the tombstone may be ordered before it, and vanish.
-    const bool may_vanish = sets && mask.is_collected(*last) &&
-                            !follows_value(touches.structs[touch.structs.front()], *last);
-    return may_vanish ? Blindness::kAbsentValue : Blindness::kNone;
-  }
-  if (mask.absence(*last) != Absence::kPresent && !update.deletes.contains(last->id))
-    return Blindness::kAbsentValue;
-  loss.add(*last, range_of(*last));
-  return loss.is_blind(sets) ? Blindness::kAbsentParts : Blindness::kNone;
+/// Whether `added`, or else a removal, would displace a value that the copy lacks.
+bool displaces_absent(const PartialWrite& write, const NewStruct* added,
+                      const crdt::UnitView& last) {
+  // A value that does not follow the tombstone may be ordered before it, and vanish.
+  if (last.deleted)
+    return added != nullptr && write.mask.is_collected(last) && !follows_value(*added, last);
+  return !write.update.deletes.contains(last.id) &&
+         absence_of_unnamed(write, last) != Absence::kPresent;
 }
+
+/// Finds the blind writes of one update.
+class Search {
+ public:
+  Search(const PartialWrite& write, const Touches& touches)
+      : write_(write), touches_(touches), found_(touches.touches.size()) {
+    for (std::size_t i = 0; i < found_.size(); ++i)
+      if (const Touch& one = touches.touches[i]; !one.entry && one.needs.contains(Action::kAdd))
+        insertions_.emplace(name_of_type(one.node.type), i);
+  }
+
+  std::vector<Blindness> run() && {
+    for (std::size_t i = 0; i < found_.size(); ++i)
+      if (const Touch& touch = touches_.touches[i]; !has_all_of(write_, touch.node.type))
+        touch.entry ? check_entry(i) : check_elements(i);
+    return std::move(found_);
+  }
+
+ private:
+  void check_entry(std::size_t index) {
+    const Touch& touch = touches_.touches[index];
+    const auto last = crdt::value_at(write_.doc, touch.node.type, touch.node.step->key);
+    if (!last) return;
+    const NewStruct* const added =
+        touch.structs.empty() ? nullptr : &touches_.structs[touch.structs.front()];
+    // The sender saw the value that it overwrote, so a later one is merely concurrent.
+    const crdt::DeleteSet& named = write_.update.deletes;
+    if (added != nullptr && added->from->origin && named.contains(*added->from->origin) &&
+        !named.contains(last->id))
+      return;
+    if (displaces_absent(write_, added, *last)) {
+      found_[index] = Blindness::kAbsentValue;
+    } else if (!last->deleted) {
+      UnseenLoss loss(write_);
+      loss.add(*last, range_of(*last));
+      check_removal(index, loss, added != nullptr ? std::optional(index) : std::nullopt);
+    }
+  }
+
+  void check_elements(std::size_t index) {
+    const Touch& touch = touches_.touches[index];
+    const TypeName list = name_of_type(touch.node.type);
+    UnseenLoss loss(write_);
+    for (const crdt::IdRange& range : touch.deletes)
+      if (const auto unit = crdt::unit_at(write_.doc, {range.client, range.clock});
+          name_of_type(unit->parent) == list)
+        loss.add(*unit, range);
+    // Any new element may stand for a record that has no name.
+    const auto insertion = loss.are_named() ? insertions_.end() : insertions_.find(list);
+    check_removal(index, loss,
+                  insertion != insertions_.end() ? std::optional(insertion->second) : std::nullopt);
+  }
+
+  /// A move or a replacement removes a value and adds a copy. Neither half may stay.
+  void check_removal(std::size_t index, const UnseenLoss& loss,
+                     std::optional<std::size_t> replacement) {
+    if (!loss.has_any()) return;
+    if (!new_records_) new_records_.emplace(touches_, write_.doc);
+    std::vector<std::size_t> halves{index};
+    if (replacement) halves.push_back(*replacement);
+    bool is_blind = replacement || loss.is_forbidden();
+    for (const RecordOutline& record : loss.records())
+      is_blind = new_records_->has_copy(record, halves) || is_blind;
+    if (!is_blind) return;
+    for (const std::size_t half : halves) found_[half] = Blindness::kAbsentParts;
+  }
+
+  const PartialWrite& write_;
+  const Touches& touches_;
+  std::vector<Blindness> found_;
+  /// The first touch that inserts into each list.
+  std::map<TypeName, std::size_t> insertions_;
+  std::optional<NewRecords> new_records_;
+};
 
 bool may_be_placeholder(const NewStruct& added) {
   if (added.from->kind == crdt::StructKind::kDeleted) return added.vanishes;
@@ -107,18 +204,27 @@ bool may_be_placeholder(const NewStruct& added) {
 
 }  // namespace
 
-ViewMark take_view_marks(crdt::Update& update) {
+ViewMark take_view_marks(crdt::IdSet& units) {
   std::vector<ViewMark> marks;
-  for (const auto& [client, structs] : update.structs)
-    if (!structs.empty() && is_view_mark(client, structs.back().id.clock + structs.back().length))
-      marks.push_back(client);
-  for (const auto& [client, ranges] : update.deletes.ranges())
+  for (const auto& [client, ranges] : units.ranges())
     if (is_view_mark(client, ranges.back().end())) marks.push_back(client);
   ViewMark view = kWholeView;
   for (const ViewMark mark : marks) {
     view = joined_views(view, mark);
+    units.remove(mark, 0, kViewMarkUnits);
+  }
+  return view;
+}
+
+ViewMark take_view_marks(crdt::Update& update) {
+  ViewMark view = take_view_marks(update.deletes);
+  std::vector<ViewMark> marks;
+  for (const auto& [client, structs] : update.structs)
+    if (!structs.empty() && is_view_mark(client, structs.back().id.clock + structs.back().length))
+      marks.push_back(client);
+  for (const ViewMark mark : marks) {
+    view = joined_views(view, mark);
     update.structs.erase(mark);
-    update.deletes.remove(mark, 0, kViewMarkUnits);
   }
   return view;
 }
@@ -154,35 +260,8 @@ bool may_hold_placeholders(const Touches& touches, Mask& mask) {
   });
 }
 
-std::vector<Blindness> find_blind_writes(const crdt::Update& update, const Touches& touches,
-                                         const crdt::Doc& doc, const Authors& authors, Mask& mask,
-                                         const WriteVerdict& writes) {
-  std::vector<Blindness> found(touches.touches.size());
-  std::map<TypeName, std::size_t> insertions;
-  for (std::size_t i = 0; i < found.size(); ++i)
-    if (const Touch& touch = touches.touches[i]; !touch.entry && touch.needs.contains(Action::kAdd))
-      insertions.emplace(name_of_type(touch.node.type), i);
-
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    const Touch& touch = touches.touches[i];
-    if (mask.way_into(touch.node.type).shown() == Shown::kAll) continue;
-    UnseenLoss loss(update, doc, authors, mask, writes);
-    if (touch.entry) {
-      found[i] = blindness_of_entry(touch, touches, update, doc, mask, loss);
-      continue;
-    }
-    const TypeName list = name_of_type(touch.node.type);
-    for (const crdt::IdRange& range : touch.deletes)
-      if (const auto unit = crdt::unit_at(doc, {range.client, range.clock});
-          name_of_type(unit->parent) == list)
-        loss.add(*unit, range);
-    // Moving or replacing an element removes it and inserts a copy. Neither half may stay.
-    const auto insertion = insertions.find(list);
-    if (!loss.is_blind(insertion != insertions.end())) continue;
-    found[i] = Blindness::kAbsentParts;
-    if (insertion != insertions.end()) found[insertion->second] = Blindness::kAbsentParts;
-  }
-  return found;
+std::vector<Blindness> find_blind_writes(const PartialWrite& write, const Touches& touches) {
+  return Search(write, touches).run();
 }
 
 }  // namespace syncline::access

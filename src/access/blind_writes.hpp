@@ -14,6 +14,7 @@ namespace syncline::access {
 
 /// Removes the view marks from `update`, and returns the view that they name.
 ViewMark take_view_marks(crdt::Update& update);
+ViewMark take_view_marks(crdt::IdSet& units);
 
 /// Removes from a resent state the deletions of units that `mask` makes absent.
 void drop_masked_deletions(crdt::Update& update, const crdt::Doc& doc, Mask& mask);
@@ -31,9 +32,20 @@ enum class Blindness : std::uint8_t {
   kAbsentParts,  ///< it removes or replaces a value of which the copy lacks a part
 };
 
+/// What find_blind_writes() knows about an update.
+struct PartialWrite {
+  const crdt::Update& update;
+  const crdt::Doc& doc;
+  const Authors& authors;
+  /// For the view that its sender has now.
+  Mask& mask;
+  const WriteVerdict& writes;
+  /// The view that it was made in, if that is another partial one. A room cannot evaluate it, so
+  /// every value that the update destroys without naming it counts as absent.
+  ViewMark earlier_view = kWholeView;
+};
+
 /// Returns an entry for each of `touches.touches`. REQUIRES: the document as it was traced.
-std::vector<Blindness> find_blind_writes(const crdt::Update& update, const Touches& touches,
-                                         const crdt::Doc& doc, const Authors& authors, Mask& mask,
-                                         const WriteVerdict& writes);
+std::vector<Blindness> find_blind_writes(const PartialWrite& write, const Touches& touches);
 
 }  // namespace syncline::access

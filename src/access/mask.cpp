@@ -210,4 +210,16 @@ void Mask::each_stripped(const crdt::UnitView& unit, const crdt::IdRange& part, 
     filter(item.view(), unit, visit);
 }
 
+std::vector<Value> Mask::visible_values(const crdt::UnitView& unit, const crdt::IdRange& part) {
+  std::vector<Value> values;
+  if (!has_values(unit.kind)) return values;
+  for (const crdt::Struct& item :
+       crdt::structs_of(doc_, {part.client, part.clock}, part.clock + part.length)) {
+    const auto filtered = filter(item.view(), unit, [](const auto&, Absence) {});
+    std::ranges::move(plain_values((filtered ? *filtered : item).view()),
+                      std::back_inserter(values));
+  }
+  return values;
+}
+
 }  // namespace syncline::access

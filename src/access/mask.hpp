@@ -47,6 +47,8 @@ class Mask {
   /// from their parent to it.
   using Stripped = FunctionRef<void(const std::vector<Step>& steps, Absence why)>;
   void each_stripped(const crdt::UnitView& unit, const crdt::IdRange& part, Stripped visit);
+  /// Returns the plain values in those units, as the reader gets them.
+  std::vector<Value> visible_values(const crdt::UnitView& unit, const crdt::IdRange& part);
 
   const Sight::Way& way_into(const crdt::TypeView& type);
   /// Returns the way to `step`, which is in `type`.

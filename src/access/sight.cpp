@@ -51,10 +51,10 @@ Bytes key_of_sight(const PathVerdict& reads, const Selection& selection) {
   return out.take();
 }
 
-ViewMark mark_of_key(const Bytes& key) {
+ViewMark mark_of_key(const Bytes& key, bool selects) {
   std::uint32_t hash = 0x811c9dc5;  // FNV-1a
   for (const std::uint8_t byte : key) hash = (hash ^ byte) * 0x01000193U;
-  return kFirstViewMark + hash;
+  return kFirstViewMark + (selects ? hash | 1U : hash & ~1U);
 }
 
 bool is_final(Shown shown) { return shown == Shown::kNone || shown == Shown::kAll; }
@@ -86,11 +86,16 @@ std::shared_ptr<const Sight> Sight::of(const Rules& rules, Subject subject,
   return std::make_shared<const Sight>(std::move(reads), std::move(selection));
 }
 
+const Sight& Sight::everything() {
+  static const Sight all(PathVerdict::of_reads(Rules::open(), {}, {}), {});
+  return all;
+}
+
 Sight::Sight(PathVerdict reads, Selection selection)
     : reads_(std::move(reads)),
       selection_(std::move(selection)),
       key_(key_of_sight(reads_, selection_)),
-      mark_(mark_of_key(key_)) {}
+      mark_(mark_of_key(key_, selection_.has_value())) {}
 
 void Sight::Way::end_here() {
   for (Shown* const shown : {&by_rules_, &by_selection_})

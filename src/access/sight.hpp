@@ -31,6 +31,7 @@ class Sight {
   /// Returns null if the subject gets everything. REQUIRES: decide() lets it read or subscribe.
   static std::shared_ptr<const Sight> of(const Rules& rules, Subject subject,
                                          const Circumstances& now, Selection selection = {});
+  static const Sight& everything();
   Sight(PathVerdict reads, Selection selection);
 
   /// The state of a walk at one node. Value type.
@@ -65,7 +66,7 @@ class Sight {
   bool asks_creators() const { return reads_.asks_creators(); }
   /// Returns `place` without the steps inside a value that rules hide.
   Place visible_part(Place place, const Authors& authors) const;
-  /// Whether the rules show all of the value at `path` in the root "data", whoever created it.
+  /// Whether the rules show all of the value at `path` in the root "data", for any creator.
   bool may_read_all(const Path& path) const;
 
   /// Equal for two sights only if they show the same.

@@ -26,6 +26,9 @@ constexpr bool is_view_mark(crdt::ClientId client, crdt::Clock end) {
   return end == kViewMarkUnits && client >> 32 == kFirstViewMark >> 32;
 }
 
+/// Whether the view may have selected paths, which the lowest bit of its mark says.
+constexpr bool has_selection(ViewMark view) { return view % 2 == 1; }
+
 /// Returns the view of a copy that has both.
 constexpr ViewMark joined_views(ViewMark one, ViewMark other) {
   return one == kWholeView || one == other ? other : kMixedViews;

@@ -170,7 +170,8 @@ bool may_take_rooms(const crdt::Update& update, const Head& head, const Writer& 
 class Partition {
  public:
   Partition(const crdt::Update& update, const crdt::Doc& doc, const Head& head,
-            const access::Authors& authors, const Writer& writer)
+            const access::Authors& authors, const Writer& writer,
+            access::ViewMark earlier_view = access::kWholeView)
       : head_(head),
         authors_(authors),
         writer_(writer),
@@ -181,7 +182,8 @@ class Partition {
       for (std::size_t i = 0; i < refuse.size(); ++i)
         refuse[i] = !allowed(touches_.touches[i], denials, doc);
     }
-    if (writer.sight != nullptr) refuse_blind_writes(update, doc, refuse);
+    if (writer.sight != nullptr || earlier_view != access::kWholeView)
+      refuse_blind_writes(update, doc, earlier_view, refuse);
     for (const access::NewStruct& added : touches_.structs) {
       if (added.touch == access::kNoTouch) continue;
       const Result<void> taken = may_take_room(*added.from, head, writer);
@@ -213,6 +215,7 @@ class Partition {
     out.correction = rest_.correctable ? bus::Correction::kDeletes : bus::Correction::kRebuild;
     return out;
   }
+  bool has_blind_writes() const { return has_blind_writes_; }
 
  private:
   std::string path_of(const crdt::Doc& doc, const access::Node& node) const {
@@ -222,16 +225,18 @@ class Partition {
   }
 
   void refuse_blind_writes(const crdt::Update& update, const crdt::Doc& doc,
-                           std::vector<bool>& refuse) {
-    access::Mask mask(*writer_.sight, doc, authors_);
-    const std::vector<access::Blindness> found =
-        access::find_blind_writes(update, touches_, doc, authors_, mask, writer_.verdict);
+                           access::ViewMark earlier_view, std::vector<bool>& refuse) {
+    access::Mask mask(writer_.sight != nullptr ? *writer_.sight : access::Sight::everything(), doc,
+                      authors_);
+    const std::vector<access::Blindness> found = access::find_blind_writes(
+        {update, doc, authors_, mask, writer_.verdict, earlier_view}, touches_);
     for (std::size_t i = 0; i < found.size(); ++i) {
       if (found[i] == access::Blindness::kNone || refuse[i]) continue;
       refuse[i] = true;
       const std::string path = path_of(doc, touches_.touches[i].node);
       if (paths_.size() < kRefusedPaths && std::ranges::count(paths_, path) == 0)
         paths_.push_back(path);
+      has_blind_writes_ = true;
       if (!rule_.empty()) continue;
       is_blind_ = true;
       rule_ = access::kHiddenParts;
@@ -265,7 +270,9 @@ class Partition {
   std::vector<std::string> paths_;
   std::string rule_;
   std::string message_;
+  /// Whether the first refused write is blind, and whether any is.
   bool is_blind_ = false;
+  bool has_blind_writes_ = false;
 };
 
 /// Ranges of refused units: all, and those that came from one writer.
@@ -333,12 +340,13 @@ bool does_something(const crdt::Update& update) {
 /// The part that may be taken, and what is said about the rest.
 Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
                 const access::Authors& authors, const Writer& writer,
-                std::vector<crdt::ClientId> held, bool adds) {
+                std::vector<crdt::ClientId> held, bool adds, access::ViewMark earlier_view) {
   Judgement out;
   const crdt::IdSet again = refused_again(update, head);  // Not of what was cut.
   // A plain client's full delete set tells of refused changes for ever, whatever the rules are now.
+  // So does an update that is sent again because its rejection was lost.
   const auto kept_before = head.kept.find(std::string(writer.identity));
-  if (writer.plain && writer.relayed && kept_before != head.kept.end())
+  if ((writer.plain ? writer.relayed : !again.empty()) && kept_before != head.kept.end())
     update.deletes = difference(update.deletes, kept_of(update.deletes, kept_before->second, doc));
   out.held = std::move(held);
   // The document would still cut texts, and make roots, where that says so; and nobody else's
@@ -348,11 +356,18 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
     return refused(bounded.error().code(), std::string(bounded.error().reason()),
                    bounded.error().message(), {});
   if (writer.verdict.verdict == access::Verdict::kByPath || !head.refused.empty() ||
-      writer.sight != nullptr || !may_take_rooms(update, head, writer)) {
-    Partition partition(update, doc, head, authors, writer);
+      writer.sight != nullptr || earlier_view != access::kWholeView ||
+      !may_take_rooms(update, head, writer)) {
+    Partition partition(update, doc, head, authors, writer, earlier_view);
     if (partition.refuses()) {
       out.refusal = partition.refusal();
-      if (!remembers(head, partition.rest().refused, authors, writer.identity)) {
+      crdt::IdSet kept = difference(replaced_by(update, doc), partition.rest().update.deletes);
+      if (partition.has_blind_writes()) kept.add(partition.rest().cut);
+      if (kept_before != head.kept.end()) kept.add(kept_before->second);
+      kept = living_of(kept, doc);
+      const bool keeps = remembers_kept(head, kept, writer.identity);
+      if (!remembers(head, partition.rest().refused, authors, writer.identity) ||
+          (!keeps && partition.has_blind_writes())) {
         out.outcome = Outcome::kRefused;
         out.held.clear();
         out.refusal->correction = bus::Correction::kRebuild;
@@ -364,10 +379,7 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
         out.refusal->correction = bus::Correction::kRebuild;
       out.refusal->deletes = encoded(untaken);
       out.refused = std::move(partition.rest().refused);
-      crdt::IdSet kept = difference(replaced_by(update, doc), partition.rest().update.deletes);
-      if (kept_before != head.kept.end()) kept.add(kept_before->second);
-      kept = living_of(kept, doc);
-      if (remembers_kept(head, kept, writer.identity)) out.kept = std::move(kept);
+      if (keeps) out.kept = std::move(kept);
     }
     update = std::move(partition.rest().update);
   }
@@ -410,7 +422,7 @@ bool meets_visible_rival(const crdt::Update& update, crdt::IdSet tentative, cons
   access::Mask mask(*writer.sight, doc, authors);
   const access::Touches touches = access::trace(update, doc, authors);
   const std::vector<access::Blindness> found =
-      access::find_blind_writes(update, touches, doc, authors, mask, writer.verdict);
+      access::find_blind_writes({update, doc, authors, mask, writer.verdict}, touches);
   for (const access::NewStruct& added : touches.structs)
     if (added.touch != access::kNoTouch && found[added.touch] == access::Blindness::kAbsentValue)
       tentative.remove(added.from->id.client, added.from->id.clock, added.from->length);
@@ -519,12 +531,16 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
         Code::kConflict, "client_id_taken",
         "a partial copy cannot restore content of " + head.url + " that may have hidden parts", {});
   crdt::IdSet tentative;
+  access::ViewMark earlier_view = access::kWholeView;
   if (!writer.tentative.empty()) {
     encoding::Reader reader(writer.tentative);
     tentative = crdt::IdSet::read_v1(reader);
     if (reader.failed())
       return refused(Code::kMalformed, {}, "invalid tentative units: " + reader.error().message(),
                      {});
+    if (const access::ViewMark view = access::take_view_marks(tentative);
+        view != access::mark_of(writer.sight))
+      earlier_view = view;
     if (!writer.relayed && is_superseded(update, doc))
       return refused(Code::kConflict, "depends_on_refused",
                      "another tab has reapplied this client's edits to " + head.url, {});
@@ -532,8 +548,8 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
   }
-  Judgement out =
-      taken(std::move(update), doc, head, authors, writer, std::move(ids.held), ids.adds);
+  Judgement out = taken(std::move(update), doc, head, authors, writer, std::move(ids.held),
+                        ids.adds, earlier_view);
   if (!tentative.empty()) {
     out.outrun = std::make_unique<crdt::IdSet>(crdt::lost_replacements(doc, out.update, tentative));
     out.update.deletes.add(*out.outrun);

@@ -234,6 +234,18 @@ void drop_replaced(crdt::DeleteSet& deletes, const crdt::IdSet& written, const c
   });
 }
 
+/// Drops the units of `doc` that are inside one of `containers`, whose deletion took them along.
+void drop_contained(crdt::DeleteSet& deletes, const crdt::IdSet& containers, const crdt::Doc& doc) {
+  const crdt::DeleteSet all = deletes;
+  crdt::all_parts(doc, all, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    std::optional<crdt::ID> holder = unit != nullptr ? unit->parent.holder : std::nullopt;
+    while (holder && !containers.contains(*holder))
+      holder = crdt::unit_at(doc, *holder)->parent.holder;
+    if (holder) deletes.remove(part.client, part.clock, part.length);
+    return true;
+  });
+}
+
 }  // namespace
 
 bool is_mechanical(const Error& why) {
@@ -261,6 +273,8 @@ void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused,
   }
   if (view_changed) beyond.deletes = {};
   drop_replaced(beyond.deletes, queued, local);
+  if (!beyond.deletes.empty())
+    drop_contained(beyond.deletes, deleted_by(rebuilt.queue), *rebuilt.doc);
   if (beyond.units.empty() && beyond.deletes.empty()) return;
   rebuilt.beyond = changes_of(beyond, *rebuilt.doc, local);
   if (!refused.empty() || rebuilt.room == nullptr) return;

@@ -120,7 +120,7 @@ void Replica::created(const bus::Created& created, bool lacks) {
   follow(created.channel, created.position.incarnation, created.position.seq);
   keep({Confirmed{position_->seq}});
   settle();
-  if (lacks || !only_.is_null()) {
+  if (lacks || !selection_.wanted.is_null()) {
     subscribe(Want::kDiff);
   } else {
     pump();
@@ -128,11 +128,10 @@ void Replica::created(const bus::Created& created, bool lacks) {
 }
 
 bool Replica::select(Value only) {
-  if (only == only_) return false;
-  only_ = std::move(only);
-  if (empty_ || phase_ == Phase::kEnded) return true;
-  keep({});
-  if (creation_.is_open()) return true;
+  if (only == selection_.wanted) return false;
+  selection_.wanted = std::move(only);
+  if (empty_) selection_.ask(false);
+  if (empty_ || phase_ == Phase::kEnded || creation_.is_open()) return true;
   // The answer to a pending subscription would have the old selection.
   if (phase_ == Phase::kSubscribing) phase_ = Phase::kDown;
   ++attempt_;
@@ -217,7 +216,7 @@ void Replica::subscribe(Want want) {
 }
 
 void Replica::request_subscription() {
-  bus::Subscribe request{.url = url_, .only = only_};
+  bus::Subscribe request{.url = url_, .only = selection_.ask(compacted_ && !outbox_.empty())};
   compaction_.reset();
   if (compacted_) request_id_map();
   const bool whole = want_ == Want::kRebuild || compacted_;
@@ -314,6 +313,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     return {};
   }
   if (is_partial) use_schema(subscribed.schema, true);
+  selection_.held = selection_.asked;
   if (has_rival_)
     compaction_ =
         std::make_unique<Compaction>(Compaction{incarnation, crdt::IdMap::identity(room)});
@@ -366,6 +366,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   room_lacks_ = outbox_.brings_missing();
   if (outbox_.empty()) all_acknowledged();
   pump();
+  if (selection_.held != selection_.wanted) subscribe(Want::kResume);
   settle();
   return {};
 }

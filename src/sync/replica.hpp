@@ -28,6 +28,7 @@
 #include "sync/pending_creation.hpp"
 #include "sync/rebase.hpp"
 #include "sync/requests.hpp"
+#include "sync/selection.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/conflict.hpp"
 
@@ -317,7 +318,7 @@ class Replica final : public object::LiveObjectEvents,
   bool has_rival_ = false;
   /// The room would send another part of the object than the document has, so a rebuild is due.
   bool view_changed_ = false;
-  Value only_;
+  Selection selection_;
   /// Of the attempt that is under way.
   std::unique_ptr<Compaction> compaction_;
   std::string owner_;

@@ -9,9 +9,11 @@
 #include <iterator>
 #include <utility>
 
+#include "access/view_mark.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
 #include "content/rival.hpp"
+#include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
 #include "object/client_id.hpp"
 #include "sync/replica.hpp"
@@ -34,6 +36,21 @@ struct Reapplied {
   std::unique_ptr<crdt::Tentative> marks;
   std::unique_ptr<crdt::Reapplier> reapplier;
 };
+
+/// Whether `update` deletes something that the hub had kept, and that `doc` may lack because it is
+/// hidden now. Reapplying such a deletion would do nothing.
+bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids, const crdt::Doc& doc) {
+  const auto is_shown = [&doc](const crdt::UnitView* unit, const crdt::IdRange&) {
+    if (unit == nullptr) return true;
+    return unit->key ? !crdt::value_at(doc, unit->parent, *unit->key)->deleted : !unit->is_gc();
+  };
+  for (const auto& [client, ranges] : update.deletes.ranges())
+    for (const crdt::IdSet::Range& range : ranges)
+      for (const crdt::IdMap::Run& run : ids.runs_in({client, range.clock, range.length}))
+        if (!crdt::all_parts(doc, crdt::IdRange{run.to.client, run.to.clock, run.length}, is_shown))
+          return true;
+  return false;
+}
 
 /// Reapplies the entries of `queue` that the hub has not rejected on `doc`.
 Reapplied reapply_queue(const Queue& queue, crdt::Doc& before, crdt::Doc& doc,
@@ -115,7 +132,12 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   }
   const SharedBytes hub_state = journal_ ? share(doc->encode_state_as_update_v1()) : nullptr;
   const std::unique_ptr<Compaction> compaction = std::move(compaction_);
-  const Queue queue = outbox_.take();
+  Queue queue = outbox_.take();
+  if (view_changed_ && compaction->ids &&
+      access::view_of_copy(doc->state_vector()) != access::kWholeView)
+    for (Outbox::Entry& entry : queue)
+      entry.refused =
+          entry.refused || deletes_masked(decoded(*entry.update), *compaction->ids, *doc);
   crdt::Doc& before = live_->doc();
 
   Reapplied reapplied;
@@ -124,7 +146,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
       merges ? Error(Code::kConflict, bus::kCreatedMeanwhile,
                      "writes were undone because another client has removed their place in " + url_)
              : Error(Code::kConflict, bus::kCompacted,
-                     "writes were undone because their place is gone since " + url_ +
+                     "writes were undone because their place is gone or hidden since " + url_ +
                          " was compacted");
   if (compaction->ids) {
     reapplied = reapply_queue(

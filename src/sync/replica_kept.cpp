@@ -53,7 +53,7 @@ Facts Replica::facts() const {
           .schema = schema_,
           .missing = missing_,
           .followed = phase_ != Phase::kEnded,
-          .only = only_};
+          .only = selection_.held};
 }
 
 void Replica::keep(std::vector<JournalEntry> entries) {
@@ -118,7 +118,7 @@ void Replica::restore(const Kept& kept) {
     learn_rules(creation->access, "paths");
     creation_ = {*creation, kept.first, true};
   }
-  only_ = kept.facts.only;
+  selection_.wanted = selection_.held = kept.facts.only;
   use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
              access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
   if (live_->doc().has_pending()) want_ = Want::kDiff;

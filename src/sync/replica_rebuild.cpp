@@ -10,6 +10,7 @@
 #include <iterator>
 #include <utility>
 
+#include "access/view_mark.hpp"
 #include "object/client_id.hpp"
 #include "object/reapply.hpp"
 #include "sync/replica.hpp"
@@ -37,6 +38,11 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   const bool same_history = position_ ? position_->incarnation == subscribed.position.incarnation
                                       : view_changed && creation_.is_joining();
   replay(rebuilt, same_history, stolen);
+  // The room must not take these edits for those of a writer who saw the new part.
+  if (const access::ViewMark old = access::view_of_copy(live_->doc().state_vector());
+      view_changed && old != access::kWholeView)
+    for (Outbox::Entry& entry : rebuilt.replayed)
+      entry.tentative.units.add(old, 0, access::kViewMarkUnits);
   if (std::exchange(missing_, false) && !same_history && journal_) {
     // Nobody else may have what was here.
     crdt::Doc nothing({});

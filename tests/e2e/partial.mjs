@@ -232,3 +232,38 @@ test("a storage keeps the selection, and edits of a path that it no longer has",
   assert.deepEqual([await current(second, again), again.rejected], [{ rooms: { cellar: { n: 0 } } }, []]);
   assert.deepEqual(await dealer.read(all.url, "/rooms"), { kitchen: { n: 1 }, cellar: { n: 0 } });
 });
+
+/** Lets Bob `edit` offline and then runs `meanwhile`. Returns the hub's content and Bob's rejected writes. */
+async function afterOffline({ initial, access = "open", only, edit, meanwhile }) {
+  const { url } = await dealer.create(unique(), initial, { access });
+  const bob = await session("bob");
+  const his = await bob.subscribe(url, { only });
+  await bob.goOffline();
+  his.transact(() => edit(his.value));
+  await meanwhile?.(url, bob);
+  await bob.goOnline();
+  await current(bob, his);
+  const rejected = his.rejected.flatMap(({ writes }) => writes.map(({ type, path }) => `${type} ${path.join("/")}`));
+  return { stored: await dealer.read(url), rejected: rejected.sort() };
+}
+
+test("a removal and an addition merge offline, unless they are a move", async () => {
+  const staff = { initial: { staff: [{ id: 1, pay: 1 }, { id: 2, pay: 2 }], old: [] }, access: rules(hide("/staff/*/pay")) };
+  const replaced = await afterOffline({ ...staff, edit: (value) => value.staff.splice(1, 1, { id: 3 }) });
+  assert.deepEqual(replaced, { stored: { staff: [{ id: 1, pay: 1 }, { id: 3 }], old: [] }, rejected: [] });
+  for (const meanwhile of [undefined, (url) => dealer.setAccess(url, "open")]) {
+    const moved = await afterOffline({ ...staff, edit: (value) => value.old.push(value.staff.shift()), meanwhile });
+    assert.deepEqual(moved, { stored: staff.initial, rejected: ["splice old", "splice staff"] });
+  }
+});
+
+test("deletions in a path that leaves the copy are applied or reported", async () => {
+  const room = { initial: { a: { old: 1, items: [1] }, b: 0 }, edit: ({ a }) => delete a.old && a.items.shift() };
+  const compact = (url) => dealer.compact(url);
+  for (const then of [() => {}, compact]) {
+    const left = await afterOffline({ ...room, only: ["/a"], meanwhile: (url, bob) => bob.subscribe(url, { only: ["/b"] }).then(() => then(url)) });
+    assert.deepEqual(left, { stored: { a: { items: [] }, b: 0 }, rejected: [] });
+    const hidden = await afterOffline({ ...room, meanwhile: (url) => dealer.setAccess(url, rules(hide("/a", ["read", "write"]))).then(() => then(url)) });
+    assert.deepEqual(hidden, { stored: room.initial, rejected: ["delete a/old", "splice a/items"] });
+  }
+});

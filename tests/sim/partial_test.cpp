@@ -102,6 +102,108 @@ TEST_F(PartialSim, MovingARecordWithHiddenMembersIsRejectedWhole) {
   EXPECT_EQ(alice_->refused, Reasons{"hidden"});
 }
 
+TEST_F(PartialSim, MovingARecordToAnotherContainerIsRejectedWhole) {
+  const char* const all = R"({"staff": [{"id": 1, "pay": 10}], "old": [],
+                              "desks": {"a": {"name": "x", "pay": 1}}})";
+  const char* const hers = R"({"staff": [{"id": 1}], "old": [], "desks": {"a": {"name": "x"}}})";
+  share(all, hiding("/**/pay"));
+  const auto move = [&](const auto& from, const auto& add) {
+    board().transact([&] {
+      add(from.get());
+      from.remove();
+    });
+    expect(all, hers);
+  };
+  move(board()["staff"][0], [&](const Value& record) { board()["old"].push_back(record); });
+  move(board()["desks"]["a"], [&](const Value& record) { board()["desks"]["b"] = record; });
+  EXPECT_EQ(alice_->refused, (Reasons{"hidden", "hidden"}));
+}
+
+TEST_F(PartialSim, RemovingOneRecordAndAddingAnotherIsNoMove) {
+  share(kStaff, hiding("/staff/*/pay"));
+  board().transact([&] {
+    board()["staff"][1].remove();
+    board()["staff"].push_back(Value::object({{"id", 3}}));
+  });
+  expect(R"({"staff": [{"id": 1, "pay": 10}, {"id": 3}]})", R"({"staff": [{"id": 1}, {"id": 3}]})");
+}
+
+TEST_F(PartialSim, ReplacingARecordWithoutAnIdIsRejected) {
+  const char* const all = R"({"staff": [{"name": "a", "pay": 1}]})";
+  share(all, hiding("/staff/*/pay"));
+  board()["staff"][0].replace(Value::object({{"name", "b"}}));
+  expect(all, R"({"staff": [{"name": "a"}]})");
+}
+
+TEST_F(PartialSim, AHiddenElementCannotBeRemoved) {
+  share(R"({"deck": ["ace", {"rank": 2}]})", hiding("/deck/*"));
+  for (const int index : {0, 1}) {
+    board()["deck"][index].remove();
+    expect(R"({"deck": ["ace", {"rank": 2}]})", R"({"deck": [null, {}]})");
+  }
+}
+
+TEST_F(PartialSim, AMoveStaysRejectedIfItsRejectionIsLost) {
+  share(kStaff, "open", Value::array({"/staff/*/id"}));
+  board()["staff"] = Value::parse(R"([{"id": 2}, {"id": 1}])");
+  select({});
+  expect(kStaff, kStaff);
+}
+
+TEST_F(PartialSim, AMoveFromBeforeAGrantIsRejected) {
+  share(kStaff, hiding("/staff/*/pay"));
+  go_offline();
+  board()["staff"] = Value::parse(R"([{"id": 2}, {"id": 1}])");
+  set_access("open");
+  expect(kStaff, kStaff);
+  EXPECT_EQ(alice_->refused, Reasons{"hidden"});
+}
+
+TEST_F(PartialSim, AWiderSelectionDoesNotWidenAnEarlierRemoval) {
+  const char* const all = R"({"rooms": {"a": 1, "b": 2}})";
+  share(all, "open", Value::array({"/rooms/a"}));
+  go_offline();
+  board()["rooms"].remove();
+  select({});
+  expect(all, all);
+  EXPECT_EQ(alice_->refused, Reasons{"hidden"});
+}
+
+TEST_F(PartialSim, AConcurrentOverwriteMergesAfterTheSelectionHasLeftIt) {
+  share(R"({"a": 0, "b": 0})", "open", Value::array({"/a"}));
+  go_offline();
+  board()["a"] = 1;
+  (*bob_->board)["a"] = 1.5;
+  select(Value::array({"/b"}));
+  network_.heal();
+  world_.run_for(seconds(60));
+  EXPECT_TRUE(settled(alice_));
+  EXPECT_EQ(alice_->refused, Reasons{});
+}
+
+TEST_F(PartialSim, EditsOfALeftPathSurviveACompaction) {
+  share(R"({"a": {"items": [1], "n": 0}, "b": 0})", "open", Value::array({"/a"}));
+  go_offline();
+  board()["a"]["items"][0].remove();
+  board()["a"]["n"] = 1;
+  select(Value::array({"/b"}));
+  bob_->syncer->compact(kBoard, [](const auto&) {});
+  world_.run_for(seconds(5));
+  expect(R"({"a": {"items": [], "n": 1}, "b": 0})", R"({"b": 0})");
+  EXPECT_EQ(alice_->refused, Reasons{});
+}
+
+TEST_F(PartialSim, ADeletionInANewlyHiddenPathIsReportedAfterACompaction) {
+  share(R"({"a": {"n": 0}})", "open");
+  go_offline();
+  board()["a"]["n"].remove();
+  set_access(hiding("/a"));
+  bob_->syncer->compact(kBoard, [](const auto&) {});
+  world_.run_for(seconds(5));
+  expect(R"({"a": {"n": 0}})", "{}");
+  EXPECT_EQ(parked_paths(alice_), (std::set<Path>{{"a", "n"}}));
+}
+
 TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
   share(R"({"open": [], "secret": {"a": 1}})", hiding("/secret"));
   go_offline();

@@ -7,8 +7,8 @@ import { Assigned, slotOf } from "./view/assigned.js";
 export type Path = (string | number)[];
 
 /**
- * Why a copy was made anew: without a refused write, as the object that has its URL now, after a
- * compaction, or with another part of the object. Others' changes that came meanwhile are told with it.
+ * Why a copy was rebuilt: without a refused write, as the object that has its URL now, after a
+ * compaction, or with another part of the object. Remote changes from that time have it too.
  */
 export type Cause = "refused" | "recreated" | "compacted" | "view_changed";
 

@@ -170,7 +170,7 @@ export class Outbox {
   }
 
   /** An item for `edit`, which is not in the queue yet. */
-  queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, places }: Edit, number: number): Queued {
-    return { update, marks, relayed, viaView, restores, blind, hollow, wholes, places, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
+  queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, places, madeIn }: Edit, number: number): Queued {
+    return { update, marks, relayed, viaView, restores, blind, hollow, wholes, places, madeIn, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
   }
 }

@@ -25,6 +25,8 @@ export interface Edit {
   restores: boolean;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
   blind?: boolean | undefined;
+  /** The partial view that it was made in, if the document has another now. The hub then checks it more strictly. */
+  madeIn?: string | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */

@@ -30,10 +30,11 @@ import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
+import { Selection } from "./selection.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
 import type { Units } from "./updates.js";
-import { viewOf, viewOfDocument } from "./view_mark.js";
+import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
@@ -74,8 +75,7 @@ export class Replica {
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
   readonly compactions = new Compactions();
-  /** The paths to subscribe to, or null for all. */
-  only: readonly string[] | null = null;
+  readonly selection = new Selection();
 
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
   private readonly notices: Notices;
@@ -87,8 +87,6 @@ export class Replica {
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
   private whole = false;
-  /** The paths that the last subscription has asked for. */
-  private asked: readonly string[] | null = null;
   /** The stored base, from the last read until the next subscription. */
   private stored: (() => Uint8Array[]) | null = null;
   private applying = false;
@@ -124,11 +122,6 @@ export class Replica {
     return this.incarnation !== "";
   }
 
-  /** Whether the document has the paths of `only`, and follows the hub. */
-  get hasSelection(): boolean {
-    return this.channel !== 0 && !this.rebuilding && this.asked === this.only;
-  }
-
   /** Returns a test for whether the hub has answered everything that is queued now. */
   watchQueue(): () => boolean {
     const { last } = this.outbox;
@@ -158,7 +151,7 @@ export class Replica {
     this.compactions.crossings = copy.crossings;
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
-      this.only = copy.only;
+      this.selection.wanted = this.selection.held = copy.only;
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
@@ -170,7 +163,7 @@ export class Replica {
   /** The fields of the next `subscribe` request. */
   request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
     const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
-    this.asked = this.only;
+    this.selection.ask(this.compacted && this.outbox.items.length > 0);
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
     return { url: this.url, since: whole ? this.recovery.position : this.position, state_vector, live: true };
   }
@@ -184,7 +177,7 @@ export class Replica {
     this.journal?.received(this.creation!.state);
     this.creation = null;
     this.whole = false;
-    if (earlier || this.rebuilding || this.only) return this.wire.resubscribe(this.url);
+    if (earlier || this.rebuilding || this.selection.wanted) return this.wire.resubscribe(this.url);
     this.position = position;
     this.openChannel(channel);
   }
@@ -197,7 +190,6 @@ export class Replica {
     const { whole, creation, doc } = this;
     this.closeChannel();
     this.setChannel(channel);
-    if (this.asked !== this.only) return this.reopen();
     const from = this.incarnationAt(position.incarnation);
     if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
     const clocks = Y.decodeStateVector(message.state_vector);
@@ -211,7 +203,7 @@ export class Replica {
     if (!message.complete) this.rights.foresight.forgetAuthors();
     this.whole = false;
     if (viewOf(clocks) !== viewOfDocument(doc) && clocksOf(doc).size > 0) this.viewChanged();
-    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return;
+    if (isKnown && !compaction && !this.rebuilding && this.resume(message, clocks, whole)) return this.followSelection();
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
@@ -369,10 +361,10 @@ export class Replica {
     return false;
   }
 
-  private transmit({ update, relayed, marks }: Edit, sequence: number): boolean {
+  private transmit({ update, relayed, marks, madeIn }: Edit, sequence: number): boolean {
     const fields = { request: 0, channel: this.channel, sequence, relayed, update };
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
-    const tentative = (marks.length > 0 || this.journal) && this.wire.tentative ? encodeMarks(marks) : null;
+    const tentative = (marks.length > 0 || madeIn || this.journal) && this.wire.tentative ? encodeMarks(marks, unitsOfView(madeIn)) : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
     if (this.channel === 0 || !this.wire.send(fits ? { type: "tentative_update", ...fields, tentative } : { type: "update", ...fields })) return false;
     this.trace("syncer", "bus", "post report change");
@@ -444,7 +436,8 @@ export class Replica {
 
   private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
     this.markIncarnation(this.doc, position.incarnation);
-    this.journal?.select(this.only, viewOf(Y.decodeStateVector(state_vector)));
+    this.selection.held = this.selection.asked;
+    this.journal?.select(this.selection.held, viewOf(Y.decodeStateVector(state_vector)));
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.apply(missing);
   }
@@ -622,7 +615,8 @@ export class Replica {
     this.creation = null;
     this.compactions.clear();
     this.markIncarnation(doc, incarnation);
-    journal?.select(this.asked, viewOfDocument(doc));
+    this.selection.held = this.selection.asked;
+    journal?.select(this.selection.held, viewOfDocument(doc));
     journal?.keepMerged(merged);
     journal?.keepCrossings(crossings);
     journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
@@ -631,6 +625,7 @@ export class Replica {
     host.emit("pending", this.pending);
     host.channelOpened();
     this.sendQueue();
+    this.followSelection();
     host.emit("access", null);
     this.reportRefusals();
     this.reportSynced();
@@ -675,6 +670,10 @@ export class Replica {
     if (this.channel !== 0) this.wire.send({ type: "unsubscribe", request: 0, channel: this.channel });
     this.closeChannel();
     this.wire.resubscribe(this.url);
+  }
+
+  private followSelection(): void {
+    if (!this.selection.isHeld) this.reopen();
   }
 
   private cancelRetry(): void {

@@ -1,11 +1,32 @@
-// Checks the option `only` as the hub does (src/access/sight.cpp), since its rejection would end an open copy.
+// The paths that a copy subscribes to.
 import { SynclineError } from "./error.js";
 
 const PATHS_MAX = 1000;
 const PATH_BYTES_MAX = 1024;
 const STEPS_MAX = 63;
 
-/** Returns a sorted copy of `only`. Throws 400. */
+/** Null stands for the whole object. */
+export type Only = readonly string[] | null;
+
+export class Selection {
+  /** By the program. */
+  wanted: Only = null;
+  /** In the last subscription. */
+  asked: Only = null;
+  /** By the document. */
+  held: Only = null;
+
+  get isHeld(): boolean {
+    return JSON.stringify(this.held) === JSON.stringify(this.wanted);
+  }
+
+  /** Chooses the paths to ask for. `needsPlaces`: edits must be reapplied after a compaction, which takes a document that has their places. */
+  ask(needsPlaces: boolean): void {
+    this.asked = needsPlaces ? this.held : this.wanted;
+  }
+}
+
+/** Returns a sorted copy of `only`. Throws 400 where the hub would (src/access/sight.cpp), since its rejection would end an open copy. */
 export function selectionOf(only: unknown): string[] | null {
   if (only === null) return null;
   if (!Array.isArray(only) || only.length > PATHS_MAX) throw invalid(`expected a list of at most ${PATHS_MAX} paths`);

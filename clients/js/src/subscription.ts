@@ -9,6 +9,7 @@ import { stateOf } from "./incarnation.js";
 import type { MapAnswer } from "./recovery/compaction.js";
 import { atMost, isTransient, RETRY_PAUSE } from "./requests.js";
 import type { Request, RequestOptions, Requests } from "./requests.js";
+import type { Only } from "./selection.js";
 import { Tabs } from "./storage/tabs.js";
 
 /** What a subscription needs from its syncer. */
@@ -25,7 +26,7 @@ export interface Intent {
   /** Waits for the hub without a timeout. */
   patient: boolean;
   /** The paths to subscribe to, or null for all. A stored copy begins with its own. */
-  only: readonly string[] | null;
+  only: Only;
 }
 
 export class Subscription {
@@ -79,14 +80,14 @@ export class Subscription {
   }
 
   /** Changes the copy to these paths, and waits for their content while the hub can be reached. */
-  async select(only: readonly string[] | null): Promise<DataObject> {
+  async select(only: Only): Promise<DataObject> {
     const { object, session } = this;
     const { replica } = await this.opened;
-    if (JSON.stringify(only) === JSON.stringify(replica.only)) return object;
-    replica.only = only;
+    if (JSON.stringify(only) === JSON.stringify(replica.selection.wanted)) return object;
+    replica.selection.wanted = only;
     if (!replica.creation) replica.reopen();
     let off: (() => void)[] = [];
-    await session.offline(new Promise<void>((resolve) => (off = [object.on("access", () => replica.hasSelection && resolve()), object.on("ended", () => resolve())])));
+    await session.offline(new Promise<void>((resolve) => (off = [object.on("access", () => replica.selection.isHeld && resolve()), object.on("ended", () => resolve())])));
     off.forEach((end) => end());
     if (object.ended) throw object.ended;
     return object;
@@ -105,7 +106,7 @@ export class Subscription {
 
   private async open({ creation, patient, only }: Intent): Promise<void> {
     const { replica } = this.object;
-    replica.only = only;
+    replica.selection.wanted = only;
     const stored = replica.journal && (await replica.journal.load());
     if (this.object.ended) return;
     if (stored && creation && !creation.orOpen) {
@@ -138,7 +139,8 @@ export class Subscription {
     const { replica } = this.object;
     const subscribe = async (): Promise<void> => {
       for (const incarnation of replica.compactions.wanted) await this.askIdMap(incarnation);
-      const [fields, { only }] = [replica.request(), replica];
+      const fields = replica.request();
+      const only = replica.selection.asked;
       try {
         await this.ask(only ? { type: "partial_subscribe", ...fields, only: [...only] } : { type: "subscribe", ...fields }, options);
       } catch (error) {

@@ -1,6 +1,7 @@
 // How a partial copy says which part of its object it has. src/access/view_mark.hpp explains it.
 import * as Y from "yjs";
 import { updateOf } from "./updates.js";
+import type { Units } from "./updates.js";
 
 const FIRST = 2 ** 52 - 2 ** 32;
 const UNITS = 1_000_003;
@@ -11,6 +12,10 @@ export const isViewMark = (client: number, end: number): boolean => end === UNIT
 /** Names the view of a copy with these clocks. It is "" for the whole object. */
 export function viewOf(clocks: Iterable<[number, number]>): string {
   return [...clocks].flatMap(([client, end]) => (isViewMark(client, end) ? [client - FIRST] : [])).sort().join("+");
+}
+
+export function unitsOfView(view = ""): Units[] {
+  return view === "" ? [] : view.split("+").map((mark) => ({ client: FIRST + Number(mark), clock: 0, len: UNITS }));
 }
 
 export function viewOfDocument({ store }: Y.Doc): string {

@@ -51,6 +51,12 @@ export interface QueueUnits {
   tentative(): Deletions;
 }
 
+/** The views of the old and the new document; see view_mark.ts. */
+export interface Views {
+  before: string;
+  now: string;
+}
+
 export class Reapplier {
   private readonly targets: Targets;
   /** The last IDs of the values that were rejected or must not be made. */
@@ -73,7 +79,7 @@ export class Reapplier {
     readonly ids: Translation,
     private readonly made: Made,
     private readonly queue: QueueUnits,
-    private readonly isPartial: boolean,
+    private readonly views: Views,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -83,10 +89,11 @@ export class Reapplier {
     const { structs, ds } = this.read(edit);
     if (this.fits(edit, structs, ds)) {
       const changes = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet.clients.size > 0));
-      return { made: changes || structs.length > 0 ? edit : null, lost: [] };
+      return { made: changes || structs.length > 0 || this.isNarrowed ? edit : null, lost: [] };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
+    const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     const transaction = this.doc.transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
@@ -95,7 +102,7 @@ export class Reapplier {
     const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit) }, lost: this.lostOf(edit, structs) };
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit) }, lost: [...this.lostOf(edit, structs), ...unmade] };
   }
 
   /** Passes over an edit that the hub or another tab has dealt with. */
@@ -110,7 +117,7 @@ export class Reapplier {
     for (const struct of structs) if (this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
     this.noteAbsent(edit);
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
-    const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: isThere });
+    const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
     return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
   }
 
@@ -120,6 +127,18 @@ export class Reapplier {
     if (!id || !this.ids.yields(old.client, old.clock)) return id ?? old;
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
+  };
+
+  /** Whether the new document may lack a part that the old one had. */
+  private get isNarrowed(): boolean {
+    return this.views.now !== "" && this.views.now !== this.views.before;
+  }
+
+  /** Whether the hub may have a unit, although the new document has it as deleted. */
+  private readonly mayBeMasked = (old: Y.ID): boolean => {
+    if (!this.isNarrowed) return false;
+    const item = this.targets.item(old);
+    return !item || (item.parentSub !== null && memberOf(item.parent as Type, item.parentSub) === undefined);
   };
 
   /** Decodes an edit, and makes its tentative units yield to their rivals. */
@@ -248,7 +267,7 @@ export class Reapplier {
     if (this.isOvertaken(edit)) return false;
     // The hub has GC structs in the place of what it rejected in part.
     // A partial copy also has them for what it does not get, where the hub may accept the edit.
-    const isIntact = (each: Units): boolean => (this.isPartial && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
+    const isIntact = (each: Units): boolean => (this.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);

@@ -17,7 +17,7 @@ import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import { placesOf } from "./paths.js";
 import { Made, Reapplier } from "./reapply.js";
-import type { QueueUnits } from "./reapply.js";
+import type { QueueUnits, Views } from "./reapply.js";
 import { Translation } from "./translation.js";
 import { keptAgainst } from "./unnoticed.js";
 import type { Write } from "./writes.js";
@@ -49,7 +49,7 @@ export interface Rebuilt {
 
 class Attempt {
   readonly doc: Y.Doc;
-  readonly view: string;
+  readonly views: Views;
   /** The index of the first queued edit that has not been reapplied. */
   next = 0;
   batch: Queued[] = [];
@@ -78,7 +78,7 @@ class Attempt {
     const { gc, gcFilter, guid, meta } = before;
     this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
     this.doc.transact(() => base.forEach((update) => Y.applyUpdate(this.doc, update)));
-    this.view = viewOfDocument(this.doc);
+    this.views = { before: viewOfDocument(before), now: viewOfDocument(this.doc) };
     if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
   }
 
@@ -87,7 +87,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.view !== "")));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -132,10 +132,10 @@ export class Recovery {
   start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
     this.base = complete && this.position ? [...this.base, ...missing] : missing;
     this.active = true;
-    const { doc, view } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
+    const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
     // The next attempt may get another view, which cannot continue this one.
-    this.position = view === "" ? position : null;
-    this.leaveOtherViews(viewOfDocument(before), view);
+    this.position = views.now === "" ? position : null;
+    this.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
@@ -201,9 +201,9 @@ export class Recovery {
   }
 
   /** Removes from the resent states what only holds in the view that they were taken from. */
-  private leaveOtherViews(old: string, view: string): void {
+  private leaveOtherViews({ before, now }: Views): void {
     for (const item of this.outbox.items.filter(({ relayed }) => relayed)) {
-      if (![view, ""].includes(viewOfUpdate(item.update) || old)) item.update = withoutView(item.update);
+      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
     }
   }
 
@@ -218,7 +218,9 @@ export class Recovery {
       const { made, lost } = reapplier.reapply(item);
       item.lost = lost;
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
+      const { before, now } = attempt.views;
+      const madeIn = item.madeIn || (before === now ? undefined : before);
+      return made && { wholes, madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }

@@ -21,6 +21,7 @@ import type { Crossing } from "../recovery/id_map.js";
 import { placesOf } from "../recovery/paths.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
+import type { Only } from "../selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
 import { decodeRecord, encodeRecord } from "./records.js";
@@ -51,7 +52,7 @@ export interface StoredCopy {
   /** Empty until the hub has confirmed the object. */
   incarnation: string;
   /** The selected paths, or null for all. */
-  only: readonly string[] | null;
+  only: Only;
   creation: Creation | null;
   base: Map<string, Uint8Array>;
   /** Returns the whole base, also what the replica has seen. */
@@ -79,7 +80,7 @@ export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") 
 export class Journal {
   private incarnation = "";
   private view = "";
-  private only: readonly string[] | null = null;
+  private only: Only = null;
   private rebuilt: string | null = null;
   private readonly base: Base;
   /** The stored edits that the replica has queued, by key. */
@@ -154,7 +155,7 @@ export class Journal {
   }
 
   /** Notes which part of the object the records from now on have. */
-  select(only: readonly string[] | null, view: string): void {
+  select(only: Only, view: string): void {
     Object.assign(this, { only, view });
   }
 

@@ -109,9 +109,9 @@ export function creationsIn(state: Uint8Array): Mark[] {
 }
 
 /** The field `delete set` of `tentative_update`. */
-export function encodeMarks(marks: Mark[]): Uint8Array {
+export function encodeMarks(marks: Mark[], more: Units[]): Uint8Array {
   const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
-  return updateOf([], deletionsFrom(units)).subarray(1);
+  return updateOf([], deletionsFrom([...units, ...more])).subarray(1);
 }
 
 function clipped(marks: Mark[], range: (client: number) => [number, number]): Mark[] {

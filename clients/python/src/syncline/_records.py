@@ -26,7 +26,7 @@ class Change:
         by: The author's identity, if it is known.
         local: Whether this syncer made it.
         cause: Why the object was rebuilt, if that made the change: "refused", "recreated",
-            "dropped" or "rebuilt".
+            "compacted", "view_changed", "dropped" or "rebuilt".
         root: The root that `path` starts from.
         delta: For rich text, what was inserted or formatted from `index` on.
     """
