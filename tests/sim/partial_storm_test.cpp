@@ -106,6 +106,7 @@ struct Seat final : Tap {
   /// The tokens that this player may not have been able to read at any time.
   std::map<std::string, Secret> forbidden;
   std::vector<std::string> written;
+  std::vector<std::string> removed;
 };
 
 Value journal_of(const Seat& seat) {
@@ -217,10 +218,23 @@ class PartialStorm : SimulatedHubs {
     } else if (event < 18 && index != 0) {
       seat.only = selection_number(random.below(3));
       open(seat);
+    } else if (event < 21) {
+      remove_own_token(seat);
     } else {
       write(index);
     }
     world.run_for(std::chrono::microseconds(random.below(random.below(4) == 0 ? 400'000 : 8'000)));
+  }
+
+  static void remove_own_token(Seat& seat) {
+    for (const auto& [name, room] : (*seat->game)["rooms"].items()) {
+      for (std::size_t i = 0; i < room.size(); ++i) {
+        const std::string token = room[i].get().string();
+        if (std::erase(seat.written, token) == 0) continue;
+        seat.removed.push_back(token);
+        return room[i].remove();
+      }
+    }
   }
 
   void write(std::size_t index) {
@@ -305,6 +319,10 @@ class PartialStorm : SimulatedHubs {
             << token << " of seat " << index << " is lost";
         EXPECT_EQ(first, all.rfind(token)) << token << " is there twice";
       }
+      for (const std::string& token : seat.removed)
+        EXPECT_TRUE(all.find(token) == std::string::npos ||
+                    reported.find(token) != std::string::npos)
+            << "the removal of " << token << " by seat " << index << " is lost";
     }
   }
 

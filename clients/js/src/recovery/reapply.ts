@@ -410,10 +410,12 @@ export class Reapplier {
     return !(content instanceof Y.ContentDeleted) && this.ids.absent({ ...id, len: length }).length > 0;
   }
 
-  private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
+  private lostOf(edit: Queued, structs: Y.Item[]): Write[] {
     const { before } = this;
     // The hub also deletes what it rejects in part, and a compaction makes it forget that.
-    const mayBeRejected = ({ client, clock }: Units): boolean => this.ids.isDropped(Y.createID(client, clock)) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
+    // A partial copy sends an edit whose place it lacks, and so has not shown it when the hub returns it.
+    const isReturned = this.views.before !== "" && edit.setbacks > 0;
+    const mayBeRejected = ({ client, clock }: Units): boolean => (isReturned || this.ids.isDropped(Y.createID(client, clock))) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.
