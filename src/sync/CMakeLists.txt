@@ -16,4 +16,5 @@ syncline_layer(sync SOURCES
   syncer_objects.cpp
   syncer_open.cpp
   syncer_talks.cpp
-  talk.cpp)
+  talk.cpp
+  unplaced.cpp)

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "access/same_units.hpp"
+#include "access/view_mark.hpp"
 #include "base/check.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
@@ -83,6 +84,25 @@ void close_gaps(crdt::Update& update, const crdt::Doc& doc) {
 void take(crdt::Doc& doc, const Outbox::Entry& entry) {
   SYNCLINE_CHECK(doc.apply_update_v1(*entry.update).ok(),
                  "an update of our own document cannot be read");
+}
+
+/// As take(). Returns whether that deletes units which the entry does not name, although its writer
+/// had their IDs, up to `clocks`. Its copy had them masked.
+bool take_and_meet_masked(crdt::Doc& doc, const Outbox::Entry& entry,
+                          const crdt::StateVector& clocks) {
+  crdt::DeleteSet deleted;
+  const Handle listening = doc.on_update(
+      [&deleted](const Bytes& made, crdt::Transaction&) { deleted = decoded(made).deletes; });
+  take(doc, entry);
+  const crdt::Update update = decoded(*entry.update);
+  for (const auto& [client, ranges] : update.deletes.ranges())
+    for (const crdt::IdSet::Range& range : ranges)
+      deleted.remove(client, range.clock, range.length);
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& one : structs) deleted.remove(client, one.id.clock, one.length);
+  return std::ranges::any_of(deleted.ranges(), [&](const auto& of) {
+    return of.second.front().clock < clocks.get(of.first);
+  });
 }
 
 /// The last value of the key that a unit is a value of; nullopt for other units, and for none.
@@ -285,6 +305,7 @@ void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused,
 
 void replay(Rebuilt& rebuilt, bool same_history, bool stolen) {
   const crdt::StateVector room = rebuilt.doc->state_vector();
+  const access::ViewMark earlier_view = access::view_of_copy(rebuilt.earlier_clocks);
   std::set<crdt::ClientId> refused_clients;
   crdt::IdSet refused_units;
   for (Outbox::Entry& entry : rebuilt.queue) {
@@ -305,8 +326,12 @@ void replay(Rebuilt& rebuilt, bool same_history, bool stolen) {
       rebuilt.lost_changes += entry.changes;
       continue;
     }
-    take(*rebuilt.doc, entry);
     rebuilt.replayed.push_back(entry);
+    if (earlier_view == access::kWholeView) {
+      take(*rebuilt.doc, entry);
+    } else if (take_and_meet_masked(*rebuilt.doc, entry, rebuilt.earlier_clocks)) {
+      rebuilt.replayed.back().tentative.units.add(earlier_view, 0, access::kViewMarkUnits);
+    }
   }
 }
 

@@ -31,6 +31,8 @@ struct Rebuilt {
   /// The same as ParkedEdit::lost has it; null where the room has used its ids up, so that nobody
   /// can bring it back.
   SharedBytes lost_beyond;
+  /// After a change of view: the clocks of the old copy, with its view mark.
+  crdt::StateVector earlier_clocks = {};
 };
 
 /// The local edits that cannot be replayed.

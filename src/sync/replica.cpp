@@ -458,6 +458,7 @@ void Replica::on_ack(const bus::Ack& ack) {
   if (outbox_.empty()) all_acknowledged();
   if (lacks_no_more) settle();
   if (settled() == before) return;
+  for (const ParkedEdit& accepted : unplaced_.take_upto(settled())) keep({Released{accepted.id}});
   keep({Settled{settled(), safe_position()}});
   backoff_.reset();
   settle();

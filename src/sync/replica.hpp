@@ -30,6 +30,7 @@
 #include "sync/requests.hpp"
 #include "sync/selection.hpp"
 #include "sync/tuning.hpp"
+#include "sync/unplaced.hpp"
 #include "syncline/conflict.hpp"
 
 namespace syncline::sync {
@@ -299,6 +300,10 @@ class Replica final : public object::LiveObjectEvents,
   void put_wanted();
   std::vector<JournalEntry> queued() const;
   void end_kept(const Error& why);
+  /// Stores what the queue changes outside the view of `rebuilt`, until the hub has answered.
+  std::optional<ParkedEdit> store_unplaced(const Rebuilt& rebuilt);
+  /// Reports those edits, since the queue has lost some.
+  void report_unplaced(const Error& why);
 
   ReplicaContext* context_;
   std::string url_;
@@ -319,6 +324,7 @@ class Replica final : public object::LiveObjectEvents,
   /// The room would send another part of the object than the document has, so a rebuild is due.
   bool view_changed_ = false;
   Selection selection_;
+  UnplacedEdits unplaced_;
   /// Of the attempt that is under way.
   std::unique_ptr<Compaction> compaction_;
   std::string owner_;

@@ -206,6 +206,7 @@ Result<void> Replica::follow_compaction(const bus::Subscribed& subscribed) {
   const std::size_t lost_count = reapplied.lost.size();
   report(std::move(rejected), rejected_count, why_rejected);
   report(std::move(reapplied.lost), lost_count, why_lost);
+  report_unplaced(why_lost);
   return {};
 }
 

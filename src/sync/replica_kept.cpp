@@ -456,6 +456,7 @@ void Replica::end_kept(const Error& why) {
   ++attempt_;
   leave_channel();
   const bool unsaved = !outbox_.empty() || creation_.is_open();
+  report_unplaced(why);
   creation_ = {};
   outbox_.clear();
   settle();

@@ -37,12 +37,16 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   // The state of an older incarnation is never merged into a newer one.
   const bool same_history = position_ ? position_->incarnation == subscribed.position.incarnation
                                       : view_changed && creation_.is_joining();
+  const auto self = shared_from_this();
+  const Journal::Batch batch(journal_);
+  std::optional<ParkedEdit> unplaced;
+  if (view_changed && same_history) {
+    unplaced = store_unplaced(rebuilt);
+    rebuilt.earlier_clocks = live_->doc().state_vector();
+  }
   replay(rebuilt, same_history, stolen);
-  // The room must not take these edits for those of a writer who saw the new part.
-  if (const access::ViewMark old = access::view_of_copy(live_->doc().state_vector());
-      view_changed && old != access::kWholeView)
-    for (Outbox::Entry& entry : rebuilt.replayed)
-      entry.tentative.units.add(old, 0, access::kViewMarkUnits);
+  const std::uint64_t made = made_;
+  const bool loses = std::ranges::count(rebuilt.lost, true) > 0;
   if (std::exchange(missing_, false) && !same_history && journal_) {
     // Nobody else may have what was here.
     crdt::Doc nothing({});
@@ -65,7 +69,41 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed) {
   } else {
     put_in_place(std::move(rebuilt), why);
   }
+  // Without a journal, the count of the lost changes includes them.
+  if (loses && !journal_) unplaced_ = {};
+  if (loses) report_unplaced(why);
+  if (unplaced) unplaced_.add(*std::move(unplaced), made);
   return {};
+}
+
+std::optional<ParkedEdit> Replica::store_unplaced(const Rebuilt& rebuilt) {
+  if (rebuilt.queue.empty() ||
+      access::view_of_copy(rebuilt.doc->state_vector()) == access::kWholeView)
+    return std::nullopt;
+  ParkedEdit parked{
+      .why = Error(Code::kConflict, bus::kViewChanged,
+                   "these edits of " + url_ +
+                       " may not have reached the hub, and their place has left the copy"),
+      .time_ms = context_->wall_ms()};
+  if (journal_) {
+    if (before_) parked.changes = find_unplaced(*before_, rebuilt.queue, *rebuilt.doc);
+    if (parked.changes.empty()) return std::nullopt;
+    parked.id = journal_->next_parked();
+    journal_->write({parked});
+  }
+  return parked;
+}
+
+void Replica::report_unplaced(const Error& why) {
+  for (ParkedEdit& parked : unplaced_.take_upto(made_)) {
+    if (context_ == nullptr) return;
+    if (journal_) {
+      journal_->write({Released{parked.id}});
+      park(std::move(parked.changes), why);
+    } else {
+      context_->on_refused(*this, parked.why);
+    }
+  }
 }
 
 void Replica::requeue(const std::vector<Outbox::Entry>& entries) {

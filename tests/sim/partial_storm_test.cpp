@@ -306,11 +306,11 @@ class PartialStorm : SimulatedHubs {
           << "seat " << index;
       const bool has_journal = (hidden & kJournal) == 0 && seat.only.is_null();
       EXPECT_EQ(journal_of(seat), has_journal ? journal : Value::object());
-      // Only a compaction can take the place of an edit away, in a part that its author no longer
-      // gets.
+      // An edit is parked only if its place has left the copy, and a compaction or a crash follows.
       std::string reported;
       for (const Parked& parked : seat->syncer->parked()) {
-        EXPECT_EQ(parked.why.reason(), "compacted") << parked.why.message();
+        EXPECT_TRUE(parked.why.reason() == "compacted" || parked.why.reason() == "view_changed")
+            << parked.why.message();
         for (const Change& change : parked.changes) reported += to_value(change).to_json();
       }
       for (const std::string& token : seat.written) {

@@ -204,6 +204,16 @@ TEST_F(PartialSim, ADeletionInANewlyHiddenPathIsReportedAfterACompaction) {
   EXPECT_EQ(parked_paths(alice_), (std::set<Path>{{"a", "n"}}));
 }
 
+TEST_F(PartialSim, ARejectedEditOfANewlyHiddenPathIsParkedWithItsContent) {
+  share(R"({"a": {"log": []}, "b": 0})", "open");
+  go_offline();
+  board()["a"]["log"].push_back("mine");
+  set_access(hiding("/a", R"("read", "write")"));
+  expect(R"({"a": {"log": []}, "b": 0})", R"({"b": 0})");
+  ASSERT_EQ(parked_paths(alice_), (std::set<Path>{{"a", "log"}}));
+  EXPECT_EQ(alice_->syncer->parked().at(0).changes.at(0).inserted, Value::array({"mine"}));
+}
+
 TEST_F(PartialSim, AGrantWhileOfflineKeepsUnsentEditsAndDeletesNothing) {
   share(R"({"open": [], "secret": {"a": 1}})", hiding("/secret"));
   go_offline();
@@ -240,6 +250,10 @@ TEST_F(PartialSim, EditsOfAPathArriveAfterTheSelectionHasLeftIt) {
   expect(R"({"rooms": {"a": {"n": 1, "log": []}, "b": {"n": 0}}})",
          R"({"rooms": {"b": {"n": 0}}})");
   EXPECT_EQ(alice_->refused, Reasons{});
+  save(alice_);
+  crash(alice_);
+  world_.run_for(seconds(5));
+  EXPECT_TRUE(alice_->syncer->parked().empty());
 }
 
 TEST_F(PartialSim, WhatIsNotSelectedCannotBeRemovedOrOverwritten) {

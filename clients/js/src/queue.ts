@@ -25,7 +25,7 @@ export interface Edit {
   restores: boolean;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
   blind?: boolean | undefined;
-  /** The partial view that it was made in, if the document has another now. The hub then checks it more strictly. */
+  /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
   madeIn?: string | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
@@ -93,7 +93,7 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
   const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
   const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
-  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), keys: run.flatMap(({ keys }) => keys) };
+  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), madeIn: run.find(({ madeIn }) => madeIn)?.madeIn, keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

@@ -6,7 +6,7 @@ import type { Edit, Queued } from "../queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
-import { deleteUnits, deletionsFrom, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
+import { contains, deleteUnits, deletionsFrom, idsOf, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Run } from "./id_map.js";
 import { idKey, insertionsOf, isLive, placeIn } from "./insertions.js";
@@ -88,8 +88,9 @@ export class Reapplier {
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
     if (this.fits(edit, structs, ds)) {
-      const changes = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet.clients.size > 0));
-      return { made: changes || structs.length > 0 || this.isNarrowed ? edit : null, lost: [] };
+      const deleted = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet));
+      if (this.meetsMasked(edit, deleted, ds)) edit.madeIn = this.views.before;
+      return { made: deleted.clients.size > 0 || structs.length > 0 || this.isNarrowed ? edit : null, lost: [] };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
@@ -132,6 +133,18 @@ export class Reapplier {
   /** Whether the new document may lack a part that the old one had. */
   private get isNarrowed(): boolean {
     return this.views.now !== "" && this.views.now !== this.views.before;
+  }
+
+  /** Whether an edit has `deleted` units that it has not `named`, although the old document has their IDs. It had them masked. */
+  private meetsMasked({ update }: Edit, deleted: Deletions, named: Deletions): boolean {
+    if (this.views.before === "" || this.views.before === this.views.now) return false;
+    const own = idsOf(update);
+    for (const { client, clock: first, len } of unitsIn(deleted)) {
+      for (let clock = first; clock < Math.min(first + len, Y.getState(this.before.store, client)); ++clock) {
+        if (!Y.isDeleted(named, Y.createID(client, clock)) && !contains(own, Y.createID(client, clock))) return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
@@ -410,12 +423,13 @@ export class Reapplier {
     return !(content instanceof Y.ContentDeleted) && this.ids.absent({ ...id, len: length }).length > 0;
   }
 
-  private lostOf(edit: Queued, structs: Y.Item[]): Write[] {
+  private lostOf(edit: Edit, structs: Y.Item[]): Write[] {
     const { before } = this;
     // The hub also deletes what it rejects in part, and a compaction makes it forget that.
-    // A partial copy sends an edit whose place it lacks, and so has not shown it when the hub returns it.
-    const isReturned = this.views.before !== "" && edit.setbacks > 0;
-    const mayBeRejected = ({ client, clock }: Units): boolean => (isReturned || this.ids.isDropped(Y.createID(client, clock))) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
+    // A partial copy keeps an edit whose place it lacks in the queue, and cannot show it.
+    const isUnplaced = (units: Units): boolean => this.views.before !== "" && structsIn(before, units).some((struct) => struct instanceof Y.GC);
+    const mayBeRejected = ({ client, clock, len }: Units): boolean =>
+      (this.ids.isDropped(Y.createID(client, clock)) || isUnplaced({ client, clock, len })) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.

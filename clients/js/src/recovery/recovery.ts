@@ -218,9 +218,7 @@ export class Recovery {
       const { made, lost } = reapplier.reapply(item);
       item.lost = lost;
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      const { before, now } = attempt.views;
-      const madeIn = item.madeIn || (before === now ? undefined : before);
-      return made && { wholes, madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
+      return made && { wholes, madeIn: item.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }
