@@ -47,6 +47,17 @@ void Outbox::push_missing(SharedBytes update) {
                   {.update = std::move(update), .relayed = true, .missing = true, .changes = 0});
 }
 
+void Outbox::note_arrival(ByteView update) {
+  if (entries_.empty()) return;
+  // The document reports a damaged update.
+  const Result<crdt::Update> read = crdt::decode_update_v1(update);
+  if (!read.ok()) return;
+  for (const auto& [client, structs] : read->structs)
+    for (const crdt::Struct& one : structs)
+      if (one.is_item() && one.kind != crdt::StructKind::kDeleted)
+        entries_.back().arrived.add(client, one.id.clock, one.length);
+}
+
 crdt::IdSet Outbox::tentative() {
   crdt::IdSet units;
   if (!may_have_marks_) return units;
@@ -138,11 +149,17 @@ void Outbox::merge_unsent() {
   }
   const auto first = entries_.end() - static_cast<std::ptrdiff_t>(taken);
   crdt::Tentative marks;
-  for (auto entry = first; entry != entries_.end(); ++entry) marks.add(entry->tentative);
+  crdt::IdSet arrived;
+  for (auto entry = first; entry != entries_.end(); ++entry) {
+    marks.add(entry->tentative);
+    arrived.add(entry->arrived);
+  }
   entries_.erase(first, entries_.end());
   bytes_ = bytes_ - bytes + merged->size();
-  entries_.push_back(
-      {.update = share(std::move(*merged)), .changes = changes, .tentative = std::move(marks)});
+  entries_.push_back({.update = share(std::move(*merged)),
+                      .changes = changes,
+                      .tentative = std::move(marks),
+                      .arrived = std::move(arrived)});
 }
 
 }  // namespace syncline::sync

@@ -30,6 +30,8 @@ class Outbox {
     /// Its number on the channel it was sent on; 0: not sent on this one.
     std::uint64_t sequence = 0;
     crdt::Tentative tentative = {};
+    /// In a partial copy: the units that arrived with content while this was the newest entry.
+    crdt::IdSet arrived = {};
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
@@ -42,6 +44,9 @@ class Outbox {
   void merge();
   /// Puts what the room lacks before everything else that is unsent. Gone with unsend().
   void push_missing(SharedBytes update);
+
+  /// Adds the content of a remote update to `arrived` of the newest entry, if there is one.
+  void note_arrival(ByteView update);
 
   bool empty() const { return entries_.empty(); }
   /// Whether something that the room lacked waits for its acknowledgement.

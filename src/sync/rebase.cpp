@@ -87,17 +87,20 @@ void take(crdt::Doc& doc, const Outbox::Entry& entry) {
 }
 
 /// As take(). Returns whether that deletes units which the entry does not name, although its writer
-/// had their IDs, up to `clocks`. Its copy had them masked.
+/// had their IDs, up to `clocks`, and they have not `arrived` since. Its copy had them masked.
 bool take_and_meet_masked(crdt::Doc& doc, const Outbox::Entry& entry,
-                          const crdt::StateVector& clocks) {
+                          const crdt::StateVector& clocks, const crdt::IdSet& arrived) {
   crdt::DeleteSet deleted;
   const Handle listening = doc.on_update(
       [&deleted](const Bytes& made, crdt::Transaction&) { deleted = decoded(made).deletes; });
   take(doc, entry);
   const crdt::Update update = decoded(*entry.update);
-  for (const auto& [client, ranges] : update.deletes.ranges())
-    for (const crdt::IdSet::Range& range : ranges)
-      deleted.remove(client, range.clock, range.length);
+  crdt::all_parts(doc, crdt::IdSet(deleted), [&](const crdt::UnitView*, const crdt::IdRange& part) {
+    for (const crdt::IdSet* seen : {&update.deletes, &arrived})
+      for (const crdt::IdSet::Range& range : seen->intersection(part))
+        deleted.remove(part.client, range.clock, range.length);
+    return true;
+  });
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& one : structs) deleted.remove(client, one.id.clock, one.length);
   return std::ranges::any_of(deleted.ranges(), [&](const auto& of) {
@@ -306,6 +309,8 @@ void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused,
 void replay(Rebuilt& rebuilt, bool same_history, bool stolen) {
   const crdt::StateVector room = rebuilt.doc->state_vector();
   const access::ViewMark earlier_view = access::view_of_copy(rebuilt.earlier_clocks);
+  crdt::IdSet arrived;
+  for (const Outbox::Entry& entry : rebuilt.queue) arrived.add(entry.arrived);
   std::set<crdt::ClientId> refused_clients;
   crdt::IdSet refused_units;
   for (Outbox::Entry& entry : rebuilt.queue) {
@@ -329,7 +334,7 @@ void replay(Rebuilt& rebuilt, bool same_history, bool stolen) {
     rebuilt.replayed.push_back(entry);
     if (earlier_view == access::kWholeView) {
       take(*rebuilt.doc, entry);
-    } else if (take_and_meet_masked(*rebuilt.doc, entry, rebuilt.earlier_clocks)) {
+    } else if (take_and_meet_masked(*rebuilt.doc, entry, rebuilt.earlier_clocks, arrived)) {
       rebuilt.replayed.back().tentative.units.add(earlier_view, 0, access::kViewMarkUnits);
     }
   }

@@ -141,7 +141,7 @@ bool Replica::select(Value only) {
 
 void Replica::use_schema(const Value& schema, bool is_partial) {
   const bool none = schema.is_null() || schema.is_undefined();
-  if (std::exchange(skips_schema_, is_partial) == is_partial &&
+  if (std::exchange(is_partial_, is_partial) == is_partial &&
       (none ? !schema_ : schema_ && *schema_ == schema))
     return;
   schema_ = none ? nullptr : std::make_shared<const Value>(schema);
@@ -377,6 +377,8 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
   std::vector<object::RemotePart> remote;
   remote.reserve(parts.size());
   for (const bus::Part& part : parts) remote.push_back({.by = part.by, .update = *part.update});
+  if (is_partial_)
+    for (const bus::Part& part : parts) outbox_.note_arrival(*part.update);
   crdt::IdSet tentative = outbox_.tentative();
   for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
   return live_->apply_remote(remote, tentative);

@@ -336,7 +336,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Who made what came since the object is followed here, where the rules ask for creators.
   access::Authorship authors_;
   std::shared_ptr<const Value> schema_;
-  bool skips_schema_ = false;
+  bool is_partial_ = false;
 
   Outbox outbox_;
   std::uint64_t made_ = 0;

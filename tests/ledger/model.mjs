@@ -65,9 +65,8 @@ export class Ledger {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
-    // The hub also rejects the other insertions into that list which it gets with a move. At a change of view, a
-    // client takes for hidden what had just arrived in a container that it has replaced.
-    const meetsSecrets = this.hasSecrets && (effects.destroyed.length > 0 || touched.some(({ place }) => isWithin(place, "cards")));
+    // The hub also rejects the other insertions into that list which it gets with a move.
+    const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
     const mayBeRejected =
       invalid || meetsSecrets || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };

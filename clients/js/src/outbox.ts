@@ -162,6 +162,14 @@ export class Outbox {
     return true;
   }
 
+  /** Adds the content of a remote update to `arrived` of the newest edit, if there is one. */
+  noteArrival(update: Uint8Array): void {
+    const newest = this.items.at(-1);
+    for (const struct of newest ? Y.decodeUpdate(update).structs : []) {
+      if (struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)) (newest!.arrived ??= []).push({ ...struct.id, len: struct.length });
+    }
+  }
+
   /** Marks everything as unsent, for the next channel. */
   rewind(): void {
     this.sequence = 0;

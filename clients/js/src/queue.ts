@@ -9,6 +9,7 @@ import type { Write } from "./recovery/writes.js";
 import { mergeMarks } from "./tentative/marks.js";
 import type { Mark } from "./tentative/marks.js";
 import { deletionsFrom, standsOn, updateOf, without } from "./updates.js";
+import type { Units } from "./updates.js";
 import { isViewMark } from "./view_mark.js";
 
 /** An update, with how it was made. */
@@ -58,6 +59,8 @@ export interface Queued extends Edit {
   unapplied?: boolean;
   /** The incarnation of an unapplied edit, if that is not the document's. */
   incarnation?: string;
+  /** In a partial copy: the units that arrived with content while this was the newest edit. */
+  arrived?: Units[];
   /** During a rebuild: the update that was last sent for it. */
   posted?: Uint8Array;
   outcome: Outcome | null;
@@ -93,7 +96,8 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
   const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
   const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
   const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
-  return { ...run[0]!, update, marks, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), madeIn: run.find(({ madeIn }) => madeIn)?.madeIn, keys: run.flatMap(({ keys }) => keys) };
+  const arrived = run.flatMap((item) => item.arrived ?? []);
+  return { ...run[0]!, update, marks, arrived, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), madeIn: run.find(({ madeIn }) => madeIn)?.madeIn, keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

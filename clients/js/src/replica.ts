@@ -436,8 +436,8 @@ export class Replica {
 
   private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
     this.markIncarnation(this.doc, position.incarnation);
-    this.selection.held = this.selection.asked;
-    this.journal?.select(this.selection.held, viewOf(Y.decodeStateVector(state_vector)));
+    this.selection.hold(viewOf(Y.decodeStateVector(state_vector)));
+    this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.apply(missing);
   }
@@ -454,6 +454,7 @@ export class Replica {
       this.trace("syncer", "object", "change", by);
       this.rights.foresight.noteAuthor(update, by);
       const content = unmarked(update);
+      if (this.selection.view) this.outbox.noteArrival(content);
       this.journal?.received(content);
       this.applyRemote([content], by);
     }
@@ -615,8 +616,8 @@ export class Replica {
     this.creation = null;
     this.compactions.clear();
     this.markIncarnation(doc, incarnation);
-    this.selection.held = this.selection.asked;
-    journal?.select(this.selection.held, viewOfDocument(doc));
+    this.selection.hold(viewOfDocument(doc));
+    journal?.select(this.selection.held, this.selection.view);
     journal?.keepMerged(merged);
     journal?.keepCrossings(crossings);
     journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);

@@ -15,6 +15,13 @@ export class Selection {
   asked: Only = null;
   /** By the document. */
   held: Only = null;
+  /** The view of the document (view_mark.ts). */
+  view = "";
+
+  /** Notes that the document has the answer to the last subscription. */
+  hold(view: string): void {
+    [this.held, this.view] = [this.asked, view];
+  }
 
   get isHeld(): boolean {
     return JSON.stringify(this.held) === JSON.stringify(this.wanted);

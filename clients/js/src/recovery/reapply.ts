@@ -49,6 +49,8 @@ export class Made {
 export interface QueueUnits {
   deleted(): Deletions;
   tentative(): Deletions;
+  /** What has arrived with content since they were made. */
+  arrived(): Deletions;
 }
 
 /** The views of the old and the new document; see view_mark.ts. */
@@ -141,7 +143,8 @@ export class Reapplier {
     const own = idsOf(update);
     for (const { client, clock: first, len } of unitsIn(deleted)) {
       for (let clock = first; clock < Math.min(first + len, Y.getState(this.before.store, client)); ++clock) {
-        if (!Y.isDeleted(named, Y.createID(client, clock)) && !contains(own, Y.createID(client, clock))) return true;
+        const id = Y.createID(client, clock);
+        if (!Y.isDeleted(named, id) && !contains(own, id) && !Y.isDeleted(this.queue.arrived(), id)) return true;
       }
     }
     return false;

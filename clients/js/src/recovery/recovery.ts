@@ -58,9 +58,11 @@ class Attempt {
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
   private deleted: Deletions | undefined;
+  private arrived: Deletions | undefined;
   private tentative: { last: number; units: Deletions } | undefined;
   private readonly queue: QueueUnits = {
     deleted: () => (this.deleted ??= Y.mergeDeleteSets(this.outbox.items.map(({ update }) => Y.decodeUpdate(update).ds))),
+    arrived: () => (this.arrived ??= deletionsFrom(this.outbox.items.flatMap((item) => item.arrived ?? []))),
     tentative: () => {
       // The program may write during an attempt.
       const { last } = this.outbox;
