@@ -25,8 +25,9 @@ precompile() {
     -o "build/tidy/$1.pch"
 }
 precompile product &
-precompile tests -include gtest/gtest.h -include random
-wait $!
+product=$!
+precompile tests -DGTEST_HAS_PTHREAD=1 -include gtest/gtest.h -include random
+wait "$product"
 # The units differ in flags that do not affect these headers.
 precompiled() { printf -- '--extra-arg=%s ' -Xclang -fno-validate-pch -include-pch "$PWD/build/tidy/$1.pch" | xargs; }
 
