@@ -344,9 +344,11 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   Judgement out;
   const crdt::IdSet again = refused_again(update, head);  // Not of what was cut.
   // A plain client's full delete set tells of refused changes for ever, whatever the rules are now.
-  // So does an update that is sent again because its rejection was lost.
+  // So does a blind move that is sent again because its rejection was lost.
+  const bool is_partial = writer.sight != nullptr || earlier_view != access::kWholeView;
   const auto kept_before = head.kept.find(std::string(writer.identity));
-  if ((writer.plain ? writer.relayed : !again.empty()) && kept_before != head.kept.end())
+  if ((writer.plain ? writer.relayed : is_partial && !again.empty()) &&
+      kept_before != head.kept.end())
     update.deletes = difference(update.deletes, kept_of(update.deletes, kept_before->second, doc));
   out.held = std::move(held);
   // The document would still cut texts, and make roots, where that says so; and nobody else's
@@ -355,8 +357,7 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   if (const Result<void> bounded = check_subdocuments(update); !bounded.ok())
     return refused(bounded.error().code(), std::string(bounded.error().reason()),
                    bounded.error().message(), {});
-  if (writer.verdict.verdict == access::Verdict::kByPath || !head.refused.empty() ||
-      writer.sight != nullptr || earlier_view != access::kWholeView ||
+  if (writer.verdict.verdict == access::Verdict::kByPath || !head.refused.empty() || is_partial ||
       !may_take_rooms(update, head, writer)) {
     Partition partition(update, doc, head, authors, writer, earlier_view);
     if (partition.refuses()) {
