@@ -1,4 +1,5 @@
-// ESLint's and typescript-eslint's recommended rules, for every file but those of tools/lint/exempt.txt.
+// ESLint's and typescript-eslint's recommended rules, for every file but those of tools/lint/exempt.txt
+// and the release checks, which never change.
 // The rules need no type information: `npm run typecheck` runs the type checker on the sources.
 import { readFileSync } from "node:fs";
 import js from "@eslint/js";
@@ -11,7 +12,7 @@ const exempt = readFileSync(new URL("tools/lint/exempt.txt", import.meta.url), "
   .filter((line) => line && !line.startsWith("#"));
 
 export default defineConfig(
-  globalIgnores(["**/build/", "**/dist/", ".cache/", ...exempt]),
+  globalIgnores(["**/build/", "**/dist/", ".cache/", "tests/release/*/stored.mjs", ...exempt]),
   js.configs.recommended,
   typescript.configs.recommended,
   {

@@ -1,23 +1,25 @@
 # What each release promised (README.md), checked against the release build.
 set(command ${SYNCLINE_RELEASE_TREE}/syncline)
-foreach(commit 2d07478)
-  set(folder ${CMAKE_CURRENT_SOURCE_DIR}/${commit})
-  set(test release.${commit})
-  add_test(NAME ${test}.api COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/api.mjs ${command} ${folder})
-  add_test(NAME ${test}.cli COMMAND bash ${folder}/cli.sh ${command})
-  add_test(NAME ${test}.stored COMMAND bash ${folder}/stored.sh ${command})
-  add_test(NAME ${test}.client COMMAND ${SYNCLINE_NODE} ${folder}/client.mjs ${command})
-  set_tests_properties(${test}.api ${test}.cli ${test}.stored ${test}.client PROPERTIES LABELS release TIMEOUT 600)
-  set_tests_properties(${test}.api ${test}.client PROPERTIES FIXTURES_REQUIRED client_js)
+set(here ${CMAKE_CURRENT_SOURCE_DIR})
+
+# syncline_release_test(NAME FIXTURE command...)
+function(syncline_release_test name fixture)
+  add_test(NAME release.${name} COMMAND ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  # The scripts read their data from $CASES/../release/COMMIT.
+  set_tests_properties(release.${name} PROPERTIES LABELS release TIMEOUT 600 FIXTURES_REQUIRED "${fixture}" SKIP_RETURN_CODE 77
+                       ENVIRONMENT "CASES=${here};PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site")
+endfunction()
+
+syncline_release_test(2d07478.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/2d07478 --hub)
+syncline_release_test(2d07478.cli "" bash ${here}/2d07478/cli.sh ${command})
+syncline_release_test(2d07478.stored "" bash ${here}/2d07478/stored.sh ${command})
+syncline_release_test(2d07478.client client_js ${SYNCLINE_NODE} ${here}/2d07478/client.mjs ${command})
+
+foreach(commit e2d1f60 6f027db)
+  syncline_release_test(${commit}.surface client_js bash ${here}/${commit}/surface.sh ${command})
+  syncline_release_test(${commit}.stored nats_server bash ${here}/with_nats.sh bash ${here}/${commit}/stored.sh ${command})
+  syncline_release_test(${commit}.client_storage client_js ${SYNCLINE_NODE} ${here}/${commit}/stored.mjs ${command})
 endforeach()
 
-set(folder ${CMAKE_CURRENT_SOURCE_DIR}/e2d1f60)
-set(test release.e2d1f60)
-add_test(NAME ${test}.surface COMMAND bash ${folder}/surface.sh ${command} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-add_test(NAME ${test}.stored COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/with_nats.sh bash ${folder}/stored.sh ${command})
-add_test(NAME ${test}.client_storage COMMAND ${SYNCLINE_NODE} ${folder}/stored.mjs ${command})
-set_tests_properties(${test}.surface ${test}.stored ${test}.client_storage PROPERTIES LABELS release TIMEOUT 600)
-set_tests_properties(${test}.surface ${test}.client_storage PROPERTIES FIXTURES_REQUIRED client_js)
-set_tests_properties(${test}.stored PROPERTIES FIXTURES_REQUIRED nats_server SKIP_RETURN_CODE 77)
-# The script reads its data from $CASES/../release/e2d1f60.
-set_tests_properties(${test}.client_storage PROPERTIES ENVIRONMENT CASES=${CMAKE_CURRENT_SOURCE_DIR})
+syncline_release_test(6f027db.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/6f027db)
+syncline_release_test(6f027db.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/6f027db/api.py ${command})

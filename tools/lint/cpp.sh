@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs clang-tidy over every C++ file that tools/lint/exempt.txt does not list.
+# Runs clang-tidy over every C++ file that tools/lint/exempt.txt does not list, except the release checks.
 #
 #   tools/lint/cpp.sh [PATH...]   only the files below these paths
 #
@@ -14,7 +14,7 @@ cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON >/dev/null
 
 declare -A pending  # the files to lint that no job covers yet
 while read -r file; do pending[$PWD/$file]=1; done \
-  < <(git ls-files -- "$@" | grep -E '\.[ch]pp$' | grep -vxFf tools/lint/exempt.txt)
+  < <(git ls-files -- "$@" ':!tests/release/*/*' | grep -E '\.[ch]pp$' | grep -vxFf tools/lint/exempt.txt)
 
 jobs=()    # one line of arguments for each run of clang-tidy
 sources=() # the sources that these runs read
