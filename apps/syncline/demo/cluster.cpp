@@ -76,24 +76,33 @@ class Background {
   pid_t pid_ = 0;
 };
 
-/// Returns `count` different loopback addresses whose ports are free now.
-std::vector<std::string> free_addresses(std::size_t count) {
-  std::vector<int> sockets;
-  std::vector<std::string> addresses;
-  while (addresses.size() < count) {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    auto* const generic = reinterpret_cast<sockaddr*>(&address);
-    const int socket = sockets.emplace_back(::socket(AF_INET, SOCK_STREAM, 0));
-    if (::bind(socket, generic, size) != 0 || ::getsockname(socket, generic, &size) != 0)
-      throw Error(Code::kInternal, "cannot find a free port");
-    addresses.push_back("127.0.0.1:" + std::to_string(ntohs(address.sin_port)));
+/// Keeps free loopback ports for programs that have yet to start. Linux gives a bound port to no
+/// program that asks for any port, but with SO_REUSEADDR one that names it can listen there.
+class ReservedPorts {
+ public:
+  /// Returns `count` new addresses.
+  std::vector<std::string> reserve(std::size_t count) {
+    std::vector<std::string> addresses;
+    while (addresses.size() < count) {
+      sockaddr_in address{};
+      address.sin_family = AF_INET;
+      address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+      socklen_t size = sizeof(address);
+      auto* const generic = reinterpret_cast<sockaddr*>(&address);
+      const int socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+      sockets_.emplace_back([socket] { ::close(socket); });
+      const int on = 1;
+      if (::setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) != 0 ||
+          ::bind(socket, generic, size) != 0 || ::getsockname(socket, generic, &size) != 0)
+        throw Error(Code::kInternal, "cannot find a free port");
+      addresses.push_back("127.0.0.1:" + std::to_string(ntohs(address.sin_port)));
+    }
+    return addresses;
   }
-  for (const int socket : sockets) ::close(socket);
-  return addresses;
-}
+
+ private:
+  std::vector<Handle> sockets_;
+};
 
 std::string nats_urls(const std::vector<std::string>& addresses) {
   std::string urls;
@@ -106,10 +115,9 @@ std::string nats_urls(const std::vector<std::string>& addresses) {
 class DemoCluster {
  public:
   DemoCluster() {
-    const std::vector<std::string> free = free_addresses(3 * kDemoNodes);
-    const std::vector<std::string> clients(free.begin(), free.begin() + kDemoNodes);
-    const std::vector<std::string> routes(free.begin() + kDemoNodes, free.end() - kDemoNodes);
-    addresses_.assign(free.end() - kDemoNodes, free.end());
+    const std::vector<std::string> clients = ports_.reserve(kDemoNodes);
+    const std::vector<std::string> routes = ports_.reserve(kDemoNodes);
+    addresses_ = ports_.reserve(kDemoNodes);
     for (std::size_t i = 0; i < kDemoNodes; ++i) start_server(i, clients[i], routes);
     print("Started 3 NATS servers: " + nats_urls(clients) + "\n");
     for (std::size_t i = 0; i < kDemoNodes; ++i)
@@ -153,6 +161,7 @@ class DemoCluster {
   }
 
   TemporaryDirectory directory_;
+  ReservedPorts ports_;
   std::vector<std::string> addresses_;
   std::deque<Background> servers_;
   std::deque<Background> hubs_;
