@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import test from "node:test";
-import { chromium } from "playwright-core";
+import { launchChromium } from "../e2e/browser.mjs";
 import { makeCertificate, startProvider } from "../e2e/identity_provider.mjs";
 import { DEADLINE } from "../e2e/support.mjs";
 import { eventually, freePorts, Reader } from "./reader.mjs";
@@ -18,8 +18,7 @@ const TYPED_TEXT = "A sentence typed by mistake.";
 async function startBrowser(t, { cert }) {
   const key = new X509Certificate(readFileSync(cert)).publicKey.export({ type: "spki", format: "der" });
   const trust = `--ignore-certificate-errors-spki-list=${createHash("sha256").update(key).digest("base64")}`;
-  const args = [trust, "--disable-background-networking", "--disable-gpu"];
-  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", chromiumSandbox: false, args });
+  const browser = await launchChromium([trust]);
   t.after(() => browser.close());
   return browser;
 }

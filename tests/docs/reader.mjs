@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { launchChromium } from "../e2e/browser.mjs";
 import { buildProject, install } from "../e2e/installed.mjs";
 import { DEADLINE, temporaryDirectory } from "../e2e/support.mjs";
 import { Shell, write } from "./shell.mjs";
@@ -124,8 +125,7 @@ export class Reader {
       () => listens(hostname, Number(port)),
       () => `nothing listens at ${url}`,
     );
-    const { chromium } = await import("playwright-core");
-    const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", chromiumSandbox: false });
+    const browser = await launchChromium();
     try {
       const page = await browser.newPage();
       page.setDefaultTimeout(4 * DEADLINE);

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
 import { build } from "vite";
+import { launchChromium } from "./browser.mjs";
 
 const ENTRY = 'import * as syncline from "@syncline/client"; import * as Y from "yjs"; Object.assign(globalThis, { syncline, Y });';
 
@@ -18,11 +18,7 @@ export async function startBrowser() {
     response.end(isScript ? output[0].code : '<!doctype html><script type="module" src="/client.js"></script>');
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const browser = await chromium.launch({
-    executablePath: "/usr/bin/chromium",
-    chromiumSandbox: false,
-    args: ["--disable-background-networking", "--disable-gpu"],
-  });
+  const browser = await launchChromium();
   const context = await browser.newContext();
   return {
     async tab() {

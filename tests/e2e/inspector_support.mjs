@@ -1,7 +1,7 @@
 // For the inspector's tests: REST as one caller, and the page in Debian's Chromium.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import test from "node:test";
+import { launchChromium } from "./browser.mjs";
 import { until } from "./providers.mjs";
 import { DEADLINE } from "./support.mjs";
 
@@ -73,14 +73,7 @@ class Inspector {
 
 /** Starts Chromium until the tests end. `open` fails its test if the page throws or breaks its CSP. */
 export async function startBrowser() {
-  const executablePath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
-  assert.ok(executablePath, "no Chromium on this machine: install the package chromium");
-  const { chromium } = await import("playwright-core");
-  const browser = await chromium.launch({
-    executablePath,
-    chromiumSandbox: false,
-    args: ["--disable-background-networking", "--disable-gpu"],
-  });
+  const browser = await launchChromium();
   test.after(() => browser.close());
 
   /** `base` is a hub or a URL; `fragment` has the fields of a deep link. */

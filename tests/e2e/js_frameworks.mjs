@@ -6,10 +6,10 @@ import process from "node:process";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
 import { compile } from "svelte/compiler";
 import { build, preview } from "vite";
 import { compileScript, parse } from "vue/compiler-sfc";
+import { launchChromium } from "./browser.mjs";
 import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
 
 const root = fileURLToPath(new URL("frameworks", import.meta.url));
@@ -39,7 +39,7 @@ const server = await preview(config);
 const hub = await startHub();
 const bob = syncer(hub, "bob");
 const board = await bob.create("board", { title: "Plan" }, { access: "open" });
-const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", chromiumSandbox: false, args: ["--disable-background-networking", "--disable-gpu"] });
+const browser = await launchChromium();
 test.after(async () => {
   await Promise.all([browser.close(), server.close(), bob.close()]);
   await hub.stop();

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import process from "node:process";
 import test from "node:test";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
 import { build, preview } from "vite";
+import { launchChromium } from "./browser.mjs";
 import { asking, DEADLINE, startHub, temporaryDirectory } from "./support.mjs";
 
 // This only finds a port. The page must first run without a hub.
@@ -21,11 +21,7 @@ const config = {
 };
 await build(config);
 const server = await preview(config);
-const browser = await chromium.launch({
-  executablePath: "/usr/bin/chromium",
-  chromiumSandbox: false,
-  args: ["--disable-background-networking", "--disable-gpu"],
-});
+const browser = await launchChromium();
 test.after(async () => {
   await browser.close();
   await server.close();

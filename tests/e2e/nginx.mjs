@@ -64,7 +64,8 @@ writeFileSync(
     }
   }`,
 );
-const nginx = spawn("/usr/sbin/nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
+const nginx = spawn("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
+  env: { ...process.env, PATH: `${process.env.PATH}:/usr/sbin` },
   stdio: ["ignore", "ignore", "inherit"],
 });
 process.on("exit", () => nginx.kill("SIGKILL"));

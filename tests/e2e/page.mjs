@@ -3,21 +3,14 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { chromium } from "playwright-core";
+import { launchChromium } from "./browser.mjs";
 import { asking, DEADLINE, run, startHub, temporaryDirectory } from "./support.mjs";
 
-const executablePath = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find(existsSync);
-assert.ok(executablePath, "no Chromium on this machine: install the package chromium");
-
 const demo = await startHub({ mode: "demo" });
-const browser = await chromium.launch({
-  executablePath,
-  chromiumSandbox: false,
-  args: ["--disable-background-networking", "--disable-gpu"],
-});
+const browser = await launchChromium();
 const complaints = [];
 
 /** Only `syncline demo` has the page at "/". */

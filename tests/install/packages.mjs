@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import test from "node:test";
-import { chromium } from "playwright-core";
+import { launchChromium } from "../e2e/browser.mjs";
 import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
 import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
@@ -193,11 +193,7 @@ test("a copy of the browser editor, built with the npm tarball, shares text and 
   t.after(() => server.close());
   const hub = await startHub();
   t.after(() => hub.stop());
-  const browser = await chromium.launch({
-    executablePath: "/usr/bin/chromium",
-    chromiumSandbox: false,
-    args: ["--disable-background-networking", "--disable-gpu"],
-  });
+  const browser = await launchChromium();
   t.after(() => browser.close());
 
   const errors = [];

@@ -1,0 +1,16 @@
+// Starts this machine's Chromium, wherever it is on the PATH.
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import process from "node:process";
+
+const NAMES = ["chromium", "chromium-browser", "google-chrome"];
+
+/** `more`: further arguments of the browser. */
+export async function launchChromium(more = []) {
+  const folders = process.env.PATH.split(delimiter);
+  const executablePath = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+  assert.ok(executablePath, `none of ${NAMES.join(", ")} is on the PATH: install Chromium`);
+  const { chromium } = await import("playwright-core");
+  return chromium.launch({ executablePath, chromiumSandbox: false, args: ["--disable-background-networking", "--disable-gpu", ...more] });
+}
