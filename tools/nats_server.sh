@@ -2,7 +2,7 @@
 # Prints the path of a NATS server for the cluster's tests, demo and benchmark.
 #
 #   tools/nats_server.sh         2.14 or later: from the PATH, or built with Go in build/nats
-#   tools/nats_server.sh --old   Debian 12's, which hubs must reject: unpacked there, not installed
+#   tools/nats_server.sh --old   Debian's, which hubs must reject: unpacked there, not installed
 #
 # Exits with 77 if there is no way to get it.
 set -euo pipefail
