@@ -92,6 +92,6 @@ case $target in
   conan)
     python3 -m venv "$deps/python"
     "$deps/python/bin/pip" install -q --disable-pip-version-check 'conan>=2,<3' ;;
-  libc++ | pip) ;;
+  libc++ | pip | debian*) ;;
 esac
 touch "$deps.done"
