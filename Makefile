@@ -3,6 +3,7 @@
 SHELL := /bin/bash
 JOBS ?= $(shell nproc)
 STAGE := tools/stage.sh
+SELECT := CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) python3 tools/select_tests.py
 ARGS ?=
 PEERS ?=
 PREFIX ?= /usr/local
@@ -35,18 +36,34 @@ examples: build
 docs: setup-docs
 	@docs/api/build.sh build/docs
 
-## test: build everything and run every test, most under AddressSanitizer and UBSan; ends in `N passed, N failed`
-test: setup-test
-	@$(STAGE) "build release" $(MAKE) --no-print-directory release
-	@$(STAGE) "build tests" $(MAKE) --no-print-directory dev
-	@$(STAGE) "tests" tools/run_tests.sh build/dev -j $(JOBS)
+## test: build and run every test; ends in `N passed, N failed` (make test ARGS=PATTERN: only the matching tests)
+test sanitize: export PATTERN := $(value ARGS)
+test: setup-test build/web/index.html
+	@cmake --preset test >/dev/null
+ifeq ($(value ARGS),)
+	@$(STAGE) "build product" cmake --build build/release -j $(JOBS) --target syncline_command
+	@$(STAGE) "build tests" cmake --build build/release -j $(JOBS)
+	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(JOBS)
+else
+	@$(SELECT) build/release "$$PATTERN"
+	@tools/run_tests.sh build/release/selected -j $(JOBS)
+endif
 
-## check: format, layers, lint
-check: setup-test
+## sanitize: run the C++ tests under AddressSanitizer and UBSan (make sanitize ARGS=PATTERN: only the matching tests)
+sanitize: setup-sanitize release
+	@cmake --preset dev >/dev/null
+ifeq ($(value ARGS),)
+	@$(STAGE) "build with sanitizers" cmake --build build/dev -j $(JOBS)
+endif
+	@$(SELECT) build/dev "$${PATTERN:---compiled}"
+	@$(STAGE) "tests with sanitizers" tools/run_tests.sh build/dev/selected -j $(JOBS)
+
+## check: format, layers, lint, types, and a compile check for Windows and macOS
+check: setup-check
 	@$(STAGE) "check" tools/check.sh
 
 ## format: reformat the C++ sources and the Python client
-format: setup-test
+format: setup-check
 	tools/check.sh fix
 
 ## bench: the engine beside its rivals (docs/reference/performance.md; make bench ARGS="--traces DIR"; PEERS=native: Rust's too)
@@ -62,10 +79,10 @@ instructions: setup-test release
 	@node bench/instructions.mjs build/release/syncline --renew
 
 ## soak: the randomized tests and fuzzers for long (docs/internals/testing.md)
-soak: setup-test
+soak: setup-sanitize
 	tools/soak.sh $(ARGS)
 
-## ports: build for Windows, ARM and macOS, with other compilers, Conan and pip, and test (make ports ARGS=windows)
+## ports: build for Windows, ARM and macOS, with other compilers, Conan and pip, in fresh Debian roots, and test (make ports ARGS=windows)
 ports: setup-test release
 	@tools/ports/run.sh $(ARGS)
 
@@ -79,7 +96,7 @@ clean:
 
 release: build/web/index.html
 	@cmake --preset release >/dev/null
-	cmake --build --preset release -j $(JOBS)
+	@$(STAGE) "build" cmake --build --preset release -j $(JOBS)
 
 dev: build/web/index.html
 	@cmake --preset dev >/dev/null
@@ -90,7 +107,7 @@ build/web/index.html: $(WEB_SOURCES) package-lock.json
 	npm run --silent build --workspace clients/js
 	npm run --silent build --workspace web
 
-setup-build setup-package setup-docs setup-test setup-bench:
+setup-build setup-package setup-docs setup-test setup-check setup-sanitize setup-bench:
 	@tools/setup.sh $(@:setup-%=%)
 
 help:
@@ -99,5 +116,5 @@ help:
 
 # The set-up must finish before a build starts, also under make -j. The builds run in parallel by themselves.
 .NOTPARALLEL:
-.PHONY: demo build install package examples docs test check format bench bench-hub instructions soak ports build-time clean \
-        release dev help setup-build setup-package setup-docs setup-test setup-bench
+.PHONY: demo build install package examples docs test sanitize check format bench bench-hub instructions soak ports build-time clean \
+        release dev help setup-build setup-package setup-docs setup-test setup-check setup-sanitize setup-bench

@@ -1,32 +1,33 @@
-# Shortens the dev build, in which a unit spends almost half of its time on headers: all targets share two precompiled
-# headers, and the product has larger units. The release build uses neither, so it still finds a missing #include.
-option(SYNCLINE_PRECOMPILED "Share precompiled headers between all targets (clang, with the tests)" OFF)
-if(NOT SYNCLINE_PRECOMPILED)
-  return()
-endif()
+# Shortens the build of the tests, in which a unit spends almost half of its time on headers: the targets share two
+# precompiled headers. A Debug build uses them for the product too, and gives it larger units. A Release build compiles
+# the product exactly as it does without the tests, and so finds a missing #include.
+option(SYNCLINE_PRECOMPILED "Share precompiled headers between the tests" OFF)
 
-find_package(GTest REQUIRED)
-# A header that was precompiled for a library must suit the programs too.
-set(CMAKE_CXX_COMPILE_OPTIONS_PIE -fPIC)
-# Lets ccache share the results between clones.
-target_compile_options(syncline_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
-
-file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cpp CONTENT "")
-foreach(kind product tests)
-  add_library(precompiled_${kind} OBJECT ${PROJECT_BINARY_DIR}/empty.cpp)
-  target_include_directories(precompiled_${kind} PRIVATE include)
-  target_link_libraries(precompiled_${kind} PRIVATE syncline_flags)
-  target_precompile_headers(precompiled_${kind} PRIVATE cmake/precompiled.hpp)
-endforeach()
-target_link_libraries(precompiled_tests PRIVATE GTest::gtest)
-target_precompile_headers(precompiled_tests PRIVATE <gtest/gtest.h> <random>)
+# Defines the precompiled headers, with the compile options of the calling directory.
+function(syncline_precompile)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cpp CONTENT "")
+  foreach(kind product tests)
+    add_library(precompiled_${kind} OBJECT ${PROJECT_BINARY_DIR}/empty.cpp)
+    target_include_directories(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/include)
+    target_link_libraries(precompiled_${kind} PRIVATE syncline_flags)
+    target_precompile_headers(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.hpp)
+  endforeach()
+  target_link_libraries(precompiled_tests PRIVATE GTest::gtest)
+  target_precompile_headers(precompiled_tests PRIVATE <gtest/gtest.h> <random>)
+endfunction()
 
 function(syncline_use_precompiled directory)
   get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
   foreach(target IN LISTS targets)
     get_target_property(libraries ${target} LINK_LIBRARIES)
     # The public headers must compile alone.
-    if(NOT libraries MATCHES syncline_flags OR target MATCHES "^(precompiled_|tidy_headers)")
+    if(NOT libraries MATCHES syncline_flags OR target STREQUAL tidy_headers)
+      continue()
+    endif()
+    # A header that was precompiled for a library must suit the programs too. Without a timestamp, clones share it in ccache.
+    set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+    target_compile_options(${target} PRIVATE -fPIC "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
+    if(target MATCHES "^precompiled_")
       continue()
     elseif(libraries MATCHES GTest::gtest)
       target_precompile_headers(${target} REUSE_FROM precompiled_tests)
@@ -40,4 +41,3 @@ function(syncline_use_precompiled directory)
     syncline_use_precompiled(${child})
   endforeach()
 endfunction()
-cmake_language(DEFER CALL syncline_use_precompiled ${PROJECT_SOURCE_DIR})

@@ -1,29 +1,17 @@
 # All tests. Labels: unit, property, sim, e2e, instructions, tidy, install, release, docs; `ctest -L unit` runs one kind.
-find_package(GTest REQUIRED)
-include(GoogleTest)
+include(gtest.cmake)
 include(CTest)
 
 # What users get, for the tests that look from outside. `make test` builds it first.
 set(SYNCLINE_RELEASE_TREE ${PROJECT_SOURCE_DIR}/build/release)
 
-# syncline_test(NAME LABEL kind SOURCES file... LINK target...)
-#
-# One GoogleTest binary, one ctest test per TEST(). A suite that finds no test fails. `TIMEOUT none`: what tools/run_tests.sh
-# is told, for tests that run as long as they are asked to.
-function(syncline_test name)
-  cmake_parse_arguments(ARG "" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
-  if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 120)
-  endif()
-  add_executable(${name} ${ARG_SOURCES})
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
-  target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK} GTest::gtest GTest::gtest_main)
-  set(timeout TIMEOUT ${ARG_TIMEOUT})
-  if(ARG_TIMEOUT STREQUAL "none")
-    set(timeout)
-  endif()
-  gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES LABELS ${ARG_LABEL} ${timeout})
-endfunction()
+# The tests run briefly, so optimizing them would take longer than it saves. They link the product as it was built.
+set(CMAKE_CXX_FLAGS_RELEASE -O0)
+# The set-up of the tests may have installed mold after the product was built.
+find_program(SYNCLINE_TESTS_MOLD mold)
+if(SYNCLINE_TESTS_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_link_options(-fuse-ld=mold)
+endif()
 
 foreach(layer base encoding schema crdt content doc editors object access bus storage room transport ssb peer webhook host sync hub adapters simulation syncline)
   add_subdirectory(unit/${layer})
@@ -33,5 +21,16 @@ foreach(kind property conformance sim e2e ledger ssb instructions tidy install r
 endforeach()
 add_subdirectory(../clients/python/tests python)
 
-add_test(NAME tools.run_tests COMMAND ${SYNCLINE_NODE} --test ${CMAKE_CURRENT_SOURCE_DIR}/support/run_tests.test.mjs)
-set_tests_properties(tools.run_tests PROPERTIES LABELS unit TIMEOUT 120)
+foreach(tool run_tests select_tests system_packages)
+  add_test(NAME tools.${tool} COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/support/${tool}.test.mjs)
+  set_tests_properties(tools.${tool} PROPERTIES LABELS unit TIMEOUT 120)
+endforeach()
+
+if(SYNCLINE_PRECOMPILED)
+  syncline_precompile()
+  if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+    syncline_use_precompiled(${PROJECT_SOURCE_DIR})
+  else()
+    syncline_use_precompiled(${CMAKE_CURRENT_SOURCE_DIR})
+  endif()
+endif()

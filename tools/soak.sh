@@ -28,8 +28,8 @@ done
 make --no-print-directory dev release
 packaging/wheel.sh build/release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
-cmake --preset release -B build/optimised -DSYNCLINE_TESTS=ON >/dev/null
-cmake --build build/optimised -j "$(nproc)" --target sim_convergence sim_peers property_object
+cmake --preset test >/dev/null
+cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 cmake --preset tsan >/dev/null
@@ -52,7 +52,7 @@ done >>"$plan"
 # As in `make test`: damaged updates differ in listed ways (tests/conformance/README.md).
 printf 'differ node tests/conformance/differ.mjs build/release/syncline --groups format,xml,v2,undo,position,snapshot,subdoc\n' >>"$plan"
 printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --timeout %d\n' $((minutes * 60 + 600)) >>"$plan"
-printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/optimised/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
+printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/release/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_python node tests/ledger/ledger.mjs build/release/syncline python\n' >>"$plan"
@@ -68,8 +68,8 @@ printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_sc
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"
-printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_peers\n' >>"$plan"
-printf 'Simulation env -u SYNCLINE_SEEDS build/optimised/tests/sim/sim_convergence\n' >>"$plan"
+printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/release/tests/sim/sim_peers\n' >>"$plan"
+printf 'Simulation env -u SYNCLINE_SEEDS build/release/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
   grep -E "^[^ ]*($(IFS='|'; echo "${names[*]}"))" "$plan" >"$plan.chosen" || { printf 'soak: nothing has such a name\n' >&2; exit 2; }
   mv "$plan.chosen" "$plan"

@@ -9,14 +9,12 @@ add_test(NAME client_js.build
 set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_SETUP client_js)
 
 # Its own tests need no hub.
-add_test(NAME client_js.unit
-         COMMAND ${SYNCLINE_NODE} --test test/address.test.mjs test/assign.test.mjs test/codec.test.mjs test/connection.test.mjs
-                 test/file_storage.test.mjs test/foresight.test.mjs test/observe.test.mjs test/ordered_list.test.mjs
-                 test/parts.test.mjs
-                 test/presence.test.mjs test/react.test.mjs test/refusals.test.mjs test/syncer.test.mjs test/view.test.mjs
-                 test/undo.test.mjs
-         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
-set_tests_properties(client_js.unit PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
+foreach(name address assign codec connection file_storage foresight observe ordered_list parts presence react refusals
+             syncer undo view)
+  add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${PROJECT_SOURCE_DIR}/clients/js/test/${name}.test.mjs
+           WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
+  set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
+endforeach()
 
 # syncline_e2e(NAME [TIMEOUT seconds] [ARGS argument...]): runs NAME.mjs.
 function(syncline_e2e name)

@@ -6,7 +6,7 @@ syncline_test(sim_offline LABEL sim TIMEOUT 600
           compaction_test.cpp
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_cluster LABEL sim TIMEOUT none
-  SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp
+  SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp ../unit/storage/storage_suite.hpp
   LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_partial LABEL sim TIMEOUT none
   SOURCES nats.cpp partial_test.cpp partial_storm_test.cpp tap.cpp

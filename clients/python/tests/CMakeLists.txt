@@ -1,6 +1,7 @@
 # The Python client, tested as the wheel that `make package` builds.
 add_test(NAME client_python.build COMMAND ${PROJECT_SOURCE_DIR}/packaging/wheel.sh ${SYNCLINE_RELEASE_TREE})
-set_tests_properties(client_python.build PROPERTIES LABELS e2e TIMEOUT 900 PROCESSORS 2 FIXTURES_SETUP client_python)
+set_tests_properties(client_python.build PROPERTIES LABELS e2e TIMEOUT 900 PROCESSORS 2 FIXTURES_SETUP client_python
+                     REQUIRED_FILES ${SYNCLINE_RELEASE_TREE}/syncline)
 
 set(environment PYTHONPATH=${SYNCLINE_RELEASE_TREE}/python/site SYNCLINE_COMMAND=${SYNCLINE_RELEASE_TREE}/syncline
                 SYNCLINE_WHEELS=${SYNCLINE_RELEASE_TREE}/python/wheel)

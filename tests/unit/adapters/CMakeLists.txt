@@ -2,7 +2,7 @@
 find_package(OpenSSL REQUIRED)
 find_package(SQLite3 REQUIRED)
 syncline_test(unit_adapters_sqlite LABEL unit SOURCES faulty_vfs.cpp sqlite_damage_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp
-              commit_pacer_test.cpp os_test.cpp
+              commit_pacer_test.cpp os_test.cpp ../storage/storage_suite.hpp
               LINK syncline::adapters_sqlite SQLite::SQLite3)
 syncline_test(unit_adapters_asio LABEL unit
   SOURCES asio_executor_test.cpp asio_network_test.cpp worker_pool_test.cpp asio_fan_out_test.cpp
