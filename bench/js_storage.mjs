@@ -72,7 +72,7 @@ async function apply () {
   return performance.now() - start
 }
 
-const median = all => all.toSorted((a, b) => a - b)[all.length >> 1]
+const median = all => [...all].sort((a, b) => a - b)[all.length >> 1]
 const ms = time => `${time.toFixed(1)} ms`
 
 await withHub(command, async address => {

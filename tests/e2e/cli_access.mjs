@@ -114,7 +114,7 @@ test("policy check says which rule decided, and who is in the groups that rules 
   const write = ["policy", "check", adds, ...as("eve"), "--action", "write", "--object", "comm://a/b", "--path"];
   assert.equal((await run([...write, "/chat/1"])).status, 0);
   assert.equal((await run([...write, "/chat/1", "--exists"])).status, 1);
-  assert.equal((await run([...write.with(6, "read"), "chat"])).status, 2, "no pointer");
+  assert.equal((await run([...write.slice(0, 6), "read", ...write.slice(7), "chat"])).status, 2, "no pointer");
   assert.equal((await run([...write.slice(0, 2), "--group", "staff", ...write.slice(2), "/chat/1"])).status, 0);
   const early = file("early.json", { rules: [{ effect: "allow", actions: "read", who: "*", when: { time: { between: ["05:00", "07:00"] } } }] });
   const at = async (time) => (await run(["policy", "check", early, ...as("eve"), "--action", "read", "--object", "comm://a/b", "--at", time])).status;

@@ -201,7 +201,7 @@ test("a large, compacted object survives the hand-over of a stopping hub", async
   await until(() => providers.every(({ doc }) => doc.getMap("data").get("after")), "the providers to resume");
   assert.deepEqual(await client(t, hubs[2], "carol").read(url), { text, after: true });
   const takeovers = await Promise.all(hubs.map((hub) => hub.metric("cluster_takeovers_total")));
-  assert.deepEqual(takeovers.toSorted(), [0, 0, 1]);
+  assert.deepEqual(takeovers.sort(), [0, 0, 1]);
 });
 
 test("backup and restore move objects into a cluster and out of it", async () => {

@@ -1,4 +1,5 @@
 // Editors' documents from outside: `get --as`, `set --as` and `?as=`, with real editors on a hub.
+import "./web_crypto.mjs";
 import { window } from "../editors/dom.mjs"; // first: editors look for a page when they are loaded
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,5 @@
 // Markdown, HTML and Slate, and values that JSON cannot express, with real editors on a hub.
+import "./web_crypto.mjs";
 import { place, window } from "../editors/dom.mjs"; // first: editors look for a page when they are loaded
 import assert from "node:assert/strict";
 import test from "node:test";

@@ -1,5 +1,6 @@
 // Yjs 13, Yjs 14 and pycrdt get their whole document: on a slow link, after a hole in a client's
 // clocks, and after a compaction.
+import "./web_crypto.mjs";
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { describe, test } from "node:test";

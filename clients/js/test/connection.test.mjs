@@ -1,6 +1,7 @@
 // A connection over a line that is slow, in virtual time.
 import assert from "node:assert/strict";
-import test, { mock } from "node:test";
+import test from "node:test";
+import FakeTimers from "@sinonjs/fake-timers";
 import { decode, encode } from "../dist/codec.js";
 import { Connection } from "../dist/connection.js";
 
@@ -32,13 +33,15 @@ function connect() {
   return { connection, hub };
 }
 
-test.beforeEach(() => mock.timers.enable({ apis: ["setTimeout", "Date"] }));
-test.afterEach(() => mock.timers.reset());
+// Node 18's own mock timers lack Date.
+let clock;
+test.beforeEach(() => void (clock = FakeTimers.install({ toFake: ["setTimeout", "clearTimeout", "Date"] })));
+test.afterEach(() => clock.uninstall());
 
 test("answers may be late while a slow line brings others", () => {
   const { connection, hub } = connect();
   for (let i = 0; i < 12; i++) {
-    mock.timers.tick(5000);
+    clock.tick(5000);
     hub.say(EVENT);
     if (i > 0) assert.ok(connection.busy);
   }
@@ -52,7 +55,7 @@ test("a large message may take long while the hub says that it is coming", () =>
   const { connection, hub } = connect();
   connection.send({ ...EVENT, value: "x".repeat(100_000) });
   for (let i = 0; i < 12; i++) {
-    mock.timers.tick(5000);
+    clock.tick(5000);
     hub.say({ type: "ping", request: 0, nonce: 0 });
     assert.equal(connection.state, "connected");
     assert.ok(connection.busy);
