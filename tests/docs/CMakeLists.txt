@@ -6,6 +6,7 @@ function(syncline_docs_test name script)
 endfunction()
 
 syncline_docs_test(links links)
+syncline_docs_test(manual manual)
 syncline_docs_test(steps steps)
 syncline_docs_test(types types)
 syncline_docs_test(readme page ${SYNCLINE_RELEASE_TREE}/syncline README.md)

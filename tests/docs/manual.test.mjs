@@ -1,0 +1,58 @@
+// Checks the manual's length, and its table of errors against the source. Run it in the repository's root.
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+
+const WORDS_MAX = 70_000;
+
+const SOURCES = ["src", "apps", "clients/js/src", "clients/python/native"];
+
+/** Reasons that the storage, NATS and Scuttlebutt layers use internally. */
+const INTERNAL_REASONS = new Set(["corrupt", "hung_up", "unknown_method"]);
+
+/** Matches a code and its reason. An error with only one further argument has a message and no reason. */
+const ERROR_FORMS = [
+  /[({]\s*Code::(k\w+),\s*(?:std::string\()?(?:\w+::)?("[a-z_]+"|k\w+)\)?,/g,
+  /\.code = Code::(k\w+)[,;]\s*\w*\.reason = (?:\w+::)?("[a-z_]+"|k\w+)/g,
+  /SynclineError\(\s*(\d+),\s*("[a-z_]+")/g,
+];
+
+const read = (file) => readFileSync(file, "utf8");
+
+function filesBelow(directory) {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(directory, entry.name);
+    return entry.isDirectory() ? filesBelow(path) : [path];
+  });
+}
+
+/** Returns the errors whose code and reason are literals or named constants. */
+function errorsInSource() {
+  const files = SOURCES.flatMap(filesBelow).filter((file) => /\.([ch]pp|ts)$/.test(file));
+  const source = files.map(read).join("\n");
+  const constants = new Map([...source.matchAll(/ (k\w+) = "([a-z_]+)";/g)].map(([, name, word]) => [name, word]));
+  return ERROR_FORMS.flatMap((form) => [...source.matchAll(form)]).map(([, code, reason]) => ({
+    code,
+    reason: constants.get(reason) ?? reason.replaceAll('"', ""),
+  }));
+}
+
+test(`the manual has fewer than ${WORDS_MAX} words`, (t) => {
+  const topLevel = readdirSync("docs").map((name) => join("docs", name));
+  const files = ["README.md", ...topLevel, ...filesBelow("docs/guides"), ...filesBelow("docs/reference")];
+  const words = files.filter((file) => file.endsWith(".md")).flatMap((file) => read(file).match(/\S+/g) ?? []).length;
+  t.diagnostic(`${words} words`);
+  assert.ok(words < WORDS_MAX, `the manual has ${words} words: state each fact once, and link to it`);
+});
+
+test("errors.md lists each reason under its code", () => {
+  const sections = read("docs/reference/errors.md").split(/^#+ /m);
+  const isListed = ({ code, reason }) =>
+    sections.some((section) => section.split("\n")[0].includes(code) && section.includes(`\n| \`${reason}\` |`));
+
+  const errors = errorsInSource().filter(({ reason }) => !INTERNAL_REASONS.has(reason));
+  assert.ok(errors.length > 100, `found only ${errors.length} errors in the source: update ERROR_FORMS`);
+  const missing = errors.filter((error) => !isListed(error)).map(({ code, reason }) => `${code} ${reason}`);
+  assert.deepEqual([...new Set(missing)], []);
+});
