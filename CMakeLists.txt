@@ -25,6 +25,11 @@ if((SYNCLINE_TESTS OR SYNCLINE_FUZZ) AND NOT SYNCLINE_COMMAND)
                       "Pass -DSYNCLINE_TESTS=OFF -DSYNCLINE_FUZZ=OFF, or -DSYNCLINE_COMMAND=ON.")
 endif()
 
+# CMake's own module also finds a Boost that is only a folder of headers, as in a cross build.
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 OLD)
+endif()
+
 # Included by path, so that a parent project's modules of the same names are not picked up.
 include(cmake/options.cmake)
 include(cmake/precompiled.cmake)

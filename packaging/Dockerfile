@@ -3,7 +3,9 @@
 #
 #   make package
 #   docker build -f packaging/Dockerfile -t syncline build/packages
-FROM debian:12-slim
+# The release on which the package was built.
+ARG DEBIAN=12
+FROM debian:${DEBIAN}-slim
 
 COPY syncline_*.deb /tmp/
 RUN apt-get update \

@@ -9,7 +9,7 @@ PATH=$PATH:/usr/sbin
 # ---- What each target needs: `need NAME APT_DEPENDENCY CHECK...`. Only single tests need what has `want` instead.
 
 compiler() {
-  need 'a C++20 compiler (GCC 12, clang 16 or later)' g++ header version '__GNUC__ >= 12 || __clang_major__ >= 16'
+  need 'a C++20 compiler (GCC 12, clang 19 or later)' g++ header version '__GNUC__ >= 12 || __clang_major__ >= 19'
 }
 
 product() {

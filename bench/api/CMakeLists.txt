@@ -4,6 +4,6 @@ project(ApiBench LANGUAGES CXX)
 
 find_package(Syncline REQUIRED)
 find_package(nlohmann_json REQUIRED)
-find_package(Boost 1.81 REQUIRED)
+find_package(Boost 1.81 CONFIG REQUIRED)
 add_executable(api growth.cpp loading.cpp main.cpp)
 target_link_libraries(api PRIVATE syncline::syncline nlohmann_json::nlohmann_json Boost::headers)

@@ -31,6 +31,13 @@ test("the release build leaves out the simulation", () => {
   assert.doesNotMatch(first, /syncline_simulation/);
 });
 
+test("adding the tests changes no command of the product", () => {
+  provide("node", "npm");
+  const withTests = new Set(configure("-DSYNCLINE_TESTS=ON", "-DSYNCLINE_PRECOMPILED=ON").split("\n"));
+  assert.ok([...withTests].some((line) => line.includes("unit_crdt")));
+  assert.deepEqual(first.split("\n").filter((line) => !withTests.has(line)), []);
+});
+
 test("installing ccache and mold after the first build changes no command", () => {
   assert.doesNotMatch(first, /ccache|=mold/);
   provide("ccache", "mold");

@@ -5,6 +5,7 @@
 #   tools/ports/debian.sh 12|13 COMMAND...   runs a command in the clone of the existing root
 #
 # The root gets make, git, this machine's certificate authorities and, so that the cluster tests run, its NATS server.
+# SYNCLINE_DEBIAN_MIRROR names a mirror other than debootstrap's default.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 PATH=$PATH:/usr/sbin
@@ -28,9 +29,11 @@ create() {
   if [ -d /usr/local/share/ca-certificates ]; then cp -rL /usr/local/share/ca-certificates "$root/usr/local/share/"; fi
   # The root shares this machine's network, so its packages must not start their services.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
+  # The root is temporary, so dpkg need not wait for the disk.
+  echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/unsafe-io"
   if nats=$(tools/nats_server.sh); then cp "$nats" "$root/usr/local/bin/"; fi
   git clone -q --no-hardlinks . "$root/root/syncline"
-  inside update-ca-certificates >/dev/null
+  inside update-ca-certificates >>"$root.log" 2>&1
 }
 
 # Runs a command in the clone. Its mounts and processes end with it. This uses pivot_root, because Linux allows no user

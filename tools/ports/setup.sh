@@ -73,7 +73,10 @@ build_cmark_for_windows() {
 }
 
 tools/setup.sh "ports-$target"
-[ ! -f "$deps.done" ] || exit 0
+if [ -f "$deps.done" ] || [[ $target =~ ^(libc\+\+|pip|debian) ]]; then
+  mkdir -p "${deps%/*}"
+  exit 0
+fi
 printf 'setup: installing the libraries for %s\n' "$target"
 rm -rf "$deps"
 mkdir -p "${deps%/*}"
@@ -92,6 +95,5 @@ case $target in
   conan)
     python3 -m venv "$deps/python"
     "$deps/python/bin/pip" install -q --disable-pip-version-check 'conan>=2,<3' ;;
-  libc++ | pip | debian*) ;;
 esac
 touch "$deps.done"
