@@ -1,6 +1,6 @@
 // One document, edited from the C++ API and from real Quill, ProseMirror, Yjs and the JavaScript client.
 //
-//     node tests/e2e/cpp_editors.mjs build/release/syncline build/dev/tests/e2e/cpp_editor
+//     node tests/e2e/cpp_editors.mjs build/release/syncline build/release/tests/e2e/cpp_editor
 import { window } from "../editors/dom.mjs"; // first: editors look for a page when they are loaded
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
