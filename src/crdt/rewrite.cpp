@@ -63,6 +63,18 @@ void keep_structs(const Doc& from, Doc& to, const StateVector& kept) {
   to.apply(std::move(update));
 }
 
+/// Whether `item` is not kept, and may have split a surrogate pair of the kept text before it. The
+/// halves became U+FFFD, and a copy that has only the kept structs needs the same split.
+bool splits_kept_pair(const StructStore& store, const Item& item, const StateVector& kept) {
+  const auto is_kept = [&](const Item& one) {
+    return one.end() <= kept.get(store.id_of(one).client);
+  };
+  if (item.left == kNone) return false;
+  const Item& left = store[item.left];
+  return left.kind == StructKind::kString && !left.deleted &&
+         store.text(left).ends_with("\xEF\xBF\xBD") && is_kept(left) && !is_kept(item);
+}
+
 }  // namespace
 
 void rewrite(const Doc& from, Doc& to, const StateVector& kept,
@@ -90,6 +102,12 @@ void rewrite(const Doc& from, Doc& to, const StateVector& kept,
       const Item& old = source.store[ref];
       const IdRange units = source.store.range_of(old);
       Ref made = kNone;
+      if (old.deleted) {
+        made = target.new_item(spot);
+        target.store.set_content(target.store[made], StructKind::kDeleted, 1, {});
+        target.integrate(transaction, made);
+        return made;
+      }
       if (const Clock last = old.end() - 1; last < same.get(units.client)) {
         made = target.store.find(target.store.index_of(units.client), last);
         target.cut_behind(transaction, made, last);
@@ -108,7 +126,8 @@ void rewrite(const Doc& from, Doc& to, const StateVector& kept,
       const TypeState& type = source.type(old_type);
       Ref left = kNone;
       for (Ref ref = type.first; ref != kNone; ref = source.store[ref].right) {
-        if (source.store[ref].deleted) continue;
+        const Item& old = source.store[ref];
+        if (old.deleted && !splits_kept_pair(source.store, old, same)) continue;
         const Ref right = left == kNone ? target.type(new_type).first : target.store[left].right;
         left = copy(ref, {new_type, kNone, left, right});
       }

@@ -10,7 +10,8 @@ namespace syncline::crdt {
 
 /// Copies all roots of `from` into `to`, without tombstones and under the client ID of `to`. The
 /// structs below the clocks of `kept` keep their IDs instead, as far as they depend only on each
-/// other. Calls `copied` with each range of live old units and the new ID of its first, in the
+/// other, and a tombstone stays where it splits one of their surrogate pairs.
+/// Calls `copied` with each range of live old units and the new ID of its first, in the
 /// order of each client's new IDs. REQUIRES: `to` is empty.
 void rewrite(const Doc& from, Doc& to, const StateVector& kept,
              FunctionRef<void(const IdRange& units, ID copy)> copied);

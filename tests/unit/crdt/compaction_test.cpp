@@ -75,6 +75,9 @@ TEST(Rewrite, KeptStructsMergeWithACopyThatHasOnlyThem) {
     user.doc.apply_update_v1(fixed).value();
     for (int step = 0; step < 80; ++step) (chance.one_in(4) ? author : user).edit(chance);
     Doc hub({.client = 2, .cleanup = false});
+    // As in Yjs, a split after a lone surrogate changes the next character in the author's copy.
+    // So the hub must get these structs as they were first sent.
+    hub.apply_update_v1(fixed).value();
     for (const Replica* one : {&author, &user})
       hub.apply_update_v1(one->doc.encode_state_as_update_v1()).value();
 
@@ -88,6 +91,23 @@ TEST(Rewrite, KeptStructsMergeWithACopyThatHasOnlyThem) {
     page.apply_update_v1(compacted.doc.encode_state_as_update_v1(kept)).value();
     EXPECT_EQ(content_as_sent(page), content_as_sent(hub));
   });
+}
+
+TEST(Rewrite, ARemovedInsertionStillSplitsAKeptSurrogatePair) {
+  Doc page({.client = 1});
+  Text(open(page, "t", TypeKind::kText)).insert(0, "a😀b");
+  const StateVector kept = page.state_vector();
+  Doc hub({.client = 2});
+  hub.apply_update_v1(page.encode_state_as_update_v1()).value();
+  Text text(open(hub, "t", TypeKind::kText));
+  text.insert(2, "x");
+  text.remove(2, 1);
+
+  const Rewritten once(hub, 3, kept);
+  const Rewritten twice(once.doc, 4, kept);
+  page.apply_update_v1(twice.doc.encode_state_as_update_v1(kept)).value();
+  EXPECT_EQ(open(page, "t", TypeKind::kText).to_json(), Value("a\uFFFD\uFFFDb"));
+  EXPECT_EQ(content_of(page), content_of(hub));
 }
 
 TEST(Rewrite, UsageEstimatesTheRewrittenSize) {
@@ -143,8 +163,9 @@ TEST(Reapplier, RepeatsRandomEditsOnceAcrossTwoCompactions) {
     client.apply_update_v1(second.doc.encode_state_as_update_v1()).value();
     Reapplier reapplier(writer.doc, client, ids, 2000, kNoMarks, nullptr);
     for (const Bytes& update : queue)
-      if (const Bytes again = reapplier.reapply(decode_update_v1(update).value()); !again.empty())
+      if (const Bytes again = reapplier.reapply(decode_update_v1(update).value()); !again.empty()) {
         EXPECT_FALSE(second.doc.apply_update_v1(again).value().pending);
+      }
     const Value content = content_of(second.doc);
     const Value expected = content_as_sent(writer.doc);
     for (const std::size_t root : {0U, 2U})
