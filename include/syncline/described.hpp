@@ -263,9 +263,11 @@ T read(const Value* from, Path& at) {
   } else if constexpr (Dictionary<T>) {
     require(value.is_object(), value, at, wanted<T>);
     T made;
-    for (const auto& [name, member] : value.members())
-      made.emplace(read_key<typename T::key_type>(name, at),
-                   read_below<typename T::mapped_type>(&member, at, name));
+    for (const auto& [name, member] : value.members()) {
+      // Read first, so that every compiler reports a wrong key before a wrong value.
+      auto key = read_key<typename T::key_type>(name, at);
+      made.emplace(std::move(key), read_below<typename T::mapped_type>(&member, at, name));
+    }
     return made;
   } else if constexpr (Variant<T>) {
     return read_variant<T>(value, at);
