@@ -126,7 +126,7 @@ constexpr std::string_view kPlain[] = {"1",
                                        R"({"$float":"NaN"})",
                                        R"({"$float":"no"})"};
 
-std::string quoted(std::string_view text) { return '"' + std::string(text) + '"'; }
+std::string json_string(std::string_view text) { return '"' + std::string(text) + '"'; }
 
 class Programmer {
  public:
@@ -152,8 +152,8 @@ class Programmer {
       case 7:
         return line(choices_.below(2) == 0 ? "doc.snapshot" : "doc.state_vector", "");
       case 8:
-        return line("doc.from_snapshot",
-                    bytes("snapshot", snapshots_) + R"(,"as":)" + quoted(choices_.pick(kDocs)));
+        return line("doc.from_snapshot", bytes("snapshot", snapshots_) + R"(,"as":)" +
+                                             json_string(choices_.pick(kDocs)));
       case 9:
         return line(choices_.below(4) == 0 ? "doc.unobserve" : "doc.observe",
                     R"(,"target":)" + target() + maybe(R"(,"deep":true)"));
@@ -174,7 +174,7 @@ class Programmer {
       case 15:
         return line("undo.new",
                     R"(,"undo":"u","scope":)" +
-                        (choices_.below(2) == 0 ? quoted("doc") : "[" + target() + "]") +
+                        (choices_.below(2) == 0 ? json_string("doc") : "[" + target() + "]") +
                         R"(,"capture_timeout":)" + number());
       case 16:
       case 17: {
@@ -212,8 +212,8 @@ class Programmer {
 
  private:
   std::string line(std::string_view op, const std::string& fields) {
-    return R"({"id":1,"op":)" + quoted(op) + R"(,"doc":)" + quoted(choices_.pick(kDocs)) + fields +
-           "}";
+    return R"({"id":1,"op":)" + json_string(op) + R"(,"doc":)" + json_string(choices_.pick(kDocs)) +
+           fields + "}";
   }
   std::string maybe(std::string text) { return choices_.below(3) == 0 ? text : std::string(); }
   std::string number() { return std::to_string(choices_.below(10)); }
@@ -235,17 +235,17 @@ class Programmer {
 
   /// Base64 of something that was answered, now and then with one byte changed.
   std::string chosen(const std::vector<std::string>& known) {
-    if (known.empty()) return quoted("AAA=");
+    if (known.empty()) return json_string("AAA=");
     const std::string& text = known[known.size() - 1 - choices_.below(known.size())];
-    if (choices_.below(4) != 0) return quoted(text);
+    if (choices_.below(4) != 0) return json_string(text);
     Bytes bytes = encoding::from_base64(text).value();
-    if (bytes.empty()) return quoted(text);
+    if (bytes.empty()) return json_string(text);
     const std::size_t at = choices_.below(bytes.size());
     bytes[at] = static_cast<std::uint8_t>(bytes[at] ^ (1U << choices_.below(8)));
-    return quoted(encoding::to_base64(bytes));
+    return json_string(encoding::to_base64(bytes));
   }
   std::string bytes(std::string_view name, const std::vector<std::string>& known) {
-    return "," + quoted(name) + ":" + chosen(known);
+    return "," + json_string(name) + ":" + chosen(known);
   }
 
   std::string delta() {
@@ -254,7 +254,7 @@ class Programmer {
       const std::size_t kind = choices_.below(4);
       text += kind == 0   ? R"({"retain":)" + number()
               : kind == 1 ? R"({"delete":)" + number()
-              : kind == 2 ? R"({"insert":)" + quoted(choices_.pick(kTexts))
+              : kind == 2 ? R"({"insert":)" + json_string(choices_.pick(kTexts))
                           : R"({"insert":)" + value(2);
       if (choices_.below(2) == 0) text += R"(,"attributes":)" + std::string(choices_.pick(kMarks));
       text += left > 1 ? "}," : "}";
@@ -272,7 +272,7 @@ class Programmer {
   std::string value(int depth = 0) {
     const std::size_t kind = depth > 3 ? 0 : choices_.below(10);
     const std::string entries =
-        "{" + quoted(choices_.pick(kKeys)) + ":" + (kind > 3 ? value(depth + 1) : "1") + "}";
+        "{" + json_string(choices_.pick(kKeys)) + ":" + (kind > 3 ? value(depth + 1) : "1") + "}";
     switch (kind) {
       case 4:
         return R"({"$type":"map","entries":)" + entries + "}";
@@ -284,7 +284,7 @@ class Programmer {
         return R"({"$type":"xml-element","name":"p","attributes":)" + entries + R"(,"children":)" +
                values(depth + 1) + "}";
       case 8:
-        return R"({"$type":"xml-text","text":)" + quoted(choices_.pick(kTexts)) + "}";
+        return R"({"$type":"xml-text","text":)" + json_string(choices_.pick(kTexts)) + "}";
       case 9: {
         constexpr std::string_view kOthers[] = {
             R"({"$type":"doc","guid":"g","options":{"autoLoad":true}})",
@@ -303,16 +303,16 @@ class Programmer {
 
   std::string operation() {
     const auto op = [&](std::string_view name, const std::string& fields) {
-      return R"({"op":)" + quoted(name) + R"(,"target":)" + target() + fields + "}";
+      return R"({"op":)" + json_string(name) + R"(,"target":)" + target() + fields + "}";
     };
     const auto at = [&] { return R"(,"at":)" + number(); };
     const auto span = [&] { return at() + R"(,"length":)" + number(); };
-    const auto key = [&] { return R"(,"key":)" + quoted(choices_.pick(kKeys)); };
-    const auto name = [&] { return R"(,"name":)" + quoted(choices_.pick(kKeys)); };
+    const auto key = [&] { return R"(,"key":)" + json_string(choices_.pick(kKeys)); };
+    const auto name = [&] { return R"(,"name":)" + json_string(choices_.pick(kKeys)); };
     switch (choices_.below(16)) {
       case 0:
         return op("text.insert",
-                  at() + R"(,"text":)" + quoted(choices_.pick(kTexts)) + attributes());
+                  at() + R"(,"text":)" + json_string(choices_.pick(kTexts)) + attributes());
       case 1:
         return op("text.embed", at() + R"(,"value":)" + value() + attributes());
       case 2:
@@ -376,13 +376,13 @@ void run_program(Checked& session, ByteView bytes) {
     programmer.hear(session.request(programmer.next()));
   // Everything that is left can be read and handed on.
   for (const std::string_view doc : kDocs) {
-    const std::string of = R"(,"doc":)" + quoted(doc) + "}";
+    const std::string of = R"(,"doc":)" + json_string(doc) + "}";
     session.ask(R"({"id":0,"op":"doc.roots")" + of);
     const Value state = session.ask(R"({"id":0,"op":"doc.encode")" + of);
     const Value* update = state.find("update");
     if (update == nullptr) continue;
-    const Value inspected =
-        session.ask(R"({"id":0,"op":"update.inspect","update":)" + quoted(update->string()) + "}");
+    const Value inspected = session.ask(R"({"id":0,"op":"update.inspect","update":)" +
+                                        json_string(update->string()) + "}");
     SYNCLINE_CHECK(*inspected.find("ok") == Value(true), "a document that cannot be handed on");
   }
 }

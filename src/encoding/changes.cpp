@@ -41,13 +41,13 @@ TextDelta to_delta(const Change& change) {
                                    to_pointer(change.path) +
                                    "\" does not edit a text: read the text again");
   TextDelta delta;
-  if (change.index > 0) delta.push_back({.retain = change.index});
+  if (change.index > 0) delta.emplace_back().retain = change.index;
   delta.insert(delta.end(), change.delta.begin(), change.delta.end());
   if (!splice) return delta;
   if (change.delta.empty() && !change.inserted.string().empty())
-    delta.push_back({.insert = change.inserted});
+    delta.emplace_back().insert = change.inserted;
   if (const std::size_t removed = encoding::utf16_length(change.removed.string()); removed > 0)
-    delta.push_back({.erase = removed});
+    delta.emplace_back().erase = removed;
   return delta;
 }
 

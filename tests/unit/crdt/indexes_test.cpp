@@ -59,9 +59,10 @@ TEST(Indexes, GiveTheAttributesOfALongText) {
         default:
           text.insert(at, "abc");
       }
-      if (typed)
+      if (typed) {
         ASSERT_EQ(Value::parse(typed->second),
                   Value::parse(walked_attributes(text_of(ann))[typed->first]));
+      }
       if (step % 20 != 19) continue;
       exchange_updates(ann, bob);
       exchange_updates(bob, ann);
