@@ -84,9 +84,10 @@ Result<void> remake(const Change& change, content::Tree& tree, std::size_t* inde
     case Change::Type::kAdd: {
       // The writer saw no value here, so a container that another client has made meanwhile stays.
       const Value added = change.new_value.value_or(Value());
-      // Two positions must not become one list of both.
       const std::optional<Value> now = value_at(tree.root(), change.path);
-      if (now && content::is_other_tuple(*now, added, detail::Shape::value(), false) &&
+      if (!now || now->kind() != added.kind()) return tree.set(change.path, added);
+      // Two positions must not become one list of both.
+      if (content::is_other_tuple(*now, added, detail::Shape::value(), false) &&
           added.items().size() > 1)
         return tree.set(change.path, added);
       const content::Baseline nothing{added.is_array() ? Value::array() : Value::object(), {}};

@@ -104,5 +104,13 @@ TEST(Remake, SaysWhereTheParentIsGone) {
   EXPECT_EQ(result.error().code(), Code::kNotFound);
 }
 
+TEST(Conflicts, AnAddedMapOrListIsRemadeWhereThereIsNoneOfItsKind) {
+  for (const char* json : {R"({"a":{"b":[1]}})", R"({"a":["x"]})", R"({"a":{}})", R"({"a":[]})"}) {
+    const Value added = Value::parse(json);
+    for (const char* now : {"{}", R"({"a":null})", R"({"a":7})"})
+      EXPECT_EQ(remade(Value::object(), added, Value::parse(now)), added) << now;
+  }
+}
+
 }  // namespace
 }  // namespace syncline::object
