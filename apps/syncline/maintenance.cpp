@@ -19,7 +19,7 @@
 #include "room/history/check.hpp"
 #include "room/object_state.hpp"
 #include "storage/history_keys.hpp"
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
 

@@ -1,10 +1,10 @@
 syncline_layer(sync SOURCES
-  conflict_resolver.cpp
-  journal.cpp
-  kept.cpp
+  recovery/conflict_resolver.cpp
+  queue/journal.cpp
+  queue/kept.cpp
   link.cpp
-  outbox.cpp pending_creation.cpp
-  rebase.cpp
+  queue/outbox.cpp pending_creation.cpp
+  recovery/rebase.cpp
   replica.cpp
   replica_compaction.cpp
   replica_kept.cpp

@@ -7,7 +7,7 @@
 
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 
 namespace syncline::sync {
 

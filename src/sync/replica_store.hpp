@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
-#include "sync/journal.hpp"
+#include "sync/queue/journal.hpp"
 
 namespace syncline::sync {
 

@@ -7,7 +7,7 @@
 #include "crdt/inspect.hpp"
 #include "object/reapply.hpp"
 #include "object/roots.hpp"
-#include "sync/rebase.hpp"
+#include "sync/recovery/rebase.hpp"
 #include "sync/trees.hpp"
 
 namespace syncline::sync {

@@ -7,8 +7,8 @@
 #include <deque>
 #include <vector>
 
-#include "sync/kept.hpp"
-#include "sync/outbox.hpp"
+#include "sync/queue/kept.hpp"
+#include "sync/queue/outbox.hpp"
 
 namespace syncline::sync {
 

@@ -1,5 +1,5 @@
 // The journal between a replica and a storage that may fail.
-#include "sync/journal.hpp"
+#include "sync/queue/journal.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What a data file holds of an object: entries, snapshots, and what is left of damaged ones.
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 
 #include <gtest/gtest.h>
 

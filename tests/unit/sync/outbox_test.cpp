@@ -1,4 +1,4 @@
-#include "sync/outbox.hpp"
+#include "sync/queue/outbox.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // How the queue stays short: a run of kMergeUpdates unsent updates becomes one, without a document.
-#include "sync/outbox.hpp"
+#include "sync/queue/outbox.hpp"
 
 #include <algorithm>
 #include <utility>

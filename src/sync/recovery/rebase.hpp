@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "crdt/doc.hpp"
-#include "sync/kept.hpp"
-#include "sync/outbox.hpp"
+#include "sync/queue/kept.hpp"
+#include "sync/queue/outbox.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::sync {

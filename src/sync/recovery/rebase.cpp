@@ -1,4 +1,4 @@
-#include "sync/rebase.hpp"
+#include "sync/recovery/rebase.hpp"
 
 #include <algorithm>
 #include <iterator>

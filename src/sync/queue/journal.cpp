@@ -1,4 +1,4 @@
-#include "sync/journal.hpp"
+#include "sync/queue/journal.hpp"
 
 #include <algorithm>
 #include <iterator>

@@ -14,7 +14,7 @@
 #include "base/backoff.hpp"
 #include "base/executor.hpp"
 #include "storage/storage.hpp"
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {

@@ -1,6 +1,6 @@
 // The bytes of a kept object: lib0's primitives, as everywhere. A number says what an entry is;
 // numbers are never reused.
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,7 +10,7 @@
 #include "crdt/stored_state.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/lib0.hpp"
-#include "sync/outbox.hpp"
+#include "sync/queue/outbox.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {

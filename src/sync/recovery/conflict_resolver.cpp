@@ -1,4 +1,4 @@
-#include "sync/conflict_resolver.hpp"
+#include "sync/recovery/conflict_resolver.hpp"
 
 #include "base/log.hpp"
 #include "object/conflicts.hpp"
