@@ -126,11 +126,28 @@ Bytes Reapplier::reapply(Update update) {
   const Handle listening =
       doc_.on_update([&made](const Bytes& bytes, Transaction&) { made = bytes; });
   doc_.transact([&](Transaction&) {
-    const DeleteSet deleted = tentative_.empty() ? DeleteSet() : translate(update.deletes);
+    const DeleteSet deleted = translate(update.deletes);
     for (Struct& item : in_causal_order(update)) insert_unless_yielding(std::move(item), deleted);
     doc_.apply({.structs = {}, .deletes = translate(std::move(update.deletes))});
   });
   return made;
+}
+
+void Reapplier::skip(Update update, const IdSet& except) {
+  for (const Struct& item : in_causal_order(update)) {
+    if (!item.origin || !update.deletes.contains(*item.origin) || except.contains(item.id))
+      continue;
+    const ID last{item.id.client, item.id.clock + item.length - 1};
+    const ID old = standing_for(*item.origin);
+    const Item* const value = find_item(doc_, new_id(old));
+    if (value != nullptr && (value->key() != kNone || tentative_.contains(last)))
+      replaced_.emplace(last, old);
+  }
+}
+
+ID Reapplier::standing_for(ID old) const {
+  const auto found = replaced_.find(old);
+  return found != replaced_.end() ? found->second : old;
 }
 
 void Reapplier::insert_unless_yielding(Struct item, const DeleteSet& deleted) {
@@ -143,12 +160,12 @@ void Reapplier::insert_unless_yielding(Struct item, const DeleteSet& deleted) {
     if (const std::uint64_t front = skipped.clock - item.id.clock; front > 0) {
       Struct piece = item;
       wire::drop_back(piece, item.length - front);
-      insert(std::move(piece));
+      insert(std::move(piece), deleted);
     }
     if (skipped.end() == item.id.clock + item.length) return;
     wire::drop_front(item, skipped.end() - item.id.clock);
   }
-  insert(std::move(item));
+  insert(std::move(item), deleted);
 }
 
 void Reapplier::look_for_rival(const Struct& item, const DeleteSet& deleted) {
@@ -221,7 +238,7 @@ void Reapplier::add(const Alias& alias) {
   yielded_.add(alias.from.client, alias.from.clock, alias.length);
 }
 
-void Reapplier::insert(Struct item) {
+void Reapplier::insert(Struct item, const DeleteSet& deleted) {
   if (item.kind == StructKind::kDeleted) return;
   const auto [old_client, old_clock] = item.id;
   const Clock hub_end = ids_.clocks().get(old_client);
@@ -230,7 +247,7 @@ void Reapplier::insert(Struct item) {
   // The hub may have the first units, under their old or their derived IDs.
   const std::uint64_t known = std::max(hub_end + next, old_clock) - old_clock;
   if (known >= item.length) return;
-  const std::optional<Target> target = target_of(item, {old_client, old_clock + known});
+  const std::optional<Target> target = target_of(item, {old_client, old_clock + known}, deleted);
   if (!target) return;
 
   if (known > 0) wire::drop_front(item, known);
@@ -245,6 +262,8 @@ void Reapplier::insert(Struct item) {
 }
 
 DeleteSet Reapplier::translate(DeleteSet deletes) const {
+  for (const auto& [rejected, old] : replaced_)
+    if (deletes.contains(rejected)) deletes.add(old.client, old.clock, 1);
   for (const auto& [from, alias] : aliases_)
     if (alias.is_container) deletes.remove(from.client, from.clock, 1);
   DeleteSet::ByClient ranges;
@@ -283,15 +302,18 @@ std::optional<Reapplier::Target> Reapplier::parent_of(const Item& old) {
   return Target{parent, std::string(engine.key_text(old.key())), std::nullopt};
 }
 
-std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id) {
+std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id,
+                                                      const DeleteSet& deleted) {
   const Item* const old = find_item(before_, id);
   if (old == nullptr) return target_in_deleted_type(item);
   std::optional<Target> target = parent_of(*old);
   if (target && !target->key) target->left = nearest_left(id, *target->parent);
   if (!target || !target->key) return target;
+  const std::optional<ID> value = Map(*target->parent).entry_id(*target->key);
+  if (value && deleted.contains(*value)) return target;
   const Engine& engine = engine_of(before_);
   const TypeState& old_parent = engine.type(old->parent);
-  // Setting a key displaces the hub's value, so the key's final value must be one still to come.
+  // This displaces a value that the writer had not seen, so its final one must be still to come.
   const Ref last = old_parent.map.get(old->key());
   const ID final_id = last_id(engine.store, last);
   const bool comes = engine.store[last].deleted
@@ -308,7 +330,8 @@ std::optional<Reapplier::Target> Reapplier::target_in_deleted_type(const Struct&
     if (parent == nullptr) return std::nullopt;
     return Target{parent, std::optional<std::string>(item.key()), std::nullopt};
   }
-  const std::optional<ID> beside = new_id(item.origin ? *item.origin : *item.right_origin);
+  const std::optional<ID> beside =
+      new_id(standing_for(item.origin ? *item.origin : *item.right_origin));
   const Item* const neighbour = find_item(doc_, beside);
   if (neighbour == nullptr || engine.is_deleted(engine.type(neighbour->parent)))
     return std::nullopt;

@@ -1,5 +1,5 @@
 // Reapplier: repeats a client's unacknowledged updates, unit by unit, on a document that has
-// other IDs or a rival of one of its creations (tentative.hpp).
+// other IDs, lacks a rejected update, or has a rival of one of its creations (tentative.hpp).
 //
 // A unit that never reached the hub gets an ID that follows from its old ID and the two
 // incarnations. So a data file that is restored from a backup does not repeat an edit. The
@@ -45,6 +45,9 @@ class Reapplier {
   /// Makes the parts of `update` that `doc` lacks, in one transaction. Returns the update of that
   /// transaction, which is empty if nothing was left to do. A map entry replaces the hub's value.
   Bytes reapply(Update update);
+  /// Passes over a rejected update. A later deletion of one of its values then deletes the value
+  /// that it would have replaced, `except` for these values.
+  void skip(Update update, const IdSet& except);
   /// Returns the marks of an update that was reapplied, under their new IDs.
   Tentative translate(const Tentative& marks) const;
   /// Returns those of the old `units` that are live in `before` and absent from `doc`.
@@ -67,12 +70,14 @@ class Reapplier {
   /// Returns the old ID of the unit `now`, if the writer had it behind `item`.
   std::optional<ID> later_element(const Struct& item, ID now) const;
   void add(const Alias& alias);
-  void insert(Struct item);
+  void insert(Struct item, const DeleteSet& deleted);
+  /// Returns the value that has the place of `old`, which is `old` unless that was rejected.
+  ID standing_for(ID old) const;
   DeleteSet translate(DeleteSet deletes) const;
   /// Returns the type and key, but no neighbour, for an item that `before` still has.
   std::optional<Target> parent_of(const Item& old);
   /// Returns the place for the units of `item` from `id` on; nullopt if they are not to be made.
-  std::optional<Target> target_of(const Struct& item, ID id);
+  std::optional<Target> target_of(const Struct& item, ID id, const DeleteSet& deleted);
   /// The same where a later edit has deleted the type around `item`. Until that edit, a schema may
   /// require its content.
   std::optional<Target> target_in_deleted_type(const Struct& item);
@@ -91,6 +96,8 @@ class Reapplier {
   std::map<ID, Alias> aliases_;
   /// The units of all aliases.
   IdSet yielded_;
+  /// By the last unit of a rejected value: the old ID of the value that still has its place.
+  std::map<ID, ID> replaced_;
 };
 
 }  // namespace syncline::crdt

@@ -433,9 +433,10 @@ void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& caus
   deliver();
 }
 
-Handle LiveObject::replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause) {
+Handle LiveObject::replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
+                                      const IdTranslation& translate) {
   const Executor::Guard guard = enter();
-  const std::shared_ptr<crdt::Doc> old = exchange(std::move(doc), cause, {});
+  const std::shared_ptr<crdt::Doc> old = exchange(std::move(doc), cause, translate);
   delivery_.defer_removals(true);
   Handle settling([self = shared_from_this(), old] {
     self->anchors_.settle(*old, *self->doc_);

@@ -116,7 +116,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
                const IdTranslation& translate = {});
   /// The same, where lost edits are made again afterwards. An anchor counts as removed only if its
   /// element is not back when the handle ends.
-  Handle replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause);
+  Handle replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
+                            const IdTranslation& translate = {});
 
   /// What the object has to look like from here on; what it looks like now counts as right. A local
   /// transaction that breaks it throws kSchema, and nothing of it stands; what others do is

@@ -5,8 +5,9 @@ syncline_layer(sync SOURCES
   link.cpp
   queue/outbox.cpp pending_creation.cpp
   recovery/rebase.cpp
+  recovery/recovery.cpp
+  recovery/rejected_edits.cpp
   replica.cpp
-  replica_compaction.cpp
   replica_kept.cpp
   replica_rebuild.cpp
   replica_store.cpp
@@ -16,5 +17,4 @@ syncline_layer(sync SOURCES
   syncer_objects.cpp
   syncer_open.cpp
   syncer_talks.cpp
-  talk.cpp
-  unplaced.cpp)
+  talk.cpp)

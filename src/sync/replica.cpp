@@ -183,7 +183,7 @@ void Replica::on_down() {
   phase_ = Phase::kDown;
   retry_.reset();
   leave_channel();
-  before_.reset();
+  recovery_.end_attempt();
   if (!position_) return;  // What was decided about an object that exists still holds.
   resolver_.take_wanted();
 }
@@ -205,10 +205,10 @@ void Replica::subscribe(Want want) {
   // What is in flight is judged before the room answers: a rebuild wants to know what became of it.
   if (want_ != Want::kRebuild) leave_channel();
   ++attempt_;
-  before_.reset();
+  recovery_.end_attempt();
   // Writing may go on during a rebuild.
   const bool asks = resolver_.has_hook() && !outbox_.empty();
-  if (journal_ && (want_ == Want::kRebuild || asks || compacted_)) {
+  if (journal_ && (want_ == Want::kRebuild || asks || recovery_.needs_id_map())) {
     recall([this] { request_subscription(); });
   } else {
     request_subscription();
@@ -216,10 +216,20 @@ void Replica::subscribe(Want want) {
 }
 
 void Replica::request_subscription() {
-  bus::Subscribe request{.url = url_, .only = selection_.ask(compacted_ && !outbox_.empty())};
-  compaction_.reset();
-  if (compacted_) request_id_map();
-  const bool whole = want_ == Want::kRebuild || compacted_;
+  const bool compacted = recovery_.needs_id_map();
+  bus::Subscribe request{.url = url_, .only = selection_.ask(compacted && !outbox_.empty())};
+  // The room answers in order, so the map comes first.
+  if (compacted)
+    context_->request(
+        bus::IdMapRequest{.url = url_, .incarnation = position_->incarnation}, Repeat::kNo,
+        [weak = weak_from_this(), attempt = attempt_](Result<Answer> answer) {
+          const auto self = weak.lock();
+          const Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
+          if (!self || self->attempt_ != attempt || !reply.ok()) return;
+          if (const Result<void> read = self->recovery_.set_id_map(reply->value); !read.ok())
+            log::warning("sync", self->url_ + ": " + read.error().message());
+        });
+  const bool whole = want_ == Want::kRebuild || compacted;
   if (!whole && want_ == Want::kResume) request.since = position_;
   request.state_vector = (whole ? crdt::StateVector() : live_->doc().state_vector()).encode();
   context_->request(
@@ -244,10 +254,8 @@ void Replica::subscribe_later(Want want) {
 void Replica::answered(Want asked, Result<Answer> answer) {
   if (phase_ != Phase::kSubscribing) return;  // The connection broke; on_up() asks again.
   phase_ = Phase::kDown;
-  if (!answer.ok() && answer.error().reason() == bus::kViewChanged) {
-    view_changed_ = true;
+  if (!answer.ok() && answer.error().reason() == bus::kViewChanged)
     return subscribe(Want::kRebuild);
-  }
   if (!answer.ok()) {
     const bool gone = answer.error().code() == Code::kNotFound;
     if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
@@ -286,52 +294,37 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   epoch_ = subscribed.epoch;
   learn_rules(subscribed.access, subscribed.may_write);
   SYNCLINE_TRY_ASSIGN(room, crdt::StateVector::decode(subscribed.state_vector));
-  const std::string& incarnation = subscribed.position.incarnation;
-  const bool replaced = position_ && position_->incarnation != incarnation;
-  const bool compacted =
-      replaced && bus::base_of(position_->incarnation) == bus::base_of(incarnation);
-  if (compacted && (!compaction_ || compaction_->to != incarnation)) {
-    // Without a reply to a request for the map, asking again at once could loop.
-    std::exchange(compacted_, true) && !compaction_ ? subscribe_later(want_) : subscribe(want_);
+  const bool is_whole = asked == Want::kRebuild;
+  const Recovery::Copy copy{.url = url_,
+                            .doc = live_->doc(),
+                            .position = position_,
+                            .is_empty = empty_,
+                            .is_joining = creation_.is_joining(),
+                            .was_missing = missing_};
+  using enum Recovery::Step;
+  const Recovery::Step step = recovery_.plan(copy, subscribed, room, outbox_.tentative(), is_whole);
+  if (step != kMerge && step != kRebase) {
+    step == kAskLater ? subscribe_later(want_)
+                      : subscribe(step == kAskWhole ? Want::kRebuild : want_);
     return {};
   }
-  if (!compacted) compacted_ = false;
-  if (replaced && !compacted && (asked != Want::kRebuild || (view_changed_ && !refused_))) {
-    // The state of an older incarnation is never merged into a newer one. The position stays that
-    // of the state that is here until the other one has taken its place.
-    refused_ = Error(Code::kGone, "recreated", url_ + " was deleted and made anew");
-    rebuild_cause_ = "recreated";
-    subscribe(Want::kRebuild);
-    return {};
-  }
-  const access::ViewMark view = access::view_of_copy(room);
-  const bool is_partial = view != access::kWholeView;
-  view_changed_ = !empty_ && view != access::view_of_copy(live_->doc().state_vector());
-  has_rival_ = !replaced && position_ && (has_rival_ || brings_rival(subscribed.missing));
-  if ((has_rival_ || (view_changed_ && !compacted)) && asked != Want::kRebuild) {
-    subscribe(Want::kRebuild);
-    return {};
-  }
+  const bool is_partial = access::view_of_copy(room) != access::kWholeView;
   if (is_partial) use_schema(subscribed.schema, true);
   selection_.held = selection_.asked;
-  if (has_rival_)
-    compaction_ =
-        std::make_unique<Compaction>(Compaction{incarnation, crdt::IdMap::identity(room)});
-  if (!compacted && !has_rival_) compaction_.reset();
-  missing_ = missing_ && asked == Want::kRebuild;
+  missing_ = missing_ && is_whole;
   if (position_ && (position_->seq > subscribed.position.seq ||
                     (asked == Want::kResume && !subscribed.complete)))
     room_went_back_ = true;
-  if (compacted || (!empty_ && asked == Want::kRebuild)) {
-    if (compaction_ && compaction_->ids && !weigh(subscribed, compaction_->ids->clocks()))
-      return {};
-    SYNCLINE_TRY(compaction_ ? follow_compaction(subscribed) : rebuild(subscribed));
+  if (step == kRebase) {
+    const crdt::StateVector* const clocks = recovery_.clocks_to_weigh(room);
+    if (clocks != nullptr && !weigh(subscribed, *clocks, step)) return {};
+    SYNCLINE_TRY(rebuild(subscribed, copy));
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema, is_partial);
     keep({});
   } else {
-    if (!weigh(subscribed, room)) return {};
+    if (!weigh(subscribed, room, step)) return {};
     const Journal::Batch batch(journal_);
     SYNCLINE_TRY(apply(subscribed.missing, room));
     if (phase_ == Phase::kEnded) return {};
@@ -345,6 +338,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
       keep_came(subscribed.missing);
     }
   }
+  recovery_.end_attempt();
   if (want_ > asked) {
     subscribe(want_);
     return {};
@@ -411,8 +405,8 @@ void Replica::send_what_lacks(const crdt::StateVector& room, bool deletions) {
 
 void Replica::on_updated(const bus::Updated& updated) {
   if (!position_ || phase_ == Phase::kEnded) return;
-  has_rival_ = has_rival_ || brings_rival(updated.parts);
-  if (has_rival_) return subscribe(Want::kRebuild);
+  if (recovery_.meets_rival(live_->doc(), outbox_.tentative(), updated.parts))
+    return subscribe(Want::kRebuild);
   const bool gap = updated.first > position_->seq + 1;
   epoch_ = std::max(epoch_, updated.epoch);
   const Journal::Batch batch(journal_);
@@ -432,9 +426,8 @@ void Replica::on_updated(const bus::Updated& updated) {
     position_->seq = std::max(position_->seq, updated.seq);
   }
   keep_came(updated.parts);
-  if (!before_) return;
   // What is written until the rebuild may stand on it.
-  for (const bus::Part& part : updated.parts) before_->base.push_back(part.update);
+  recovery_.add_confirmed(updated.parts);
 }
 
 void Replica::on_current(const bus::Current& current) {
@@ -468,7 +461,7 @@ void Replica::on_ack(const bus::Ack& ack) {
 
 void Replica::all_acknowledged() {
   backoff_.reset();
-  remade_ = false;
+  recovery_.set_remade(false);
   if (!std::exchange(room_went_back_, false)) return;
   keep({Settled{settled(), position_->seq}});
 }
@@ -477,14 +470,20 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   if (!outbox_.holds(refused.sequence)) return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
   if (why.reason() == bus::kCreatedMeanwhile) {
-    has_rival_ = true;
+    recovery_.note_rival();
     return subscribe(Want::kRebuild);
   }
-  if (phase_ == Phase::kSubscribing && (refused_ || has_rival_) && !is_passing(why) &&
-      why.reason() != "gap") {
-    if (!refused_) refused_ = why;
-    return note_refused(refused);  // For the coming rebuild.
-  }
+  const auto note = [&] {
+    encoding::Reader reader(refused.deletes);
+    const crdt::IdSet units =
+        refused.deletes.empty() ? crdt::IdSet() : crdt::IdSet::read_v1(reader);
+    const std::vector<Outbox::Entry*> entries = outbox_.rejected(refused.sequence, units);
+    for (Outbox::Entry* entry : entries) recovery_.note_rejection(*entry, why, units);
+    return !entries.empty();
+  };
+  if (phase_ == Phase::kSubscribing && recovery_.expects_rejections() && !is_passing(why) &&
+      why.reason() != "gap")
+    note();
   if (phase_ != Phase::kLive) return;  // The next subscription settles it.
   if (why.reason() == "unsubscribed") {
     subscribe(Want::kResume);
@@ -495,24 +494,9 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
   } else if (refused.code == Code::kGone) {
     end(why);
   } else {
-    note_refused(refused);
-    refused_ = why;
-    rebuild_cause_ = "refused";
-    subscribe(Want::kRebuild);
+    // The edits of a batch go again one by one, which shows the rejected one.
+    subscribe(note() ? Want::kRebuild : Want::kResume);
   }
-}
-
-void Replica::note_refused(const bus::UpdateRefused& refused) {
-  // Where it is not all of the update, the answer says what it is.
-  crdt::IdSet units;
-  if (!refused.deletes.empty()) {
-    encoding::Reader reader(refused.deletes);
-    units = crdt::IdSet::read_v1(reader);
-  }
-  const Outbox::Entry& entry = outbox_.refuse(refused.sequence, std::move(units));
-  if (!entry.missing) return;
-  if (!not_taken_back_) not_taken_back_.emplace();
-  not_taken_back_->add(entry.refused_units);
 }
 
 void Replica::on_changed(const bus::Changed& changed) {
@@ -532,9 +516,9 @@ void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
     end(why);
   } else {
     leave_channel();
-    compacted_ = compacted_ || why.reason() == bus::kCompacted;
-    compacted_ || why.reason() == bus::kViewChanged ? subscribe(Want::kResume)
-                                                    : subscribe_later(Want::kResume);
+    if (why.reason() == bus::kCompacted) recovery_.note_compaction();
+    recovery_.needs_id_map() || why.reason() == bus::kViewChanged ? subscribe(Want::kResume)
+                                                                  : subscribe_later(Want::kResume);
   }
 }
 
@@ -569,13 +553,6 @@ Result<void> Replica::may_write() {
   if (may_write_ == "none") {
     return Error(Code::kDenied, "the rules of " + url_ + " let " + context_->identity() +
                                     " read only (it belongs to " + owner_ + ")");
-  }
-  // A change made now would be made on top of one that is about to disappear. With a journal what
-  // that takes along is made anew, or parked.
-  if (want_ == Want::kRebuild && !(journal_ && position_) &&
-      (refused_ || !(has_rival_ || view_changed_))) {
-    return Error(Code::kUnavailable, "rebuilding",
-                 url_ + " is being brought back into step with its room: try again in a moment");
   }
   if (outbox_.bytes() >= tuning::kOutboxBytesMax) {
     return Error(Code::kTooLarge, "outbox_full",

@@ -26,7 +26,7 @@
 #include "sync/queue/journal.hpp"
 #include "sync/queue/outbox.hpp"
 #include "sync/recovery/conflict_resolver.hpp"
-#include "sync/recovery/rebase.hpp"
+#include "sync/recovery/recovery.hpp"
 #include "sync/requests.hpp"
 #include "sync/selection.hpp"
 #include "sync/tuning.hpp"
@@ -234,7 +234,6 @@ class Replica final : public object::LiveObjectEvents,
   /// its clocks do not tell.
   void send_what_lacks(const crdt::StateVector& room, bool deletions);
   void pump();
-  void note_refused(const bus::UpdateRefused& refused);
   void watch_acks();
   void all_acknowledged();
   void settle();
@@ -243,32 +242,11 @@ class Replica final : public object::LiveObjectEvents,
   void note_authors(const std::vector<bus::Part>& parts);
 
   // Rebuilding (replica_rebuild.cpp).
-  Result<void> rebuild(const bus::Subscribed& subscribed);
-  void requeue(const std::vector<Outbox::Entry>& entries);
-  void put_in_place(Rebuilt rebuilt, const Error& why);
-  Fate decide_lost(const LostEdits& lost, const Error& why, const Rebuilt& rebuilt,
-                   std::optional<Value>& use);
-  void put_in_place_kept(Rebuilt rebuilt, const Error& why);
+  /// Replaces the document by the hub's with the queue rebased on it, and reports what is undone.
+  Result<void> rebuild(const bus::Subscribed& subscribed, const Recovery::Copy& copy);
   Changes remake_lost(Changes changes);
-  /// `lost`: as ParkedEdit has it.
-  void park(Changes changes, const Error& why, SharedBytes lost = nullptr);
-
-  // After a compaction, or a rival creation (replica_compaction.cpp).
-  /// The hub's reply to `id_map`.
-  struct Compaction {
-    /// The hub's incarnation.
-    std::string to;
-    /// Leads from this replica's document to `to`; nullopt if the hub has no such map.
-    std::optional<crdt::IdMap> ids;
-    /// The hub was restored from a backup, and never knew this replica's incarnation.
-    bool restored = false;
-  };
-  void request_id_map();
-  /// Whether `parts` create a container that a queued update creates too. Applying them would
-  /// delete one of the two.
-  bool brings_rival(const std::vector<bus::Part>& parts);
-  /// Replaces the document by the hub's, and reapplies or parks each queued update.
-  Result<void> follow_compaction(const bus::Subscribed& subscribed);
+  /// Tells the program that `count` local changes are undone. A data file keeps `edit`.
+  void report(ParkedEdit edit, std::uint64_t count = 0);
 
   // With a journal (replica_kept.cpp).
   Facts facts() const;
@@ -296,13 +274,11 @@ class Replica final : public object::LiveObjectEvents,
   void hold_no_more();
   /// Asks about every place that both sides changed. False: not decided, and held. `room`: the
   /// hub's clocks, in the IDs of this replica's document.
-  bool weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room);
+  bool weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room, Recovery::Step step);
   void put_wanted();
   std::vector<JournalEntry> queued() const;
   void end_kept(const Error& why);
-  /// Stores what the queue changes outside the view of `rebuilt`, until the hub has answered.
-  std::optional<ParkedEdit> store_unplaced(const Rebuilt& rebuilt);
-  /// Reports those edits, since the queue has lost some.
+  /// Reports the edits whose place has left the copy, since the queue has lost some.
   void report_unplaced(const Error& why);
 
   ReplicaContext* context_;
@@ -315,18 +291,9 @@ class Replica final : public object::LiveObjectEvents,
   bus::Channel channel_ = 0;
   std::uint64_t last_sequence_ = 0;
   std::optional<bus::Position> position_;
-  /// The document here predates a compaction, so subscriptions ask for the ID map and the whole
-  /// state.
-  bool compacted_ = false;
-  /// A queued creation has a rival. No remote update applies until the queue has been reapplied on
-  /// the hub's state.
-  bool has_rival_ = false;
-  /// The room would send another part of the object than the document has, so a rebuild is due.
-  bool view_changed_ = false;
+  Recovery recovery_;
   Selection selection_;
   UnplacedEdits unplaced_;
-  /// Of the attempt that is under way.
-  std::unique_ptr<Compaction> compaction_;
   std::string owner_;
   std::string may_write_ = "all";
   std::uint64_t epoch_ = 0;
@@ -340,10 +307,6 @@ class Replica final : public object::LiveObjectEvents,
 
   Outbox outbox_;
   std::uint64_t made_ = 0;
-  /// The refusal that the coming rebuild is about.
-  std::optional<Error> refused_;
-  /// What its changes are told with (Change::cause); empty: the copy and its room were out of step.
-  std::string rebuild_cause_;
   std::optional<Error> ended_;
   /// What the host says against following it now, where that may change: the copy is kept.
   std::optional<Error> unwelcome_;
@@ -355,8 +318,6 @@ class Replica final : public object::LiveObjectEvents,
   bool room_went_back_ = false;
   /// It lacks something that no local change brings, or may: its create was repeated.
   bool room_lacks_ = false;
-  /// Of what it lacks, what it took the ids of and nothing else, when it refused to have it back.
-  std::optional<crdt::IdSet> not_taken_back_;
   /// Attempts in a row that did not bring the two into step.
   Backoff backoff_{tuning::kRetryFirst, tuning::kRetryMost};
   Handle retry_;
@@ -372,13 +333,9 @@ class Replica final : public object::LiveObjectEvents,
   /// Nothing is sent for now (send_once_kept); the newest of these times counts.
   bool storing_ = false;
   std::uint64_t waits_ = 0;
-  /// What was kept before the attempt that is under way.
-  std::optional<Kept> before_;
   /// The last of the local changes that have a later number than their place: what was made anew
   /// after a refusal, and the beginning of an object.
   std::uint64_t stand_ins_ = 0;
-  /// Among them were refused ones; until everything is acknowledged.
-  bool remade_ = false;
 };
 
 }  // namespace syncline::sync

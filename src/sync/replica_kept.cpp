@@ -13,26 +13,17 @@
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
+#include "sync/units.hpp"
 
 namespace syncline::sync {
 namespace {
-
-/// Whether a room with these clocks has the whole update. Rooms take an update as a whole, so its
-/// structs vouch for its deletions.
-bool has_all(const crdt::Update& update, const crdt::StateVector& clocks) {
-  for (const auto& [client, structs] : update.structs) {
-    const crdt::Struct& last = structs.back();
-    if (clocks.get(client) < last.id.clock + last.length) return false;
-  }
-  return !update.structs.empty();
-}
 
 /// What the room took before its acknowledgement was lost belongs to the base.
 void take_accepted(Kept& kept, const crdt::StateVector& clocks) {
   std::deque<Made> rest;
   for (Made& made : kept.queue) {
     const Result<crdt::Update> update = crdt::decode_update_v1(*made.update);
-    if (update.ok() && has_all(*update, clocks)) {
+    if (update.ok() && has_reached(*update, clocks)) {
       kept.base.push_back(std::move(made.update));
     } else {
       rest.push_back(std::move(made));
@@ -97,7 +88,7 @@ void Replica::keep_everything(const SharedBytes& state) {
 std::vector<JournalEntry> Replica::queued() const {
   std::vector<JournalEntry> entries;
   std::uint64_t number = settled();
-  for (const Outbox::Entry& entry : outbox_.entries()) {
+  for (const Outbox::Entry& entry : outbox_.edits()) {
     number += entry.changes;
     entries.emplace_back(Made{.number = number,
                               .relayed = entry.relayed,
@@ -122,6 +113,10 @@ void Replica::restore(const Kept& kept) {
   use_schema(kept.facts.schema ? *kept.facts.schema : Value(),
              access::view_of_copy(live_->doc().state_vector()) != access::kWholeView);
   if (live_->doc().has_pending()) want_ = Want::kDiff;
+  if (!position_ && !kept.facts.creation) {  // take_existing() was interrupted.
+    recovery_.note_drop();
+    want_ = Want::kRebuild;
+  }
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
     resolver_.restore(held->second.why);
   made_ = kept.made;
@@ -148,7 +143,7 @@ void Replica::recall(std::function<void()> then) {
       self->phase_ = Phase::kDown;
       return self->subscribe_later(self->want_);
     }
-    self->before_ = std::move(*kept);
+    self->recovery_.set_confirmed(*std::move(kept));
     then();
   });
 }
@@ -282,10 +277,11 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
 /// What was made here becomes an edit of the object that exists.
 void Replica::join_existing() {
   if (phase_ == Phase::kEnded) return;  // An observer ended it.
-  const std::deque<Outbox::Entry> edits = outbox_.take();
-  requeue({{.update = creation_.join()}});
-  requeue({edits.begin(), edits.end()});
-  outbox_.merge();
+  const Queue edits = outbox_.edits();
+  outbox_.clear();
+  outbox_.push(creation_.join());
+  for (const Outbox::Entry& edit : edits) outbox_.push(edit);
+  outbox_.merge(Outbox::Boundaries::kForget);
   stand_ins_ = ++made_;
   resolver_.set_decided();
   subscribe(Want::kDiff);
@@ -320,7 +316,7 @@ void Replica::part_again(const Error& why) {
   keep({Reset{.position = 0, .state = share({})}, Began{creation_.first()}});
   const Error exists(Code::kConflict, "exists",
                      url_ + " exists, and takes nothing of what was made here: " + why.message());
-  if (!since.empty()) park(std::move(since), exists);
+  if (!since.empty()) report({.why = exists, .changes = std::move(since)});
   hold(exists);
   context_->on_refused(*this, exists);
 }
@@ -329,8 +325,9 @@ void Replica::part_again(const Error& why) {
 void Replica::take_existing() {
   creation_ = {};
   outbox_.clear();
-  keep({Reset{.position = 0, .state = share({})}});
-  rebuild_cause_ = "dropped";
+  // Until the rebuild, the program writes on this state.
+  keep_everything();
+  recovery_.note_drop();
   subscribe(Want::kRebuild);
   settle();
 }
@@ -364,7 +361,7 @@ void Replica::hold(const Error& why) {
   phase_ = Phase::kDown;
   retry_.reset();
   leave_channel();
-  before_.reset();
+  recovery_.end_attempt();
   settle();
 }
 
@@ -399,11 +396,14 @@ void Replica::drop(std::function<void(Result<void>)> done) {
   });
 }
 
-bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room) {
+bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room,
+                    Recovery::Step step) {
   if (resolver_.take_keeps_all()) resolver_.want_tree(value_of(live_->doc()));
-  if (!before_ || resolver_.decided() || outbox_.empty() || !resolver_.has_hook()) return true;
-  const bool is_whole = compaction_ != nullptr;
-  Kept kept = is_whole ? *before_ : *std::exchange(before_, std::nullopt);
+  if (recovery_.confirmed() == nullptr || resolver_.decided() || outbox_.empty() ||
+      !resolver_.has_hook())
+    return true;
+  const bool is_whole = step == Recovery::Step::kRebase;
+  Kept kept = *recovery_.confirmed();
   take_accepted(kept, room);
   const auto base = base_document(kept, 0);
   // After a compaction the hub has sent its whole state, under other IDs.
@@ -433,7 +433,7 @@ void Replica::put_wanted() {
   } catch (const Error& error) {
     log::warning("sync", url_ + ": a decision could not be carried out: " + error.message());
   }
-  outbox_.merge();
+  outbox_.merge(Outbox::Boundaries::kForget);
 }
 
 // ---- the end ------------------------------------------------------------------------------------
@@ -475,7 +475,7 @@ void Replica::end_kept(const Error& why) {
     // Unless somebody has subscribed anew meanwhile.
     if (!self->context_->follows(self->url_))
       self->keep({Reset{.position = 0, .state = share({})}});
-    if (!changes.empty()) self->park(std::move(changes), why);
+    if (!changes.empty()) self->report({.why = why, .changes = std::move(changes)});
   });
   if (context_) context_->on_ended(*this);
 }

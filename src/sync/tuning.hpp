@@ -68,6 +68,8 @@ inline constexpr std::size_t kMergeBytesMax = 1024 * 1024;
 inline constexpr std::size_t kSquashFromBytes = 256 * 1024;
 /// Bytes queued on the syncer's connection before it stops sending updates until they left.
 inline constexpr std::size_t kSendAheadBytes = 4 * 1024 * 1024;
+/// Paths in the message about a rejection, which should fit a log line. Past it: "...".
+inline constexpr std::size_t kListedPaths = 16;
 
 // ---- the data file of a syncer ----
 

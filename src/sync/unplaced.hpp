@@ -12,10 +12,6 @@
 
 namespace syncline::sync {
 
-/// Returns the changes of `queue` that `room`, the hub's state in a new view, has no place for.
-/// `kept`: the journal's content in the old view.
-Changes find_unplaced(Kept kept, const std::deque<Outbox::Entry>& queue, crdt::Doc& room);
-
 class UnplacedEdits {
  public:
   /// `upto`: the number of the last local change that `parked` may describe.

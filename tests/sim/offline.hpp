@@ -34,6 +34,7 @@ struct ClientProcess {
     options.on_conflict = std::move(hook);
     options.hooks.on_refused = [this](const std::string&, const Error& error) {
       refused.push_back(std::string(error.reason()));
+      messages += error.message() + "\n";
     };
     options.hooks.on_connection = [this](const Error* lost) { times_lost += lost != nullptr; };
     syncer = std::make_unique<sync::Syncer>(on, on, on.random(), *connector, std::move(options));
@@ -67,6 +68,7 @@ struct ClientProcess {
   std::unique_ptr<storage::Storage> storage;
   std::unique_ptr<transport::Connector> connector;
   std::vector<std::string> refused;
+  std::string messages;
   std::optional<DataObject> board;
   std::optional<Error> failed;
   int times_lost = 0;  ///< the connection
@@ -94,17 +96,17 @@ class OfflineTest : public ::testing::Test {
     ClientProcess* operator->() const { return process.lock().get(); }
   };
 
-  Machine& machine(const std::string& identity, ConflictHook hook = nullptr) {
+  Machine& machine(const std::string& identity, ConflictHook hook = nullptr, bool has_file = true) {
     Node& node = world_.add_node(identity.substr(identity.rfind('/') + 1));
-    Machine& made =
-        machines_.emplace_back(Machine{&node, &world_.add<simulation::Disk>(node), identity, {}});
+    Machine& made = machines_.emplace_back(
+        Machine{&node, has_file ? &world_.add<simulation::Disk>(node) : nullptr, identity, {}});
     start(made, std::move(hook));
     return made;
   }
   void start(Machine& machine, ConflictHook hook = nullptr) {
     machine.node->start([this, &machine, hook](Node& node) {
-      const auto process = std::make_shared<ClientProcess>(node, network_, machine.identity,
-                                                           machine.disk->open(), hook);
+      const auto process = std::make_shared<ClientProcess>(
+          node, network_, machine.identity, machine.disk ? machine.disk->open() : nullptr, hook);
       machine.process = process;
       return process;
     });

@@ -459,10 +459,10 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
     made.relayed ? outbox.push_relayed(made.update, changes)
                  : outbox.push(made.update, changes, made.tentative);
   }
-  outbox.merge();
+  outbox.merge(Outbox::Boundaries::kKeep);
   std::deque<Made> merged;
   number = queue.front().number - 1;
-  for (const Outbox::Entry& entry : outbox.entries())
+  for (const Outbox::Entry& entry : outbox.edits())
     merged.push_back({number += entry.changes, entry.relayed, entry.update, entry.tentative});
   return merged;
 }

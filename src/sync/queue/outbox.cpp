@@ -8,8 +8,32 @@
 #include "crdt/squash.hpp"
 #include "crdt/update.hpp"
 #include "sync/tuning.hpp"
+#include "sync/units.hpp"
 
 namespace syncline::sync {
+namespace {
+
+/// Appends the edits of `entry` to those of a batch.
+void pack(const Outbox::Entry& entry, encoding::Writer& edits) {
+  if (entry.edits) return edits.raw(*entry.edits);
+  edits.var_bytes(*entry.update);
+  edits.var_uint(entry.changes);
+  entry.tentative.write(edits);
+}
+
+void unpack(const Outbox::Entry& entry, Queue& out) {
+  if (!entry.edits) return out.push_back(entry);
+  for (encoding::Reader reader(*entry.edits); !reader.at_end();) {
+    const ByteView update = reader.var_bytes();
+    out.push_back({.update = share(Bytes(update.begin(), update.end())),
+                   .changes = reader.var_uint(),
+                   .sequence = entry.sequence,
+                   .tentative = crdt::Tentative::read(reader)});
+  }
+  out.back().arrived = entry.arrived;
+}
+
+}  // namespace
 
 void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative tentative) {
   may_have_marks_ = may_have_marks_ || !tentative.empty();
@@ -22,7 +46,12 @@ void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative ten
       {.update = std::move(update), .changes = changes, .tentative = std::move(tentative)});
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
-    merge_unsent();
+    merge_unsent(Boundaries::kKeep);
+}
+
+void Outbox::push(const Entry& edit) {
+  edit.relayed ? push_relayed(edit.update, edit.changes)
+               : push(edit.update, edit.changes, edit.tentative);
 }
 
 void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
@@ -32,12 +61,12 @@ void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
   entries_.push_back({.update = std::move(update), .relayed = true, .changes = changes});
 }
 
-void Outbox::merge() {
+void Outbox::merge(Boundaries boundaries) {
   unmerged_ = 0;
   for (auto entry = entries_.rbegin(); unmerged_ < entries_.size() - sent_ && !entry->relayed;
        ++entry)
     ++unmerged_;
-  merge_unsent();
+  merge_unsent(boundaries);
 }
 
 void Outbox::push_missing(SharedBytes update) {
@@ -93,12 +122,22 @@ bool Outbox::holds(std::uint64_t sequence) const {
          sequence <= entries_[sent_ - 1].sequence;
 }
 
-const Outbox::Entry& Outbox::refuse(std::uint64_t sequence, crdt::IdSet units) {
+std::vector<Outbox::Entry*> Outbox::rejected(std::uint64_t sequence, const crdt::IdSet& units) {
   SYNCLINE_CHECK(holds(sequence), "what is refused is in flight");
-  const auto found = std::ranges::find(entries_, sequence, &Entry::sequence);
-  found->refused = true;
-  found->refused_units = std::move(units);
-  return *found;
+  auto at = std::ranges::find(entries_, sequence, &Entry::sequence);
+  if (!at->edits) return {&*at};
+  Queue parts;
+  unpack(*at, parts);
+  bytes_ -= at->update->size();
+  sent_ += parts.size() - 1;
+  at = entries_.insert(entries_.erase(at), parts.begin(), parts.end());
+  std::vector<Entry*> found;
+  for (; at != entries_.end() && at->sequence == sequence; ++at) {
+    bytes_ += at->update->size();
+    if (minus(units, units_of(crdt::decode_update_v1(*at->update).value())) != units)
+      found.push_back(&*at);
+  }
+  return found;
 }
 
 void Outbox::unsend() {
@@ -118,14 +157,14 @@ std::uint64_t Outbox::clear() {
   return std::exchange(changes_, 0);
 }
 
-std::deque<Outbox::Entry> Outbox::take() {
-  unsend();
-  std::deque<Entry> taken = std::move(entries_);
-  clear();
-  return taken;
+Queue Outbox::edits() const {
+  Queue all;
+  for (const Entry& entry : entries_)
+    if (!entry.missing) unpack(entry, all);
+  return all;
 }
 
-void Outbox::merge_unsent() {
+void Outbox::merge_unsent(Boundaries boundaries) {
   std::vector<Bytes> updates;
   std::uint64_t changes = 0;
   std::size_t bytes = 0;
@@ -142,7 +181,10 @@ void Outbox::merge_unsent() {
   Result<Bytes> merged = crdt::merge_updates_v1(updates);
   SYNCLINE_CHECK(merged.ok(), "an update of our own document cannot be read");
   if (bytes_ >= tuning::kSquashFromBytes) {
+    const std::size_t unsquashed = merged->size();
     *merged = crdt::squash_update_v1(*merged);
+    // Edits that overwrite each other share one fate from here on.
+    if (merged->size() < unsquashed) boundaries = Boundaries::kForget;
     // Overwrites shrink to their last values, which the next merge drops in turn.
     unmerged_ = merged->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4) ? 1 : 0;
     unmerged_bytes_ = merged->size();
@@ -150,16 +192,19 @@ void Outbox::merge_unsent() {
   const auto first = entries_.end() - static_cast<std::ptrdiff_t>(taken);
   crdt::Tentative marks;
   crdt::IdSet arrived;
+  encoding::Writer edits;
   for (auto entry = first; entry != entries_.end(); ++entry) {
     marks.add(entry->tentative);
     arrived.add(entry->arrived);
+    if (boundaries == Boundaries::kKeep) pack(*entry, edits);
   }
   entries_.erase(first, entries_.end());
   bytes_ = bytes_ - bytes + merged->size();
   entries_.push_back({.update = share(std::move(*merged)),
                       .changes = changes,
                       .tentative = std::move(marks),
-                      .arrived = std::move(arrived)});
+                      .arrived = std::move(arrived),
+                      .edits = boundaries == Boundaries::kKeep ? share(edits.take()) : nullptr});
 }
 
 }  // namespace syncline::sync

@@ -32,16 +32,23 @@ class Outbox {
     crdt::Tentative tentative = {};
     /// In a partial copy: the units that arrived with content while this was the newest entry.
     crdt::IdSet arrived = {};
+    /// The hub has rejected its IDs, and not its content.
+    bool needs_new_ids = false;
+    /// Of a batch: its edits as they were pushed, encoded. Null if the entry has one fate.
+    SharedBytes edits = nullptr;
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
   /// loses the values that it overwrites itself.
   /// `changes`: how many local transactions are in it.
   void push(SharedBytes update, std::uint64_t changes = 1, crdt::Tentative tentative = {});
+  /// Appends an entry that edits() has returned.
+  void push(const Entry& edit);
   /// Appends what came from elsewhere (an imported document), however large.
   void push_relayed(SharedBytes update, std::uint64_t changes = 1);
+  enum class Boundaries { kKeep, kForget };
   /// Makes one update of everything unsent, as far as kMergeBytesMax permits.
-  void merge();
+  void merge(Boundaries boundaries);
   /// Puts what the room lacks before everything else that is unsent. Gone with unsend().
   void push_missing(SharedBytes update);
 
@@ -67,17 +74,19 @@ class Outbox {
   void acknowledge(std::uint64_t upto);
   /// Whether `sequence` is in flight.
   bool holds(std::uint64_t sequence) const;
-  /// Marks what is in flight under `sequence`, and returns it. REQUIRES: holds(sequence).
-  const Entry& refuse(std::uint64_t sequence, crdt::IdSet units);
+  /// Returns the entries that the rejection of `sequence` is known to concern, for the caller to
+  /// mark. A batch is split, and only its edits with some of the rejected `units` are returned.
+  /// REQUIRES: holds(sequence).
+  std::vector<Entry*> rejected(std::uint64_t sequence, const crdt::IdSet& units);
   /// Everything is to be sent again.
   void unsend();
   /// Drops everything; returns how many changes that were.
   std::uint64_t clear();
-  /// Takes the local changes out, in order of making.
-  std::deque<Entry> take();
+  /// Returns the local changes in order, with each batch split into its edits.
+  std::deque<Entry> edits() const;
 
  private:
-  void merge_unsent();
+  void merge_unsent(Boundaries boundaries);
 
   std::deque<Entry> entries_;
   std::size_t sent_ = 0;  // the first `sent_` entries are in flight
@@ -88,5 +97,7 @@ class Outbox {
   std::size_t unmerged_bytes_ = 0;
   bool may_have_marks_ = false;
 };
+
+using Queue = std::deque<Outbox::Entry>;
 
 }  // namespace syncline::sync

@@ -20,18 +20,28 @@ Resolution ConflictResolver::ask(const Conflict& conflict) {
   return resolution;
 }
 
-Fate ConflictResolver::decide_rejected(const Conflict& conflict, std::optional<Value>& use) {
-  const Resolution resolution = ask(conflict);
-  return std::visit(Cases{[](const Resolution::Merge&) { return Fate::kRemade; },
-                          [](const Resolution::Keep&) { return Fate::kParked; },
-                          [](const Resolution::Drop&) { return Fate::kDropped; },
-                          [&](const Resolution::Use& chosen) {
-                            use = chosen.value;
-                            return Fate::kRemade;
-                          },
-                          [](const Resolution::Rename&) { return Fate::kParked; },
-                          [](const Resolution::Undecided&) { return Fate::kParked; }},
-                    resolution.choice());
+ConflictResolver::Decision ConflictResolver::decide_rejected(const std::string& url,
+                                                             const Recovery::Outcome& outcome) {
+  const RejectedEdits& rejected = outcome.rebased.rejected;
+  if (outcome.verdict == Recovery::Verdict::kRemake) return {.remake = rejected.changes};
+  Resolution resolution = Resolution::keep();
+  if (outcome.verdict == Recovery::Verdict::kAskHook && has_hook() && !rejected.changes.empty())
+    resolution = ask({.cause = Conflict::Cause::kRefused,
+                      .url = url,
+                      .base = rejected.before,
+                      .local = rejected.after,
+                      .remote = value_of(*outcome.rebased.doc),
+                      .error = outcome.why});
+  const Resolution::Choice& choice = resolution.choice();
+  if (std::holds_alternative<Resolution::Drop>(choice)) return {};
+  if (std::holds_alternative<Resolution::Merge>(choice)) return {.remake = rejected.changes};
+  const auto* const use = std::get_if<Resolution::Use>(&choice);
+  if (use == nullptr) return {.report = rejected.changes, .count = rejected.count};
+  // The hook's value replaces only the tree.
+  Decision decision{.report = rejected.changes};
+  std::erase_if(decision.report, [](const Change& edit) { return edit.root == object::kDataRoot; });
+  decision.remake.push_back({.type = Change::Type::kUpdate, .new_value = use->value});
+  return decision;
 }
 
 std::optional<Error> ConflictResolver::weigh(const std::string& url, crdt::Doc& base,

@@ -8,12 +8,10 @@
 #include <vector>
 
 #include "crdt/doc.hpp"
+#include "sync/recovery/recovery.hpp"
 #include "syncline/conflict.hpp"
 
 namespace syncline::sync {
-
-/// What becomes of local edits that cannot stay as they are.
-enum class Fate { kRemade, kParked, kDropped };
 
 /// Thread: its syncer's executor.
 class ConflictResolver {
@@ -29,8 +27,15 @@ class ConflictResolver {
   bool asking() const { return asking_; }
   /// Calls the hook. An exception is logged and counts as undecided. REQUIRES: has_hook().
   Resolution ask(const Conflict& conflict);
-  /// Asks about rejected edits. `use` receives the value that is to replace them, if any.
-  Fate decide_rejected(const Conflict& conflict, std::optional<Value>& use);
+  struct Decision {
+    /// To be made again, by value.
+    Changes remake;
+    Changes report;
+    /// The local transactions to report, also if later edits have overwritten their changes.
+    std::uint64_t count = 0;
+  };
+  /// Decides about the rejected edits of a rebase, with the hook if that may be asked.
+  Decision decide_rejected(const std::string& url, const Recovery::Outcome& outcome);
   /// Asks about each path that both `local` and `remote` have changed since `base`. Returns why the
   /// object must stop syncing, if one stays undecided.
   std::optional<Error> weigh(const std::string& url, crdt::Doc& base, crdt::Doc& local,

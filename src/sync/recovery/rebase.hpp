@@ -1,71 +1,49 @@
-// Rebasing: from the room's state and a replica's queue to a new document and the rejected edits.
-// These functions touch no replica, journal or connection.
+// Rebasing: from the hub's state and a replica's queue to a new document and queue.
+//
+// This is the only way in which a client recovers, whatever the cause. It touches no replica,
+// journal or connection. docs/internals/decisions/0094-one-rebase-in-cpp.md has the reasons.
 #pragma once
 
-#include <deque>
+#include <cstdint>
 #include <memory>
-#include <optional>
-#include <vector>
 
-#include "crdt/doc.hpp"
-#include "sync/queue/kept.hpp"
-#include "sync/queue/outbox.hpp"
-#include "syncline/changes.hpp"
+#include "crdt/id_map.hpp"
+#include "object/anchor.hpp"
+#include "sync/recovery/rejected_edits.hpp"
 
 namespace syncline::sync {
 
-/// The document that will replace a replica's, and what became of its queue.
-struct Rebuilt {
+/// Any odd constant would do, but data files of earlier releases have used this one.
+inline constexpr std::uint32_t kClientShift = 0x9e3779b9;
+
+struct RebaseOptions {
+  /// Whether the hub's state has the IDs of the old document.
+  bool has_same_ids = true;
+  /// Otherwise, the map to its IDs. Without one, every edit is rejected.
+  const crdt::IdMap* ids = nullptr;
+  /// Is added to the client ID of a reapplied unit.
+  std::uint32_t shift = kClientShift;
+  /// Whether the hub would reject every edit that it lacks.
+  bool is_read_only = false;
+  /// The hub's state before the queue, if it is known. It only serves to describe rejected edits.
+  const Kept* confirmed = nullptr;
+};
+
+struct Rebased {
   std::unique_ptr<crdt::Doc> doc;
-  /// What the room has; only for a journal.
-  SharedBytes room;
-  std::vector<Outbox::Entry> replayed;
-  /// The queue as it was, and which of its entries could not be replayed.
-  std::deque<Outbox::Entry> queue;
-  std::vector<bool> lost;
-  std::uint64_t lost_changes = 0;
-  /// What was here and the room had lost, and did not take back.
-  Changes beyond;
-  /// All that was here, where the room had lost it and has another object now.
-  Changes whole;
-  /// The same as ParkedEdit::lost has it; null where the room has used its ids up, so that nobody
-  /// can bring it back.
-  SharedBytes lost_beyond;
-  /// After a change of view: the clocks of the old copy, with its view mark.
-  crdt::StateVector earlier_clocks = {};
+  /// The edits to send. `doc` has applied them.
+  Queue queue;
+  /// Empty if every unit has kept its ID. REQUIRES: both documents still exist.
+  object::IdTranslation translate;
+  RejectedEdits rejected;
+  /// The writes of other edits whose place is gone.
+  Changes placeless;
 };
 
-/// The local edits that cannot be replayed.
-struct LostEdits {
-  Changes refused;
-  /// Made after it and refused by nobody, but on ids that the room has not seen.
-  Changes later;
-  /// The tree before the first of them, and with all of them.
-  std::optional<Value> before;
-  std::optional<Value> after;
-};
-
-/// Whether a rejection was not about the content, which may be accepted under another client ID.
-bool is_mechanical(const Error& why);
-
-/// Applies to `rebuilt.doc` each queued update that was not rejected and whose dependencies are
-/// there, and marks the others as lost. `stolen`: another client has used the replica's client ID.
-void replay(Rebuilt& rebuilt, bool same_history, bool stolen);
-
-/// Finds the content of `local` that the room has lost and the queue does not bring back.
-/// `refused`: the part of it whose IDs the room has recorded without their content.
-/// `view_changed`: the deletions of `local` may stand for what was hidden, and do not count.
-void find_beyond(Rebuilt& rebuilt, crdt::Doc& local, const crdt::IdSet& refused, bool view_changed);
-
-/// Returns the lost updates as change records, for all roots. `kept` is the journal's content from
-/// before the rebuild; without it the result is empty.
-LostEdits find_lost(const Rebuilt& rebuilt, std::optional<Kept> kept, crdt::Doc& local,
-                    const Error& why);
-
-/// Returns the local edits that the room lacks, as far as the journal knows.
-Changes find_unsent(const Kept& kept);
-
-/// Returns the part of a ParkedEdit::lost that no other client has restored in `now`.
-Changes still_lost(const ParkedEdit& parked, crdt::Doc& now);
+/// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits
+/// stays as it is, and any other is reapplied under new IDs. An edit that writes inside a rejected
+/// one is rejected too.
+Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
+               const RebaseOptions& options);
 
 }  // namespace syncline::sync

@@ -278,15 +278,13 @@ TEST_F(HostTest, ARefusedChangeIsTakenBackAtItsAuthor) {
     for (const Change& change : changes) causes.push_back(change.cause);
   });
   settle();
-  EXPECT_EQ(bob->refused, std::vector<std::string>{"client_id_taken"});
-  EXPECT_EQ(causes, (std::vector<std::string>{"refused", "refused", "refused"}))
-      << "a and b went, forged came";
-  EXPECT_EQ(theirs.get(), Value::object({{"n", 1}, {"forged", 1}}));
+  EXPECT_EQ(causes, std::vector<std::string>{"refused"}) << "a and b stayed, forged came";
+  EXPECT_EQ(theirs.get(), Value::object({{"n", 1}, {"forged", 1}, {"a", 1}, {"b", 1}}));
   EXPECT_EQ(mine.get(), theirs.get());
   theirs["c"] = 1;
   settle();
   EXPECT_EQ(mine.get(), theirs.get());
-  EXPECT_EQ(bob->refused.size(), 1u);
+  EXPECT_TRUE(bob->refused.empty());
 }
 
 TEST_F(HostTest, ObjectsMayEndWhileASessionCatchesUp) {

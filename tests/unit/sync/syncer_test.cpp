@@ -226,20 +226,24 @@ TEST_F(SyncerTest, RebuildsUnderANewClientIdWhenARefusalSaysSo) {
   ASSERT_TRUE(subscribe);
   EXPECT_FALSE(subscribe->since);
   EXPECT_EQ(subscribe->state_vector, crdt::StateVector().encode());
-  EXPECT_THROW((*board_)["d"] = 4, Error) << "it would be made on what is about to disappear";
+  (*board_)["d"] = 4;
+  heard.clear();
   host_.say(subscribed(*subscribe, 1));
-  EXPECT_EQ(board_->get(), Value::object({{"a", 1}}));
+  EXPECT_EQ(board_->get(), Value::object({{"a", 1}, {"c", 3}, {"d", 4}}));
+  ASSERT_TRUE(accept_update());
+  ASSERT_TRUE(accept_update());
+  host_.say(bus::Ack{.channel = 1, .upto = 2, .seq = 3});
   EXPECT_EQ(board_->unacknowledged(), 0u);
   EXPECT_EQ(refused_, std::vector<std::string>{"denied"});
   EXPECT_NE(board_->live()->doc().client(), before);
-  ASSERT_EQ(heard.size(), 2u);
+  ASSERT_EQ(heard.size(), 1u);
   for (const Change& change : heard) EXPECT_EQ(change.cause, "refused");
   // A refusal of the other update comes late, and changes nothing.
   host_.say(bus::UpdateRefused{.channel = 1, .sequence = update->sequence + 1});
   EXPECT_FALSE(host_.take<bus::Subscribe>());
   (*board_)["e"] = 5;
   ASSERT_TRUE(accept_update());
-  EXPECT_EQ(room_value(), Value::object({{"a", 1}, {"e", 5}}));
+  EXPECT_EQ(room_value(), Value::object({{"a", 1}, {"c", 3}, {"d", 4}, {"e", 5}}));
 }
 
 TEST_F(SyncerTest, KeepsItsClientIdAndWhatWasNotRefusedWhereTheRoomTookTheRest) {

@@ -1,0 +1,179 @@
+#include "sync/recovery/recovery.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "access/view_mark.hpp"
+#include "bus/incarnation.hpp"
+#include "sync/trees.hpp"
+
+namespace syncline::sync {
+namespace {
+
+constexpr std::string_view kIdTaken = "client_id_taken";
+
+}  // namespace
+
+void Recovery::note_rejection(Outbox::Entry& entry, const Error& why, crdt::IdSet units) {
+  const bool is_about_ids = why.reason() == kIdTaken || why.reason() == "gap";
+  // Under new IDs, an import would be there twice once its authors deliver it.
+  entry.needs_new_ids = is_about_ids && !remade_ && !entry.relayed;
+  entry.refused = !entry.needs_new_ids;
+  entry.refused_units = std::move(units);
+  if (!refused_) refused_ = why;
+  rebuild_cause_ = "refused";
+  if (!entry.missing) return;
+  if (!not_taken_back_) not_taken_back_.emplace();
+  not_taken_back_->add(entry.refused_units);
+}
+
+bool Recovery::meets_rival(const crdt::Doc& doc, const crdt::IdSet& tentative,
+                           const std::vector<bus::Part>& parts) {
+  if (has_rival_ || tentative.empty()) return has_rival_;
+  has_rival_ = std::ranges::any_of(parts, [&](const bus::Part& part) {
+    const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
+    return update.ok() && crdt::has_rival_creation(doc, *update, tentative);
+  });
+  return has_rival_;
+}
+
+void Recovery::end_attempt() {
+  compaction_.reset();
+  before_.reset();
+}
+
+Result<void> Recovery::set_id_map(const Value& reply) {
+  const Value* const to = reply.is_object() ? reply.find("incarnation") : nullptr;
+  if (to == nullptr || !to->is_string()) return {};
+  const Value* const map = reply.find("map");
+  const Value* const restored = reply.find("restored");
+  Compaction compaction{.to = to->string(),
+                        .restored = restored != nullptr && *restored == Value(true)};
+  if (map != nullptr && map->kind() == Value::Kind::kBinary) {
+    SYNCLINE_TRY_ASSIGN(ids, crdt::IdMap::decode(map->binary()));
+    compaction.ids = std::move(ids);
+  }
+  compaction_ = std::move(compaction);
+  return {};
+}
+
+void Recovery::add_confirmed(const std::vector<bus::Part>& parts) {
+  if (!before_) return;
+  for (const bus::Part& part : parts) before_->base.push_back(part.update);
+}
+
+Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
+                              const crdt::StateVector& hub, const crdt::IdSet& tentative,
+                              bool is_whole) {
+  const std::string& incarnation = answer.position.incarnation;
+  const bool replaced = copy.position && copy.position->incarnation != incarnation;
+  const bool has_asked =
+      std::exchange(compacted_, replaced && bus::base_of(copy.position->incarnation) ==
+                                                bus::base_of(incarnation));
+  // Without a reply to a request for the map, asking again at once could loop.
+  if (compacted_ && (!compaction_ || compaction_->to != incarnation))
+    return has_asked && !compaction_ ? Step::kAskLater : Step::kAskAgain;
+  if (replaced && !compacted_ && (!is_whole || !refused_)) {
+    refused_ = Error(Code::kGone, "recreated", copy.url + " was deleted and made anew");
+    rebuild_cause_ = "recreated";
+  }
+  view_changed_ =
+      !copy.is_empty && access::view_of_copy(hub) != access::view_of_copy(copy.doc.state_vector());
+  has_rival_ = !replaced && copy.position && meets_rival(copy.doc, tentative, answer.missing);
+  if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
+  return replaced || has_rival_ || view_changed_ ? Step::kAskWhole : Step::kMerge;
+}
+
+const crdt::StateVector* Recovery::clocks_to_weigh(const crdt::StateVector& hub) const {
+  if (compacted_ && compaction_->ids) return &compaction_->ids->clocks();
+  return has_rival_ ? &hub : nullptr;
+}
+
+Error Recovery::why_undone(const std::string& url) const {
+  if (has_rival_)
+    return {Code::kConflict, bus::kCreatedMeanwhile,
+            "writes were undone because another client has removed their place in " + url};
+  if (!compacted_)
+    return refused_.value_or(
+        Error(Code::kConflict, "rebuilt", "this copy of " + url + " had to be rebuilt"));
+  return {Code::kConflict, bus::kCompacted,
+          compaction_->ids ? "writes were undone because their place is gone or hidden since " +
+                                 url + " was compacted"
+                           : url + " was compacted too often since this copy was in sync"};
+}
+
+Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
+                                std::unique_ptr<crdt::Doc> hub, const Queue& queue) {
+  RebaseOptions options{
+      .has_same_ids = copy.position ? copy.position->incarnation == answer.position.incarnation
+                                    : view_changed_ && copy.is_joining,
+      .is_read_only = refused_ && answer.may_write == "none",
+      .confirmed = confirmed()};
+  const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
+  // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
+  if (is_id_taken) options.shift = static_cast<std::uint32_t>(hub->client());
+  Outcome out{.cause = std::exchange(rebuild_cause_, {}), .why = why_undone(copy.url)};
+  if (out.cause.empty()) out.cause = view_changed_ ? bus::kViewChanged : "rebuilt";
+  if (compacted_) {
+    out.cause = bus::kCompacted;
+    options.ids = compaction_->ids ? &*compaction_->ids : nullptr;
+    options.shift = crdt::client_shift(copy.position->incarnation, compaction_->to);
+  }
+  if (refused_ && (!compacted_ || options.ids != nullptr)) {
+    out.why = *refused_;
+    if (!remade_) out.verdict = Verdict::kAskHook;
+  }
+  if (out.cause == kDropped) out.verdict = Verdict::kRemake;
+  if (view_changed_ && options.has_same_ids && !queue.empty() &&
+      access::view_of_copy(hub->state_vector()) != access::kWholeView)
+    out.unplaced = ParkedEdit{
+        .why = Error(Code::kConflict, bus::kViewChanged,
+                     "these edits of " + copy.url +
+                         " may not have reached the hub, and their place has left the copy"),
+        .changes = before_ ? find_unplaced(*before_, queue, *hub) : Changes()};
+
+  out.rebased = rebase(copy.doc, std::move(hub), queue, options);
+  out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
+  // Other clients restore what the hub has lost under their own IDs.
+  if (!(is_id_taken && not_taken_back_ && options.has_same_ids))
+    add_hub_losses(out, copy, queue, options.has_same_ids);
+  std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });
+  const crdt::ClientId client = copy.doc.client();
+  if (!compacted_ && !is_id_taken &&
+      out.rebased.doc->state_vector().get(client) == copy.doc.state_vector().get(client))
+    out.rebased.doc->continue_client(copy.doc);
+
+  remade_ = remade_ || std::ranges::any_of(queue, &Outbox::Entry::needs_new_ids);
+  compacted_ = has_rival_ = view_changed_ = false;
+  refused_.reset();
+  not_taken_back_.reset();
+  return out;
+}
+
+/// Adds the acknowledged content that a hub has lost because it was restored from a backup.
+void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Queue& queue,
+                              bool has_same_ids) const {
+  crdt::Doc& hub = *out.rebased.doc;
+  if (has_same_ids) {
+    ParkedEdit& beyond = out.losses.emplace_back(
+        find_beyond(copy.doc, hub, queue, not_taken_back_.value_or(crdt::IdSet())));
+    beyond.why = !beyond.lost ? out.why
+                              : Error(out.why.code(), "lost",
+                                      "the hub has lost part of " + copy.url +
+                                          "; other clients may restore it, but the hub rejects it "
+                                          "from this one: " +
+                                          out.why.message());
+  } else if (compacted_ ? compaction_->restored && !compaction_->ids : copy.was_missing) {
+    crdt::Doc nothing({});
+    const std::string message =
+        compacted_ ? "the hub was restored to a state from before " + copy.url + " was compacted"
+                   : "the hub had lost " + copy.url +
+                         ", and another object has since been created at that URL";
+    out.losses.push_back(
+        {.why = Error(Code::kGone, "lost", message),
+         .changes = object::restorable_difference(compacted_ ? hub : nothing, copy.doc)});
+    out.rebased.rejected = {};  // The loss includes them.
+  }
+}
+
+}  // namespace syncline::sync

@@ -1,0 +1,108 @@
+// Recovery: collects the reasons why a replica's document cannot go on, decides what the next
+// subscription must do about them, and turns them into the input of rebase().
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "bus/message.hpp"
+#include "sync/recovery/rebase.hpp"
+
+namespace syncline::sync {
+
+/// Thread: its syncer's executor.
+class Recovery {
+ public:
+  /// The replica, at the time of the hub's answer.
+  struct Copy {
+    const std::string& url;
+    crdt::Doc& doc;
+    const std::optional<bus::Position>& position;
+    bool is_empty = false;
+    bool is_joining = false;
+    /// The hub had lost the object.
+    bool was_missing = false;
+  };
+  /// What to do with the answer to a subscription.
+  enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };
+  /// Who decides about the rejected edits of an outcome.
+  enum class Verdict { kAskHook, kReport, kRemake };
+  struct Outcome {
+    Rebased rebased;
+    /// For Change::cause.
+    std::string cause;
+    /// Why the edits were rejected.
+    Error why;
+    Verdict verdict = Verdict::kReport;
+    /// Further content that the new document lacks.
+    std::vector<ParkedEdit> losses;
+    /// The queued edits whose place has left a partial copy.
+    std::optional<ParkedEdit> unplaced;
+  };
+
+  void note_compaction() { compacted_ = true; }
+  void note_rival() { has_rival_ = true; }
+  /// An existing object takes the place of one that began here.
+  void note_drop() { rebuild_cause_ = kDropped; }
+  /// Marks `entry`, of which the hub has recorded the IDs of `units` without their content.
+  void note_rejection(Outbox::Entry& entry, const Error& why, crdt::IdSet units);
+  /// Whether rejected edits are on their way again. They are not tried a third time.
+  void set_remade(bool remade) { remade_ = remade; }
+  /// Returns whether a creation among the `tentative` units of `doc` has a rival, in `parts` or
+  /// earlier. No remote update may then be applied, since it would delete one of the two.
+  bool meets_rival(const crdt::Doc& doc, const crdt::IdSet& tentative,
+                   const std::vector<bus::Part>& parts);
+
+  bool expects_rejections() const { return refused_ || has_rival_; }
+  bool needs_id_map() const { return compacted_; }
+
+  /// Forgets the ID map and the confirmed state, which last for one subscription.
+  void end_attempt();
+  /// Takes the hub's reply to `id_map`. Error: kMalformed.
+  Result<void> set_id_map(const Value& reply);
+  void set_confirmed(Kept kept) { before_ = std::move(kept); }
+  void add_confirmed(const std::vector<bus::Part>& parts);
+  const Kept* confirmed() const { return before_ ? &*before_ : nullptr; }
+
+  /// `hub`: the clocks in `answer`. `is_whole`: the subscription asked for a rebuild.
+  Step plan(const Copy& copy, const bus::Subscribed& answer, const crdt::StateVector& hub,
+            const crdt::IdSet& tentative, bool is_whole);
+  /// Returns the hub's clocks in the old IDs if the coming rebase merges concurrent edits that the
+  /// conflict hook has not seen, and otherwise null.
+  const crdt::StateVector* clocks_to_weigh(const crdt::StateVector& hub) const;
+  /// Rebases `queue` on `hub`, the state in `answer`. REQUIRES: plan() has returned kRebase, and
+  /// end_attempt() is not called while the translation of IDs is used.
+  Outcome run(const Copy& copy, const bus::Subscribed& answer, std::unique_ptr<crdt::Doc> hub,
+              const Queue& queue);
+
+ private:
+  static constexpr const char* kDropped = "dropped";
+  struct Compaction {
+    /// The hub's incarnation.
+    std::string to;
+    /// Leads from the replica's document to `to`; nullopt if the hub has no such map.
+    std::optional<crdt::IdMap> ids;
+    /// The hub was restored from a backup, and never knew the replica's incarnation.
+    bool restored = false;
+  };
+
+  /// Explains the writes that are undone although the hub has not rejected them.
+  Error why_undone(const std::string& url) const;
+  void add_hub_losses(Outcome& out, const Copy& copy, const Queue& queue, bool has_same_ids) const;
+
+  bool compacted_ = false;
+  bool has_rival_ = false;
+  bool view_changed_ = false;
+  bool remade_ = false;
+  /// The first rejection since the last rebase.
+  std::optional<Error> refused_;
+  std::string rebuild_cause_;
+  /// Set if the hub has rejected content that it had lost: the IDs that it has recorded of it.
+  std::optional<crdt::IdSet> not_taken_back_;
+  std::optional<Compaction> compaction_;
+  std::optional<Kept> before_;
+};
+
+}  // namespace syncline::sync

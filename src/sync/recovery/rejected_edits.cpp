@@ -1,0 +1,320 @@
+#include "sync/recovery/rejected_edits.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "access/same_units.hpp"
+#include "access/view_mark.hpp"
+#include "base/check.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/undo_manager.hpp"
+#include "crdt/wire.hpp"
+#include "object/reapply.hpp"
+#include "object/record_marks.hpp"
+#include "sync/trees.hpp"
+#include "sync/tuning.hpp"
+#include "sync/units.hpp"
+
+namespace syncline::sync {
+namespace {
+
+/// What updates do and the room's state does not show.
+struct Untaken {
+  crdt::IdSet units;
+  crdt::DeleteSet deletes;
+
+  /// `refused`: what the room said of the units that it has.
+  void add(const crdt::Update& update, const crdt::IdSet& refused, const crdt::Doc& room) {
+    for (const auto& [client, structs] : update.structs) {
+      const crdt::Clock known = access::same_until(room, structs, crdt::clock_of(room, client));
+      for (const crdt::Struct& one : structs) {
+        if (!one.is_item()) continue;
+        const crdt::Clock end = one.id.clock + one.length;
+        const crdt::Clock from = std::max(one.id.clock, known);
+        if (from < end) units.add(client, from, end - from);
+        for (const auto& range : refused.intersection({client, one.id.clock, one.length}))
+          units.add(client, range.clock, range.length);
+      }
+    }
+    crdt::all_parts(room, update.deletes, [&](const crdt::UnitView* unit, const auto& part) {
+      if (unit != nullptr && !unit->deleted) deletes.add(part.client, part.clock, part.length);
+      return true;
+    });
+  }
+};
+
+/// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
+/// something is an update.
+Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
+  Changes removed = object::restorable_difference(room, *without(room, untaken.deletes));
+  Changes added = object::restorable_difference(*without(here, untaken.units), here);
+  for (Change& change : added) {
+    const auto before = std::ranges::find_if(removed, [&](const Change& removal) {
+      return removal.type == Change::Type::kDelete && object::is_same_target(removal, change);
+    });
+    if (change.type != Change::Type::kAdd || before == removed.end()) continue;
+    change.type = Change::Type::kUpdate;
+    change.old_value = std::move(before->old_value);
+    removed.erase(before);
+  }
+  std::ranges::move(added, std::back_inserter(removed));
+  return removed;
+}
+
+/// Lets an update use up the ids that it leaves out, from what a document has on: the room refused
+/// what stood there, or has lost it, and nothing that comes later may wait for it.
+void close_gaps(crdt::Update& update, const crdt::Doc& doc) {
+  for (auto& [client, structs] : update.structs) {
+    for (crdt::Struct& one : structs)
+      if (one.kind == crdt::StructKind::kSkip) one.kind = crdt::StructKind::kGC;
+    const crdt::Clock known = crdt::clock_of(doc, client);
+    const crdt::Clock next = structs.front().id.clock;
+    if (known < next)
+      structs.insert(structs.begin(), {.id = {client, known}, .length = next - known});
+  }
+}
+
+/// The last value of the key that a unit is a value of; nullopt for other units, and for none.
+std::optional<crdt::UnitView> value_beside(const crdt::UnitView* unit, const crdt::Doc& doc) {
+  if (unit == nullptr || !unit->key) return std::nullopt;
+  return crdt::value_at(doc, unit->parent, *unit->key);
+}
+
+/// Of the keys at which something is deleted, the values that the document itself put on top.
+crdt::DeleteSet own_values_at(const crdt::DeleteSet& deletes, const crdt::Doc& doc) {
+  crdt::DeleteSet values;
+  crdt::all_parts(doc, deletes, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+    const auto now = value_beside(unit, doc);
+    if (now && now->id.client == doc.client()) values.add(doc.client(), now->id.clock, now->length);
+    return true;
+  });
+  return values;
+}
+
+/// Whatever the room has said of what was written before. Whoever's value it takes away, what was
+/// written at that key earlier and put on top (put_on_top) goes with it.
+void take_as_written(crdt::Doc& doc, const Outbox::Entry& entry) {
+  crdt::Update update = decoded(*entry.update);
+  close_gaps(update, doc);
+  // What is relayed tells of all that was ever deleted, also by the write itself.
+  if (!entry.relayed) update.deletes.add(own_values_at(update.deletes, doc));
+  doc.apply(std::move(update));
+}
+
+/// Drops what comes from the first of these units of each client on.
+void drop_from(crdt::Update& update, const crdt::IdSet& units) {
+  for (const auto& [client, ranges] : units.ranges()) {
+    const auto found = update.structs.find(client);
+    if (found == update.structs.end()) continue;
+    const crdt::Clock clock = ranges.front().clock;
+    std::erase_if(found->second, [&](const crdt::Struct& one) { return one.id.clock >= clock; });
+    if (found->second.empty()) {
+      update.structs.erase(found);
+      continue;
+    }
+    crdt::Struct& last = found->second.back();
+    if (const crdt::Clock end = last.id.clock + last.length; end > clock)
+      crdt::wire::drop_back(last, end - clock);
+  }
+}
+
+/// Everything that a queue deletes.
+crdt::DeleteSet deleted_by(const Queue& queue) {
+  crdt::DeleteSet deletes;
+  for (const Outbox::Entry& entry : queue) deletes.add(decoded(*entry.update).deletes);
+  return deletes;
+}
+
+/// Puts what is `untaken` of an update on top of what others did there meanwhile: it takes part in
+/// no merge, so none may hide it. Not where it was undone here, or what hides it was. Returns the
+/// ids that it has there.
+crdt::IdSet put_on_top(crdt::Doc& doc, const Outbox::Entry& entry, const crdt::IdSet& untaken,
+                       const crdt::DeleteSet& undone) {
+  crdt::IdSet hidden;
+  crdt::all_parts(doc, emptied(decoded(*entry.update), doc),
+                  [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+                    const auto now = value_beside(unit, doc);
+                    if (now && undone.contains(now->id)) return true;
+                    for (const auto& range : untaken.intersection(part))
+                      hidden.add(part.client, range.clock, range.length);
+                    return true;
+                  });
+  return crdt::bring_back(doc, minus(std::move(hidden), undone));
+}
+
+/// What the room had before the queue came. By now it may have told us to delete refused parts of
+/// it, and what was never seen cannot be missed: such deletions are left out. So is what came under
+/// ids of what is `untaken`, or of what is nothing in the `room` by now: it would hide what was
+/// written here, and what stands on that.
+std::unique_ptr<crdt::Doc> base_before(const Kept& kept, const Queue& queue, const crdt::Doc& room,
+                                       crdt::IdSet untaken) {
+  crdt::IdSet queued;
+  for (const Outbox::Entry& entry : queue) {
+    const crdt::Update update = decoded(*entry.update);
+    untaken.add(emptied(update, room));
+    queued.add(units_of(update));
+  }
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0, .gc = false});
+  for (crdt::Update& update : base_updates(kept)) {
+    update.deletes = minus(std::move(update.deletes), queued);
+    drop_from(update, untaken);
+    doc->apply(std::move(update));
+  }
+  return doc;
+}
+
+/// Of values that are deleted in a document, drops those in whose place `written` units stand: that
+/// is what deleted them, and no deletion says so.
+void drop_replaced(crdt::DeleteSet& deletes, const crdt::IdSet& written, const crdt::Doc& doc) {
+  using Entry = std::tuple<std::string_view, std::optional<crdt::ID>, std::string_view>;
+  const auto each = [&doc](const crdt::IdSet& set, const auto& visit) {
+    crdt::all_parts(doc, set, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit != nullptr && unit->key)
+        visit(Entry{unit->parent.root, unit->parent.holder, *unit->key}, part);
+      return true;
+    });
+  };
+  std::set<Entry> replaced;
+  each(written, [&](const Entry& entry, const crdt::IdRange&) { replaced.insert(entry); });
+  if (replaced.empty()) return;
+  const crdt::DeleteSet all = deletes;
+  each(all, [&](const Entry& entry, const crdt::IdRange& range) {
+    if (replaced.contains(entry)) deletes.remove(range.client, range.clock, range.length);
+  });
+}
+
+/// Drops the units of `doc` that are inside one of `containers`, whose deletion took them along.
+void drop_contained(crdt::DeleteSet& deletes, const crdt::IdSet& containers, const crdt::Doc& doc) {
+  const crdt::DeleteSet all = deletes;
+  crdt::all_parts(doc, all, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    std::optional<crdt::ID> holder = unit != nullptr ? unit->parent.holder : std::nullopt;
+    while (holder && !containers.contains(*holder))
+      holder = crdt::unit_at(doc, *holder)->parent.holder;
+    if (holder) deletes.remove(part.client, part.clock, part.length);
+    return true;
+  });
+}
+
+bool has_place(const Change& change, crdt::Doc& room) {
+  if (crdt::content_of_root(room, change.root).kind == crdt::TypeKind::kUntyped) return false;
+  Path path = change.path;
+  if (change.type == Change::Type::kAdd && !path.empty()) path.pop_back();
+  return path.empty() ||
+         content::Tree(object::open_root(room, change.root, object::root_kind_for(change)), {}, {})
+             .get(path)
+             .ok();
+}
+
+}  // namespace
+
+RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub) {
+  const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
+  crdt::Doc& room = base ? *base : *hub;
+  Untaken untaken;
+  crdt::IdSet surviving;
+  for (const Outbox::Entry& entry : queue) {
+    crdt::Update update = decoded(*entry.update);
+    if (entry.refused) {
+      // The hub deletes rejected units, and that may have arrived without its answer.
+      untaken.add(update, base && !entry.relayed ? emptied(update, room) : entry.refused_units,
+                  room);
+      continue;
+    }
+    surviving.add(units_of(update));
+    if (base && base->unmet(update).empty()) base->apply(std::move(update));
+  }
+  RejectedEdits rejected;
+  const auto here = base_before(confirmed, queue, room, untaken.units);
+  const crdt::DeleteSet undone = deleted_by(queue);
+  for (const Outbox::Entry& entry : queue) {
+    if (entry.refused && !rejected.before) rejected.before = value_of(*here);
+    take_as_written(*here, entry);
+    if (!entry.refused) continue;
+    rejected.count += entry.changes;
+    untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
+  }
+  if (base) drop_replaced(untaken.deletes, minus(std::move(surviving), undone), *here);
+  rejected.after = value_of(*here);
+  rejected.changes = changes_of(untaken, room, *here);
+  return rejected;
+}
+
+Kept without_queue(const crdt::Doc& local, const Queue& queue) {
+  crdt::IdSet queued;
+  for (const Outbox::Entry& entry : queue)
+    if (!entry.relayed) queued.add(units_of(decoded(*entry.update)));
+  crdt::Update state = base_updates({.base = {share(local.encode_state_as_update_v1())}}).front();
+  drop_from(state, queued);
+  state.deletes = minus(std::move(state.deletes), queued);
+  return {.base = {share(crdt::encode_update_v1(state))}};
+}
+
+Changes find_unsent(const Kept& kept) {
+  Queue queue;
+  if (kept.first) queue.push_back({.update = kept.first, .refused = true});
+  for (const Made& made : kept.queue)
+    queue.push_back({.update = made.update, .relayed = made.relayed, .refused = true});
+  return describe_rejected(kept, queue, nullptr).changes;
+}
+
+Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub) {
+  const crdt::StateVector clocks = hub.state_vector();
+  for (Outbox::Entry& entry : queue)
+    entry.refused =
+        !entry.relayed && !entry.refused && !has_reached(decoded(*entry.update), clocks);
+  Changes changes = describe_rejected(confirmed, queue, nullptr).changes;
+  std::erase_if(changes, [&](const Change& change) { return has_place(change, hub); });
+  return changes;
+}
+
+ParkedEdit find_beyond(crdt::Doc& local, crdt::Doc& hub, const Queue& queue,
+                       const crdt::IdSet& refused) {
+  Untaken beyond{.units = refused, .deletes = {}};
+  const crdt::StateVector clocks = hub.state_vector();
+  beyond.add(decoded(local.encode_state_as_update_v1(clocks)), {}, hub);
+  crdt::IdSet queued;
+  for (const Outbox::Entry& entry : queue) queued.add(units_of(decoded(*entry.update)));
+  beyond.units = minus(std::move(beyond.units), queued);
+  // A deletion in another view may stand for hidden content.
+  if (access::view_of_copy(clocks) != access::view_of_copy(local.state_vector()))
+    beyond.deletes = {};
+  const crdt::DeleteSet all = beyond.deletes;
+  beyond.deletes = minus(all, deleted_by(queue));
+  drop_replaced(beyond.deletes, queued, local);
+  drop_contained(beyond.deletes, minus(all, beyond.deletes), hub);
+  if (beyond.units.empty() && beyond.deletes.empty()) return {};
+  ParkedEdit found{.changes = changes_of(beyond, hub, local)};
+  if (!refused.empty()) return found;
+  crdt::Update lost = decoded(without(local, queued)->encode_state_as_update_v1(clocks));
+  lost.deletes = std::move(beyond.deletes);
+  found.lost = share(crdt::encode_update_v1(lost));
+  return found;
+}
+
+Changes still_lost(const ParkedEdit& parked, crdt::Doc& now) {
+  crdt::Update lost = decoded(*parked.lost);
+  if (!now.unmet(lost).empty()) return parked.changes;  // What it stands on was lost since.
+  Untaken missing;
+  missing.add(lost, {}, now);
+  const auto whole = without(now, {});
+  whole->apply(std::move(lost));
+  return changes_of(missing, now, *whole);
+}
+
+std::string list_paths(const Changes& changes) {
+  std::set<std::string> listed;
+  std::string text;
+  for (const Change& change : changes) {
+    const std::string path =
+        (change.root == object::kDataRoot ? "" : change.root + ":") + to_pointer(change.path);
+    if (!listed.insert(path).second) continue;
+    if (listed.size() > tuning::kListedPaths) return text + ", ...";
+    text += (text.empty() ? ": " : ", ") + path;
+  }
+  return text;
+}
+
+}  // namespace syncline::sync

@@ -1,0 +1,46 @@
+// Describes the edits that the hub lacks as change records, which a program can read and resume.
+#pragma once
+
+#include <optional>
+
+#include "sync/queue/kept.hpp"
+#include "sync/queue/outbox.hpp"
+#include "syncline/changes.hpp"
+
+namespace syncline::sync {
+
+struct RejectedEdits {
+  /// The number of local transactions.
+  std::uint64_t count = 0;
+  /// Their writes in all roots, without those that later edits have overwritten.
+  Changes changes;
+  /// The tree before the first of them, and with the whole queue.
+  std::optional<Value> before;
+  std::optional<Value> after;
+};
+
+/// Describes the entries of `queue` that are marked as refused. `confirmed` is the state on which
+/// the queue was made. `hub` is the hub's newer state under the same IDs, or null.
+RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub);
+
+/// Returns a substitute for the confirmed state. It lacks the content that `queue` has deleted.
+Kept without_queue(const crdt::Doc& local, const Queue& queue);
+
+/// Returns the local edits that the hub lacks, as far as the journal knows.
+Changes find_unsent(const Kept& kept);
+
+/// Returns the changes of `queue` that `hub`, the state in a new view, has no place for.
+Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub);
+
+/// Returns the `changes` and `lost` of the acknowledged content in `local` that `hub` has lost.
+/// `refused`: the part of it whose IDs the hub has recorded without their content.
+ParkedEdit find_beyond(crdt::Doc& local, crdt::Doc& hub, const Queue& queue,
+                       const crdt::IdSet& refused);
+
+/// Returns the part of a ParkedEdit::lost that no other client has restored in `now`.
+Changes still_lost(const ParkedEdit& parked, crdt::Doc& now);
+
+/// Returns ": /a, /b" for a message, or nothing if there are no changes.
+std::string list_paths(const Changes& changes);
+
+}  // namespace syncline::sync
