@@ -42,6 +42,26 @@ async function undo(run, writer, direction) {
   run.ledger.record(writer.name, effects, { isUndo: true, dependent: true }).mayBeLost = doublesShape;
 }
 
+/** Resuming is a new edit. It restores all of the rejected one, or fails and changes nothing. */
+async function resume(run, writer) {
+  await run.sync(writer);
+  const before = await run.read(writer);
+  const writes = await writer.call("resume").catch((error) => {
+    if (![403, 404, 422].includes(error.code)) throw error;
+    return [];
+  });
+  await writer.settle();
+  const after = await run.read(writer);
+  if (writes.length === 0) {
+    if (!isDeepStrictEqual(before, after)) throw new Fault("half resumed", `${writer.name} changed its copy although resuming failed`);
+    return;
+  }
+  const missing = writes.flatMap((write) => run.ledger.tokensIn(write)).filter((token) => !countTokens(after).has(token));
+  if (missing.length > 0) throw new Fault("half resumed", `${writer.name} has no ${missing.join(", ")} after resuming ${JSON.stringify(writes)}`);
+  run.copies.delete(writer);
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: movedBetween(before, after) }), { dependent: true });
+}
+
 /** Whether two strings have a letter in common between their common start and end. */
 function rewritesLetters(old, now) {
   const [a, b] = [[...old], [...now]];
@@ -109,6 +129,7 @@ export const EVENTS = {
 
   undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
   redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
+  "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file, perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
 

@@ -107,12 +107,18 @@ export class Ledger {
   }
 
   /** Notes a write that its author was told is rejected. */
-  report(writer, { root, path, content }) {
+  report(writer, { root, path, content, pathOnly }) {
     if (root !== "data" || path.length === 0) throw new Fault("report without a path", `${writer} got ${JSON.stringify({ root, path, content })}`);
+    const tokens = pathOnly
+      ? this.editsOf(writer).flatMap(({ puts }) => puts).filter(({ place }) => isWithin(place, path[0])).map(({ token }) => token)
+      : this.tokensIn({ path, content });
+    for (const token of tokens) this.#reported.add(token);
+  }
+
+  /** The tokens in the content of a rejected write. */
+  tokensIn({ path, content }) {
     const words = JSON.stringify(content ?? null);
-    for (const { token, place } of this.#entries.values()) {
-      if (isWithin(place, path[0]) && mentions(words, token, content)) this.#reported.add(token);
-    }
+    return [...this.#entries.values()].filter(({ token, place }) => isWithin(place, path[0]) && mentions(words, token, content)).map(({ token }) => token);
   }
 
   /** Checks what holds for every copy at any time: it has all its members, and each token is in its place. */

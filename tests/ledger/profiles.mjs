@@ -11,13 +11,13 @@ export const PROFILES = {
   writes: {
     steps: 40,
     writers: { ann: ["javascript", 0.7], bob: ["javascript", 0.4], cat: ["cpp", 0.7], dan: ["cpp", 0.3], rest: ["rest", 0.4], yjs: ["yjs", 0.4] },
-    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1 },
+    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1, resuming: 0.4 },
     members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
   python: {
     steps: 40,
     writers: { pam: ["python", 1], pia: ["python", 0.5], ann: ["javascript", 0.5], rest: ["rest", 0.3], yjs: ["yjs", 0.3] },
-    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1 },
+    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1, resuming: 0.4 },
     members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
   partial: {
@@ -28,8 +28,8 @@ export const PROFILES = {
   },
   recovery: {
     steps: 60,
-    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.6], rest: ["rest", 0.3] },
-    features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.25, restore: 0.15 },
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.6], rest: ["rest", 0.3], cat: ["cpp", 0.5], eve: ["cpp without a file", 0.5] },
+    features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.25, restore: 0.15, resuming: 0.4 },
     members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
 };

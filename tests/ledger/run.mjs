@@ -73,6 +73,7 @@ export class Run {
     const { hub, ledger } = this;
     switch (kind) {
       case "cpp": return new CppWriter(name, hub, this.processOf(name, kind));
+      case "cpp without a file": return new CppWriter(name, hub, this.processOf(name, "cpp"), { hasFile: false });
       case "python": return new PythonWriter(name, hub, this.processOf(name, kind));
       case "javascript": return new JavaScriptWriter(name, hub, new Disk());
       case "second tab": return new JavaScriptWriter(name, hub, this.writers.find((first) => `${first.name}2` === name).disk);

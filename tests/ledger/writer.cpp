@@ -120,13 +120,18 @@ class Session {
                  .hub = request["hub"].string(),
                  .data = request["data"].string(),
                  .poll = true}),
-        opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))) {}
+        opening_(syncer_.subscribe(syncline::room_url(request["room"].string()))),
+        on_refused_(syncer_.on_refused([this](const std::string&, const syncline::Error& error) {
+          notices_.emplace_back(error.message());
+        })) {}
 
   syncline::Syncer& syncer() { return syncer_; }
 
   Value perform(const std::string& op, const Value& request) {
     if (op == "is open") return finish_opening();
     if (op == "save") return save();
+    if (op == "notices") return std::exchange(notices_, {});
+    if (op == "resume") return resume();
     if (op == "catch up") return catch_up();
     if (op == "read") return object_.get();
     if (op == "undo") return history_->undo();
@@ -188,21 +193,34 @@ class Session {
       if (card["id"].exists()) pins_.emplace(card["id"].as<std::string>(), card.pin());
   }
 
+  static void describe(const syncline::Parked& parked, Value::Array& reports) {
+    for (const syncline::Change& change : parked.changes) {
+      Value::Array path;
+      for (const std::string& step : syncline::parse_pointer(syncline::to_pointer(change.path)))
+        path.emplace_back(step);
+      reports.push_back({{"root", change.root},
+                         {"path", path},
+                         {"content", change.new_value.value_or(change.inserted)}});
+    }
+  }
+
   /// Returns the rejected changes that no earlier call has returned.
   Value save() {
     syncer_.save().get();
     Value::Array reports;
-    for (const syncline::Parked& parked : syncer_.parked()) {
-      if (!reported_.insert(parked.id).second) continue;
-      for (const syncline::Change& change : parked.changes) {
-        Value::Array path;
-        for (const std::string& step : syncline::parse_pointer(syncline::to_pointer(change.path)))
-          path.emplace_back(step);
-        reports.push_back({{"root", change.root},
-                           {"path", path},
-                           {"content", change.new_value.value_or(change.inserted)}});
-      }
-    }
+    for (const syncline::Parked& parked : syncer_.parked())
+      if (reported_.insert(parked.id).second) describe(parked, reports);
+    return reports;
+  }
+
+  /// Resumes the program's newest rejected edit, if there is one, and returns its changes.
+  Value resume() {
+    const std::vector<syncline::Parked> all = syncer_.parked();
+    Value::Array reports;
+    if (all.empty()) return reports;
+    syncer_.resume(all.back()).get();
+    history_->end_step();
+    describe(all.back(), reports);
     return reports;
   }
 
@@ -241,6 +259,8 @@ class Session {
 
   syncline::Syncer syncer_;
   syncline::Pending<DataObject> opening_;
+  Value::Array notices_;
+  syncline::Handle on_refused_;
   DataObject object_;
   std::optional<syncline::UndoHistory> history_;
   std::optional<syncline::View<Board>> view_;

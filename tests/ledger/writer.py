@@ -15,6 +15,18 @@ class RollBack(Exception):
     pass
 
 
+def describe(parked):
+    return [
+        {
+            "root": change.root,
+            "path": [str(step) for step in change.path],
+            "content": change.inserted if change.new is None else change.new,
+        }
+        for one in parked
+        for change in one.changes
+    ]
+
+
 class Session:
     """One life of the program, from "start" to "stop"."""
 
@@ -32,6 +44,8 @@ class Session:
                 return self.finish_opening()
             case "save":
                 return await self.save()
+            case "resume":
+                return await self.resume()
             case "catch up":
                 return self.catch_up()
             case "read":
@@ -81,15 +95,15 @@ class Session:
         await self.syncer.save()
         parked = [one for one in self.syncer.parked() if one.id not in self.reported]
         self.reported.update(one.id for one in parked)
-        return [
-            {
-                "root": change.root,
-                "path": [str(step) for step in change.path],
-                "content": change.inserted if change.new is None else change.new,
-            }
-            for one in parked
-            for change in one.changes
-        ]
+        return describe(parked)
+
+    async def resume(self):
+        """Resumes the newest rejected edit, if there is one, and returns its changes."""
+        newest = self.syncer.parked()[-1:]
+        for one in newest:
+            await self.syncer.resume(one)
+        self.history.end_step()
+        return describe(newest)
 
     def catch_up(self):
         """Returns whether the `catch_up` that an earlier call started has succeeded."""

@@ -1,4 +1,4 @@
-// A program with a data file, writer.cpp or writer.py, which connects to a Link through a local proxy.
+// A program, writer.cpp or writer.py, which connects to a Link through a local proxy.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
@@ -41,16 +41,22 @@ export class WriterProcess {
   }
 }
 
+/** Without a data file, a program learns the paths of a rejected edit from the message, and not its content. */
+function reportsIn(message) {
+  const pointers = message.match(/ undone: (.*)\)$/)?.[1].split(", ") ?? [];
+  return pointers.map((pointer) => ({ root: "data", path: pointer.split("/").slice(1), pathOnly: true }));
+}
+
 class ProgramWriter {
   #process;
   #socket;
   #reports = [];
 
-  constructor(name, hub, process) {
+  constructor(name, hub, process, { hasFile = true } = {}) {
     Object.assign(this, { name, hub, link: new Link(hub) });
     this.#process = process;
-    this.file = join(process.folder, "data.db");
-    for (const suffix of ["", "-wal", "-shm"]) rmSync(this.file + suffix, { force: true });
+    this.file = hasFile ? join(process.folder, "data.db") : "";
+    for (const suffix of hasFile ? ["", "-wal", "-shm"] : []) rmSync(this.file + suffix, { force: true });
     process.proxy.removeAllListeners("connection").on("connection", (socket, { url }) => this.#accept(socket, url));
   }
 
@@ -104,6 +110,7 @@ class ProgramWriter {
     while (!this.link.isAttached && !this.#process.ended) await sleep(1);
     await roundTrip(this.#socket);
     this.#reports.push(...(await this.#process.call("save")));
+    if (!this.file) this.#reports.push(...(await this.#process.call("notices")).flatMap(reportsIn));
     await roundTrip(this.#socket);
   }
 
