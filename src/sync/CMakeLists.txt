@@ -3,13 +3,14 @@ syncline_layer(sync SOURCES
   queue/journal.cpp
   queue/kept.cpp
   link.cpp
-  queue/outbox.cpp pending_creation.cpp
+  queue/outbox.cpp
+  queue/pending_edits.cpp
+  pending_creation.cpp
   recovery/rebase.cpp
   recovery/recovery.cpp
   recovery/rejected_edits.cpp
   replica.cpp
-  replica_kept.cpp
-  replica_rebuild.cpp
+  replica_lifecycle.cpp
   replica_store.cpp
   requests.cpp
   syncer.cpp
@@ -17,4 +18,5 @@ syncline_layer(sync SOURCES
   syncer_objects.cpp
   syncer_open.cpp
   syncer_talks.cpp
-  talk.cpp)
+  talk.cpp
+  write_rights.cpp)

@@ -67,7 +67,9 @@ Replica::Replica(ReplicaContext& context, std::string url, std::unique_ptr<crdt:
                  std::shared_ptr<Journal> journal)
     : context_(&context),
       url_(std::move(url)),
-      journal_(std::move(journal)),
+      rights_(context.identity()),
+      edits_(
+          std::move(journal), [this] { return facts(); }, [this] { pump(); }),
       resolver_(context.conflict_hook()) {
   live_ = std::make_shared<object::LiveObject>(url_, context.identity(), std::move(doc),
                                                &context.executor(), this);
@@ -92,7 +94,7 @@ void Replica::leave_channel() {
   channel_ = 0;
   last_sequence_ = 0;
   ack_timer_.reset();
-  outbox_.unsend();
+  edits_.unsend();
 }
 
 void Replica::follow(bus::Channel channel, std::string incarnation, std::uint64_t seq) {
@@ -105,7 +107,7 @@ void Replica::follow(bus::Channel channel, std::string incarnation, std::uint64_
 }
 
 Result<bool> Replica::in_step(std::uint64_t made) const {
-  for (const std::optional<Error>* why : {&ended_, &held(), &unwelcome_})
+  for (const std::optional<Error>* why : {&ended_, &resolver_.held(), &unwelcome_})
     if (*why) return **why;
   return phase_ == Phase::kLive && want_ == Want::kResume && confirmed() && settled(made);
 }
@@ -113,12 +115,13 @@ Result<bool> Replica::in_step(std::uint64_t made) const {
 void Replica::created(const bus::Created& created, bool lacks) {
   owner_ = created.owner;
   epoch_ = created.epoch;
-  learn_rules(created.access, "paths");  // Of its verdict the room says nothing here.
+  rights_.learn(created.access, "paths", owner_,
+                context_->role_on(url_));  // Of its verdict the room says nothing here.
   empty_ = false;
   creation_ = {};
   room_lacks_ = lacks;
   follow(created.channel, created.position.incarnation, created.position.seq);
-  keep({Confirmed{position_->seq}});
+  edits_.store({Confirmed{position_->seq}});
   settle();
   if (lacks || !selection_.wanted.is_null()) {
     subscribe(Want::kDiff);
@@ -173,9 +176,8 @@ void Replica::refresh() {
 }
 
 void Replica::on_up() {
-  hold_no_more();  // Whoever did not decide is asked again.
   unwelcome_.reset();
-  if (phase_ == Phase::kDown) seek();
+  resume();  // Whoever did not decide is asked again.
 }
 
 void Replica::on_down() {
@@ -199,7 +201,7 @@ void Replica::seek() {
 void Replica::subscribe(Want want) {
   if (phase_ == Phase::kEnded) return;
   want_ = std::max(want_, want);
-  if (!context_->up() || held() || phase_ == Phase::kSubscribing) return;
+  if (!context_->up() || resolver_.held() || phase_ == Phase::kSubscribing) return;
   phase_ = Phase::kSubscribing;
   retry_.reset();
   // What is in flight is judged before the room answers: a rebuild wants to know what became of it.
@@ -207,17 +209,26 @@ void Replica::subscribe(Want want) {
   ++attempt_;
   recovery_.end_attempt();
   // Writing may go on during a rebuild.
-  const bool asks = resolver_.has_hook() && !outbox_.empty();
-  if (journal_ && (want_ == Want::kRebuild || asks || recovery_.needs_id_map())) {
-    recall([this] { request_subscription(); });
-  } else {
-    request_subscription();
-  }
+  const bool asks = resolver_.has_hook() && !edits_.empty();
+  if (!edits_.is_durable() || !(want_ == Want::kRebuild || asks || recovery_.needs_id_map()))
+    return request_subscription();
+  edits_.journal().recall([weak = weak_from_this(), attempt = attempt_](Result<Kept> kept) {
+    const auto self = weak.lock();
+    if (!self || self->attempt_ != attempt || self->phase_ != Phase::kSubscribing) return;
+    if (!kept.ok()) {
+      log::warning("sync",
+                   self->url_ + ": what is kept of it cannot be read: " + kept.error().message());
+      self->phase_ = Phase::kDown;
+      return self->subscribe_later(self->want_);
+    }
+    self->recovery_.set_confirmed(*std::move(kept));
+    self->request_subscription();
+  });
 }
 
 void Replica::request_subscription() {
   const bool compacted = recovery_.needs_id_map();
-  bus::Subscribe request{.url = url_, .only = selection_.ask(compacted && !outbox_.empty())};
+  bus::Subscribe request{.url = url_, .only = selection_.ask(compacted && !edits_.empty())};
   // The room answers in order, so the map comes first.
   if (compacted)
     context_->request(
@@ -260,14 +271,14 @@ void Replica::answered(Want asked, Result<Answer> answer) {
     const bool gone = answer.error().code() == Code::kNotFound;
     if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
       return part_again(answer.error());
-    if (!may_pass(answer.error(), journal_ != nullptr)) return end(answer.error());
+    if (!may_pass(answer.error(), edits_.is_durable())) return end(answer.error());
     if (!is_passing(answer.error())) unwelcome_ = answer.error();
     if (gone) {
       unwelcome_ = Error(Code::kNotFound, url_ +
                                               ": the hub does not know this object (any more). "
                                               "What was written is kept here; to share it anew, "
                                               "unsubscribe, then create it with the value it has");
-      if (!std::exchange(missing_, true)) keep({});
+      if (!std::exchange(missing_, true)) edits_.store({});
     }
     subscribe_later(want_);
     return settle();
@@ -292,7 +303,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
   }
   owner_ = subscribed.owner;
   epoch_ = subscribed.epoch;
-  learn_rules(subscribed.access, subscribed.may_write);
+  rights_.learn(subscribed.access, subscribed.may_write, owner_, context_->role_on(url_));
   SYNCLINE_TRY_ASSIGN(room, crdt::StateVector::decode(subscribed.state_vector));
   const bool is_whole = asked == Want::kRebuild;
   const Recovery::Copy copy{.url = url_,
@@ -302,7 +313,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .is_joining = creation_.is_joining(),
                             .was_missing = missing_};
   using enum Recovery::Step;
-  const Recovery::Step step = recovery_.plan(copy, subscribed, room, outbox_.tentative(), is_whole);
+  const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_.tentative(), is_whole);
   if (step != kMerge && step != kRebase) {
     step == kAskLater ? subscribe_later(want_)
                       : subscribe(step == kAskWhole ? Want::kRebuild : want_);
@@ -322,20 +333,22 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     if (phase_ == Phase::kEnded) return {};  // An observer ended it.
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema, is_partial);
-    keep({});
+    edits_.store({});
   } else {
     if (!weigh(subscribed, room, step)) return {};
-    const Journal::Batch batch(journal_);
+    const Journal::Batch batch = edits_.batch();
     SYNCLINE_TRY(apply(subscribed.missing, room));
     if (phase_ == Phase::kEnded) return {};
     follow(subscribed.channel, subscribed.position.incarnation, subscribed.position.seq);
     use_schema(subscribed.schema, is_partial);
     if (std::exchange(empty_, false)) {
-      keep_everything(loaded);
-      if (loaded && !subscribed.missing.empty()) keep_came(subscribed.missing);
+      edits_.reset(
+          {.position = safe_position(), .state = loaded ? loaded : edits_.state_of(live_->doc())});
+      if (loaded && !subscribed.missing.empty())
+        edits_.store_remote(subscribed.missing, safe_position());
     } else {
-      keep_joined();
-      keep_came(subscribed.missing);
+      if (std::exchange(creation_, {}).is_joining()) edits_.reset({}, edits_.outbox().edits());
+      edits_.store_remote(subscribed.missing, safe_position());
     }
   }
   recovery_.end_attempt();
@@ -355,10 +368,10 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     subscribe_later(lost ? Want::kRebuild : Want::kDiff);
     return {};
   }
-  put_wanted();
-  send_what_lacks(room, room_went_back_);
-  room_lacks_ = outbox_.brings_missing();
-  if (outbox_.empty()) all_acknowledged();
+  if (resolver_.write_wanted(*live_)) edits_.merge();
+  edits_.add_missing(live_->doc(), room, room_went_back_);
+  room_lacks_ = edits_.outbox().brings_missing();
+  if (edits_.empty()) all_acknowledged();
   pump();
   if (selection_.held != selection_.wanted) subscribe(Want::kResume);
   settle();
@@ -367,49 +380,26 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
 
 Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
                             const crdt::StateVector& accepted) {
-  note_authors(parts);
+  rights_.note_authors(live_->doc(), parts);
   std::vector<object::RemotePart> remote;
   remote.reserve(parts.size());
   for (const bus::Part& part : parts) remote.push_back({.by = part.by, .update = *part.update});
   if (is_partial_)
-    for (const bus::Part& part : parts) outbox_.note_arrival(*part.update);
-  crdt::IdSet tentative = outbox_.tentative();
+    for (const bus::Part& part : parts) edits_.note_arrival(*part.update);
+  crdt::IdSet tentative = edits_.tentative();
   for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
   return live_->apply_remote(remote, tentative);
-}
-
-void Replica::send_what_lacks(const crdt::StateVector& room, bool deletions) {
-  const crdt::StateVector mine = live_->doc().state_vector();
-  if (room.covers(mine) && !deletions) return;
-  // What the outbox brings by itself: from which clock on, for each client.
-  crdt::StateVector brought;
-  for (const Outbox::Entry& entry : outbox_.entries()) {
-    Result<crdt::Update> update = crdt::decode_update_v1(*entry.update);
-    SYNCLINE_CHECK(update.ok(), "an update of our own document cannot be read");
-    for (const auto& [client, structs] : update->structs) {
-      const crdt::Clock from = structs.front().id.clock;
-      // 0 stands for "nothing", so clocks are kept one higher.
-      if (const crdt::Clock known = brought.get(client); known == 0 || from + 1 < known)
-        brought.set(client, from + 1);
-    }
-  }
-  const bool lacks = std::ranges::any_of(mine.clocks(), [&](const auto& entry) {
-    const auto& [client, clock] = entry;
-    const crdt::Clock from = brought.get(client);
-    return clock > room.get(client) && (from == 0 || from - 1 > room.get(client));
-  });
-  if (lacks || deletions) outbox_.push_missing(share(live_->doc().encode_state_as_update_v1(room)));
 }
 
 // ---- what the room says ----
 
 void Replica::on_updated(const bus::Updated& updated) {
   if (!position_ || phase_ == Phase::kEnded) return;
-  if (recovery_.meets_rival(live_->doc(), outbox_.tentative(), updated.parts))
+  if (recovery_.meets_rival(live_->doc(), edits_.tentative(), updated.parts))
     return subscribe(Want::kRebuild);
   const bool gap = updated.first > position_->seq + 1;
   epoch_ = std::max(epoch_, updated.epoch);
-  const Journal::Batch batch(journal_);
+  const Journal::Batch batch = edits_.batch();
   Result<bool> pending = apply(updated.parts);
   if (phase_ == Phase::kEnded) return;
   if (!pending.ok()) {
@@ -425,7 +415,7 @@ void Replica::on_updated(const bus::Updated& updated) {
     // What came before (twice, or late) changed nothing.
     position_->seq = std::max(position_->seq, updated.seq);
   }
-  keep_came(updated.parts);
+  edits_.store_remote(updated.parts, safe_position());
   // What is written until the rebuild may stand on it.
   recovery_.add_confirmed(updated.parts);
 }
@@ -438,10 +428,10 @@ void Replica::on_ack(const bus::Ack& ack) {
   // An acknowledgement covers what was refused, too: once something was, all that is still queued
   // waits for the next subscription, and the room skips what it took.
   if (phase_ != Phase::kLive) return;
-  const std::uint64_t before = settled();
-  const bool lacked = outbox_.brings_missing();
-  outbox_.acknowledge(ack.upto);
-  const bool lacks_no_more = lacked && !outbox_.brings_missing();
+  const std::uint64_t before = edits_.settled();
+  const bool lacked = edits_.outbox().brings_missing();
+  edits_.acknowledge(ack.upto);
+  const bool lacks_no_more = lacked && !edits_.outbox().brings_missing();
   if (lacks_no_more) room_lacks_ = false;
   epoch_ = std::max(epoch_, ack.epoch);
   heard_acks_ = true;
@@ -450,11 +440,10 @@ void Replica::on_ack(const bus::Ack& ack) {
   } else {
     position_->seq = std::max(position_->seq, ack.seq);
   }
-  if (outbox_.empty()) all_acknowledged();
+  if (edits_.empty()) all_acknowledged();
   if (lacks_no_more) settle();
-  if (settled() == before) return;
-  for (const ParkedEdit& accepted : unplaced_.take_upto(settled())) keep({Released{accepted.id}});
-  keep({Settled{settled(), safe_position()}});
+  if (edits_.settled() == before) return;
+  edits_.store_settled(safe_position());
   backoff_.reset();
   settle();
 }
@@ -463,11 +452,12 @@ void Replica::all_acknowledged() {
   backoff_.reset();
   recovery_.set_remade(false);
   if (!std::exchange(room_went_back_, false)) return;
-  keep({Settled{settled(), position_->seq}});
+  edits_.store_settled(position_->seq);
 }
 
 void Replica::on_update_refused(const bus::UpdateRefused& refused) {
-  if (!outbox_.holds(refused.sequence)) return;  // Of before the last subscription or rebuild.
+  if (!edits_.outbox().holds(refused.sequence))
+    return;  // Of before the last subscription or rebuild.
   const Error why(refused.code, refused.reason, refused.message);
   if (why.reason() == bus::kCreatedMeanwhile) {
     recovery_.note_rival();
@@ -477,7 +467,7 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
     encoding::Reader reader(refused.deletes);
     const crdt::IdSet units =
         refused.deletes.empty() ? crdt::IdSet() : crdt::IdSet::read_v1(reader);
-    const std::vector<Outbox::Entry*> entries = outbox_.rejected(refused.sequence, units);
+    const std::vector<Outbox::Entry*> entries = edits_.rejected(refused.sequence, units);
     for (Outbox::Entry* entry : entries) recovery_.note_rejection(*entry, why, units);
     return !entries.empty();
   };
@@ -503,8 +493,8 @@ void Replica::on_changed(const bus::Changed& changed) {
   if (changed.epoch < epoch_) return;
   epoch_ = changed.epoch;
   owner_ = changed.owner;
-  learn_rules(changed.access, changed.may_write);
-  keep({});
+  rights_.learn(changed.access, changed.may_write, owner_, context_->role_on(url_));
+  edits_.store({});
 }
 
 void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
@@ -522,25 +512,6 @@ void Replica::on_unsubscribed(const bus::Unsubscribed& unsubscribed) {
   }
 }
 
-void Replica::on_deleted() { end({Code::kGone, url_ + " was deleted"}); }
-
-void Replica::end(const Error& why) {
-  if (phase_ == Phase::kEnded) return;
-  if (journal_) return end_kept(why);
-  phase_ = Phase::kEnded;
-  ended_ = why;
-  room_lacks_ = false;
-  retry_.reset();
-  leave_channel();
-  const auto self = shared_from_this();
-  if (const std::uint64_t dropped = outbox_.clear(); dropped > 0) {
-    context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
-                                      why.message() + " (" + changes_text(dropped) + " lost)"));
-  }
-  settle();
-  if (context_) context_->on_ended(*this);
-}
-
 // ---- what is written here ----
 
 Result<void> Replica::may_write() {
@@ -550,74 +521,24 @@ Result<void> Replica::may_write() {
                  "the conflict hook cannot write " + url_ +
                      " while it decides about it: return Resolution::use(value), or write later");
   }
-  if (may_write_ == "none") {
+  if (rights_.is_read_only()) {
     return Error(Code::kDenied, "the rules of " + url_ + " let " + context_->identity() +
                                     " read only (it belongs to " + owner_ + ")");
   }
-  if (outbox_.bytes() >= tuning::kOutboxBytesMax) {
+  if (edits_.outbox().bytes() >= tuning::kOutboxBytesMax) {
     return Error(Code::kTooLarge, "outbox_full",
-                 url_ + ": " + changes_text(outbox_.changes()) +
+                 url_ + ": " + changes_text(edits_.outbox().changes()) +
                      " wait to be acknowledged; no more until the host takes them");
   }
   return {};
 }
 
-namespace {
-
-/// Who made what: recorded where it came from others, and one's own.
-class KnownAuthors final : public access::Authors {
- public:
-  KnownAuthors(const access::Authorship& recorded, const crdt::Doc& own, std::string_view identity)
-      : recorded_(recorded), own_(own), identity_(identity) {}
-  std::optional<std::string_view> author_of(crdt::ID unit) const override {
-    if (own_.writes_under(unit.client)) return identity_;
-    return recorded_.author_of(unit);
-  }
-
- private:
-  const access::Authorship& recorded_;
-  const crdt::Doc& own_;
-  const std::string_view identity_;
-};
-
-}  // namespace
-
 Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) {
-  const KnownAuthors known(authors_, live_->doc(), context_->identity());
-  return foresight_->judge(touch, since, known, url_);
-}
-
-void Replica::learn_rules(const Value& access, const std::string& may_write) {
-  may_write_ = may_write;
-  foresight_.reset();
-  forbids_fine_edits_ = false;
-  if (may_write != "paths") return;
-  const access::Role role = context_->role_on(url_);
-  if (role == access::Role::kAdmin) return;
-  // As Head::subject has it: without tokens, what nobody owns is everybody's.
-  const bool owner = context_->identity() == owner_ || role == access::Role::kOwner ||
-                     (role == access::Role::kNone && access::is_anonymous(owner_));
-  foresight_ = access::Foresight::of(access, context_->identity(), owner);
-  forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
-}
-
-/// The state of the document is what it was before the parts.
-void Replica::note_authors(const std::vector<bus::Part>& parts) {
-  if (!foresight_) return;
-  crdt::StateVector before = live_->doc().state_vector();
-  for (const bus::Part& part : parts) {
-    if (part.by.empty()) continue;
-    if (const auto update = crdt::decode_update_v1(*part.update); update.ok())
-      authors_.record(*update, before, part.by);
-  }
+  return rights_.check(touch, since, live_->doc(), url_);
 }
 
 void Replica::on_local_update(SharedBytes update) {
-  ++made_;
-  const crdt::Tentative& marks = live_->tentative();
-  if (journal_)
-    keep({Made{.number = made_, .relayed = false, .update = update, .tentative = marks}});
-  outbox_.push(std::move(update), 1, marks);
+  edits_.add(std::move(update), live_->tentative());
   pump();
 }
 
@@ -629,22 +550,19 @@ Result<void> Replica::import(Bytes update) {
                  "the document depends on changes that are neither in it nor in " + url_);
   }
   const object::RemotePart part{.by = context_->identity(), .update = update};
-  const Journal::Batch batch(journal_);
+  const Journal::Batch batch = edits_.batch();
   SYNCLINE_TRY(live_->apply_remote({&part, 1}));
-  ++made_;
-  const SharedBytes shared = share(std::move(update));
-  if (journal_) keep({Made{.number = made_, .relayed = true, .update = shared}});
-  outbox_.push_relayed(shared);
+  edits_.add_import(share(std::move(update)));
   pump();
   return {};
 }
 
-std::size_t Replica::unacknowledged() const { return outbox_.changes(); }
+std::size_t Replica::unacknowledged() const { return edits_.outbox().changes(); }
 
 void Replica::pump() {
-  if (phase_ != Phase::kLive || !context_->up() || storing_) return;
+  if (phase_ != Phase::kLive || !context_->up() || edits_.is_held()) return;
   while (context_->may_send(*this)) {
-    const Outbox::Entry* entry = outbox_.send_next(last_sequence_ + 1);
+    const Outbox::Entry* entry = edits_.send_next(last_sequence_ + 1);
     if (!entry) break;
     ++last_sequence_;
     context_->send(bus::Update{.channel = channel_,
@@ -660,7 +578,7 @@ void Replica::pump() {
 
 /// One timer for many updates: where it finds that some were acknowledged, it runs on for the rest.
 void Replica::watch_acks() {
-  if (ack_timer_ || outbox_.in_flight() == 0) return;
+  if (ack_timer_ || edits_.outbox().in_flight() == 0) return;
   heard_acks_ = false;
   ack_timer_ = context_->executor().after(tuning::kAckTimeout, [this] {
     ack_timer_.reset();

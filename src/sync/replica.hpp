@@ -3,10 +3,10 @@
 //
 // After a broken connection it resumes by its position, and sends again what was not acknowledged;
 // the room skips what it knows. When the room refuses a write, the replica rebuilds: it takes the
-// room's state and replays on it what is queued and was not refused (replica_rebuild.cpp).
+// room's state and rebases its queue on it (recovery/rebase.hpp).
 //
 // With a journal it is kept in the syncer's data file: it begins where it ended, with or without a
-// room; nothing that was written here is dropped unless somebody says so (replica_kept.cpp).
+// room; nothing that was written here is dropped unless somebody says so.
 #pragma once
 
 #include <algorithm>
@@ -16,21 +16,18 @@
 #include <string>
 #include <vector>
 
-#include "access/authorship.hpp"
-#include "access/foresight.hpp"
 #include "base/backoff.hpp"
 #include "bus/message.hpp"
 #include "crdt/id_map.hpp"
 #include "object/live_object.hpp"
 #include "sync/pending_creation.hpp"
-#include "sync/queue/journal.hpp"
-#include "sync/queue/outbox.hpp"
+#include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/conflict_resolver.hpp"
 #include "sync/recovery/recovery.hpp"
 #include "sync/requests.hpp"
 #include "sync/selection.hpp"
 #include "sync/tuning.hpp"
-#include "sync/unplaced.hpp"
+#include "sync/write_rights.hpp"
 #include "syncline/conflict.hpp"
 
 namespace syncline::sync {
@@ -109,17 +106,11 @@ class Replica final : public object::LiveObjectEvents,
   /// Why it follows no room any more; nothing while it does.
   const std::optional<Error>& ended() const { return ended_; }
 
-  /// Local changes made, and how many of them are settled (acknowledged, refused, dropped).
-  std::uint64_t made() const { return made_; }
-  std::uint64_t settled() const { return made_ - outbox_.changes(); }
-  /// Whether the first `made` of them (at most: all) are, and what was made anew in the place of
-  /// refused ones, and the room has what it was found to lack.
-  bool settled(std::uint64_t made) const {
-    return settled() >= std::min(made_, std::max(made, stand_ins_)) && !room_lacks_;
-  }
-
-  /// Whether something is on its way to the room.
-  bool sending() const { return outbox_.in_flight() > 0; }
+  const PendingEdits& edits() const { return edits_; }
+  const ConflictResolver& resolver() const { return resolver_; }
+  /// Whether the first `made` local changes are settled, and the room has what it was found to
+  /// lack.
+  bool settled(std::uint64_t made) const { return edits_.has_settled(made) && !room_lacks_; }
 
   /// Whether it is the same here and in the room, with the first `made` local changes settled.
   /// Errors: why it will not be for now: it is followed no more, waits for a decision, or the host
@@ -152,10 +143,6 @@ class Replica final : public object::LiveObjectEvents,
   /// Ends it, and what is kept of it. Local changes go with it.
   void forget(const Error& why);
 
-  /// Why it stopped syncing until somebody decides; nothing where it did not.
-  const std::optional<Error>& held() const { return resolver_.held(); }
-  /// The same, also where an earlier run stopped, and no host was asked since.
-  const std::optional<Error>& undecided() const { return resolver_.undecided(); }
   /// Asks again what is to become of what is held.
   void resume();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
@@ -177,14 +164,14 @@ class Replica final : public object::LiveObjectEvents,
 
   void on_up();
   void on_down();
-  void on_sent() { pump(); }
+  /// Sends queued updates, as far as the connection takes them.
+  void pump();
   void on_updated(const bus::Updated& updated);
   void on_current(const bus::Current& current);
   void on_ack(const bus::Ack& ack);
   void on_update_refused(const bus::UpdateRefused& refused);
   void on_changed(const bus::Changed& changed);
   void on_unsubscribed(const bus::Unsubscribed& unsubscribed);
-  void on_deleted();
 
   /// Adds what came from elsewhere (an imported document), to be judged as this syncer's write.
   Result<void> import(Bytes update);
@@ -195,9 +182,9 @@ class Replica final : public object::LiveObjectEvents,
 
   // LiveObjectEvents
   Result<void> may_write() override;
-  bool judges_places() const override { return foresight_.has_value(); }
+  bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
-  bool forbids_fine_edits() const override { return forbids_fine_edits_; }
+  bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;
@@ -230,61 +217,36 @@ class Replica final : public object::LiveObjectEvents,
   Result<void> adopt(const bus::Subscribed& subscribed, Want asked, const SharedBytes& loaded = {});
   /// `accepted`: the clocks up to which the room is known to have the queued updates.
   Result<bool> apply(const std::vector<bus::Part>& parts, const crdt::StateVector& accepted = {});
-  /// Queues what the room lacks and the outbox does not bring. `deletions`: it may lack some, which
-  /// its clocks do not tell.
-  void send_what_lacks(const crdt::StateVector& room, bool deletions);
-  void pump();
   void watch_acks();
   void all_acknowledged();
   void settle();
-  /// The rules in force, and the verdict on what is written here.
-  void learn_rules(const Value& access, const std::string& may_write);
-  void note_authors(const std::vector<bus::Part>& parts);
 
-  // Rebuilding (replica_rebuild.cpp).
+  // replica_lifecycle.cpp
   /// Replaces the document by the hub's with the queue rebased on it, and reports what is undone.
   Result<void> rebuild(const bus::Subscribed& subscribed, const Recovery::Copy& copy);
-  Changes remake_lost(Changes changes);
   /// Tells the program that `count` local changes are undone. A data file keeps `edit`.
   void report(ParkedEdit edit, std::uint64_t count = 0);
 
-  // With a journal (replica_kept.cpp).
   Facts facts() const;
-  void keep(std::vector<JournalEntry> entries);
-  void send_once_kept();
-  void keep_came(const std::vector<bus::Part>& parts);
-  /// `state`, if any, is stored in place of the document's.
-  void keep_everything(const SharedBytes& state = {});
   /// What the next run is to resume from: a position that no room knows while this is not done.
   std::uint64_t safe_position() const;
-  /// Reads what the room had before the local edits, then calls `then`, unless the attempt that it
-  /// is for is over by then.
-  void recall(std::function<void()> then);
   void send_create();
   void create_answered(Result<Answer> answer, bool lacks);
   void meet_existing(const Error& error);
   void decide_existing(const Error& error, std::unique_ptr<crdt::Doc> remote);
   void join_existing();
-  void keep_joined();
   void take_existing();
   /// The object that exists takes nothing of it: it waits for a decision again.
   void part_again(const Error& why);
   Result<void> rename(const std::string& to);
   void hold(const Error& why);
-  void hold_no_more();
   /// Asks about every place that both sides changed. False: not decided, and held. `room`: the
   /// hub's clocks, in the IDs of this replica's document.
   bool weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room, Recovery::Step step);
-  void put_wanted();
-  std::vector<JournalEntry> queued() const;
-  void end_kept(const Error& why);
-  /// Reports the edits whose place has left the copy, since the queue has lost some.
-  void report_unplaced(const Error& why);
 
   ReplicaContext* context_;
   std::string url_;
   std::shared_ptr<object::LiveObject> live_;
-  std::shared_ptr<Journal> journal_;
 
   Phase phase_ = Phase::kDown;
   Want want_ = Want::kResume;
@@ -293,20 +255,13 @@ class Replica final : public object::LiveObjectEvents,
   std::optional<bus::Position> position_;
   Recovery recovery_;
   Selection selection_;
-  UnplacedEdits unplaced_;
   std::string owner_;
-  std::string may_write_ = "all";
   std::uint64_t epoch_ = 0;
-  /// What the rules say about places, as far as that can be told here.
-  std::optional<access::Foresight> foresight_;
-  bool forbids_fine_edits_ = false;
-  /// Who made what came since the object is followed here, where the rules ask for creators.
-  access::Authorship authors_;
+  WriteRights rights_;
   std::shared_ptr<const Value> schema_;
   bool is_partial_ = false;
 
-  Outbox outbox_;
-  std::uint64_t made_ = 0;
+  PendingEdits edits_;
   std::optional<Error> ended_;
   /// What the host says against following it now, where that may change: the copy is kept.
   std::optional<Error> unwelcome_;
@@ -330,12 +285,6 @@ class Replica final : public object::LiveObjectEvents,
   ConflictResolver resolver_;
   /// Counts attempts to come into step, so that what comes late is recognised.
   std::uint64_t attempt_ = 0;
-  /// Nothing is sent for now (send_once_kept); the newest of these times counts.
-  bool storing_ = false;
-  std::uint64_t waits_ = 0;
-  /// The last of the local changes that have a later number than their place: what was made anew
-  /// after a refusal, and the beginning of an object.
-  std::uint64_t stand_ins_ = 0;
 };
 
 }  // namespace syncline::sync

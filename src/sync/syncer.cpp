@@ -118,7 +118,7 @@ void Syncer::on_down(const Error& why, bool final) {
 
 void Syncer::on_sent() {
   for (const auto& [url, waiting] : std::exchange(held_back_, {})) {
-    if (const auto replica = waiting.lock()) replica->on_sent();
+    if (const auto replica = waiting.lock()) replica->pump();
   }
 }
 
@@ -188,7 +188,8 @@ void Syncer::to_replica(const bus::Body& body) {
   } else if (const auto* unsubscribed = std::get_if<bus::Unsubscribed>(&body)) {
     hand(*unsubscribed, &Replica::on_unsubscribed);
   } else if (const auto* deleted = std::get_if<bus::Deleted>(&body)) {
-    if (const auto replica = find(deleted->channel)) replica->on_deleted();
+    if (const auto replica = find(deleted->channel))
+      replica->end({Code::kGone, replica->url() + " was deleted"});
   } else {
     to_talk(url_of(body), body);
   }
@@ -275,7 +276,8 @@ void Syncer::once_shared(const std::string& url, Done<void> then) {
   const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   if (!known || known->confirmed()) return then({});
-  if (known->held()) return later([then, error = *known->held()] { then(error); });
+  if (known->resolver().held())
+    return later([then, error = *known->resolver().held()] { then(error); });
   flushes_.push_back({.targets = {{known, 0}},
                       .done = withdrawable([this, url, known, then](const Result<void>& done) {
                         if (!done.ok()) return then(done);

@@ -89,7 +89,7 @@ void Syncer::create_offline(const std::string& url) {
     if (known) object = known->live();
     if (known && !saved.ok() && !known->confirmed()) {
       // Whoever subscribed meanwhile may have written: that is parked.
-      known->made() > 0 ? known->end(saved.error()) : known->forget(saved.error());
+      known->edits().made() > 0 ? known->end(saved.error()) : known->forget(saved.error());
       object = saved.error();
     }
     creating(object);
@@ -137,7 +137,8 @@ void Syncer::on_parked(const std::string& url, ParkedEdit parked) {
 std::vector<Parked> Syncer::parked() const {
   std::vector<Parked> all;
   for (const auto& [url, replica] : replicas_)
-    if (replica->undecided()) all.push_back({.url = url, .id = 0, .why = *replica->undecided()});
+    if (replica->resolver().undecided())
+      all.push_back({.url = url, .id = 0, .why = *replica->resolver().undecided()});
   for (const auto& [url, edits] : parked_)
     for (const auto& [id, edit] : edits) {
       all.push_back({.url = url,
@@ -180,7 +181,7 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
     if (!canonical.ok()) return done(canonical.error());
     if (id == 0) {
       const auto known = replica(*canonical);
-      if (!known || !known->undecided())
+      if (!known || !known->resolver().undecided())
         return done(Error(Code::kNotFound, url + " has no conflict to resolve"));
       return known->drop(done);
     }

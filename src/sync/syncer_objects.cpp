@@ -51,7 +51,7 @@ Result<Bytes> without_pending(const Bytes& update, const crdt::Doc& doc) {
 
 /// Whether the first `made` changes of a replica are still to be waited for.
 bool awaited(const Replica& replica, std::uint64_t made) {
-  return !replica.held() && !(replica.confirmed() && replica.settled(made));
+  return !replica.resolver().held() && !(replica.confirmed() && replica.settled(made));
 }
 
 }  // namespace
@@ -260,9 +260,10 @@ void Syncer::give_up_later(std::list<Flush>::iterator flush, std::optional<std::
     if (flush->targets.empty()) return;  // It ends in the next turn.
     auto& [waiting, made] = flush->targets.back();
     if (const auto replica = waiting.lock();
-        replica && (replica->sending() || (!replica->confirmed() && busy())) &&
+        replica &&
+        (replica->edits().outbox().in_flight() > 0 || (!replica->confirmed() && busy())) &&
         (!seq || replica->seq() > *seq || busy())) {
-      made = std::min(made, replica->made());
+      made = std::min(made, replica->edits().made());
       return give_up_later(flush, replica->seq());
     }
     const Done<void> give_up = std::move(flush->done);
@@ -289,7 +290,7 @@ void Syncer::remove(const std::string& url, Done<void> done) {
   const Result<std::string> canonical = own_url(url, identity_);
   const auto known = canonical.ok() ? replica(*canonical) : nullptr;
   // It is not the one that the host has at this URL.
-  if (known && !known->confirmed() && (!link_.up() || known->held())) {
+  if (known && !known->confirmed() && (!link_.up() || known->resolver().held())) {
     known->forget({Code::kGone, url + " was deleted"});
     return save(std::move(done));
   }
@@ -298,7 +299,7 @@ void Syncer::remove(const std::string& url, Done<void> done) {
                       // Whoever asked may create another one at once. The copy goes also where the
                       // host has no such object (any more).
                       const bool gone = deleted.ok() || deleted.error().code() == Code::kNotFound;
-                      if (known && gone) known->on_deleted();
+                      if (known && gone) known->end({Code::kGone, known->url() + " was deleted"});
                       done(deleted);
                     });
 }
@@ -411,7 +412,8 @@ void Syncer::warn_of_pending() {
 void Syncer::flush(Done<void> done) {
   Flush flush{.targets = {}, .done = std::move(done)};
   for (const auto& [url, replica] : replicas_)
-    if (awaited(*replica, replica->made())) flush.targets.emplace_back(replica, replica->made());
+    if (awaited(*replica, replica->edits().made()))
+      flush.targets.emplace_back(replica, replica->edits().made());
   flushes_.push_back(std::move(flush));
   finish_flushes_later();
 }
@@ -472,11 +474,11 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
       if (!known && ended->url() == *canonical && ended->live().use_count() > 1) known = ended;
     const auto wait = [this, url = *canonical, known, done] {
       catching_up_.push_back(
-          {.url = url, .replica = known, .made = known ? known->made() : 0, .done = done});
+          {.url = url, .replica = known, .made = known ? known->edits().made() : 0, .done = done});
       finish_flushes();
     };
     const auto in_step = [known] {
-      const Result<bool> answer = known->in_step(known->made());
+      const Result<bool> answer = known->in_step(known->edits().made());
       return answer.ok() && *answer;
     };
     if (!known || !link_.up() || !in_step()) return wait();

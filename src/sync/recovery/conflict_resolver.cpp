@@ -86,6 +86,22 @@ ConflictResolver::Wanted ConflictResolver::take_wanted() {
   return std::exchange(wanted_, {});
 }
 
+bool ConflictResolver::write_wanted(object::LiveObject& live) {
+  const Wanted wanted = take_wanted();
+  if (wanted.empty()) return false;
+  try {
+    live.transact([&] {
+      for (const auto& [place, value] : wanted)
+        live.write([&](content::Tree& tree) {
+          return value ? tree.set(place, *value) : tree.remove(place);
+        });
+    });
+  } catch (const Error& error) {
+    log::warning("sync", live.url() + ": a decision could not be carried out: " + error.message());
+  }
+  return true;
+}
+
 void ConflictResolver::hold(const Error& why) {
   held_ = undecided_ = why;
   wanted_.clear();

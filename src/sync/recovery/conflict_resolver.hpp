@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "crdt/doc.hpp"
+#include "object/live_object.hpp"
 #include "sync/recovery/recovery.hpp"
 #include "syncline/conflict.hpp"
 
@@ -50,6 +51,8 @@ class ConflictResolver {
   bool take_keeps_all() { return std::exchange(keeps_all_, false); }
   /// Returns the decisions and forgets them.
   Wanted take_wanted();
+  /// Carries out the decisions as one edit, and forgets them. Returns whether there were any.
+  bool write_wanted(object::LiveObject& live);
 
   /// Why the object has stopped syncing in this run.
   const std::optional<Error>& held() const { return held_; }

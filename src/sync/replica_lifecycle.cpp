@@ -1,5 +1,5 @@
-// What a replica with a journal does beyond one in memory: it writes down what happens, begins
-// without a room, and asks the program's hook where two histories meet.
+// The rare events in the life of a replica: its start from a data file, its creation, conflicts,
+// rebuilds, and its end.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -10,6 +10,7 @@
 #include "bus/address.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
+#include "object/reapply.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
@@ -32,6 +33,30 @@ void take_accepted(Kept& kept, const crdt::StateVector& clocks) {
   kept.queue = std::move(rest);
 }
 
+/// Makes the changes on the document that is in place now, together if the schema lets them;
+/// returns those that cannot be made.
+Changes remake_lost(object::LiveObject& live, Changes changes) {
+  Changes failed;
+  try {
+    live.transact([&] {
+      for (const Change& change : changes) {
+        try {
+          live.write(change.root, object::root_kind_for(change),
+                     [&](content::Tree& tree) { return object::reapply(change, tree); });
+        } catch (const Error&) {
+          failed.push_back(change);
+        }
+      }
+    });
+  } catch (const Error&) {  // Together they break the schema, so none was made.
+    if (changes.size() == 1) return changes;
+    failed.clear();
+    for (Change& change : changes)
+      std::ranges::move(remake_lost(live, {std::move(change)}), std::back_inserter(failed));
+  }
+  return failed;
+}
+
 }  // namespace
 
 // ---- writing down -------------------------------------------------------------------------------
@@ -47,55 +72,9 @@ Facts Replica::facts() const {
           .only = selection_.held};
 }
 
-void Replica::keep(std::vector<JournalEntry> entries) {
-  if (journal_) journal_->write(std::move(entries), facts());
-}
-
-/// Nothing goes out before the journal has what it was told so far.
-void Replica::send_once_kept() {
-  storing_ = true;
-  journal_->saved([weak = weak_from_this(), wait = ++waits_](const Result<void>& saved) {
-    const auto self = weak.lock();
-    if (!self || self->waits_ != wait) return;
-    // It is tried again until the disk takes it.
-    if (!saved.ok()) return self->send_once_kept();
-    self->storing_ = false;
-    self->pump();
-  });
-}
-
 std::uint64_t Replica::safe_position() const {
   if (!position_) return 0;
   return room_went_back_ ? encoding::kMaxSafeInteger : position_->seq;
-}
-
-void Replica::keep_came(const std::vector<bus::Part>& parts) {
-  if (!journal_) return;
-  std::vector<JournalEntry> entries;
-  for (const bus::Part& part : parts)
-    entries.emplace_back(Came{.position = safe_position(), .by = part.by, .update = part.update});
-  keep(std::move(entries));
-}
-
-/// The first state of a copy takes the place of whatever was kept of an earlier one.
-void Replica::keep_everything(const SharedBytes& state) {
-  if (!journal_) return;
-  keep({Reset{.position = safe_position(),
-              .state = state ? state : share(live_->doc().encode_state_as_update_v1())}});
-}
-
-/// Returns the queue as journal entries.
-std::vector<JournalEntry> Replica::queued() const {
-  std::vector<JournalEntry> entries;
-  std::uint64_t number = settled();
-  for (const Outbox::Entry& entry : outbox_.edits()) {
-    number += entry.changes;
-    entries.emplace_back(Made{.number = number,
-                              .relayed = entry.relayed,
-                              .update = entry.update,
-                              .tentative = entry.tentative});
-  }
-  return entries;
 }
 
 void Replica::restore(const Kept& kept) {
@@ -106,7 +85,7 @@ void Replica::restore(const Kept& kept) {
   if (!kept.facts.incarnation.empty())
     position_ = bus::Position{.incarnation = kept.facts.incarnation, .seq = kept.position};
   if (const std::optional<Creation>& creation = kept.facts.creation) {
-    learn_rules(creation->access, "paths");
+    rights_.learn(creation->access, "paths", owner_, context_->role_on(url_));
     creation_ = {*creation, kept.first, true};
   }
   selection_.wanted = selection_.held = kept.facts.only;
@@ -119,51 +98,27 @@ void Replica::restore(const Kept& kept) {
   }
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
     resolver_.restore(held->second.why);
-  made_ = kept.made;
-  // A number is the newest of the changes in its update: the queue counts as it did before.
-  std::uint64_t before = kept.queue.empty() ? 0 : kept.queue.front().number - 1;
-  for (const Made& made : kept.queue) {
-    const std::uint64_t changes = made.number - std::exchange(before, made.number);
-    if (made.relayed) {
-      outbox_.push_relayed(made.update, changes);
-    } else {
-      outbox_.push(made.update, changes, made.tentative);
-    }
-  }
-}
-
-void Replica::recall(std::function<void()> then) {
-  journal_->recall([weak = weak_from_this(), attempt = attempt_,
-                    then = std::move(then)](Result<Kept> kept) {
-    const auto self = weak.lock();
-    if (!self || self->attempt_ != attempt || self->phase_ != Phase::kSubscribing) return;
-    if (!kept.ok()) {
-      log::warning("sync",
-                   self->url_ + ": what is kept of it cannot be read: " + kept.error().message());
-      self->phase_ = Phase::kDown;
-      return self->subscribe_later(self->want_);
-    }
-    self->recovery_.set_confirmed(*std::move(kept));
-    then();
-  });
+  edits_.restore(kept);
 }
 
 // ---- objects that begin here --------------------------------------------------------------------
 
 void Replica::begin(Creation creation, SharedBytes state, const Value& schema) {
-  SYNCLINE_CHECK(journal_, "an object that begins here is kept");
+  SYNCLINE_CHECK(edits_.is_durable(), "an object that begins here is kept");
   empty_ = false;
   owner_ = context_->identity();
-  learn_rules(creation.access, "paths");
+  rights_.learn(creation.access, "paths", owner_, context_->role_on(url_));
   creation_ = {std::move(creation), std::move(state), false};
   use_schema(schema);
   // What was kept of an earlier object here goes.
-  keep({Reset{.position = 0, .state = share({})}, Began{creation_.first()}});
+  edits_.reset({.first = creation_.first()});
   seek();
 }
 
 void Replica::send_create() {
-  if (!context_->up() || held() || phase_ == Phase::kSubscribing || phase_ == Phase::kEnded) return;
+  if (!context_->up() || resolver_.held() || phase_ == Phase::kSubscribing ||
+      phase_ == Phase::kEnded)
+    return;
   phase_ = Phase::kSubscribing;
   retry_.reset();
   ++attempt_;
@@ -211,7 +166,7 @@ void Replica::create_answered(Result<Answer> answer, bool lacks) {
 /// Looks at the object that has this URL already, so that whoever decides can see it.
 void Replica::meet_existing(const Error& error) {
   // open() asked for whichever object is there.
-  if (creation_.merges() && outbox_.empty()) return take_existing();
+  if (creation_.merges() && edits_.empty()) return take_existing();
   if (!resolver_.has_hook() && !creation_.merges()) {
     hold(error);
     return context_->on_refused(*this, error);
@@ -257,7 +212,7 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
                      // What is written from here on is written on this.
                      creation_.set_replaced(share(live_->doc().encode_state_as_update_v1()));
                      resolver_.want_tree(use.value);
-                     put_wanted();
+                     if (resolver_.write_wanted(*live_)) edits_.merge();
                      resolver_.keep_all();
                      join_existing();
                    },
@@ -277,22 +232,9 @@ void Replica::decide_existing(const Error& error, std::unique_ptr<crdt::Doc> rem
 /// What was made here becomes an edit of the object that exists.
 void Replica::join_existing() {
   if (phase_ == Phase::kEnded) return;  // An observer ended it.
-  const Queue edits = outbox_.edits();
-  outbox_.clear();
-  outbox_.push(creation_.join());
-  for (const Outbox::Entry& edit : edits) outbox_.push(edit);
-  outbox_.merge(Outbox::Boundaries::kForget);
-  stand_ins_ = ++made_;
+  edits_.prepend(creation_.join());
   resolver_.set_decided();
   subscribe(Want::kDiff);
-}
-
-void Replica::keep_joined() {
-  if (!creation_.is_joining()) return;
-  creation_ = {};
-  std::vector<JournalEntry> entries{Reset{.position = 0, .state = share({})}};
-  std::ranges::move(queued(), std::back_inserter(entries));
-  keep(std::move(entries));
 }
 
 void Replica::part_again(const Error& why) {
@@ -304,16 +246,16 @@ void Replica::part_again(const Error& why) {
         crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
     doc->load_own_state(*before);
     // Written since on the value that was to take its place.
-    if (made_ > stand_ins_) since = object::restorable_difference(*doc, live_->doc());
+    if (edits_.has_edits_after_stand_ins())
+      since = object::restorable_difference(*doc, live_->doc());
     live_->replace(std::move(doc), "refused");
     if (phase_ == Phase::kEnded) return;  // An observer ended it.
   }
   creation_.reopen(share(live_->doc().encode_state_as_update_v1()));
-  outbox_.clear();
   want_ = Want::kResume;
   resolver_.take_wanted();
   resolver_.take_keeps_all();
-  keep({Reset{.position = 0, .state = share({})}, Began{creation_.first()}});
+  edits_.reset({.first = creation_.first()});
   const Error exists(Code::kConflict, "exists",
                      url_ + " exists, and takes nothing of what was made here: " + why.message());
   if (!since.empty()) report({.why = exists, .changes = std::move(since)});
@@ -324,9 +266,8 @@ void Replica::part_again(const Error& why) {
 /// The object that exists takes the place of what was made here.
 void Replica::take_existing() {
   creation_ = {};
-  outbox_.clear();
   // Until the rebuild, the program writes on this state.
-  keep_everything();
+  edits_.reset({.state = edits_.state_of(live_->doc())});
   recovery_.note_drop();
   subscribe(Want::kRebuild);
   settle();
@@ -337,16 +278,7 @@ Result<void> Replica::rename(const std::string& to) {
   if (context_->follows(url))
     return Error(Code::kConflict, "exists", "there is a copy of " + url + " here already");
   if (const Error* damage = context_->damaged(url)) return *damage;
-  std::vector<JournalEntry> entries{Reset{.position = 0, .state = share({})},
-                                    Began{creation_.first()}};
-  std::ranges::move(queued(), std::back_inserter(entries));
-  const std::shared_ptr<Journal> journal = context_->journal(url);
-  Facts given_up = facts();
-  given_up.followed = false;
-  given_up.creation.reset();
-  Journal::write_both({*journal_, {Reset{.position = 0, .state = share({})}}, std::move(given_up)},
-                      {*journal, std::move(entries), facts()});
-  journal_ = journal;
+  edits_.move_to(context_->journal(url), creation_.first());
   const std::string from = std::exchange(url_, url);
   live_->rename(url);
   context_->on_renamed(*this, from);
@@ -357,7 +289,7 @@ Result<void> Replica::rename(const std::string& to) {
 
 void Replica::hold(const Error& why) {
   resolver_.hold(why);
-  keep({ParkedEdit{.id = 0, .why = why}});
+  edits_.store({ParkedEdit{.id = 0, .why = why}});
   phase_ = Phase::kDown;
   retry_.reset();
   leave_channel();
@@ -365,12 +297,8 @@ void Replica::hold(const Error& why) {
   settle();
 }
 
-void Replica::hold_no_more() {
-  if (resolver_.release()) keep({Released{0}});
-}
-
 void Replica::resume() {
-  hold_no_more();
+  if (resolver_.release()) edits_.store({Released{0}});
   if (phase_ == Phase::kDown) seek();
 }
 
@@ -379,16 +307,14 @@ void Replica::drop(std::function<void(Result<void>)> done) {
     forget({Code::kConflict, "dropped", url_ + " was never shared, and is dropped"});
     return done({});
   }
-  journal_->recall([weak = weak_from_this(), done = std::move(done)](Result<Kept> kept) {
+  edits_.journal().recall([weak = weak_from_this(), done = std::move(done)](Result<Kept> kept) {
     const auto self = weak.lock();
-    if (!self || !self->context_ || !self->undecided())
+    if (!self || !self->context_ || !self->resolver_.undecided())
       return done(Error(Code::kNotFound, "it does not wait for a decision any more"));
     if (!kept.ok()) return done(kept.error());
-    const Journal::Batch batch(self->journal_);
+    const Journal::Batch batch = self->edits_.batch();
     auto base = base_document(*kept, object::draw_client_id(self->context_->random()));
-    self->outbox_.clear();
-    self->keep(
-        {Reset{.position = kept->position, .state = share(base->encode_state_as_update_v1())}});
+    self->edits_.reset({.position = kept->position, .state = self->edits_.state_of(*base)});
     self->live_->replace(std::move(base), "dropped");
     self->settle();
     self->resume();
@@ -399,7 +325,7 @@ void Replica::drop(std::function<void(Result<void>)> done) {
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room,
                     Recovery::Step step) {
   if (resolver_.take_keeps_all()) resolver_.want_tree(value_of(live_->doc()));
-  if (recovery_.confirmed() == nullptr || resolver_.decided() || outbox_.empty() ||
+  if (recovery_.confirmed() == nullptr || resolver_.decided() || edits_.empty() ||
       !resolver_.has_hook())
     return true;
   const bool is_whole = step == Recovery::Step::kRebase;
@@ -418,63 +344,150 @@ bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& 
   return false;
 }
 
-/// Where the merge came out otherwise than decided, an edit says so; it leaves with the queue, as
-/// one update.
-void Replica::put_wanted() {
-  const ConflictResolver::Wanted wanted = resolver_.take_wanted();
-  if (wanted.empty()) return;
-  try {
-    live_->transact([&] {
-      for (const auto& [place, value] : wanted)
-        live_->write([&](content::Tree& tree) {
-          return value ? tree.set(place, *value) : tree.remove(place);
-        });
-    });
-  } catch (const Error& error) {
-    log::warning("sync", url_ + ": a decision could not be carried out: " + error.message());
+// ---- rebuilding ---------------------------------------------------------------------------------
+
+Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery::Copy& copy) {
+  auto hub = std::make_unique<crdt::Doc>(
+      crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
+  for (const bus::Part& part : subscribed.missing) {
+    SYNCLINE_TRY_ASSIGN(applied, hub->apply_update_v1(*part.update));
+    if (applied.pending) return Error(Code::kMalformed, "the hub sent an incomplete state");
   }
-  outbox_.merge(Outbox::Boundaries::kForget);
+  const SharedBytes base = edits_.state_of(*hub);
+  Recovery::Outcome outcome =
+      recovery_.run(copy, subscribed, std::move(hub), edits_.outbox().edits());
+  Rebased& rebased = outcome.rebased;
+  ConflictResolver::Decision decision = resolver_.decide_rejected(url_, outcome);
+  const bool is_compacted = outcome.cause == bus::kCompacted;
+  const bool changes_queue = rebased.translate || rebased.rejected.count > 0;
+  is_compacted ? rights_.forget_authors() : rights_.note_own(copy.doc);
+  room_went_back_ = missing_ = false;
+  want_ = Want::kResume;
+  position_ = subscribed.position;
+  creation_ = {};
+
+  // On disk, all of this is one step.
+  const auto self = shared_from_this();
+  const Journal::Batch batch = edits_.batch();
+  edits_.reset({.position = position_->seq, .state = base}, rebased.queue);
+  edits_.mark_stand_ins();
+  // After a crash, the old queue could bring the same edits under other IDs.
+  if (changes_queue && !is_compacted) edits_.hold_until_stored();
+  Handle remaking;
+  if (decision.remake.empty() || is_compacted) {
+    live_->replace(std::move(rebased.doc), outcome.cause, rebased.translate);
+  } else {
+    remaking = live_->replace_and_remake(std::move(rebased.doc), outcome.cause, rebased.translate);
+  }
+  if (!decision.remake.empty()) {
+    std::ranges::move(remake_lost(*live_, std::move(decision.remake)),
+                      std::back_inserter(decision.report));
+    edits_.mark_stand_ins();
+    recovery_.set_remade(!edits_.empty());
+    edits_.hold_until_stored();
+  }
+  for (ParkedEdit& loss : outcome.losses) {
+    // The reason "lost" promises that the content can be resumed.
+    if (loss.lost && !edits_.is_durable()) loss.why = outcome.why;
+    report(std::move(loss));
+  }
+  if (decision.count > 0 || !decision.report.empty())
+    report({.why = outcome.why, .changes = std::move(decision.report)}, decision.count);
+  if (changes_queue)
+    for (ParkedEdit& edit : edits_.take_unplaced(outcome.why)) report(std::move(edit));
+  if (outcome.unplaced && context_ != nullptr) {
+    outcome.unplaced->time_ms = context_->wall_ms();
+    edits_.add_unplaced(*std::move(outcome.unplaced));
+  }
+  settle();
+  return {};
+}
+
+void Replica::report(ParkedEdit edit, std::uint64_t count) {
+  if (context_ == nullptr) return;
+  edit.time_ms = context_->wall_ms();
+  const bool is_saved = edits_.store_rejected(edit);
+  if (is_saved || count == 0) count = edit.changes.size();
+  std::string message = edit.why.message();
+  if (count > 0)
+    message += " (" + changes_text(count) + (is_saved ? " saved as rejected edits" : " undone") +
+               list_paths(edit.changes) + ")";
+  const Error why(edit.why.code(), std::string(edit.why.reason()), message);
+  if (is_saved) context_->on_parked(url_, std::move(edit));
+  context_->on_refused(*this, why);
+}
+
+Result<void> Replica::remake(const ParkedEdit& parked) {
+  SYNCLINE_TRY(may_write());
+  Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
+  // Tried on a copy first: a transaction cannot be taken back.
+  crdt::Doc copy({.client = object::draw_client_id(context_->random())});
+  copy.load_own_state(live_->doc().encode_state_as_update_v1());
+  content::Tree::Gate gate;
+  if (judges_places())
+    gate = [&](const content::TreeTouch& touch) { return may_edit(touch, {copy.client(), 0}); };
+  try {
+    for (const Change& change : changes) {
+      content::Tree tree(object::open_root(copy, change.root, object::root_kind_for(change)), {},
+                         gate);
+      SYNCLINE_TRY(object::reapply(change, tree));
+    }
+  } catch (const Error& error) {  // The root has another type by now.
+    return error;
+  }
+  SYNCLINE_TRY(live_->check_schema(*value_of(copy)));
+  const Journal::Batch batch = edits_.batch();
+  edits_.store({Released{parked.id}});
+  // After a crash it would be parked still, and could be made again.
+  edits_.hold_until_stored();
+  remake_lost(*live_, std::move(changes));
+  return {};
 }
 
 // ---- the end ------------------------------------------------------------------------------------
 
 void Replica::forget(const Error& why) {
   if (phase_ == Phase::kEnded) return;
-  outbox_.clear();
+  edits_.clear();
   creation_ = {};
   end(why);
 }
 
 /// Nothing of the copy stays, but for what was written here and is in no room: that is parked.
-void Replica::end_kept(const Error& why) {
+void Replica::end(const Error& why) {
+  if (phase_ == Phase::kEnded) return;
   const auto self = shared_from_this();
-  hold_no_more();
+  if (resolver_.release()) edits_.store({Released{0}});
   phase_ = Phase::kEnded;
   ended_ = why;
   room_lacks_ = false;
   retry_.reset();
   ++attempt_;
   leave_channel();
-  const bool unsaved = !outbox_.empty() || creation_.is_open();
-  report_unplaced(why);
+  const bool unsaved = edits_.is_durable() && (!edits_.empty() || creation_.is_open());
+  const std::uint64_t dropped = edits_.clear();
+  if (edits_.is_durable()) {
+    for (ParkedEdit& edit : edits_.take_unplaced(why)) report(std::move(edit));
+  } else if (dropped > 0) {
+    context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
+                                      why.message() + " (" + changes_text(dropped) + " lost)"));
+  }
   creation_ = {};
-  outbox_.clear();
   settle();
   if (!unsaved) {
-    keep({Reset{.position = 0, .state = share({})}});
+    edits_.reset({});
     if (context_) context_->on_ended(*this);
     return;
   }
   // The program may create the object anew at once.
-  journal_->recall_before_all_else([self, why](const Result<Kept>& kept) {
+  edits_.journal().recall_before_all_else([self, why](const Result<Kept>& kept) {
     if (!self->context_) return;  // The next start comes to the same end.
     if (!kept.ok())
       return log::warning(
           "sync", self->url_ + ": what is kept of it cannot be read: " + kept.error().message());
     Changes changes = find_unsent(*kept);
     // Unless somebody has subscribed anew meanwhile.
-    if (!self->context_->follows(self->url_))
-      self->keep({Reset{.position = 0, .state = share({})}});
+    if (!self->context_->follows(self->url_)) self->edits_.reset({});
     if (!changes.empty()) self->report({.why = why, .changes = std::move(changes)});
   });
   if (context_) context_->on_ended(*this);

@@ -1,0 +1,44 @@
+// WriteRights: what a client knows about its right to write one object. The hub has the last word.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "access/authorship.hpp"
+#include "access/foresight.hpp"
+#include "bus/message.hpp"
+
+namespace syncline::sync {
+
+/// Thread: its syncer's executor.
+class WriteRights {
+ public:
+  explicit WriteRights(std::string identity) : identity_(std::move(identity)) {}
+
+  /// Takes the object's rules and the hub's verdict: "all", "paths" or "none".
+  void learn(const Value& access, const std::string& may_write, const std::string& owner,
+             access::Role role);
+  /// Records the authors of `parts`, which `doc` has not applied yet.
+  void note_authors(const crdt::Doc& doc, const std::vector<bus::Part>& parts);
+  /// Records this client as the author of what it wrote in `doc`, which is being replaced.
+  void note_own(const crdt::Doc& doc);
+  void forget_authors() { authors_ = {}; }
+
+  bool is_read_only() const { return is_read_only_; }
+  bool has_path_rules() const { return foresight_.has_value(); }
+  bool forbids_fine_edits() const { return forbids_fine_edits_; }
+  /// As Foresight::judge(). `own` is the replica's document.
+  Result<void> check(const content::TreeTouch& touch, crdt::ID since, const crdt::Doc& own,
+                     const std::string& url) const;
+
+ private:
+  const std::string identity_;
+  bool is_read_only_ = false;
+  bool forbids_fine_edits_ = false;
+  std::optional<access::Foresight> foresight_;
+  access::Authorship authors_;
+};
+
+}  // namespace syncline::sync
