@@ -98,7 +98,7 @@ syncline_optimize_sources(warm syncline_content "assign|assignment_records|basel
 syncline_optimize_sources(warm syncline_room
                           "calls|compaction_.*|creation|edits|history/(archive|check|history|index|query|settings)|invitations|people|room_rights|subdocuments|table_.*")
 syncline_optimize_sources(warm syncline_sync
-                          "queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talk")
+                          "queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.

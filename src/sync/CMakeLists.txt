@@ -2,6 +2,7 @@ syncline_layer(sync SOURCES
   recovery/conflict_resolver.cpp
   queue/journal.cpp
   queue/kept.cpp
+  flushes.cpp
   link.cpp
   queue/outbox.cpp
   queue/pending_edits.cpp
@@ -19,4 +20,5 @@ syncline_layer(sync SOURCES
   syncer_open.cpp
   syncer_talks.cpp
   talk.cpp
+  talks.cpp
   write_rights.cpp)

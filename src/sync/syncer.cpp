@@ -45,7 +45,14 @@ Syncer::Syncer(Executor& executor, Clock& clock, Random& random, transport::Conn
       requests_(
           executor, [this](const bus::Body& body) { send_request(body); },
           [this] { return link_.busy(); }),
-      link_(executor, clock, random, connector, options_.link, *this) {
+      link_(executor, clock, random, connector, options_.link, *this),
+      talks_(context(), clock),
+      flushes_(executor, [this] {
+        return Flushes::Connection{.is_up = link_.up(),
+                                   .is_busy = link_.busy(),
+                                   .down = down_ ? &*down_ : nullptr,
+                                   .hopeless = hopeless()};
+      }) {
   if (options_.storage != nullptr) {
     open_store();
   } else {
@@ -61,8 +68,7 @@ Syncer::~Syncer() {
   for (const auto& replica : ended_) replica->detach();
   const Error ended(Code::kUnavailable, "the syncer was destroyed");
   requests_.fail_all(ended);
-  for (Flush& flush : std::exchange(flushes_, {})) flush.done(ended);
-  for (const CatchUp& waiting : std::exchange(catching_up_, {})) waiting.done(ended);
+  flushes_.close(ended);
   for (auto& [url, creating] : std::exchange(creating_, {})) {
     creating.done(ended);
     for (const Done<Object>& done : creating.subscribing) done(ended);
@@ -94,19 +100,17 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   requests_.on_up();
   // Subscribing calls nobody back, so the map stays as it is.
   for (const auto& [url, replica] : replicas_) replica->on_up();
-  finish_flushes_later();
+  flushes_.finish_later();
 }
 
 void Syncer::on_down(const Error& why, bool final) {
   channels_.clear();
-  for (const auto& [url, talk] : talks_) talk->follow(0);
+  talks_.on_down();
   for (const auto& [url, replica] : replicas_) replica->on_down();
   // Who keeps objects goes on with them.
   if (final) final_ = why;
   down_ = why;
-  for (Flush& flush : flushes_)
-    if (flush.leaves) flush.targets.clear();
-  finish_flushes_later();
+  flushes_.on_down();
   while (!creating_.empty()) create_offline(creating_.begin()->first);
   if (options_.hooks.on_connection) options_.hooks.on_connection(&why);
   if (hopeless() != nullptr || !options_.wait_for_host) {
@@ -191,7 +195,7 @@ void Syncer::to_replica(const bus::Body& body) {
     if (const auto replica = find(deleted->channel))
       replica->end({Code::kGone, replica->url() + " was deleted"});
   } else {
-    to_talk(url_of(body), body);
+    talks_.deliver(url_of(body), body, link_.host_clock());
   }
 }
 
@@ -278,14 +282,13 @@ void Syncer::once_shared(const std::string& url, Done<void> then) {
   if (!known || known->confirmed()) return then({});
   if (known->resolver().held())
     return later([then, error = *known->resolver().held()] { then(error); });
-  flushes_.push_back({.targets = {{known, 0}},
-                      .done = withdrawable([this, url, known, then](const Result<void>& done) {
-                        if (!done.ok()) return then(done);
-                        // Whoever made it was told that it cannot be.
-                        known->ended() ? then(*known->ended()) : once_shared(url, then);
-                      })});
-  give_up_later(std::prev(flushes_.end()), std::nullopt);
-  finish_flushes_later();
+  flushes_.add_with_timeout(
+      {.targets = {{known, 0}},
+       .done = withdrawable([this, url, known, then](const Result<void>& done) {
+         if (!done.ok()) return then(done);
+         // Whoever made it was told that it cannot be.
+         known->ended() ? then(*known->ended()) : once_shared(url, then);
+       })});
 }
 
 void Syncer::request_of_shared(bus::Body body, Repeat repeat, Done<void> done) {
@@ -326,18 +329,16 @@ void Syncer::give_up_connection(const std::string& why) {
 
 void Syncer::on_open(Replica& replica, bus::Channel channel) {
   channels_[channel] = replica.weak_from_this();
-  follow_talk(replica.url(), channel);
+  talks_.follow(replica.url(), channel);
 }
 
 void Syncer::on_close(bus::Channel channel) {
   const auto node = channels_.extract(channel);
   if (node.empty()) return;
-  if (const auto replica = node.mapped().lock()) follow_talk(replica->url(), 0);
+  if (const auto replica = node.mapped().lock()) talks_.follow(replica->url(), 0);
 }
 
-void Syncer::on_settled(Replica&) {
-  if (!flushes_.empty() || !catching_up_.empty()) finish_flushes_later();
-}
+void Syncer::on_settled(Replica&) { flushes_.finish_later(); }
 
 void Syncer::on_refused(Replica& replica, const Error& error) {
   if (options_.hooks.on_refused) options_.hooks.on_refused(replica.url(), error);
@@ -356,7 +357,7 @@ void Syncer::on_ended(Replica& replica) {
     replicas_.erase(found);
     on_not_created(replica, *replica.ended());  // Where its create still waits.
   }
-  forget_talk(replica.url());
+  talks_.forget(replica.url());
   denied_.erase(replica.url());
   if (replica.ended()->code() == Code::kDenied) denied_.emplace(replica.url(), *replica.ended());
   replica.live()->end(*replica.ended());

@@ -15,11 +15,12 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
+#include "sync/flushes.hpp"
 #include "sync/link.hpp"
 #include "sync/replica.hpp"
 #include "sync/replica_store.hpp"
 #include "sync/requests.hpp"
-#include "sync/talk.hpp"
+#include "sync/talks.hpp"
 
 namespace syncline::sync {
 
@@ -227,26 +228,6 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void drop(const std::string& url, std::uint64_t id, Done<void> done);
 
  private:
-  /// Waits until replicas have settled as many changes as they had made when it began.
-  struct Flush {
-    std::vector<std::pair<std::weak_ptr<Replica>, std::uint64_t>> targets;
-    Done<void> done;
-    /// Ends where the host cannot be reached: what it lacks is kept.
-    bool leaves = false;
-    Handle timeout = {};
-    /// Why some of them will not.
-    std::optional<Error> failed = {};
-    /// Forgets those that have, or will not, from the last on.
-    bool settled();
-  };
-
-  struct CatchUp {
-    std::string url;
-    std::shared_ptr<Replica> replica;
-    std::uint64_t made = 0;
-    Done<void> done;
-  };
-
   // LinkEvents
   void on_up(const bus::Welcome& welcome) override;
   void on_body(bus::Body body) override;
@@ -303,13 +284,6 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
   void unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done);
-  /// Ends the wait for one replica where nothing comes of it.
-  void give_up_later(std::list<Flush>::iterator flush, std::optional<std::uint64_t> seq);
-  /// In a turn of its own, one for all that settles until then.
-  void finish_flushes_later();
-  void finish_flushes();
-  /// Nothing while it has to wait.
-  std::optional<Result<void>> outcome(const CatchUp& waiting) const;
   /// Applies the large state of an object that has no copy yet to `loaded_`, without the lock.
   void load_first_state(bus::Subscribed& subscribed);
   /// Gets the copy that is here, or else a new one with the paths `only`.
@@ -335,11 +309,6 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void later(std::function<void()> task);
   void on_answer(bus::Body body);
   void to_replica(const bus::Body& body);
-  void follow_talk(const std::string& url, bus::Channel channel);
-  /// What is handled, heard and shown at an object goes with it to its new URL.
-  void move_talk(const std::string& from, const std::string& to);
-  void to_talk(const std::string& url, const bus::Body& body);
-  void forget_talk(const std::string& url);
   std::shared_ptr<Replica> replica(const std::string& url) const;
   void trace(bool sent, const bus::Body& body) const;
   std::string url_of(const bus::Body& body) const;
@@ -366,18 +335,13 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::unordered_map<bus::Channel, std::weak_ptr<Replica>> channels_;
   /// Those that had to wait for the connection, by URL.
   std::map<std::string, std::weak_ptr<Replica>> held_back_;
-  std::map<std::string, std::shared_ptr<Talk>> talks_;
-  /// Of objects that are followed no more, and were in use still.
-  std::set<std::string> left_talks_;
+  Talks talks_;
   /// Those whose handles still live, so that writes go on telling why they fail.
   std::vector<std::shared_ptr<Replica>> ended_;
   /// Why access ended, for objects that were last followed until then.
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
-  std::list<Flush> flushes_;
-  std::vector<CatchUp> catching_up_;
-  /// finish_flushes() is posted.
-  bool finish_posted_ = false;
+  Flushes flushes_;
   MessageTrace message_trace_;
   /// Of the request that is being made.
   std::shared_ptr<Withdrawal> withdrawal_;

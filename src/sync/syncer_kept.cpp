@@ -121,7 +121,7 @@ bool Syncer::on_not_created(Replica& replica, const Error& error) {
 void Syncer::on_renamed(Replica& replica, const std::string& from) {
   replicas_[replica.url()] = replica.shared_from_this();
   replicas_.erase(from);
-  move_talk(from, replica.url());
+  talks_.rename(from, replica.url());
   log::info("sync", from + " was renamed to " + replica.url());
 }
 

@@ -49,11 +49,6 @@ Result<Bytes> without_pending(const Bytes& update, const crdt::Doc& doc) {
   return crdt::encode_update_v1(decoded);
 }
 
-/// Whether the first `made` changes of a replica are still to be waited for.
-bool awaited(const Replica& replica, std::uint64_t made) {
-  return !replica.resolver().held() && !(replica.confirmed() && replica.settled(made));
-}
-
 }  // namespace
 
 // ---- beginning and ending -----------------------------------------------------------------------
@@ -237,39 +232,18 @@ void Syncer::unsubscribe(const std::string& url, Done<void> done) {
   // Also for what is written until then: what is on its way when the copy ends would be parked,
   // too.
   constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
-  flushes_.push_back({.targets = {{known, kAll}},
-                      .done =
-                          [this, known, done](Result<void> flushed) {
-                            // With a data file what is not acknowledged is parked, and not lost.
-                            if (store_) flushed = {};
-                            unsubscribe_now(known, [done, flushed](const Result<void>& stored) {
-                              done(flushed.ok() ? stored : flushed);
-                            });
-                          },
-                      .leaves = store_ != nullptr});
-  give_up_later(std::prev(flushes_.end()), std::nullopt);
-  finish_flushes_later();
-}
-
-/// `seq`: how far the object was when it was looked at last.
-void Syncer::give_up_later(std::list<Flush>::iterator flush, std::optional<std::uint64_t> seq) {
-  const Duration time = seq ? tuning::kAckTimeout : tuning::kRequestTimeout;
-  flush->timeout = executor_.after(time, [this, flush, seq] {
-    // What is on its way arrives, or the connection is given up. A host that takes nothing on the
-    // next either is not waited for any longer, nor is whoever goes on writing.
-    if (flush->targets.empty()) return;  // It ends in the next turn.
-    auto& [waiting, made] = flush->targets.back();
-    if (const auto replica = waiting.lock();
-        replica &&
-        (replica->edits().outbox().in_flight() > 0 || (!replica->confirmed() && busy())) &&
-        (!seq || replica->seq() > *seq || busy())) {
-      made = std::min(made, replica->edits().made());
-      return give_up_later(flush, replica->seq());
-    }
-    const Done<void> give_up = std::move(flush->done);
-    flushes_.erase(flush);
-    give_up(Error(Code::kTimeout, "what was written is not acknowledged"));
-  });
+  flushes_.add_with_timeout({.targets = {{known, kAll}},
+                             .done =
+                                 [this, known, done](Result<void> flushed) {
+                                   // With a data file what is not acknowledged is parked, and not
+                                   // lost.
+                                   if (store_) flushed = {};
+                                   unsubscribe_now(known,
+                                                   [done, flushed](const Result<void>& stored) {
+                                                     done(flushed.ok() ? stored : flushed);
+                                                   });
+                                 },
+                             .leaves = store_ != nullptr});
 }
 
 void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done) {
@@ -409,58 +383,12 @@ void Syncer::warn_of_pending() {
   if (options_.hooks.on_warning) options_.hooks.on_warning(crdt::kTrimmedWarning);
 }
 
-void Syncer::flush(Done<void> done) {
-  Flush flush{.targets = {}, .done = std::move(done)};
-  for (const auto& [url, replica] : replicas_)
-    if (awaited(*replica, replica->edits().made()))
-      flush.targets.emplace_back(replica, replica->edits().made());
-  flushes_.push_back(std::move(flush));
-  finish_flushes_later();
-}
+void Syncer::flush(Done<void> done) { flushes_.add(replicas_, std::move(done)); }
 
 std::vector<std::string> Syncer::urls() const {
   std::vector<std::string> urls;
   for (const auto& [url, replica] : replicas_) urls.push_back(url);
   return urls;
-}
-
-bool Syncer::Flush::settled() {
-  for (; !targets.empty(); targets.pop_back()) {
-    const auto replica = targets.back().first.lock();
-    if (!replica || !awaited(*replica, targets.back().second)) continue;
-    if (replica->unknown() == nullptr) return false;
-    failed = *replica->unknown();
-  }
-  return true;
-}
-
-void Syncer::finish_flushes_later() {
-  if (std::exchange(finish_posted_, true)) return;
-  later([this] {
-    finish_posted_ = false;
-    finish_flushes();
-  });
-}
-
-void Syncer::finish_flushes() {
-  std::list<Flush> done;
-  for (auto flush = flushes_.begin(); flush != flushes_.end();) {
-    const auto next = std::next(flush);
-    if (hopeless() != nullptr || flush->settled()) done.splice(done.end(), flushes_, flush);
-    flush = next;
-  }
-  for (Flush& flush : done) {
-    flush.timeout.reset();
-    if (!flush.settled()) flush.failed = *hopeless();
-    flush.done(flush.failed ? Result<void>(*flush.failed) : Result<void>());
-  }
-  std::vector<std::pair<Done<void>, Result<void>>> told;
-  std::erase_if(catching_up_, [&](const CatchUp& waiting) {
-    const std::optional<Result<void>> result = outcome(waiting);
-    if (result) told.emplace_back(waiting.done, *result);
-    return result.has_value();
-  });
-  for (const auto& [tell, result] : told) tell(result);
 }
 
 void Syncer::catch_up(const std::string& url, Done<void> done) {
@@ -473,9 +401,8 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
     for (const auto& ended : ended_ | std::views::reverse)
       if (!known && ended->url() == *canonical && ended->live().use_count() > 1) known = ended;
     const auto wait = [this, url = *canonical, known, done] {
-      catching_up_.push_back(
+      flushes_.add(
           {.url = url, .replica = known, .made = known ? known->edits().made() : 0, .done = done});
-      finish_flushes();
     };
     const auto in_step = [known] {
       const Result<bool> answer = known->in_step(known->edits().made());
@@ -494,16 +421,6 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
       wait();
     });
   });
-}
-
-std::optional<Result<void>> Syncer::outcome(const CatchUp& waiting) const {
-  if (down_) return *down_;
-  if (!link_.up()) return std::nullopt;
-  if (!waiting.replica)
-    return Error(Code::kNotFound, "unfollowed", waiting.url + " is not followed here");
-  const Result<bool> in_step = waiting.replica->in_step(waiting.made);
-  if (!in_step.ok()) return in_step.error();
-  return *in_step ? std::optional(Result<void>()) : std::nullopt;
 }
 
 }  // namespace syncline::sync

@@ -81,59 +81,8 @@ void Syncer::send_event(const std::string& url, const std::string& name, Value v
 }
 
 Talk& Syncer::talk(const std::string& url) {
-  std::shared_ptr<Talk>& talk = talks_[url];
-  if (!talk) {
-    talk = std::make_shared<Talk>(url, context(), clock_);
-    if (const auto known = replica(url)) talk->follow(known->channel());
-  }
-  return *talk;
-}
-
-void Syncer::move_talk(const std::string& from, const std::string& to) {
-  auto node = talks_.extract(from);
-  if (node.empty()) return;
-  const std::shared_ptr<Talk> moved = std::move(node.mapped());
-  std::shared_ptr<Talk>& there = talks_[to];
-  if (there) moved->join(std::move(there));
-  there = moved;
-  moved->rename(to);
-}
-
-/// Once nobody uses it. Those that were still in use when their object ended are looked at again.
-void Syncer::forget_talk(const std::string& url) {
-  left_talks_.insert(url);
-  std::erase_if(left_talks_, [this](const std::string& left) {
-    const auto found = talks_.find(left);
-    if (found == talks_.end() || replicas_.contains(left)) return true;
-    if (!found->second->idle()) return false;
-    // What ended the object may be a callback of its talk: that returns first.
-    later([talk = std::move(found->second)] {});
-    talks_.erase(found);
-    return true;
-  });
-}
-
-void Syncer::follow_talk(const std::string& url, bus::Channel channel) {
-  // The copy: what is said may end the object.
-  if (const auto found = talks_.find(url); found != talks_.end())
-    std::shared_ptr(found->second)->follow(channel);
-}
-
-void Syncer::to_talk(const std::string& url, const bus::Body& body) {
-  if (url.empty()) return;  // On a channel that was closed here.
-  // Who came before anybody here asked is to be seen, too.
-  if (std::holds_alternative<bus::Presence>(body)) talk(url);
-  const auto found = talks_.find(url);
-  if (found == talks_.end()) return;
-  const std::shared_ptr<Talk> talk = found->second;
-  if (const auto* event = std::get_if<bus::Event>(&body)) {
-    talk->on_event(*event);
-  } else if (const auto* presence = std::get_if<bus::Presence>(&body)) {
-    talk->on_presence(*presence);
-  } else if (const auto* asked = std::get_if<bus::Asked>(&body)) {
-    talk->on_asked(*asked, asked->deadline_ms != 0 &&
-                               link_.host_clock().latest_at(clock_.now()) > asked->deadline_ms);
-  }
+  const auto known = replica(url);
+  return talks_.get(url, known ? known->channel() : 0);
 }
 
 }  // namespace syncline::sync

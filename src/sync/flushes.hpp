@@ -1,0 +1,78 @@
+// Flushes: the calls of one syncer that wait for its replicas to settle or to catch up.
+#pragma once
+
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/callback_scope.hpp"
+#include "sync/replica.hpp"
+
+namespace syncline::sync {
+
+/// Identity. Thread: its syncer's executor.
+class Flushes {
+ public:
+  using Callback = std::function<void(Result<void>)>;
+  struct Connection {
+    bool is_up = false;
+    bool is_busy = false;
+    /// Why it is down, and why it will stay so. Either may be null.
+    const Error* down = nullptr;
+    const Error* hopeless = nullptr;
+  };
+
+  /// Waits until replicas have settled as many changes as they had made when it began.
+  struct Flush {
+    std::vector<std::pair<std::weak_ptr<Replica>, std::uint64_t>> targets;
+    Callback done;
+    /// Ends where the host cannot be reached: what it lacks is kept.
+    bool leaves = false;
+    Handle timeout = {};
+    /// Why some of them will not.
+    std::optional<Error> failed = {};
+    /// Forgets those that have, or will not, from the last on.
+    bool settled();
+  };
+
+  struct CatchUp {
+    std::string url;
+    std::shared_ptr<Replica> replica;
+    std::uint64_t made = 0;
+    Callback done;
+  };
+
+  Flushes(Executor& executor, std::function<Connection()> connection)
+      : executor_(executor), connection_(std::move(connection)) {}
+
+  /// Waits for the changes that `replicas` have made so far.
+  void add(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done);
+  /// Waits for one replica. Fails with kTimeout if that makes no progress.
+  void add_with_timeout(Flush flush);
+  /// May call back before it returns.
+  void add(CatchUp waiting);
+  /// Ends the waits that are over, in a later turn.
+  void finish_later();
+  void on_down();
+  /// Fails all waits at once, and posts nothing from then on.
+  void close(const Error& why);
+
+ private:
+  void give_up_later(std::list<Flush>::iterator flush, std::optional<std::uint64_t> seq);
+  void finish();
+  /// Returns nullopt while the call has to wait.
+  std::optional<Result<void>> outcome(const CatchUp& waiting) const;
+
+  Executor& executor_;
+  const std::function<Connection()> connection_;
+  std::list<Flush> flushes_;
+  std::vector<CatchUp> catching_up_;
+  bool finish_posted_ = false;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::sync
