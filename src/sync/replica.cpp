@@ -311,7 +311,10 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .position = position_,
                             .is_empty = empty_,
                             .is_joining = creation_.is_joining(),
-                            .was_missing = missing_};
+                            .was_missing = missing_,
+                            .may_edit = [this](const content::TreeTouch& touch) {
+                              return may_edit(touch, {touch.type->doc().client(), 0});
+                            }};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_.tentative(), is_whole);
   if (step != kMerge && step != kRebase) {

@@ -112,6 +112,17 @@ TEST_P(RecoveryTest, APinFollowsItsReappliedRecord) {
   EXPECT_EQ(pin["text"], "ours");
 }
 
+TEST_P(RecoveryTest, ALostRaceUnderAnAddOnlyRuleIsReported) {
+  begin(Value::parse(R"({"claims":{}})"), {}, Value::parse(R"({"rules":[
+      {"effect":"allow","actions":["read","subscribe","administer"],"who":"*"},
+      {"effect":"allow","actions":"add","who":"*","path":"/claims/*"}]})"));
+  ours()["claims"]["job"] = Value::object({{"by", "alice"}});
+  theirs()["claims"]["job"] = Value::object({{"by", "bob"}});
+  reconnect();
+  EXPECT_EQ(ours()["claims"]["job"]["by"], "bob");
+  EXPECT_EQ((*writer_)->refused, std::vector<std::string>{"denied"});
+}
+
 INSTANTIATE_TEST_SUITE_P(DataFile, RecoveryTest, ::testing::Bool());
 
 }  // namespace

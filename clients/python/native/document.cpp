@@ -34,7 +34,7 @@ void Document::settle(FunctionRef<void()> finish) {
 void Document::batch(FunctionRef<void()> body) {
   if (depth_ > 0) return body();
   depth_ = 1;
-  settle([&] { live().transact(body); });
+  settle([&] { live().transact_or_roll_back(body); });
 }
 
 void Document::begin() {

@@ -30,7 +30,7 @@ class Document {
   /// Changes when the object is rebuilt or rolled back, which may give its elements other IDs.
   std::uint64_t generation() const { return *generation_; }
 
-  /// Makes the writes of `body` one update. If it throws, its earlier writes stay.
+  /// Makes the writes of `body` one update. If it throws outside a transaction, none of them stays.
   void batch(FunctionRef<void()> body);
   /// Opens a transaction, or joins the open one. Keep the session's lock until end().
   void begin();

@@ -161,6 +161,28 @@ def test_a_rejected_edit_is_parked_and_can_be_resumed_or_dropped(connect, ann, u
     assert board == {"b": 1}
 
 
+def test_a_rejection_without_a_handler_is_logged(connect, ann, url, caplog):
+    ann.create(url, {"total": 0}, access="open")
+    with connect("bob", poll=True) as bob:
+        report = bob.subscribe(url)
+        ann.set_access(url, "owner")
+        report["total"] = 42
+        bob.flush()
+    assert "rejected (denied)" in caplog.text
+    assert "/total" in caplog.text
+
+
+def test_an_update_that_raises_has_changed_nothing(ann, url):
+    rules = [
+        {"effect": "allow", "actions": ["read", "subscribe", "write", "administer"], "who": "*"},
+        {"effect": "deny", "actions": "write", "who": "*", "path": "/price"},
+    ]
+    item = ann.create(url, {"name": "pine", "price": 1}, access={"rules": rules})
+    with pytest.raises(syncline.DeniedError):
+        item.update(name="oak", price=2)
+    assert item == {"name": "pine", "price": 1}
+
+
 def test_a_hook_decides_about_concurrent_edits(connect, ann, url, tmp_path):
     board, conflicts = ann.create(url, {"price": 1}, access="open"), []
     edit_offline(connect, url, tmp_path / "data", price=2)

@@ -82,10 +82,9 @@ class Rebaser {
   Changes reapply(const std::vector<Outbox::Entry*>& rest, Queue& out) {
     if (options_.has_same_ids) identity_ = crdt::IdMap::identity(known_);
     const crdt::IdMap& ids = options_.has_same_ids ? identity_ : *options_.ids;
-    reapplier_.emplace(before_, doc_, ids, unused_shift(), marks_.units,
-                       [this](crdt::ID ours, crdt::SharedType& rival) {
-                         return content::yield_to(rival, before_, ours, marks_);
-                       });
+    reapplier_.emplace(
+        before_, doc_, ids, unused_shift(), marks_.units,
+        [this](crdt::ID ours, crdt::SharedType& rival) { return yield(ours, rival); });
     if (view_ != old_view_ && view_ != access::kWholeView)
       for (Outbox::Entry* entry : rest)
         entry->refused = entry->refused || deletes_masked(decoded(*entry->update), ids, doc_);
@@ -113,6 +112,25 @@ class Rebaser {
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
 
  private:
+  /// A creation does not merge if it would lose a member that its writer may not change. It then
+  /// replaces the rival, and the hub rejects that with its reason.
+  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) const {
+    std::vector<crdt::Alias> aliases = content::yield_to(rival, before_, ours, marks_);
+    const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
+      if (unit == nullptr || !unit->key || !options_.may_edit) return true;
+      return options_
+          .may_edit({.type = crdt::live_type_at(doc_, *unit->parent.holder),
+                     .key = std::string(*unit->key)})
+          .ok();
+    };
+    for (const crdt::Alias& alias : aliases)
+      if (!alias.is_container && alias.to &&
+          !crdt::all_parts(doc_, crdt::IdRange{alias.to->client, alias.to->clock, alias.length},
+                           may_change))
+        return {};
+    return aliases;
+  }
+
   /// Returns whether `entry` is rejected. If so, marks it and notes its units.
   bool rejects(Outbox::Entry& entry, const crdt::Update& update) {
     if (!options_.has_same_ids && options_.ids == nullptr) return entry.refused = true;

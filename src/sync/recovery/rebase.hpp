@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "content/tree.hpp"
 #include "crdt/id_map.hpp"
 #include "object/anchor.hpp"
 #include "sync/recovery/rejected_edits.hpp"
@@ -27,6 +28,8 @@ struct RebaseOptions {
   bool is_read_only = false;
   /// The hub's state before the queue, if it is known. It only serves to describe rejected edits.
   const Kept* confirmed = nullptr;
+  /// The client-side access check, if any.
+  content::Tree::Gate may_edit = {};
 };
 
 struct Rebased {

@@ -108,7 +108,8 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
       .has_same_ids = copy.position ? copy.position->incarnation == answer.position.incarnation
                                     : view_changed_ && copy.is_joining,
       .is_read_only = refused_ && answer.may_write == "none",
-      .confirmed = confirmed()};
+      .confirmed = confirmed(),
+      .may_edit = copy.may_edit};
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
   if (is_id_taken) options.shift = static_cast<std::uint32_t>(hub->client());

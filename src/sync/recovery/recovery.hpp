@@ -24,6 +24,7 @@ class Recovery {
     bool is_joining = false;
     /// The hub had lost the object.
     bool was_missing = false;
+    content::Tree::Gate may_edit = {};
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };
