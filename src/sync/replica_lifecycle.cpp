@@ -94,6 +94,7 @@ void Replica::restore(const Kept& kept) {
   if (live_->doc().has_pending()) want_ = Want::kDiff;
   if (!position_ && !kept.facts.creation) {  // take_existing() was interrupted.
     recovery_.note_drop();
+    recovery_.set_remade(true);
     want_ = Want::kRebuild;
   }
   if (const auto held = kept.parked.find(0); held != kept.parked.end())
@@ -265,6 +266,8 @@ void Replica::part_again(const Error& why) {
 
 /// The object that exists takes the place of what was made here.
 void Replica::take_existing() {
+  // Only after open() are the writes until the rebuild meant for whichever object is there.
+  recovery_.set_remade(!creation_.merges() || !edits_.empty());
   creation_ = {};
   // Until the rebuild, the program writes on this state.
   edits_.reset({.state = edits_.state_of(live_->doc())});

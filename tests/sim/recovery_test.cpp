@@ -125,5 +125,26 @@ TEST_P(RecoveryTest, ALostRaceUnderAnAddOnlyRuleIsReported) {
 
 INSTANTIATE_TEST_SUITE_P(DataFile, RecoveryTest, ::testing::Bool());
 
+TEST_F(OfflineTest, AWriteToAnObjectThatIsBeingDroppedIsRejected) {
+  start_hub();
+  Machine& bob = machine(kBob);
+  bob->create(Value::object({{"theirs", 1}}));
+  ASSERT_TRUE(until([&] { return settled(bob); }));
+  bool is_decided = false;
+  Machine& alice = machine(kAlice, [&](const Conflict&) {
+    is_decided = true;
+    return Resolution::drop();
+  });
+  network_.part({alice.node}, simulation::Partition::kBreak);
+  alice->create(Value::object({{"ours", 1}}));
+  ASSERT_TRUE(until([&] { return alice->board.has_value(); }));
+  network_.heal();
+  ASSERT_TRUE(until([&] { return is_decided; }));
+  (*alice->board)["late"] = 1;
+  ASSERT_TRUE(until([&] { return settled(alice); }));
+  EXPECT_EQ(at_hub(), Value::object({{"theirs", 1}}));
+  EXPECT_EQ(parked_paths(alice), std::set<Path>{{"late"}});
+}
+
 }  // namespace
 }  // namespace syncline::sim

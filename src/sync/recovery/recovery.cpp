@@ -124,7 +124,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     out.why = *refused_;
     if (!remade_) out.verdict = Verdict::kAskHook;
   }
-  if (out.cause == kDropped) out.verdict = Verdict::kRemake;
+  if (out.cause == kDropped && !remade_) out.verdict = Verdict::kRemake;
   if (view_changed_ && options.has_same_ids && !queue.empty() &&
       access::view_of_copy(hub->state_vector()) != access::kWholeView)
     out.unplaced = ParkedEdit{
