@@ -1,14 +1,17 @@
 syncline_layer(sync SOURCES
-  conflict_resolver.cpp
-  journal.cpp
-  kept.cpp
+  recovery/conflict_resolver.cpp
+  queue/journal.cpp
+  queue/kept.cpp
+  flushes.cpp
   link.cpp
-  outbox.cpp pending_creation.cpp
-  rebase.cpp
+  queue/outbox.cpp
+  queue/pending_edits.cpp
+  pending_creation.cpp
+  recovery/rebase.cpp
+  recovery/recovery.cpp
+  recovery/rejected_edits.cpp
   replica.cpp
-  replica_compaction.cpp
-  replica_kept.cpp
-  replica_rebuild.cpp
+  replica_lifecycle.cpp
   replica_store.cpp
   requests.cpp
   syncer.cpp
@@ -17,4 +20,5 @@ syncline_layer(sync SOURCES
   syncer_open.cpp
   syncer_talks.cpp
   talk.cpp
-  unplaced.cpp)
+  talks.cpp
+  write_rights.cpp)

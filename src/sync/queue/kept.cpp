@@ -1,6 +1,6 @@
 // The bytes of a kept object: lib0's primitives, as everywhere. A number says what an entry is;
 // numbers are never reused.
-#include "sync/kept.hpp"
+#include "sync/queue/kept.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,7 +10,7 @@
 #include "crdt/stored_state.hpp"
 #include "crdt/wire.hpp"
 #include "encoding/lib0.hpp"
-#include "sync/outbox.hpp"
+#include "sync/queue/outbox.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -459,10 +459,10 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
     made.relayed ? outbox.push_relayed(made.update, changes)
                  : outbox.push(made.update, changes, made.tentative);
   }
-  outbox.merge();
+  outbox.merge(Outbox::Boundaries::kKeep);
   std::deque<Made> merged;
   number = queue.front().number - 1;
-  for (const Outbox::Entry& entry : outbox.entries())
+  for (const Outbox::Entry& entry : outbox.edits())
     merged.push_back({number += entry.changes, entry.relayed, entry.update, entry.tentative});
   return merged;
 }

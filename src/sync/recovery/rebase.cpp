@@ -1,0 +1,255 @@
+#include "sync/recovery/rebase.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "access/same_units.hpp"
+#include "access/view_mark.hpp"
+#include "content/rival.hpp"
+#include "crdt/inspect.hpp"
+#include "crdt/reapply.hpp"
+#include "sync/trees.hpp"
+#include "sync/units.hpp"
+
+namespace syncline::sync {
+namespace {
+
+bool is_among(const std::optional<crdt::ID>& id, const crdt::IdSet& units) {
+  return id && units.contains(*id);
+}
+
+/// Whether an item of `update` has one of `units` as its neighbour or container.
+bool stands_on(const crdt::Update& update, const crdt::IdSet& units) {
+  return std::ranges::any_of(update.structs, [&](const auto& of) {
+    return std::ranges::any_of(of.second, [&](const crdt::Struct& one) {
+      return is_among(one.origin, units) || is_among(one.right_origin, units) ||
+             is_among(one.holder, units);
+    });
+  });
+}
+
+/// Whether `update` deletes something that the hub had kept, and that `doc` may lack because it is
+/// hidden now. Reapplying such a deletion would do nothing.
+bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids, const crdt::Doc& doc) {
+  const auto is_shown = [&doc](const crdt::UnitView* unit, const crdt::IdRange&) {
+    if (unit == nullptr) return true;
+    return unit->key ? !crdt::value_at(doc, unit->parent, *unit->key)->deleted : !unit->is_gc();
+  };
+  for (const auto& [client, ranges] : update.deletes.ranges())
+    for (const crdt::IdSet::Range& range : ranges)
+      for (const crdt::IdMap::Run& run : ids.runs_in({client, range.clock, range.length}))
+        if (!crdt::all_parts(doc, crdt::IdRange{run.to.client, run.to.clock, run.length}, is_shown))
+          return true;
+  return false;
+}
+
+/// One run of rebase(). It lives as long as the translation of IDs.
+class Rebaser {
+ public:
+  Rebaser(crdt::Doc& before, crdt::Doc& doc, const Queue& queue, const RebaseOptions& options)
+      : before_(before),
+        doc_(doc),
+        options_(options),
+        known_(options.ids != nullptr ? options.ids->clocks() : doc.state_vector()) {
+    for (const Outbox::Entry& entry : queue) {
+      marks_.add(entry.tentative);
+      arrived_.add(entry.arrived);
+      if (!entry.needs_new_ids || !options.has_same_ids) continue;
+      const crdt::Update update = decoded(*entry.update);
+      for (const auto& [client, structs] : update.structs)
+        known_.set(client, access::same_until(doc, structs, known_.get(client)));
+    }
+  }
+
+  /// Applies the entries that still fit, and appends them to `out`. Returns the others.
+  std::vector<Outbox::Entry*> keep_fitting(Queue& queue, Queue& out) {
+    std::vector<Outbox::Entry*> rest;
+    for (Outbox::Entry& entry : queue) {
+      const crdt::Update update = decoded(*entry.update);
+      if (!rejects(entry, update) && fits(entry, update)) {
+        keep(out.emplace_back(entry), update);
+      } else {
+        rest.push_back(&entry);
+        has_misfit_ = has_misfit_ || !entry.refused;
+      }
+    }
+    return rest;
+  }
+
+  bool must_reapply() const { return has_misfit_ || options_.ids != nullptr; }
+
+  /// Reapplies `rest`, and appends the new updates to `out`. Returns the writes without a place.
+  Changes reapply(const std::vector<Outbox::Entry*>& rest, Queue& out) {
+    if (options_.has_same_ids) identity_ = crdt::IdMap::identity(known_);
+    const crdt::IdMap& ids = options_.has_same_ids ? identity_ : *options_.ids;
+    reapplier_.emplace(
+        before_, doc_, ids, unused_shift(), marks_.units,
+        [this](crdt::ID ours, crdt::SharedType& rival) { return yield(ours, rival); });
+    if (view_ != old_view_ && view_ != access::kWholeView)
+      for (Outbox::Entry* entry : rest)
+        entry->refused = entry->refused || deletes_masked(decoded(*entry->update), ids, doc_);
+    // No client can restore acknowledged units that the hub lost before a compaction.
+    crdt::IdSet written = options_.has_same_ids
+                              ? crdt::IdSet()
+                              : minus(units_below(old_clocks_), units_below(known_));
+    for (Outbox::Entry* entry : rest) {
+      crdt::Update update = decoded(*entry->update);
+      if (rejects(*entry, update)) {
+        reapplier_->skip(std::move(update), contents_);
+        continue;
+      }
+      written.add(units_of(update));
+      if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
+        out.push_back({.update = share(std::move(again)),
+                       .changes = entry->changes,
+                       .tentative = reapplier_->translate(entry->tentative)});
+    }
+    const crdt::IdSet lost = reapplier_->lost(minus(std::move(written), rejected_));
+    if (lost.empty()) return {};
+    return object::restorable_difference(*without(before_, lost), before_);
+  }
+
+  std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
+
+ private:
+  /// A creation does not merge if it would lose a member that its writer may not change. It then
+  /// replaces the rival, and the hub rejects that with its reason.
+  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) const {
+    std::vector<crdt::Alias> aliases = content::yield_to(rival, before_, ours, marks_);
+    const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
+      if (unit == nullptr || !unit->key || !options_.may_edit) return true;
+      return options_
+          .may_edit({.type = crdt::live_type_at(doc_, *unit->parent.holder),
+                     .key = std::string(*unit->key)})
+          .ok();
+    };
+    for (const crdt::Alias& alias : aliases)
+      if (!alias.is_container && alias.to &&
+          !crdt::all_parts(doc_, crdt::IdRange{alias.to->client, alias.to->clock, alias.length},
+                           may_change))
+        return {};
+    return aliases;
+  }
+
+  /// Returns whether `entry` is rejected. If so, marks it and notes its units.
+  bool rejects(Outbox::Entry& entry, const crdt::Update& update) {
+    if (!options_.has_same_ids && options_.ids == nullptr) return entry.refused = true;
+    if (!has_reached(update, known_)) {
+      if (options_.is_read_only && !update.structs.empty()) entry.refused = true;
+      if (note_contents(update)) entry.refused = true;
+    } else if (!entry.refused && !entry.relayed && options_.has_same_ids &&
+               stands_on(update, rejected_)) {
+      // The hub's answer has not arrived, but its state shows what it has left out.
+      entry.refused_units = emptied(update, doc_);
+      entry.refused = !entry.refused_units.empty();
+    }
+    if (!entry.refused) return false;
+    rejected_.add(entry.refused_units);
+    if (options_.has_same_ids)
+      crdt::all_parts(doc_, entry.refused_units, [&](const crdt::UnitView* unit, const auto& part) {
+        if (unit != nullptr && unit->is_gc()) contents_.add(part.client, part.clock, part.length);
+        return true;
+      });
+    rejected_.add(minus(units_of(update), units_below(known_)));
+    while (note_contents(update)) continue;
+    return true;
+  }
+
+  /// Notes the items of `update` that belong to `contents_`. Returns whether any is new.
+  bool note_contents(const crdt::Update& update) {
+    bool found = false;
+    for (const auto& [client, structs] : update.structs)
+      for (const crdt::Struct& one : structs) {
+        const bool is_inside = is_among(one.holder, rejected_) || is_among(one.origin, contents_) ||
+                               is_among(one.right_origin, contents_);
+        if (!is_inside || contents_.contains(one.id)) continue;
+        contents_.add(client, one.id.clock, one.length);
+        found = true;
+      }
+    return found;
+  }
+
+  bool fits(const Outbox::Entry& entry, const crdt::Update& update) const {
+    if (!options_.has_same_ids || entry.needs_new_ids || !doc_.unmet(update).empty()) return false;
+    if (has_reached(update, known_)) return true;
+    if (stands_on(update, rejected_)) return false;
+    // Edits stay in order. An import may overtake them, since other clients may have its IDs too.
+    if (entry.relayed) return true;
+    if (has_misfit_) return false;
+    // Deleting a rejected value must delete the one that it would have replaced.
+    const crdt::DeleteSet deletes = minus(update.deletes, contents_);
+    if (minus(deletes, rejected_) != deletes) return false;
+    const crdt::IdSet& marks = entry.tentative.units;
+    return marks.empty() || (!crdt::has_rival_creation(doc_, update, marks) &&
+                             crdt::lost_replacements(doc_, update, marks).empty());
+  }
+
+  /// Applies an update as it is. If that deletes units which were masked for its writer, the entry
+  /// gets the mark of the old view, so that the hub judges it by that view.
+  void keep(Outbox::Entry& entry, const crdt::Update& update) {
+    crdt::DeleteSet deleted;
+    Handle listening;
+    if (old_view_ != view_ && old_view_ != access::kWholeView)
+      listening = doc_.on_update(
+          [&deleted](const Bytes& made, crdt::Transaction&) { deleted = decoded(made).deletes; });
+    doc_.apply(update);
+    for (const auto& [client, structs] : update.structs)
+      known_.set(client,
+                 std::max(known_.get(client), structs.back().id.clock + structs.back().length));
+    if (deleted.empty()) return;
+    const crdt::IdSet unseen =
+        minus(minus(minus(deleted, update.deletes), arrived_), units_of(update));
+    if (minus(unseen, units_below(old_clocks_)) != unseen)
+      entry.tentative.units.add(old_view_, 0, access::kViewMarkUnits);
+  }
+
+  /// An earlier rebase may have derived the same client ID for other units.
+  std::uint32_t unused_shift() const {
+    std::uint32_t shift = options_.shift;
+    const auto is_used = [&](const auto& of) {
+      return of.second > known_.get(of.first) &&
+             old_clocks_.get(static_cast<std::uint32_t>(of.first + shift)) > 0;
+    };
+    while (options_.has_same_ids && std::ranges::any_of(old_clocks_.clocks(), is_used))
+      shift += kClientShift;
+    return shift;
+  }
+
+  crdt::Doc& before_;
+  crdt::Doc& doc_;
+  const RebaseOptions options_;
+  const crdt::StateVector old_clocks_ = before_.state_vector();
+  const access::ViewMark old_view_ = access::view_of_copy(old_clocks_);
+  const access::ViewMark view_ = access::view_of_copy(doc_.state_vector());
+  /// The old units that need no derived ID.
+  crdt::StateVector known_;
+  crdt::Tentative marks_;
+  crdt::IdSet arrived_;
+  crdt::IdSet rejected_;
+  /// The rejected units that leave no place for a later write: the content of containers, and the
+  /// members that the hub has denied by their path.
+  crdt::IdSet contents_;
+  bool has_misfit_ = false;
+  crdt::IdMap identity_;
+  std::optional<crdt::Reapplier> reapplier_;
+};
+
+}  // namespace
+
+Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
+               const RebaseOptions& options) {
+  Rebased out{.doc = std::move(hub)};
+  const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
+  const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
+  if (rebaser->must_reapply()) {
+    out.placeless = rebaser->reapply(rest, out.queue);
+    out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
+  }
+  if (std::ranges::any_of(queue, &Outbox::Entry::refused))
+    out.rejected = describe_rejected(
+        options.confirmed != nullptr ? *options.confirmed : without_queue(before, queue), queue,
+        options.has_same_ids ? out.doc.get() : nullptr);
+  return out;
+}
+
+}  // namespace syncline::sync

@@ -1,0 +1,52 @@
+// Rebasing: from the hub's state and a replica's queue to a new document and queue.
+//
+// This is the only way in which a client recovers, whatever the cause. It touches no replica,
+// journal or connection. docs/internals/decisions/0094-one-rebase-in-cpp.md has the reasons.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "content/tree.hpp"
+#include "crdt/id_map.hpp"
+#include "object/anchor.hpp"
+#include "sync/recovery/rejected_edits.hpp"
+
+namespace syncline::sync {
+
+/// Any odd constant would do, but data files of earlier releases have used this one.
+inline constexpr std::uint32_t kClientShift = 0x9e3779b9;
+
+struct RebaseOptions {
+  /// Whether the hub's state has the IDs of the old document.
+  bool has_same_ids = true;
+  /// Otherwise, the map to its IDs. Without one, every edit is rejected.
+  const crdt::IdMap* ids = nullptr;
+  /// Is added to the client ID of a reapplied unit.
+  std::uint32_t shift = kClientShift;
+  /// Whether the hub would reject every edit that it lacks.
+  bool is_read_only = false;
+  /// The hub's state before the queue, if it is known. It only serves to describe rejected edits.
+  const Kept* confirmed = nullptr;
+  /// The client-side access check, if any.
+  content::Tree::Gate may_edit = {};
+};
+
+struct Rebased {
+  std::unique_ptr<crdt::Doc> doc;
+  /// The edits to send. `doc` has applied them.
+  Queue queue;
+  /// Empty if every unit has kept its ID. REQUIRES: both documents still exist.
+  object::IdTranslation translate;
+  RejectedEdits rejected;
+  /// The writes of other edits whose place is gone.
+  Changes placeless;
+};
+
+/// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits
+/// stays as it is, and any other is reapplied under new IDs. An edit that writes inside a rejected
+/// one is rejected too.
+Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
+               const RebaseOptions& options);
+
+}  // namespace syncline::sync
