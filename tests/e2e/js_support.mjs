@@ -38,3 +38,9 @@ export function offlineSyncer(hub, name, storage) {
   };
   return syncer;
 }
+
+/** Rules that allow everything, except that `who` may not do `actions` at `path`. */
+export function denying(who, actions, path) {
+  const all = { effect: "allow", actions: ["read", "subscribe", "presence", "write", "administer"], who: "*" };
+  return { rules: [all, { effect: "deny", actions, who, path }] };
+}
