@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import test from "node:test";
 import * as Y from "yjs";
 import { decode, encode, MalformedFrame } from "../dist/codec.js";
-import { lacking } from "../dist/queue.js";
+import { lacking } from "../dist/queue/queue.js";
 import { hasRefused, isOfAnother, mark, markRefused, stateOf, unmarked } from "../dist/incarnation.js";
 import { emptied, idsOf, pieces, without } from "../dist/updates.js";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
-import { partsOf } from "../dist/recovery/parts.js";
+import { partsOf } from "../dist/queue/parts.js";
 import { deletionsFrom, updateOf } from "../dist/updates.js";
 
 /** Makes `writes` on a copy of `hub`, and applies their parts to `hub`. Returns its content after each. */

@@ -2,7 +2,7 @@
 // the origin of a new element. The functions that write need an open transaction.
 import * as Y from "yjs";
 import { HotKeys } from "../hot_keys.js";
-import { idKey } from "../recovery/insertions.js";
+import { idKey } from "../insertions.js";
 import { Marks } from "../tentative/marks.js";
 import { itemAt } from "../updates.js";
 

@@ -6,7 +6,7 @@ import * as Y from "yjs";
 import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
 import { createdEmpty } from "../json.js";
-import { idKey } from "../recovery/insertions.js";
+import { idKey } from "../insertions.js";
 import { deletionsFrom, itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 

@@ -2,8 +2,8 @@
 import type * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
-import type { Queued } from "../queue.js";
-import { idKey } from "./insertions.js";
+import type { Queued } from "../queue/queue.js";
+import { idKey } from "../insertions.js";
 import type { RejectedEdit, RejectedEdits } from "./rejected.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";

@@ -2,16 +2,16 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Edit, Queued } from "../queue.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
 import { contains, deleteUnits, deletionsFrom, idsOf, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Run } from "./id_map.js";
-import { idKey, insertionsOf, isLive, placeIn } from "./insertions.js";
-import { partsOf } from "./parts.js";
-import { Paths } from "./paths.js";
+import { idKey, insertionsOf, isLive, placeIn } from "../insertions.js";
+import { partsOf } from "../queue/parts.js";
+import { Paths } from "../paths.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import type { Translation } from "./translation.js";

@@ -7,15 +7,15 @@
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
-import type { Outbox } from "../outbox.js";
-import type { Edit, Queued } from "../queue.js";
+import type { Outbox } from "../queue/outbox.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
 import { viewOfDocument, viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
-import { placesOf } from "./paths.js";
+import { placesOf } from "../paths.js";
 import { Made, Reapplier } from "./reapply.js";
 import type { QueueUnits, Views } from "./reapply.js";
 import { Translation } from "./translation.js";

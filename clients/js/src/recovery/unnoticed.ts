@@ -2,7 +2,7 @@
 // that resent the same content. The hub then has the ID of a value, and still the value that it overwrote.
 import * as Y from "yjs";
 import type { MessageOf } from "../codec.js";
-import type { Edit } from "../queue.js";
+import type { Edit } from "../queue/queue.js";
 import { contains, idsOf, itemAt, structsIn, unitsIn } from "../updates.js";
 
 /** Whether the hub may have rejected a member's value in `doc`, which has not applied `missing` yet. */

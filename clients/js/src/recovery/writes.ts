@@ -2,11 +2,11 @@
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
 import { contains, idsOf, itemAt } from "../updates.js";
-import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "./insertions.js";
-import type { Insertion, Place } from "./insertions.js";
-import { elementsOf } from "./parts.js";
-import { Paths } from "./paths.js";
-import type { Location } from "./paths.js";
+import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "../insertions.js";
+import type { Insertion, Place } from "../insertions.js";
+import { elementsOf } from "../queue/parts.js";
+import { Paths } from "../paths.js";
+import type { Location } from "../paths.js";
 
 /**
  * One write of an edit. `root` is "data" unless the write went to another root type. `path` leads to

@@ -2,8 +2,8 @@
 // described after another tab has replaced the copy that it was made on.
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
-import type { Edit } from "../queue.js";
-import type { Whole } from "../recovery/wholes.js";
+import type { Edit } from "../queue/queue.js";
+import type { Whole } from "../queue/wholes.js";
 import type { Mark } from "../tentative/marks.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 

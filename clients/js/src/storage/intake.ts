@@ -1,7 +1,7 @@
 // Brings stored records into a replica: at opening, and those that other tabs have written since.
 import * as Y from "yjs";
-import type { Outbox } from "../outbox.js";
-import type { Queued } from "../queue.js";
+import type { Outbox } from "../queue/outbox.js";
+import type { Queued } from "../queue/queue.js";
 import { isReapplied } from "../recovery/translation.js";
 import { keptAgainst } from "../recovery/unnoticed.js";
 import { meetsRival } from "../tentative/rivals.js";

@@ -15,10 +15,10 @@
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
-import type { Edit, Queued } from "../queue.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import { randomId } from "../random.js";
 import type { Crossing } from "../recovery/id_map.js";
-import { placesOf } from "../recovery/paths.js";
+import { placesOf } from "../paths.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
 import type { Only } from "../selection.js";

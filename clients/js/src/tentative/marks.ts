@@ -1,7 +1,7 @@
 // The tentative units of a document's local writes, until their update is queued.
 // docs/internals/decisions/0075-tentative-writes.md explains what they yield to.
 import * as Y from "yjs";
-import { idKey } from "../recovery/insertions.js";
+import { idKey } from "../insertions.js";
 import { deletionsFrom, idsOf, itemAt, updateOf } from "../updates.js";
 import type { Units } from "../updates.js";
 

@@ -1,7 +1,7 @@
 // Finds the rivals of tentative writes in other clients' updates.
 import * as Y from "yjs";
-import { idKey, insertionsOf, placeKey, placeOf } from "../recovery/insertions.js";
-import type { Insertion, Place } from "../recovery/insertions.js";
+import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
+import type { Insertion, Place } from "../insertions.js";
 import { deletionsFrom, firstEndingAfter, itemAt, structsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import type { Mark } from "./marks.js";

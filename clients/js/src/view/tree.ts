@@ -10,7 +10,7 @@ import { logError, SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
 import { isContainer } from "../json.js";
-import { noteWhole } from "../recovery/wholes.js";
+import { noteWhole } from "../queue/wholes.js";
 import { clientsOf } from "../single_writes.js";
 import { itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";

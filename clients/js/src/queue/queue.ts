@@ -1,16 +1,16 @@
 // The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
-import type { SynclineError } from "./error.js";
-import { clocksOf, stateOf } from "./incarnation.js";
-import type { Places } from "./recovery/paths.js";
-import { mergeWholes } from "./recovery/wholes.js";
-import type { Whole } from "./recovery/wholes.js";
-import type { Write } from "./recovery/writes.js";
-import { mergeMarks } from "./tentative/marks.js";
-import type { Mark } from "./tentative/marks.js";
-import { deletionsFrom, standsOn, updateOf, without } from "./updates.js";
-import type { Units } from "./updates.js";
-import { isViewMark } from "./view_mark.js";
+import type { SynclineError } from "../error.js";
+import { clocksOf, stateOf } from "../incarnation.js";
+import type { Places } from "../paths.js";
+import { mergeWholes } from "./wholes.js";
+import type { Whole } from "./wholes.js";
+import type { Write } from "../recovery/writes.js";
+import { mergeMarks } from "../tentative/marks.js";
+import type { Mark } from "../tentative/marks.js";
+import { deletionsFrom, standsOn, updateOf, without } from "../updates.js";
+import type { Units } from "../updates.js";
+import { isViewMark } from "../view_mark.js";
 
 /** An update, with how it was made. */
 export interface Edit {

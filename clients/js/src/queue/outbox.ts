@@ -2,15 +2,15 @@
 import * as Y from "yjs";
 import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
-import { idKey } from "./recovery/insertions.js";
-import { partsOf } from "./recovery/parts.js";
-import { joinWholes } from "./recovery/wholes.js";
-import { isReapplied } from "./recovery/translation.js";
+import { idKey } from "../insertions.js";
+import { partsOf } from "./parts.js";
+import { joinWholes } from "./wholes.js";
+import { isReapplied } from "../recovery/translation.js";
 import { squash } from "./squash.js";
-import { marksIn } from "./tentative/marks.js";
-import type { Mark } from "./tentative/marks.js";
-import { bringsRival } from "./tentative/rivals.js";
-import { deletionsFrom, documentOf, pieces, updateOf } from "./updates.js";
+import { marksIn } from "../tentative/marks.js";
+import type { Mark } from "../tentative/marks.js";
+import { bringsRival } from "../tentative/rivals.js";
+import { deletionsFrom, documentOf, pieces, updateOf } from "../updates.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;

@@ -1,6 +1,6 @@
 // Reads an update as insertions and deletions, each with the place that it affects.
 import * as Y from "yjs";
-import { firstEndingAfter, inOrder, itemAt } from "../updates.js";
+import { firstEndingAfter, inOrder, itemAt } from "./updates.js";
 
 export interface Place {
   /** The ID of the parent type's item, the name of a root type, or null if it cannot be found. */
