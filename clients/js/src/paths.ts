@@ -1,9 +1,9 @@
 // The paths of places in a document that does not change meanwhile.
 import * as Y from "yjs";
 import type { Path } from "./changes.js";
-import { itemAt } from "./updates.js";
 import { hasContent, idKey, insertionsOf, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
+import { itemAt } from "./updates.js";
 
 /** Both are empty if the place no longer exists. */
 export interface Location {

@@ -16,21 +16,22 @@ import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, mar
 import { Outbox } from "./queue/outbox.js";
 import { beyond, deletedAlone, hasMore, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
+import { takeWholes } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
 import { originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
-import { doubledIn, successorsOf } from "./recovery/translation.js";
+import { doubledIn } from "./recovery/translation.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
-import { takeWholes } from "./queue/wholes.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
+import { Selection } from "./selection.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
+import { successorsOf } from "./successors.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
-import { Selection } from "./selection.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
 import type { Units } from "./updates.js";
@@ -48,9 +49,6 @@ const RETRIES_PER_GAP = 5;
 const SETBACKS_MAX = 8;
 /** The most that a message adds to the size of its update. */
 const MESSAGE_OVERHEAD = 64;
-
-/** The sequence of an update that must wait for the next channel. */
-const NEVER_ACKNOWLEDGED = Infinity;
 
 const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
@@ -156,7 +154,7 @@ export class Replica {
       this.markIncarnation(this.doc, copy.incarnation);
     }
     const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
-    if (takeIn(copy, { outbox, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
+    if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
@@ -207,9 +205,9 @@ export class Replica {
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
-    const { outbox, notices, url, compactions, bytesMax } = this;
+    const { outbox, recovery, notices, url, compactions, bytesMax } = this;
     const isNew = this.position === null && !this.journal;
-    const { origin, cause } = originOf({ url, doc, outbox, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
+    const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
     this.recovery.start(doc, { ...message, missing: message.missing.map(({ update }) => unmarked(update)) }, origin);
     this.position = position;
@@ -234,7 +232,7 @@ export class Replica {
   stop(error: SynclineError): void {
     this.closeChannel();
     clearTimeout(this.retry);
-    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.addEdits(error, this.outbox.take(() => true), this.doc);
+    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (error.code === 410) this.journal?.clear();
     this.reportRefusals(({ edit }) => edit !== null);
   }
@@ -254,8 +252,7 @@ export class Replica {
     this.creation = null;
     this.applyQuietly([creation.state]);
     // It is relayed, since other clients derive the same client ID from the same content.
-    const item = this.outbox.queued({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, 0);
-    this.outbox.items.unshift(item);
+    const item = this.outbox.add({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, this.outbox.items[0], { number: 0 });
     this.journal?.queued(item, this.doc);
   }
 
@@ -353,7 +350,6 @@ export class Replica {
 
   /** Sends `edit` for `item`. Returns false if it could not. */
   private post(item: Queued, edit: Edit): boolean {
-    if (this.rebuilding) item.posted = edit.update;
     if (edit.update.length <= this.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
     const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
@@ -372,13 +368,12 @@ export class Replica {
   }
 
   private acknowledged(upto: number): void {
-    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
     // The queue and the stored edits stay as they were made until the rebuild replaces all of them at once.
-    const items = this.rebuilding ? this.outbox.items.filter(isAnswered) : this.outbox.take(isAnswered);
+    const items = this.outbox.acknowledged(upto, { keep: this.rebuilding });
     if (items.length === 0) return;
     this.trace("bus", "syncer", "acknowledge");
     if (this.rebuilding) {
-      for (const item of items) Object.assign(item, { sequence: 0, outcome: item.outcome ?? { kind: "accepted" } });
+      for (const item of items) if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
       return this.continueRebuild();
     }
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
@@ -531,15 +526,14 @@ export class Replica {
   // ---- Rejections ----
 
   private updateRefused(message: MessageOf<"update_refused">): void {
-    const item = this.outbox.items.find(({ sequence }) => sequence === message.sequence);
-    if (!item || item.outcome) return;
+    const item = this.outbox.refused(message.sequence);
+    if (!item || this.recovery.outcomeOf(item)) return;
     const { code, reason, correction, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
     const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel;
     if (needsOthers ? (this.retries += reason === "gap" ? RETRIES_PER_GAP : 1) <= RETRIES_FOR_OTHERS : correction === CORRECTION.none) {
       // The update was not validated.
-      item.sequence = NEVER_ACKNOWLEDGED;
       return message.channel === this.channel ? this.retryLater() : undefined;
     }
     const error = new SynclineError(code, reason, message.message, message.rule);
@@ -555,11 +549,10 @@ export class Replica {
 
   private reject(item: Queued, error: SynclineError, paths: string[]): void {
     const { code, reason } = error;
-    item.sequence = 0;
     const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
     // The hub judges an update as a whole, so its writes are sent again one by one.
     const divided = (code === 422 || reason === "too_large") && this.outbox.split(item, this.doc);
-    if (!passing && !divided) item.outcome = { kind: "rejected", error, paths, partly: code === 403 && this.mayWrite && item.setbacks++ === 0 };
+    if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: code === 403 && this.mayWrite && item.setbacks++ === 0 });
     if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: reason !== "created_meanwhile" });
   }
@@ -585,7 +578,7 @@ export class Replica {
   private recreated(): void {
     if (!this.notices.replacing) {
       const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
-      this.notices.addEdits(new SynclineError(410, "recreated", message), this.outbox.take(() => true), this.doc);
+      this.notices.add(new SynclineError(410, "recreated", message), [], this.recovery.abandon(this.doc));
     }
     this.rebuild({ wait: false });
   }
@@ -609,7 +602,7 @@ export class Replica {
     const { recovery, outbox, journal, notices, host } = this;
     if (!recovery.advance()) return;
     const { incarnation } = this.position!;
-    if (outbox.items.some(({ outcome }) => outcome?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
+    if (outbox.items.some((item) => recovery.outcomeOf(item)?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
     const { doc, state, merged, crossings, translate } = recovery.finish(journal !== null);
     const { cause } = this;
     this.cause = "refused";

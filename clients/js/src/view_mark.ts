@@ -6,6 +6,12 @@ import type { Units } from "./updates.js";
 const FIRST = 2 ** 52 - 2 ** 32;
 const UNITS = 1_000_003;
 
+/** The views of the old and the new document of a rebuild. */
+export interface Views {
+  before: string;
+  now: string;
+}
+
 /** Whether a client whose units end at `end` is a view mark. */
 export const isViewMark = (client: number, end: number): boolean => end === UNITS && client >= FIRST && client < 2 ** 52;
 

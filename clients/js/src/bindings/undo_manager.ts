@@ -5,8 +5,8 @@
 import * as Y from "yjs";
 import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
-import { createdEmpty } from "../json.js";
 import { idKey } from "../insertions.js";
+import { createdEmpty } from "../json.js";
 import { deletionsFrom, itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 

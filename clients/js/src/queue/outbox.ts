@@ -1,16 +1,18 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
-import type { Edit, Queued } from "./queue.js";
 import { idKey } from "../insertions.js";
-import { partsOf } from "./parts.js";
-import { joinWholes } from "./wholes.js";
-import { isReapplied } from "../recovery/translation.js";
-import { squash } from "./squash.js";
+import { isReapplied } from "../successors.js";
 import { marksIn } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
 import { deletionsFrom, documentOf, pieces, updateOf } from "../updates.js";
+import { viewOfUpdate, withoutView } from "../view_mark.js";
+import type { Views } from "../view_mark.js";
+import { partsOf } from "./parts.js";
+import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
+import type { Edit, Queued } from "./queue.js";
+import { squash } from "./squash.js";
+import { joinWholes } from "./wholes.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -19,10 +21,16 @@ const BACKLOG_BYTES = 4 * 1024;
 /** The same under a schema, where a merge costs precision if the hub rejects a write. */
 const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 
+/** The sequence of an update that must wait for the next channel. */
+const NEVER_ACKNOWLEDGED = Infinity;
+
+/** What an item may begin with, besides its edit. */
+type ItemState = Partial<Pick<Queued, "number" | "fixed" | "setbacks" | "unapplied" | "incarnation">>;
+
 export class Outbox {
-  items: Queued[] = [];
   /** The number of the last update that was added. */
   last = 0;
+  private queue: Queued[] = [];
   private sequence = 0;
   /** The bytes that were queued offline since the last merge, and those that it left. */
   private backlog = { added: 0, merged: 0 };
@@ -30,21 +38,26 @@ export class Outbox {
   /** `transmit` sends an update under a sequence number. It returns false if there is no channel. */
   constructor(private readonly transmit: (edit: Edit, sequence: number) => boolean) {}
 
+  /** The queue, oldest first. */
+  get items(): readonly Queued[] {
+    return this.queue;
+  }
+
   /** The number of the oldest update. Everything below it is acknowledged or rejected. */
   get first(): number {
-    return this.items[0]?.number ?? Infinity;
+    return this.queue[0]?.number ?? Infinity;
   }
 
   /** The updates at the end of the queue that were not sent on this channel. */
   get unsent(): Queued[] {
-    let first = this.items.length;
-    while (this.items[first - 1]?.sequence === 0) --first;
-    return this.items.slice(first);
+    let first = this.queue.length;
+    while (this.queue[first - 1]?.sequence === 0) --first;
+    return this.queue.slice(first);
   }
 
   /** The tentative units of the queue. */
   get marks(): Mark[] {
-    return this.items.flatMap(({ marks }) => marks);
+    return this.queue.flatMap(({ marks }) => marks);
   }
 
   /**
@@ -52,25 +65,46 @@ export class Outbox {
    * creation, of which Yjs would delete one, or a copy of the edit that another tab has reapplied.
    */
   collides(update: Uint8Array, doc: Y.Doc): boolean {
-    if (this.items.length === 0) return false;
+    if (this.queue.length === 0) return false;
     const { marks } = this;
     if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
-    if (!this.items.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
+    if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
     const fresh = new Set([...Y.parseUpdateMeta(update).from.keys()].filter((client) => !doc.store.clients.has(client)));
-    return fresh.size > 0 && this.items.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
+    return fresh.size > 0 && this.queue.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
   }
 
   /** Drops the marks of the units below `clocks`, which the hub has accepted. */
   confirm(clocks: Map<number, number>): void {
-    for (const item of this.items) {
+    for (const item of this.queue) {
       if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
     }
   }
 
-  add(edit: Edit): Queued {
-    const item = this.queued(edit, ++this.last);
-    this.items.push(item);
+  /** Queues `edit` at the end, or ahead of `next` and with its number. */
+  add(edit: Edit, next?: Queued, state?: ItemState): Queued {
+    const item = Object.assign(queued(edit, state?.number ?? next?.number ?? ++this.last), state);
+    if (next) this.queue.splice(this.queue.indexOf(next), 0, item);
+    else this.queue.push(item);
     return item;
+  }
+
+  /** Replaces the queue by the edits that a rebuild has made for its items. */
+  reset(edits: [Queued, Edit][]): void {
+    this.queue = edits.map(([{ number, setbacks, fixed }, edit]) => ({ ...queued(edit, number), setbacks, fixed }));
+  }
+
+  /** Returns the items that are stored under some of `keys`, which another tab has read. They are not merged any more. */
+  markShared(keys: Set<string>): Queued[] {
+    const items = this.queue.filter((item) => item.keys.some((key) => keys.has(key)));
+    for (const item of items) item.fixed = true;
+    return items;
+  }
+
+  /** Removes from the resent states what only holds in the view that they were taken from. */
+  leaveOtherViews({ before, now }: Views): void {
+    for (const item of this.queue.filter(({ relayed }) => relayed)) {
+      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
+    }
   }
 
   /**
@@ -78,8 +112,8 @@ export class Outbox {
    * it. Otherwise the hub has lost it, and it may be any client's.
    */
   addMissing(doc: Y.Doc, hubStateVector: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
-    const { update, queue } = lacking(doc, hubStateVector, this.items);
-    this.items = queue;
+    const { update, queue } = lacking(doc, hubStateVector, this.queue);
+    this.queue = queue;
     this.prepend(update, { own, bytesMax });
   }
 
@@ -88,8 +122,8 @@ export class Outbox {
    * queued edits overwrite, and the hub may reject those edits.
    */
   addLost(doc: Y.Doc, confirmed: () => Uint8Array[], hubStateVector: Uint8Array, bytesMax: number): void {
-    if (this.items.length === 0 || !hasMore(doc, hubStateVector, this.items)) return;
-    const [base, restoring] = [documentOf(confirmed()), this.items.filter(({ restores }) => restores)];
+    if (this.queue.length === 0 || !hasMore(doc, hubStateVector, this.queue)) return;
+    const [base, restoring] = [documentOf(confirmed()), this.queue.filter(({ restores }) => restores)];
     if (hasMore(base, hubStateVector, restoring)) this.prepend(beyond(base, hubStateVector, restoring), { own: false, bytesMax });
   }
 
@@ -97,7 +131,7 @@ export class Outbox {
   prepend(whole: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
     const updates = whole.length > bytesMax ? pieces(whole, bytesMax) : [whole];
     const restoring = this.take(({ restores }) => restores);
-    this.items = [...restoring, ...updates.map((update) => this.queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.items];
+    this.queue = [...restoring, ...updates.map((update) => queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.queue];
   }
 
   /** Replaces `item`, which `doc` has applied, by its single writes. Returns those, or null if it is one write. */
@@ -113,17 +147,17 @@ export class Outbox {
     const items = parts.map(({ structs, deletes, hollow }) => {
       const update = updateOf(structs, deletionsFrom(deletes));
       const edit = { ...item, update, marks: marksIn(update, item.marks), hollow: hollow && !item.restores };
-      return { ...this.queued(edit, item.number), keys: item.keys, fixed: true, single: true };
+      return { ...queued(edit, item.number), keys: item.keys, fixed: true, single: true };
     });
-    this.items = this.items.flatMap((each) => (each === item ? items : [each]));
+    this.queue = this.queue.flatMap((each) => (each === item ? items : [each]));
     return items;
   }
 
   /** Removes and returns the items that match. */
   take(matches: (item: Queued) => boolean): Queued[] {
     const [taken, left]: [Queued[], Queued[]] = [[], []];
-    for (const item of this.items) (matches(item) ? taken : left).push(item);
-    this.items = left;
+    for (const item of this.queue) (matches(item) ? taken : left).push(item);
+    this.queue = left;
     return taken;
   }
 
@@ -133,7 +167,7 @@ export class Outbox {
     const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), () => true);
     if (runs.length === unsent.length) return false;
     // `mergeBacklog` has left few overwritten values. They stay, so that a rejected edit lists them.
-    this.items = [...this.items.slice(0, -unsent.length), ...runs.map((run) => merged(run, Y.mergeUpdates))];
+    this.queue = [...this.queue.slice(0, -unsent.length), ...runs.map((run) => merged(run, Y.mergeUpdates))];
     return true;
   }
 
@@ -143,15 +177,15 @@ export class Outbox {
    */
   mergeBacklog(bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
     const { backlog } = this;
-    backlog.added += this.items.at(-1)!.update.length;
+    backlog.added += this.queue.at(-1)!.update.length;
     if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
-    const runs = runsOf(this.items, Math.min(bytesMax, MERGE_BYTES), ({ writer, viaView }) => !writer && (viaView || !schema));
-    this.items = runs.map((run) => {
+    const runs = runsOf(this.queue, Math.min(bytesMax, MERGE_BYTES), ({ writer, viaView }) => !writer && (viaView || !schema));
+    this.queue = runs.map((run) => {
       const item = merged(run, squash);
       if (run.length > 1) report(item);
       return item;
     });
-    this.backlog = { added: 0, merged: this.items.reduce((sum, { update }) => sum + update.length, 0) };
+    this.backlog = { added: 0, merged: this.queue.reduce((sum, { update }) => sum + update.length, 0) };
   }
 
   /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
@@ -162,9 +196,24 @@ export class Outbox {
     return true;
   }
 
+  /** Returns the item that was sent under `sequence`. It awaits no further answer. */
+  refused(sequence: number): Queued | undefined {
+    const item = this.queue.find((each) => each.sequence === sequence);
+    if (item) item.sequence = NEVER_ACKNOWLEDGED;
+    return item;
+  }
+
+  /** Returns the items that an `ack` covers. They leave the queue, unless the caller wants to `keep` them. */
+  acknowledged(upto: number, { keep }: { keep: boolean }): Queued[] {
+    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
+    const items = keep ? this.queue.filter(isAnswered) : this.take(isAnswered);
+    for (const item of items) item.sequence = 0;
+    return items;
+  }
+
   /** Adds the content of a remote update to `arrived` of the newest edit, if there is one. */
   noteArrival(update: Uint8Array): void {
-    const newest = this.items.at(-1);
+    const newest = this.queue.at(-1);
     for (const struct of newest ? Y.decodeUpdate(update).structs : []) {
       if (struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)) (newest!.arrived ??= []).push({ ...struct.id, len: struct.length });
     }
@@ -174,11 +223,10 @@ export class Outbox {
   rewind(): void {
     this.sequence = 0;
     this.backlog = { added: 0, merged: 0 };
-    for (const item of this.items) item.sequence = 0;
+    for (const item of this.queue) item.sequence = 0;
   }
+}
 
-  /** An item for `edit`, which is not in the queue yet. */
-  queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, places, madeIn }: Edit, number: number): Queued {
-    return { update, marks, relayed, viaView, restores, blind, hollow, wholes, places, madeIn, number, sequence: 0, fixed: false, keys: [], outcome: null, setbacks: 0, lost: [] };
-  }
+function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, places, madeIn }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, places, madeIn, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

@@ -1,10 +1,10 @@
 // Divides an update into its single writes, which the hub can accept or reject one by one.
 import * as Y from "yjs";
-import { squash } from "./squash.js";
-import { inOrder, itemAt, structsIn } from "../updates.js";
-import type { Struct, Units } from "../updates.js";
 import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
+import { inOrder, itemAt, structsIn } from "../updates.js";
+import type { Struct, Units } from "../updates.js";
+import { squash } from "./squash.js";
 
 /** One write: a value with its content and with the deletion of what it replaces, or only a deletion. */
 export interface Part {

@@ -1,16 +1,14 @@
 // The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
-import type { SynclineError } from "../error.js";
 import { clocksOf, stateOf } from "../incarnation.js";
 import type { Places } from "../paths.js";
-import { mergeWholes } from "./wholes.js";
-import type { Whole } from "./wholes.js";
-import type { Write } from "../recovery/writes.js";
 import { mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, standsOn, updateOf, without } from "../updates.js";
 import type { Units } from "../updates.js";
 import { isViewMark } from "../view_mark.js";
+import { mergeWholes } from "./wholes.js";
+import type { Whole } from "./wholes.js";
 
 /** An update, with how it was made. */
 export interface Edit {
@@ -34,14 +32,6 @@ export interface Edit {
   places?: Places | undefined;
 }
 
-/** What became of an edit while its document is being rebuilt. */
-export type Outcome =
-  | { kind: "accepted" }
-  /** `partly`: the hub may have accepted some of its writes. */
-  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
-  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
-  | { kind: "taken"; into?: string };
-
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
   number: number;
@@ -61,13 +51,8 @@ export interface Queued extends Edit {
   incarnation?: string;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
   arrived?: Units[];
-  /** During a rebuild: the update that was last sent for it. */
-  posted?: Uint8Array;
-  outcome: Outcome | null;
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
-  /** During a rebuild: its writes that have no place any more. */
-  lost: Write[];
 }
 
 /** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
@@ -101,7 +86,7 @@ export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Arr
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
-export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: Pick<Queued, "update">[]): boolean {
+export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {
   const known = clocksAfter(queue, roomStateVector);
   return [...clocksOf(doc)].some(([client, clock]) => clock > (known.get(client) ?? 0) && !isViewMark(client, clock));
 }
@@ -142,7 +127,7 @@ export function lacking(
 }
 
 /** The content of `doc` between the hub's state and the queue, with the deletions that the queue does not make. */
-export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: Pick<Queued, "update">[]): Uint8Array {
+export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): Uint8Array {
   const known = clocksAfter(queue, hubStateVector);
   const ends = new Map<number, number>();
   for (const { update } of queue) {
@@ -166,7 +151,7 @@ function impliedIn(doc: Y.Doc): Uint8Array {
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */
-function clocksAfter(queue: Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
+function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
   const clocks = Y.decodeStateVector(roomStateVector);
   for (const { update } of queue) {
     const { from, to } = Y.parseUpdateMeta(update);

@@ -2,8 +2,6 @@
 import type * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
-import type { Queued } from "../queue/queue.js";
-import { idKey } from "../insertions.js";
 import type { RejectedEdit, RejectedEdits } from "./rejected.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
@@ -38,11 +36,6 @@ export class Notices {
     this.add(error, paths, writesOf(update, doc));
   }
 
-  /** As `add`, for the queued edits of an object that is gone. */
-  addEdits(error: SynclineError, items: Queued[], doc: Y.Doc): void {
-    this.add(error, [], writesIn(items, doc));
-  }
-
   /** Queues the event for an edit that is already kept. */
   addKept(edit: RejectedEdit): void {
     if (!this.waiting.some((notice) => notice.edit?.id === edit.id)) this.waiting.push({ error: edit.error, paths: [], edit });
@@ -51,10 +44,4 @@ export class Notices {
   take(): Notice[] {
     return this.waiting.splice(0);
   }
-}
-
-/** The writes of the queued edits that neither the hub nor another tab has taken. */
-export function writesIn(items: Queued[], doc: Y.Doc): Write[] {
-  const open = items.filter(({ outcome }) => !outcome || outcome.kind === "rejected");
-  return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
 }

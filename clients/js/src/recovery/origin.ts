@@ -9,15 +9,15 @@ import type { Outbox } from "../queue/outbox.js";
 import { beyond, hasMore } from "../queue/queue.js";
 import type { Compaction, Compactions } from "./compaction.js";
 import type { IdMap } from "./id_map.js";
-import { writesIn } from "./notices.js";
 import type { Notices } from "./notices.js";
-import type { Origin } from "./recovery.js";
+import type { Origin, Recovery } from "./recovery.js";
 
 /** The replica whose document is rebuilt. */
 export interface Copy {
   url: string;
   doc: Y.Doc;
   outbox: Outbox;
+  recovery: Recovery;
   notices: Notices;
   compactions: Compactions;
   mayWrite: boolean;
@@ -28,7 +28,7 @@ export interface Copy {
 
 /** `creation`: the document began as an object that the hub's is not. `compaction` leads from the document to the hub's state. */
 export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation: Creation | null, compaction: Compaction | null): { origin: Origin; cause: Cause } {
-  const { url, doc, outbox, notices, bytesMax } = copy;
+  const { url, doc, outbox, recovery, notices, bytesMax } = copy;
   const lost = (reason: string, why: string): SynclineError => new SynclineError(409, reason, why);
   const origin: Origin = {
     maps: mapsOfStoredEdits(copy, message.position.incarnation),
@@ -45,11 +45,11 @@ export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation:
   }
   if (notices.replacing) {
     // Writes made since the object was found to be replaced belong to the old one.
-    notices.addLost(new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`), writesIn(outbox.take(() => true), doc));
+    notices.addLost(new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`), recovery.abandon(doc));
     return { origin, cause: "recreated" };
   }
   if (compaction && !compaction.ids) {
-    const writes = writesIn(outbox.take(({ incarnation }) => !incarnation), doc);
+    const writes = recovery.abandon(doc, ({ incarnation }) => !incarnation);
     const replaced = lost("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`);
     if (compaction.restored) notices.addUpdate(replaced, [], stateOf(doc), doc);
     else notices.addLost(forgotten(url), writes);
@@ -70,16 +70,16 @@ export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation:
 }
 
 /** The maps for other tabs' edits of earlier incarnations. Rejects those for which there is none. */
-function mapsOfStoredEdits({ url, outbox, notices, compactions }: Copy, hubIncarnation: string): Map<string, IdMap> {
+function mapsOfStoredEdits({ url, recovery, notices, compactions }: Copy, hubIncarnation: string): Map<string, IdMap> {
   const maps = new Map<string, IdMap>();
-  const unmapped = outbox.take(({ incarnation }) => {
+  const unmapped = recovery.abandon(new Y.Doc(), ({ incarnation }) => {
     if (!incarnation || incarnation === hubIncarnation) return false;
     const ids = compactions.get(incarnation, hubIncarnation)?.ids;
     if (ids) maps.set(incarnation, ids);
     return !ids;
   });
   const error = new SynclineError(409, "depends_on_refused", `stored edits belong to a copy of ${url} that was replaced`);
-  notices.addLost(error, writesIn(unmapped, new Y.Doc()));
+  notices.addLost(error, unmapped);
   return maps;
 }
 

@@ -2,16 +2,17 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
+import { idKey, insertionsOf, isLive, placeIn } from "../insertions.js";
+import { Paths } from "../paths.js";
+import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
 import { contains, deleteUnits, deletionsFrom, idsOf, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
+import type { Views } from "../view_mark.js";
 import type { Run } from "./id_map.js";
-import { idKey, insertionsOf, isLive, placeIn } from "../insertions.js";
-import { partsOf } from "../queue/parts.js";
-import { Paths } from "../paths.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import type { Translation } from "./translation.js";
@@ -51,12 +52,6 @@ export interface QueueUnits {
   tentative(): Deletions;
   /** What has arrived with content since they were made. */
   arrived(): Deletions;
-}
-
-/** The views of the old and the new document; see view_mark.ts. */
-export interface Views {
-  before: string;
-  now: string;
 }
 
 export class Reapplier {

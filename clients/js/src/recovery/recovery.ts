@@ -7,19 +7,22 @@
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
+import { idKey } from "../insertions.js";
+import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
-import { viewOfDocument, viewOfUpdate, withoutView } from "../view_mark.js";
+import { viewOfDocument } from "../view_mark.js";
+import type { Views } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
-import { placesOf } from "../paths.js";
 import { Made, Reapplier } from "./reapply.js";
-import type { QueueUnits, Views } from "./reapply.js";
+import type { QueueUnits } from "./reapply.js";
 import { Translation } from "./translation.js";
 import { keptAgainst } from "./unnoticed.js";
+import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
 /** The edits that an attempt sends before it waits for the answers. It doubles each time. */
@@ -34,6 +37,14 @@ export interface Origin {
   /** Describes the writes that have no place in the hub's state. */
   whyLost: SynclineError;
 }
+
+/** What became of an edit while its document is being rebuilt. */
+export type Outcome =
+  | { kind: "accepted" }
+  /** `partly`: the hub may have accepted some of its writes. */
+  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
+  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
+  | { kind: "taken"; into?: string };
 
 export interface Rebuilt {
   doc: Y.Doc;
@@ -54,7 +65,7 @@ class Attempt {
   next = 0;
   batch: Queued[] = [];
   batchMax = BATCH_FIRST;
-  readonly rejected: [Queued, Write[]][] = [];
+  readonly rejected: [error: SynclineError, paths: string[], writes: Write[]][] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
   private deleted: Deletions | undefined;
@@ -107,6 +118,11 @@ export class Recovery {
   /** The hub's state. Later attempts fetch only what has been added. */
   private base: Uint8Array[] = [];
   private attempt: Attempt | null = null;
+  private readonly outcomes = new Map<Queued, Outcome>();
+  /** The update that was last sent for each edit. */
+  private readonly posted = new Map<Queued, Uint8Array>();
+  /** The writes of each edit that have no place any more. */
+  private readonly lost = new Map<Queued, Write[]>();
 
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
@@ -125,6 +141,20 @@ export class Recovery {
     this.attempt = null;
   }
 
+  outcomeOf(item: Queued): Outcome | undefined {
+    return this.outcomes.get(item);
+  }
+
+  settle(item: Queued, outcome: Outcome): void {
+    this.outcomes.set(item, outcome);
+  }
+
+  /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
+  abandon(doc: Y.Doc, matches: (item: Queued) => boolean = () => true): Write[] {
+    const open = this.outbox.take(matches).filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
+    return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
+  }
+
   /** Ends the current attempt, because its channel is gone. */
   interrupt(): void {
     this.attempt = null;
@@ -137,18 +167,19 @@ export class Recovery {
     const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
     // The next attempt may get another view, which cannot continue this one.
     this.position = views.now === "" ? position : null;
-    this.leaveOtherViews(views);
+    this.outbox.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
     for (const item of origin.maps.has("") ? [] : this.outbox.items.filter(({ incarnation }) => !incarnation)) {
+      const outcome = this.outcomes.get(item);
       // A hub that was restored from a backup may have lost what it accepted.
-      if (item.outcome?.kind === "accepted" && !hubHas(item.posted ?? item.update)) item.outcome = null;
-      if (item.outcome?.kind === "rejected" && item.outcome.partly && !hubHas(item.posted ?? item.update)) item.outcome = null;
-      if (item.outcome?.kind === "taken" && (item.outcome.into ?? position.incarnation) !== position.incarnation) item.outcome = null;
-      if (!item.outcome && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
+      const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
+      if (wasStored && !hubHas(this.posted.get(item) ?? item.update)) this.outcomes.delete(item);
+      if (outcome?.kind === "taken" && (outcome.into ?? position.incarnation) !== position.incarnation) this.outcomes.delete(item);
+      if (!this.outcomes.has(item) && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
         const error = new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection");
-        item.outcome = { kind: "rejected", error, paths: [], partly: true };
+        this.settle(item, { kind: "rejected", error, paths: [], partly: true });
       }
     }
   }
@@ -161,14 +192,16 @@ export class Recovery {
   /** Sends the next edits that the rebuild waits for. Returns true if there are none, so that `finish` is due. */
   advance(): boolean {
     const { attempt, outbox } = this;
-    if (!attempt || attempt.batch.some(({ outcome }) => !outcome)) return false;
+    if (!attempt || attempt.batch.some((item) => !this.outcomes.has(item))) return false;
     if (attempt.batch.length > 0) attempt.batchMax *= 2;
     attempt.batch = [];
     while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
       const item = outbox.items[attempt.next++]!;
       const edit = this.reapply(attempt, item);
-      if (edit && !this.post(item, edit)) return false;
-      if (edit) attempt.batch.push(item);
+      if (!edit) continue;
+      this.posted.set(item, edit.update);
+      if (!this.post(item, edit)) return false;
+      attempt.batch.push(item);
     }
     return attempt.batch.length === 0;
   }
@@ -180,45 +213,41 @@ export class Recovery {
     const { doc, origin } = attempt;
     const state = stored ? Y.encodeStateAsUpdate(doc) : null;
     const { items } = outbox;
-    outbox.items = items.slice(attempt.next).flatMap((item) => {
+    const edits = items.slice(attempt.next).flatMap((item): [Queued, Edit][] => {
       const edit = this.reapply(attempt, item);
       // A later edit may delete the places.
-      return edit ? [{ ...outbox.queued(edit, item.number), places: placesOf(edit.update, doc, item.places), setbacks: item.setbacks, fixed: item.fixed }] : [];
+      return edit ? [[item, { ...edit, places: placesOf(edit.update, doc, item.places) }]] : [];
     });
-    for (const [{ outcome }, writes] of attempt.rejected) if (outcome?.kind === "rejected") notices.add(outcome.error, outcome.paths, writes);
-    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? item.lost : []));
+    outbox.reset(edits);
+    for (const rejection of attempt.rejected) notices.add(...rejection);
+    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
     notices.addLost(origin.whyLost, lost(false));
     notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
     this.active = false;
     this.awaited = -1;
     this.attempt = this.position = null;
     this.base = [];
-    const merged = items.filter((item) => item.outcome?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
+    const merged = items.filter((item) => this.outcomes.get(item)?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
     const crossings = [...origin.maps].flatMap(([from, map]) => {
-      const edits = items.filter(({ incarnation = "", outcome }) => incarnation === from && !outcome);
+      const edits = items.filter((item) => (item.incarnation ?? "") === from && !this.outcomes.has(item));
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
+    for (const each of [this.outcomes, this.posted, this.lost]) each.clear();
     return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
-  }
-
-  /** Removes from the resent states what only holds in the view that they were taken from. */
-  private leaveOtherViews({ before, now }: Views): void {
-    for (const item of this.outbox.items.filter(({ relayed }) => relayed)) {
-      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
-    }
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {
     const reapplier = attempt.reapplier(item.incarnation);
-    if (item.outcome?.kind === "rejected") {
-      item.lost = [];
-      attempt.rejected.push([item, reapplier.undo(item)]);
-    } else if (item.outcome) {
+    const outcome = this.outcomes.get(item);
+    if (outcome?.kind === "rejected") {
+      this.lost.delete(item);
+      attempt.rejected.push([outcome.error, outcome.paths, reapplier.undo(item)]);
+    } else if (outcome) {
       reapplier.skip(item);
     } else {
       const { made, lost } = reapplier.reapply(item);
-      item.lost = lost;
+      this.lost.set(item, lost);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
       return made && { wholes, madeIn: item.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }

@@ -1,8 +1,8 @@
 // Finds the place in a rebuilt document for a struct of an old one.
 import * as Y from "yjs";
-import { firstEndingAfter, itemAt } from "../updates.js";
 import { placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
+import { firstEndingAfter, itemAt } from "../updates.js";
 import type { Translation } from "./translation.js";
 
 export type Type = Y.AbstractType<unknown>;

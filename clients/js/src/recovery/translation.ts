@@ -3,34 +3,15 @@
 // A reapplied unit keeps its clock, under the successor of its client ID. So every tab and session
 // derives the same new ID, and finds an edit that another one has already reapplied.
 import * as Y from "yjs";
+import { successorOf, successorsOf } from "../successors.js";
 import { idsOf, itemAt, structsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { IdMap, Run } from "./id_map.js";
-
-/** How many successors in a row may be unused. One stays unused if the hub rejects all of its edits. */
-const UNUSED_MAX = 4;
 
 /** A client that holds an old client's units from the clock `from` on. */
 interface Lane {
   client: number;
   from: number;
-}
-
-const successorOf = (client: number): number => (Math.imul(client % 2 ** 32, 1664525) + 1013904223) >>> 0;
-
-/** The successors of `client` that are `used`, oldest first. */
-export function successorsOf(client: number, used: (client: number) => boolean): number[] {
-  const found = [];
-  for (let next = successorOf(client), unused = 0; unused < UNUSED_MAX; next = successorOf(next)) {
-    unused = used(next) ? 0 : unused + 1;
-    if (unused === 0) found.push(next);
-  }
-  return found;
-}
-
-/** Whether a client of `update` has a successor that is `used`. */
-export function isReapplied(update: Uint8Array, used: (client: number) => boolean): boolean {
-  return [...Y.parseUpdateMeta(update).from.keys()].some((client) => successorsOf(client, used).length > 0);
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Edit } from "../queue/queue.js";
 import { contains, idsOf, itemAt, structsIn, unitsIn } from "../updates.js";
 
 /** Whether the hub may have rejected a member's value in `doc`, which has not applied `missing` yet. */
-export function holdsRejected(doc: Y.Doc, queue: Edit[], { missing, complete, state_vector }: MessageOf<"subscribed">): boolean {
+export function holdsRejected(doc: Y.Doc, queue: readonly Edit[], { missing, complete, state_vector }: MessageOf<"subscribed">): boolean {
   if (doc.store.clients.size === 0 || (complete && queue.length === 0)) return false;
   const clocks = Y.decodeStateVector(state_vector);
   // A part of the log lacks the older deletions, so it says nothing about the values that precede it.

@@ -1,12 +1,12 @@
 // Describes an update by paths and values, so that a program can inspect an edit that was undone.
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
-import { contains, idsOf, itemAt } from "../updates.js";
 import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "../insertions.js";
 import type { Insertion, Place } from "../insertions.js";
-import { elementsOf } from "../queue/parts.js";
 import { Paths } from "../paths.js";
 import type { Location } from "../paths.js";
+import { elementsOf } from "../queue/parts.js";
+import { contains, idsOf, itemAt } from "../updates.js";
 
 /**
  * One write of an edit. `root` is "data" unless the write went to another root type. `path` leads to

@@ -2,8 +2,9 @@
 import * as Y from "yjs";
 import type { Outbox } from "../queue/outbox.js";
 import type { Queued } from "../queue/queue.js";
-import { isReapplied } from "../recovery/translation.js";
+import type { Recovery } from "../recovery/recovery.js";
 import { keptAgainst } from "../recovery/unnoticed.js";
+import { isReapplied } from "../successors.js";
 import { meetsRival } from "../tentative/rivals.js";
 import { idsOf, needs, standsOn, unitsIn } from "../updates.js";
 import type { Ids } from "../updates.js";
@@ -13,6 +14,7 @@ import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
 /** What the intake needs from a replica. */
 export interface Recipient {
   readonly outbox: Outbox;
+  readonly recovery: Recovery;
   readonly journal: Journal;
   readonly doc: Y.Doc;
   readonly incarnation: string;
@@ -27,8 +29,7 @@ export interface Recipient {
 export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): boolean {
   const { outbox, journal, doc, incarnation } = recipient;
   const gone = new Set(copy.gone);
-  const touched = outbox.items.filter(({ keys }) => keys.some((key) => gone.has(key)));
-  for (const item of touched) item.fixed = true;
+  const touched = outbox.markShared(gone);
   const moved = incarnation !== "" && copy.incarnation !== "" && copy.incarnation !== incarnation;
   const stale = moved || (copy.rebuilt !== null && touched.length > 0);
   const base = [...copy.base.values()];
@@ -42,7 +43,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
   if (!all && (diverges || rest.length > 0)) return false;
 
   if (stale) {
-    for (const item of ended) item.outcome = { kind: "taken", ...(moved && { into: copy.incarnation }) };
+    for (const item of ended) recipient.recovery.settle(item, { kind: "taken", ...(moved && { into: copy.incarnation }) });
   } else {
     // The hub has acknowledged these to another tab, or their tab has merged them.
     const settled = new Set(ended);
@@ -54,30 +55,29 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
 }
 
 /** Queues edits that the next rebuild applies. `stale`: another tab has rebuilt the copy of this one. */
-function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, journal, incarnation }: Recipient, stale: boolean): void {
+function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, recovery, journal, incarnation }: Recipient, stale: boolean): void {
   const unapplied = (stored: StoredEdit) => ({ unapplied: true, fixed: true, ...(![incarnation, ""].includes(stored.incarnation) && { incarnation: stored.incarnation }) });
   const incarnations = new Set(edits.map((stored) => stored.incarnation));
   const merged = copy.merged.filter((stored) => incarnations.has(stored.incarnation));
-  const leading = merged.map((stored): Queued => ({ ...outbox.queued(stored.edit, 0), ...unapplied(stored), outcome: { kind: "taken" } }));
-  const open = outbox.items.filter(({ outcome }) => outcome?.kind !== "taken").flatMap(({ update }) => idsOf(update));
-  for (const stored of edits) {
-    // What the other tab has reapplied precedes what this one has written since.
-    const leads = stale && stored.incarnation === copy.incarnation && !buildsOn(stored.edit.update, open);
-    const next = leads ? undefined : firstLater(stored, outbox.items);
-    const item = leads || next ? outbox.queued(stored.edit, next?.number ?? 0) : outbox.add(stored.edit);
-    if (next) outbox.items.splice(outbox.items.indexOf(next), 0, item);
-    if (leads) leading.push(item);
-    else open.push(...idsOf(item.update));
-    journal.adopt(stored.key, Object.assign(item, unapplied(stored)));
-  }
-  const first = outbox.items.findIndex(({ outcome }) => outcome?.kind !== "taken");
-  outbox.items.splice(first < 0 ? Infinity : first, 0, ...leading);
+  const isOpen = (item: Queued): boolean => recovery.outcomeOf(item)?.kind !== "taken";
+  const open = outbox.items.filter(isOpen).flatMap(({ update }) => idsOf(update));
+  // What the other tab has reapplied precedes what this one has written since.
+  const leading = edits.filter((stored) => {
+    if (stale && stored.incarnation === copy.incarnation && !buildsOn(stored.edit.update, open)) return true;
+    journal.adopt(stored.key, outbox.add(stored.edit, firstLater(stored, outbox.items, recovery), unapplied(stored)));
+    open.push(...idsOf(stored.edit.update));
+    return false;
+  });
+  const first = outbox.items.find(isOpen);
+  const lead = (stored: StoredEdit): Queued => outbox.add(stored.edit, first, { ...unapplied(stored), number: 0 });
+  for (const stored of merged) recovery.settle(lead(stored), { kind: "taken" });
+  for (const stored of leading) journal.adopt(stored.key, lead(stored));
 }
 
 /** The first of the adopted edits at the end of the queue that were stored after `stored`. They were applied first because they fit. */
-function firstLater({ key, edit }: StoredEdit, queue: Queued[]): Queued | undefined {
+function firstLater({ key, edit }: StoredEdit, queue: readonly Queued[], recovery: Recovery): Queued | undefined {
   let first = queue.length;
-  const isLater = ({ writer, keys, outcome, update }: Queued): boolean => writer !== undefined && !outcome && keys[0]! > key && !buildsOn(edit.update, idsOf(update));
+  const isLater = (item: Queued): boolean => item.writer !== undefined && !recovery.outcomeOf(item) && item.keys[0]! > key && !buildsOn(edit.update, idsOf(item.update));
   while (first > 0 && isLater(queue[first - 1]!)) --first;
   return queue[first];
 }
@@ -105,9 +105,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
       if (!fits(stored)) return true;
       // A merged edit takes the place of its first part, on which this tab's edits may depend.
       const first = ended.find(({ keys: [key] }) => stored.key.startsWith(key!.slice(0, key!.indexOf("-"))) && writerOf(key!) === writerOf(stored.key));
-      const item = first ? outbox.queued(stored.edit, first.number) : outbox.add(stored.edit);
-      if (first) outbox.items.splice(outbox.items.indexOf(first), 0, item);
-      journal.adopt(stored.key, item);
+      journal.adopt(stored.key, outbox.add(stored.edit, first));
       recipient.apply([stored.edit.update], true);
       return false;
     });

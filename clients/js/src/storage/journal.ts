@@ -15,10 +15,10 @@
 // taken in or written, so no tab can drop another tab's edit unseen.
 import type * as Y from "yjs";
 import type { Creation } from "../creation.js";
+import { placesOf } from "../paths.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { randomId } from "../random.js";
 import type { Crossing } from "../recovery/id_map.js";
-import { placesOf } from "../paths.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
 import type { Only } from "../selection.js";
@@ -213,7 +213,7 @@ export class Journal {
   }
 
   /** Replaces the whole copy after a rebuild. `doc` is the hub's `state` with the queue. */
-  replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: Queued[], doc: Y.Doc): void {
+  replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: readonly Queued[], doc: Y.Doc): void {
     this.clear();
     this.described(metadata, incarnation);
     this.put(REBUILT, (this.rebuilt = `${randomId()} ${baseName(incarnation, this.view)}`));
