@@ -143,6 +143,7 @@ Error malformed(const char* message, const Error& reason) {
 template <typename M, typename Wire = Layout<M>>
 Result<Body> decode_as(Reader& reader, RequestId request) {
   M message;
+  if constexpr (std::is_same_v<Wire, Layout<WholeUpdate>>) message.whole = true;
   if constexpr (requires { message.request; }) message.request = request;
   Decoder decoder(reader);
   Wire::fields(decoder, message);
@@ -175,15 +176,19 @@ Result<Body> decode_body(std::uint64_t type, Reader& reader, RequestId request) 
 Bytes encode(const Body& body) {
   Writer writer;
   Encoder encoder(writer);
+  const auto write_as = [&]<typename Wire>(Wire, const auto& message) {
+    writer.var_uint(Wire::kType);
+    writer.var_uint(request_of(body));
+    Wire::fields(encoder, message);
+  };
   std::visit(
       [&](const auto& message) {
         using M = std::decay_t<decltype(message)>;
+        if constexpr (std::is_same_v<M, Update>) {
+          if (message.whole) return write_as(Layout<WholeUpdate>(), message);
+        }
         if constexpr (Extensible<M>) {
-          if (is_extended(message)) {
-            writer.var_uint(Layout<Extended<M>>::kType);
-            writer.var_uint(request_of(body));
-            return Layout<Extended<M>>::fields(encoder, message);
-          }
+          if (is_extended(message)) return write_as(Layout<Extended<M>>(), message);
         }
         std::uint64_t type = Layout<M>::kType;
         if constexpr (std::is_same_v<M, Unknown>) type = message.type;
@@ -201,6 +206,8 @@ Result<Body> decode(ByteView frame) {
   const std::uint64_t type = reader.var_uint();
   const RequestId request = reader.var_uint();
   if (reader.failed()) return malformed("a", reader.error());
+  if (type == Layout<WholeUpdate>::kType)
+    return decode_as<Update, Layout<WholeUpdate>>(reader, request);
   return decode_body(type, reader, request);
 }
 

@@ -16,6 +16,8 @@ inline constexpr std::string_view kUploads = "uploads";
 inline constexpr std::string_view kCompaction = "compaction";
 /// The feature of a host that accepts `tentative_update`.
 inline constexpr std::string_view kTentative = "tentative";
+/// The feature of a host that accepts `whole_update`.
+inline constexpr std::string_view kWhole = "whole";
 
 Bytes encode(const Body& body);
 

@@ -299,6 +299,10 @@ SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
   Layout<Pong>::fields(io, m);
   io("time_ms", m.time_ms);
 }
+/// An Update with `whole` set.
+struct WholeUpdate;
+SYNCLINE_LAYOUT(WholeUpdate, 54, "whole_update") { Layout<Extended<Update>>::fields(io, m); }
+
 inline bool is_extended(const Update& m) { return m.tentative != nullptr; }
 inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }

@@ -107,6 +107,8 @@ struct Update {
   bool relayed = false;  ///< part of a step 2: others' structs may be in it
   /// An encoded set of the units that yield to a rival (crdt/tentative.hpp); null: none.
   SharedBytes tentative = nullptr;
+  /// The room applies all of the update or none. Ignored if `relayed`.
+  bool whole = false;
 };
 struct Presence {
   Channel channel = 0;

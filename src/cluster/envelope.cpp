@@ -231,7 +231,10 @@ void write_appendix(FieldWriter& out, const bus::Body& body) {
 }
 
 void read_appendix(FieldReader& in, bus::Body& body) {
-  if (auto* update = std::get_if<bus::Update>(&body)) update->tentative = share(in.next<Bytes>());
+  if (auto* update = std::get_if<bus::Update>(&body)) {
+    update->tentative = share(in.next<Bytes>());
+    if (!in.reader.at_end()) in(update->whole);
+  }
   if (auto* edit = std::get_if<bus::Edit>(&body)) edit->import = share(in.next<Bytes>());
   if (auto* event = std::get_if<bus::Event>(&body)) in(event->standalone);
   if (auto* subscribe = std::get_if<bus::Subscribe>(&body)) in(subscribe->takes_partial);
@@ -278,11 +281,14 @@ Bytes encode_envelope(const bus::Message& message) {
     out(BodyKind::kPresenceQuery);
   } else if (const auto* const internal = std::get_if<bus::Internal>(&body)) {
     out(BodyKind::kInternal, internal->content->message);
-  } else if (const auto* update = std::get_if<bus::Update>(&body); update && update->tentative) {
+  } else if (const auto* update = std::get_if<bus::Update>(&body);
+             update && (update->tentative || update->whole)) {
     // During a rolling upgrade, a hub that does not know the marks ignores them here.
     bus::Update plain = *update;
     plain.tentative = nullptr;
-    out(BodyKind::kFrame, bus::encode(plain), *update->tentative);
+    plain.whole = false;
+    out(BodyKind::kFrame, bus::encode(plain), update->tentative ? *update->tentative : Bytes(),
+        update->whole);
   } else {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);

@@ -248,7 +248,8 @@ void SyncApiSession::welcome(bus::RequestId request) {
                     .session = name_,
                     .limits = std::move(limits),
                     .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
-                                 std::string(bus::kTentative), std::string(bus::kPartial)}});
+                                 std::string(bus::kTentative), std::string(bus::kPartial),
+                                 std::string(bus::kWhole)}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {

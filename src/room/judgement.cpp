@@ -387,13 +387,21 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   if (!again.empty() && !out.refusal) out.refusal = refusal_of(again, doc, head.url);
   const bool changes = adds || !update.deletes.empty();
   if (changes) {
-    if (out.refusal && does_something(update))
+    if (out.refusal && !writer.whole && does_something(update))
       out.refusal->message += "; the rest of the update was taken";
     out.update = std::move(update);
   } else {
     out.outcome = out.refusal ? Outcome::kRefused : Outcome::kNothingNew;
   }
   return out;
+}
+
+/// Whether `judgement` rejects an update, but would still apply some of it. Recording the IDs of
+/// denied insertions does not count: it lets an editor delete them without a rebuild.
+bool is_partial_rejection(const Judgement& judgement) {
+  return judgement.outcome == Outcome::kTaken && judgement.refusal &&
+         (judgement.refusal->correction != bus::Correction::kDeletes ||
+          does_something(judgement.update));
 }
 
 /// Whether `structs` repeat units that the writer does not get. Comparing them with the stored ones
@@ -551,6 +559,13 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
   }
   Judgement out = taken(std::move(update), doc, head, authors, writer, std::move(ids.held),
                         ids.adds, earlier_view);
+  if (writer.whole && is_partial_rejection(out)) {
+    out.refusal->correction = bus::Correction::kRebuild;
+    out.refusal->deletes.clear();
+    Judgement rejected = just(Outcome::kRefused);
+    rejected.refusal = std::move(out.refusal);
+    return rejected;
+  }
   if (!tentative.empty()) {
     out.outrun = std::make_unique<crdt::IdSet>(crdt::lost_replacements(doc, out.update, tentative));
     out.update.deletes.add(*out.outrun);

@@ -5,6 +5,7 @@
 // docs/internals/decisions/0002-full-rejections-leave-no-trace.md. A verdict by path takes the
 // allowed part; refused units keep their clocks, without their content, and are remembered; where
 // the head has no room for more of them (kRefusedRanges), the update is refused as a whole.
+// So is an update that its writer has marked as whole (decision 0095).
 #pragma once
 
 #include <memory>
@@ -40,6 +41,8 @@ struct Writer {
   std::optional<crdt::ClientId> own_id = {};
   /// As in bus::Update.
   ByteView tentative = {};
+  /// If any part of the update is rejected, all of it is.
+  bool whole = false;
 };
 
 /// What becomes of an update.

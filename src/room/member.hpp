@@ -45,6 +45,7 @@ struct Parked {
   SharedBytes update;
   /// As in bus::Update.
   SharedBytes tentative;
+  bool whole = false;
   /// A unit without which it need not be judged again.
   crdt::ID awaits;
   /// How often it was judged in vain.

@@ -396,7 +396,7 @@ void Writes::update(const bus::Message& message, const bus::Update& update) {
 }
 
 Write Writes::judge_update(const Member& member, bool relayed, crdt::Update update,
-                           const SharedBytes& tentative) {
+                           const SharedBytes& tentative, bool whole) {
   const Presence& presence = presence_.states();
   return write_of_update(
       std::move(update),
@@ -407,7 +407,8 @@ Write Writes::judge_update(const Member& member, bool relayed, crdt::Update upda
        .relayed = relayed,
        .plain = member.plain,
        .own_id = member.plain && !relayed ? presence.own_id(member.session) : std::nullopt,
-       .tentative = tentative ? ByteView(*tentative) : ByteView()},
+       .tentative = tentative ? ByteView(*tentative) : ByteView(),
+       .whole = whole && !relayed},
       room_.state, presence);
 }
 
@@ -442,7 +443,8 @@ Result<Write> Writes::integrate(const Member& member, const bus::Update& update,
   SYNCLINE_TRY_ASSIGN(decoded, crdt::decode_update_v1(bytes));
   // This leaves a lazily loaded document unread.
   if (decoded.empty() && state.head.refused.empty()) return Write::unchanged();
-  Write write = judge_update(member, update.relayed, std::move(decoded), update.tentative);
+  Write write =
+      judge_update(member, update.relayed, std::move(decoded), update.tentative, update.whole);
   check_update(write, member, update.relayed, random);
   return write;
 }
@@ -470,6 +472,7 @@ void Writes::finish_update(Member& member, const bus::Update& update, bool is_co
                 .relayed = update.relayed,
                 .update = update.update,
                 .tentative = update.tentative,
+                .whole = update.whole,
                 .awaits = write->judgement.awaits});
   if (ahead) retry_parked();
 }
@@ -594,7 +597,8 @@ bool Writes::retry(Member& member, std::size_t& index) {
   Result<crdt::Update> update = crdt::decode_update_v1(*parked.update);
   SYNCLINE_CHECK(update.ok(), "a pending update was decoded before");
   renew_verdict(member, room_);
-  Write write = judge_update(member, parked.relayed, *std::move(update), parked.tentative);
+  Write write =
+      judge_update(member, parked.relayed, *std::move(update), parked.tentative, parked.whole);
   if (!write.is(Outcome::kWaits)) {
     const Parked ready = unpark(member, index);
     check_update(write, member, ready.relayed, room_.ports.random);

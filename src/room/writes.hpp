@@ -88,7 +88,7 @@ class Writes {
 
   // A member's updates. The first three are safe on a worker.
   Write judge_update(const Member& member, bool relayed, crdt::Update update,
-                     const SharedBytes& tentative = nullptr);
+                     const SharedBytes& tentative = nullptr, bool whole = false);
   void check_update(Write& write, const Member& member, bool relayed, Random& random);
   Result<Write> integrate(const Member& member, const bus::Update& update, Random& random);
   void finish_update(Member& member, const bus::Update& update, bool is_conditional,

@@ -14,6 +14,15 @@ TEST(Envelope, CarriesTheTentativeUnitsOfAnUpdate) {
   EXPECT_EQ(*std::get<bus::Update>(received.body).tentative, units);
 }
 
+TEST(Envelope, CarriesWhetherAnUpdateIsWhole) {
+  for (const bool whole : {false, true}) {
+    bus::Message message;
+    message.body = bus::Update{.update = share(Bytes{0, 0}), .whole = whole};
+    const bus::Message received = decode_envelope(encode_envelope(message)).take_or_throw();
+    EXPECT_EQ(std::get<bus::Update>(received.body).whole, whole);
+  }
+}
+
 TEST(Envelope, CarriesAnImportAndAStandaloneEvent) {
   const auto through = [](bus::Body body) {
     bus::Message message;

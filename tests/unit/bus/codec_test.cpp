@@ -70,6 +70,15 @@ TEST(SyncApiCodec, AnUpdateWithTentativeUnitsHasItsOwnType) {
   EXPECT_EQ(encode(update), frame);
 }
 
+TEST(SyncApiCodec, AWholeUpdateHasItsOwnType) {
+  const Bytes frame = from_hex("360001020002000000");
+  Update update = std::get<Update>(decode(frame).value());
+  EXPECT_TRUE(update.whole);
+  EXPECT_EQ(encode(update), frame);
+  update.tentative = nullptr;
+  EXPECT_EQ(encode(update), frame);
+}
+
 TEST(SyncApiCodec, RefusesEveryVectorCutShort) {
   for (const Vector& vector : golden()) {
     for (std::size_t length = 0; length < vector.frame.size(); ++length) {

@@ -16,6 +16,9 @@ constexpr const char* kBob = "hyperty://example.org/bob";
 /// A replica that makes updates.
 struct Author {
   explicit Author(crdt::ClientId client) : doc({.client = client}) {}
+  crdt::Update all() const {
+    return crdt::decode_update_v1(doc.encode_state_as_update_v1()).value();
+  }
   crdt::Update set(const std::string& key, Value value) {
     Bytes update;
     const Handle listening =
@@ -34,7 +37,8 @@ class JudgementTest : public ::testing::Test {
                  {.identity = who,
                   .verdict = access::decide_writes(head_.rules, head_.subject(who, nullptr)),
                   .relayed = relayed,
-                  .plain = plain});
+                  .plain = plain,
+                  .whole = whole_});
   }
   void take(const Judgement& judgement, std::string_view who) {
     ASSERT_EQ(judgement.outcome, Outcome::kTaken);
@@ -52,6 +56,7 @@ class JudgementTest : public ::testing::Test {
     return head;
   }();
   access::Authorship authorship_;
+  bool whole_ = false;
   Author one_{1};
   Author two_{2};
 };
@@ -115,6 +120,23 @@ access::Rules locking(const std::string& locked = "/locked") {
              Value::parse(R"({"rules": [{"effect": "allow", "actions": "write", "who": "*"},)" +
                           deny + "]}"))
       .value();
+}
+
+TEST_F(JudgementTest, KeepsNothingOfAWholeUpdateWithADeniedWrite) {
+  head_.rules = locking();
+  one_.set("a", 1);
+  one_.set("locked", 1);
+  EXPECT_EQ(judged(one_.all(), kBob).outcome, Outcome::kTaken);
+
+  whole_ = true;
+  const Judgement judgement = judged(one_.all(), kBob);
+  ASSERT_EQ(judgement.outcome, Outcome::kRefused);
+  EXPECT_EQ(judgement.refusal->paths, std::vector<std::string>{"/locked"});
+  EXPECT_EQ(judgement.refusal->correction, bus::Correction::kRebuild);
+  EXPECT_TRUE(judgement.refusal->deletes.empty());
+  EXPECT_TRUE(judgement.refused.empty());
+  EXPECT_TRUE(judgement.held.empty());
+  EXPECT_FALSE(judged(two_.set("b", 1), kBob).refusal);
 }
 
 TEST_F(JudgementTest, WhoeverMayWriteEverythingBringsBackWhatTheRoomLost) {
