@@ -149,6 +149,7 @@ const layouts = {
   history: [27, { url: string, op: string, arguments: any }],
   inspect: [28, { url: string, op: string, arguments: any }],
   tentative_update: [29, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
+  whole_update: [54, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
   partial_subscribe: [31, { url: string, since: optional(position), state_vector: bytes, live: flag, only: any }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],

@@ -85,7 +85,6 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       foresight: this.replica.rights.foresight,
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
-      mayDivide: () => this.schema !== null,
       write: (change, commit, checked) => this.write(change, commit, checked),
       writeQuietly: (type, change) => {
         this.requireWriter();
@@ -162,7 +161,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /**
    * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
-   * and accepted or rejected as a whole by a schema. Throws 403 if the rules are known to forbid any
+   * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
    * of them. Then none is made, and the shared types that `body` inserted are empty.
    */
   transact<R>(body: (data: Y.Map<any>) => R): R {
@@ -281,7 +280,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
-      captured: (...all) => this.replica.captured(...all),
+      captured: (update, viaView, clients) => this.replica.captured(update, clients, viaView ? this.tree!.edits.take() : undefined),
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {

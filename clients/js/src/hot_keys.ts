@@ -6,7 +6,7 @@ import { isMark } from "./incarnation.js";
 import { SingleWrites } from "./single_writes.js";
 import { Marks } from "./tentative/marks.js";
 import { itemAt, tailsSince } from "./updates.js";
-import type { Tail } from "./updates.js";
+import type { Tail, Units } from "./updates.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
 const OVERWRITES = 3;
@@ -33,6 +33,7 @@ export class HotKeys {
   private next = uint32();
   private unused: number[] = [];
   private requestsSinceSweep = 0;
+  private collected: Units[] | null = null;
   private census = { others: 0, crowded: false };
 
   private constructor(private readonly doc: Y.Doc) {
@@ -62,6 +63,20 @@ export class HotKeys {
         if (item.content.type instanceof Y.Map && Y.isParentOf(data, item)) overrideSet(item.content.type);
       }
     }
+  }
+
+  /** Runs `change`, which only overwrites values. Adds the new units and the replaced elements to `units`. */
+  collect(units: Units[], change: () => void): void {
+    const { store, clientID: client } = this.doc;
+    const clock = Y.getState(store, client);
+    this.collected = units;
+    try {
+      change();
+    } finally {
+      this.collected = null;
+    }
+    const len = Y.getState(store, client) - clock;
+    if (len > 0) units.push({ client, clock, len });
   }
 
   /** As `Y.Map.set`, for a map of this document. */
@@ -97,6 +112,7 @@ export class HotKeys {
    * null without writing. Needs an open transaction.
    */
   replaceElement(id: Y.ID, value: unknown): Y.ID | null {
+    this.collected?.push({ client: id.client, clock: id.clock, len: 1 });
     const old = itemAt(this.doc, id);
     const client = old?.length === 1 ? this.clientAfter(old) : null;
     const content = client === null ? null : contentOf(value);
@@ -113,6 +129,7 @@ export class HotKeys {
     const id = Y.createID(client, Y.getState(this.doc.store, client));
     const item = new Y.Item(id, left, left.lastId, right, right?.id ?? null, parent, parentSub, content);
     ++this.writes;
+    this.collected?.push({ client, clock: id.clock, len: 1 });
     this.singleWrites.note(client);
     item.integrate(transaction, 0);
     return item;

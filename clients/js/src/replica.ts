@@ -16,7 +16,7 @@ import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, mar
 import { Outbox } from "./queue/outbox.js";
 import { beyond, deletedAlone, hasMore, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
-import { takeWholes } from "./queue/wholes.js";
+import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
@@ -50,6 +50,7 @@ const SETBACKS_MAX = 8;
 /** The most that a message adds to the size of its update. */
 const MESSAGE_OVERHEAD = 64;
 
+const NO_MARKS = new Uint8Array();
 const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
 /** What a replica needs from its data object. */
@@ -304,7 +305,8 @@ export class Replica {
     return transaction.origin instanceof Remote || (this.applying && !this.mayWrite && tidiesUp(transaction));
   }
 
-  captured(update: Uint8Array, viaView: boolean, clients: number[]): void {
+  /** `wholes` is given if `update` has the view writes of a turn. */
+  captured(update: Uint8Array, clients: number[], wholes?: Whole[]): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
@@ -313,7 +315,7 @@ export class Replica {
     const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
-    const wholes = viaView && this.rights.metadata.schema !== null ? takeWholes(this.doc) : undefined;
+    const viaView = wholes !== undefined;
     this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false });
   }
 
@@ -321,7 +323,7 @@ export class Replica {
     const item = this.outbox.add(edit);
     this.journal?.queued(item, this.doc);
     if (this.channel === 0 && !this.rebuilding) {
-      this.outbox.mergeBacklog(this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
+      this.outbox.mergeBacklog(this.doc, this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
@@ -342,7 +344,7 @@ export class Replica {
 
   private sendQueue(): void {
     if (this.channel === 0 || this.rebuilding) return;
-    // A schema accepts or rejects an update as a whole, so there each edit is sent by itself.
+    // A schema validates only the result of an update, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
     for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || !this.post(item, item))) return;
@@ -353,16 +355,16 @@ export class Replica {
     if (edit.update.length <= this.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
     const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
-    this.reject(item, new SynclineError(413, "too_large", message), []);
+    this.reject(item, new SynclineError(413, "too_large", message), [], true);
     return false;
   }
 
   private transmit({ update, relayed, marks, madeIn }: Edit, sequence: number): boolean {
-    const fields = { request: 0, channel: this.channel, sequence, relayed, update };
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
     const tentative = (marks.length > 0 || madeIn || this.journal) && this.wire.tentative ? encodeMarks(marks, unitsOfView(madeIn)) : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
-    if (this.channel === 0 || !this.wire.send(fits ? { type: "tentative_update", ...fields, tentative } : { type: "update", ...fields })) return false;
+    const type = this.wire.wholeUpdates ? "whole_update" : fits ? "tentative_update" : "update";
+    if (this.channel === 0 || !this.wire.send({ type, request: 0, channel: this.channel, sequence, relayed, update, tentative: fits ? tentative : NO_MARKS })) return false;
     this.trace("syncer", "bus", "post report change");
     return true;
   }
@@ -537,7 +539,10 @@ export class Replica {
       return message.channel === this.channel ? this.retryLater() : undefined;
     }
     const error = new SynclineError(code, reason, message.message, message.rule);
-    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") return this.reject(item, error, paths);
+    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") {
+      const wasWhole = this.wire.wholeUpdates && !item.relayed && correction === CORRECTION.rebuild;
+      return this.reject(item, error, paths, wasWhole || code === 422 || reason === "too_large");
+    }
     // The document needs no rebuild, so editors stay bound to it.
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);
@@ -547,12 +552,12 @@ export class Replica {
     this.reportSynced();
   }
 
-  private reject(item: Queued, error: SynclineError, paths: string[]): void {
+  /** `whole`: the hub has kept nothing of the update, although only one of its edits may be at fault. */
+  private reject(item: Queued, error: SynclineError, paths: string[], whole: boolean): void {
     const { code, reason } = error;
     const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
-    // The hub judges an update as a whole, so its writes are sent again one by one.
-    const divided = (code === 422 || reason === "too_large") && this.outbox.split(item, this.doc);
-    if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: code === 403 && this.mayWrite && item.setbacks++ === 0 });
+    const divided = whole && !passing && this.mayWrite && this.outbox.split(item, this.doc);
+    if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: !whole && code === 403 && this.mayWrite && item.setbacks++ === 0 });
     if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: reason !== "created_meanwhile" });
   }

@@ -436,6 +436,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       get privileged() {
         return link.privileged;
       },
+      get wholeUpdates() {
+        return link.features.includes("whole");
+      },
       get tentative() {
         return link.features.includes("tentative");
       },

@@ -223,24 +223,36 @@ export function without(update: Uint8Array, ends: Map<number, number>, others: U
     }
     add(runs, struct);
   }
-  const deleted = Y.mergeDeleteSets(others.map((other) => Y.decodeUpdate(other).ds)).clients;
-  for (const [client, ranges] of ds.clients) {
-    const left = ranges.flatMap((range) => {
-      const parts: typeof ranges = [];
-      let { clock } = range;
-      const end = clock + range.len;
-      const holes = deleted.get(client) ?? [];
-      for (let at = firstEndingAfter(holes, clock), hole = holes[at]; hole && hole.clock < end; hole = holes[++at]) {
-        if (hole.clock > clock) parts.push({ clock, len: hole.clock - clock });
-        clock = hole.clock + hole.len;
-      }
-      if (clock < end) parts.push({ clock, len: end - clock });
-      return parts;
-    });
-    if (left.length > 0) ds.clients.set(client, left);
-    else ds.clients.delete(client);
+  return write(runs, deletionsFrom(outside(unitsIn(ds), Y.mergeDeleteSets(others.map((other) => Y.decodeUpdate(other).ds)))));
+}
+
+/** The parts of `units` that are not in `set`. */
+export function outside(units: Units[], set: Deletions): Units[] {
+  const parts: Units[] = [];
+  for (const { client, clock: first, len } of units) {
+    const [holes, end] = [set.clients.get(client) ?? [], first + len];
+    let clock = first;
+    for (let at = firstEndingAfter(holes, clock), hole = holes[at]; hole && hole.clock < end; hole = holes[++at]) {
+      if (hole.clock > clock) parts.push({ client, clock, len: hole.clock - clock });
+      clock = hole.clock + hole.len;
+    }
+    if (clock < end) parts.push({ client, clock, len: end - clock });
   }
-  return write(runs, ds);
+  return parts;
+}
+
+/** The parts of `units` that are in `set`. */
+export function inside(units: Units[], set: Deletions): Units[] {
+  return outside(units, deletionsFrom(outside(units, set)));
+}
+
+export const rangeOf = ({ id: { client, clock }, length }: Struct): Units => ({ client, clock, len: length });
+
+/** As `Y.mergeUpdates`, whose time grows with the square of the number of updates. */
+export function mergeUpdates(updates: Uint8Array[]): Uint8Array {
+  const group = 32;
+  if (updates.length <= group) return Y.mergeUpdates(updates);
+  return mergeUpdates(Array.from({ length: Math.ceil(updates.length / group) }, (_, at) => Y.mergeUpdates(updates.slice(at * group, (at + 1) * group))));
 }
 
 /** Binary search in sorted, disjoint ranges. */

@@ -11,6 +11,8 @@ export interface Wire {
   readonly privileged: boolean;
   /** Whether the hub accepts `tentative_update`. */
   readonly tentative: boolean;
+  /** Whether the hub accepts `whole_update`. */
+  readonly wholeUpdates: boolean;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;

@@ -50,8 +50,8 @@ export function editText(text: Y.Text, value: string): number {
 export class Plan {
   /** The lists that were assigned whole, with their elements afterwards. */
   readonly lists = new Map<object, ListPlan>();
-  /** Whether the program only adds elements to a list. Each of them is a write of its own. */
-  onlyInserts = false;
+  /** Whether the program only adds one element to a list. */
+  addsOneElement = false;
 
   private readonly token = Symbol("plan");
   private readonly steps: Step[] = [];
@@ -97,7 +97,7 @@ export class Plan {
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
     const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
-    this.onlyInserts = !splice.all && splice.count === 0;
+    this.addsOneElement = !splice.all && splice.count === 0 && splice.items.length === 1;
     this.steps.push({ type: node.type!, key: null, actions, overwrites, run: () => editList(node.type!, edits) });
     return list;
   }

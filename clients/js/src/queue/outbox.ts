@@ -5,17 +5,19 @@ import { isReapplied } from "../successors.js";
 import { marksIn } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
-import { deletionsFrom, documentOf, pieces, updateOf } from "../updates.js";
+import { deletionsFrom, documentOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
+import { batchOf, runsOf } from "./batch.js";
 import { partsOf } from "./parts.js";
-import { beyond, hasMore, lacking, merged, runsOf } from "./queue.js";
+import { beyond, hasMore, lacking } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
-import { squash } from "./squash.js";
-import { joinWholes } from "./wholes.js";
+import { editsOf } from "./wholes.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
+/** The same offline. A batch must hold several versions of a large value before it can drop one. */
+const BACKLOG_MERGE_BYTES = 4 * MERGE_BYTES;
 /** The bytes that are queued offline before they are merged. */
 const BACKLOG_BYTES = 4 * 1024;
 /** The same under a schema, where a merge costs precision if the hub rejects a write. */
@@ -134,23 +136,37 @@ export class Outbox {
     this.queue = [...restoring, ...updates.map((update) => queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.queue];
   }
 
-  /** Replaces `item`, which `doc` has applied, by its single writes. Returns those, or null if it is one write. */
-  split(item: Queued, doc: Y.Doc): Queued[] | null {
-    if (item.single || !(item.viaView || item.relayed)) return null;
-    const parts = item.wholes ? joinWholes(partsOf(item.update, doc, null), item.wholes) : partsOf(item.update, doc, item.viaView);
-    if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
+  /** Replaces the batches that match by their members. */
+  unbatch(matches: (item: Queued) => boolean): void {
+    this.queue = this.queue.flatMap((item) => (item.members && matches(item) ? divided(item, item.members) : [item]));
+  }
+
+  /** Replaces a batch by its members, or a turn by its edits. Returns false if `item`, which `doc` has applied, is one edit. */
+  split(item: Queued, doc: Y.Doc): boolean {
+    if (item.members) {
+      this.unbatch((each) => each === item);
+      return true;
+    }
+    if (item.single || !(item.viaView || item.relayed)) return false;
+    const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), doc) : partsOf(item.update, doc, item.viaView);
+    if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return false;
     // The elements of one struct have one recorded place.
     for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
       const place = origin && item.places?.get(idKey(origin));
       if (place && !item.places!.has(idKey(id))) item.places!.set(idKey(id), place);
     }
-    const items = parts.map(({ structs, deletes, hollow }) => {
-      const update = updateOf(structs, deletionsFrom(deletes));
-      const edit = { ...item, update, marks: marksIn(update, item.marks), hollow: hollow && !item.restores };
-      return { ...queued(edit, item.number), keys: item.keys, fixed: true, single: true };
-    });
-    this.queue = this.queue.flatMap((each) => (each === item ? items : [each]));
-    return items;
+    const edits = parts.map(({ structs, deletes, hollow }) => ({
+      update: updateOf(structs, deletionsFrom(deletes)),
+      wholes: [[...structs.map(rangeOf), ...deletes]],
+      hollow: hollow && !item.restores,
+      fixed: true,
+      single: true,
+      setbacks: 0,
+    }));
+    // The copy had all that the turn deleted, also what no part names.
+    const arrived = [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(Y.decodeUpdate(item.update).ds))];
+    this.queue = this.queue.flatMap((each) => (each === item ? divided({ ...item, arrived }, edits) : [each]));
+    return true;
   }
 
   /** Removes and returns the items that match. */
@@ -167,21 +183,21 @@ export class Outbox {
     const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), () => true);
     if (runs.length === unsent.length) return false;
     // `mergeBacklog` has left few overwritten values. They stay, so that a rejected edit lists them.
-    this.queue = [...this.queue.slice(0, -unsent.length), ...runs.map((run) => merged(run, Y.mergeUpdates))];
+    this.queue = [...this.queue.slice(0, -unsent.length), ...runs.map((run) => batchOf(run))];
     return true;
   }
 
   /**
    * Called for each update that is queued offline. Merges this session's updates whenever they have
-   * grown by a quarter, and reports each merge. Under a schema, a transaction must stay by itself.
+   * grown by a quarter, and reports each merge.
    */
-  mergeBacklog(bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
+  mergeBacklog(doc: Y.Doc, bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
     const { backlog } = this;
     backlog.added += this.queue.at(-1)!.update.length;
     if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
-    const runs = runsOf(this.queue, Math.min(bytesMax, MERGE_BYTES), ({ writer, viaView }) => !writer && (viaView || !schema));
+    const runs = runsOf(this.queue, Math.min(bytesMax, BACKLOG_MERGE_BYTES), ({ writer }) => !writer);
     this.queue = runs.map((run) => {
-      const item = merged(run, squash);
+      const item = batchOf(run, doc);
       if (run.length > 1) report(item);
       return item;
     });
@@ -227,6 +243,12 @@ export class Outbox {
   }
 }
 
-function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, places, madeIn }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, places, madeIn, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+/** The items that take the place of `item`. They share its records in the storage, until the rebuild replaces those. */
+function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]): Queued[] {
+  const { marks, arrived = [] } = item;
+  return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
+}
+
+function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

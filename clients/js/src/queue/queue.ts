@@ -2,12 +2,10 @@
 import * as Y from "yjs";
 import { clocksOf, stateOf } from "../incarnation.js";
 import type { Places } from "../paths.js";
-import { mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, standsOn, updateOf, without } from "../updates.js";
 import type { Units } from "../updates.js";
 import { isViewMark } from "../view_mark.js";
-import { mergeWholes } from "./wholes.js";
 import type { Whole } from "./wholes.js";
 
 /** An update, with how it was made. */
@@ -16,10 +14,12 @@ export interface Edit {
   marks: Mark[];
   /** It may hold other clients' structs. */
   relayed: boolean;
-  /** It holds the writes that views made in one turn. The hub may accept some of them and reject others. */
+  /** It holds the writes that views made in one turn. Each is an edit of its own. */
   viaView: boolean;
-  /** Recorded under a schema: its view writes that made several edits. */
+  /** Those of its view writes that change several values. Earlier releases stored them only under a schema. */
   wholes?: Whole[] | undefined;
+  /** If it is a batch: the transactions and turns that were merged into it, in order. */
+  members?: Member[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
@@ -31,6 +31,8 @@ export interface Edit {
   /** Recorded if it is stored or was reapplied. */
   places?: Places | undefined;
 }
+
+export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "blind">;
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
@@ -53,36 +55,6 @@ export interface Queued extends Edit {
   arrived?: Units[];
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
-}
-
-/** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
-export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
-  const runs: Queued[][] = [];
-  let bytes = 0;
-  for (const item of items) {
-    const last = runs.at(-1)?.at(-1);
-    // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
-    if (joins && bytes + item.update.length <= bytesMax) {
-      runs.at(-1)?.push(item);
-      bytes += item.update.length;
-    } else {
-      runs.push([item]);
-      bytes = item.update.length;
-    }
-  }
-  return runs;
-}
-
-/** One item that does what a run of them does. */
-export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Array): Queued {
-  if (run.length === 1) return run[0]!;
-  const update = merge(run.map(({ update }) => update));
-  const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
-  const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
-  const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
-  const arrived = run.flatMap((item) => item.arrived ?? []);
-  return { ...run[0]!, update, marks, arrived, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), madeIn: run.find(({ madeIn }) => madeIn)?.madeIn, keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */

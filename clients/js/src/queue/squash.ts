@@ -1,11 +1,11 @@
 // Merges updates that were never sent into one that does not grow with the number of overwrites.
 import * as Y from "yjs";
-import { firstEndingAfter, inOrder, updateOf } from "../updates.js";
+import { firstEndingAfter, inOrder, mergeUpdates, updateOf } from "../updates.js";
 import type { Struct } from "../updates.js";
 
 /** Merges `updates`. Values that the result itself deletes lose their content, and their runs merge. */
 export function squash(updates: Uint8Array[]): Uint8Array {
-  const { structs, ds } = Y.decodeUpdate(Y.mergeUpdates(updates));
+  const { structs, ds } = Y.decodeUpdate(mergeUpdates(updates));
   const kept = new Map<number, Struct[]>();
   const find = (id: unknown): Struct | undefined => {
     if (!(id instanceof Y.ID)) return undefined;

@@ -1,24 +1,39 @@
-// Keeps the edits of one view write together when an update is divided. If the hub accepted only some
-// of them, a value would be half assigned, and a moved element could be removed but not inserted.
-import type * as Y from "yjs";
-import { deletionsFrom, firstEndingAfter, unitsIn } from "../updates.js";
-import type { Units } from "../updates.js";
+// Divides the update of a turn into its edits. If the hub accepted only some writes of an edit, a value
+// would be half assigned, or a moved record would be removed but not inserted.
+import * as Y from "yjs";
+import { hasContent, insertionsOf } from "../insertions.js";
+import { deletionsFrom, firstEndingAfter, inside, outside, rangeOf, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
 
-/** The units that one write has inserted and deleted. */
+/** Units that one edit has inserted and deleted. Wholes that overlap are one edit. */
 export type Whole = Units[];
 
-const noted = new WeakMap<Y.Doc, Whole[]>();
+export const hasSeveralUnits = (whole: Whole): boolean => whole.length > 1 || (whole[0]?.len ?? 0) > 1;
 
-export function noteWhole(doc: Y.Doc, whole: Whole): void {
-  (noted.get(doc) ?? noted.set(doc, []).get(doc)!).push(whole);
+/** The edits of `update`, which `doc` has applied. `marked`: its tentative units. */
+export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions, doc: Y.Doc): Part[] {
+  const { structs, ds } = Y.decodeUpdate(update);
+  const own = deletionsFrom(structs.map(rangeOf));
+  const parts = partsOf(update, doc, null);
+  // A part cannot be cut, so it joins all wholes that it has units of.
+  const values = parts.filter(({ head }) => head).map((part) => [...outside(part.structs.map(rangeOf), ds), ...outside(part.deletes, own)]);
+  const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc), ...values]);
+  // The parts lack the deletions inside deleted containers.
+  const deletes = inside(outside(unitsIn(ds), deletionsFrom(parts.flatMap((part) => part.deletes))), deletionsFrom(wholes.flat()));
+  return joinWholes([...parts, { head: null, structs: [], deletes, hollow: false }], wholes);
 }
 
-/** Removes and returns the wholes that were noted so far. */
-export function takeWholes(doc: Y.Doc): Whole[] {
-  const wholes = noted.get(doc) ?? [];
-  noted.delete(doc);
-  return mergeWholes(wholes);
+/** Pairs each member and each `marked` element of `update` with the value that it overwrites. Views do not record these. */
+export function overwritesIn(update: Uint8Array, marked: Deletions, doc: Y.Doc): Whole[] {
+  const { ds } = Y.decodeUpdate(update);
+  return insertionsOf(update, doc).flatMap((insertion) => {
+    const { id, origin, length } = insertion.struct;
+    if (insertion.key === null && !Y.isDeleted(marked, id)) return [];
+    const value = { ...id, len: hasContent(insertion) ? 1 : length };
+    return [origin && Y.isDeleted(ds, origin) ? [{ ...origin, len: 1 }, value] : [value]];
+  });
 }
 
 /** Joins each whole with those that delete its units, since an update has only their net change. */
@@ -37,8 +52,7 @@ export function mergeWholes(wholes: Whole[]): Whole[] {
 }
 
 /** Joins the parts that belong to the same one of `wholes`, which are disjoint. */
-export function joinWholes(single: Part[], wholes: Whole[]): Part[] {
-  if (wholes.length === 0) return single;
+function joinWholes(single: Part[], wholes: Whole[]): Part[] {
   const ranges = rangesOf(wholes);
   const labelled = single.flatMap((part) => label(part, ranges));
   const [parts, labels] = [labelled.map(([part]) => part), labelled.map(([part, whole]): unknown => whole ?? part)];

@@ -2,15 +2,16 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { idKey, insertionsOf, isLive, placeIn } from "../insertions.js";
+import { clocksOf } from "../incarnation.js";
+import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
 import { Paths } from "../paths.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
-import { contains, deleteUnits, deletionsFrom, idsOf, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+import { deleteUnits, deletionsFrom, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
 import type { Run } from "./id_map.js";
 import { Targets } from "./targets.js";
@@ -21,7 +22,7 @@ import type { Write, WriteFilter } from "./writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
-  made: Pick<Edit, "update" | "marks" | "relayed" | "blind"> | null;
+  made: Pick<Edit, "update" | "marks" | "relayed" | "blind" | "madeIn"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
 }
@@ -86,21 +87,40 @@ export class Reapplier {
     const { structs, ds } = this.read(edit);
     if (this.fits(edit, structs, ds)) {
       const deleted = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet));
-      if (this.meetsMasked(edit, deleted, ds)) edit.madeIn = this.views.before;
-      return { made: deleted.clients.size > 0 || structs.length > 0 || this.isNarrowed ? edit : null, lost: [] };
+      const madeIn = edit.madeIn ?? (this.maskedAmong(deleted, edit, structs, ds).length > 0 ? this.views.before : undefined);
+      return { made: deleted.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
+    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }) };
+    // In a turn without wholes, each write is an edit.
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }) };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     const transaction = this.doc.transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
       return transaction;
     });
-    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
+    const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
+    const madeIn = edit.madeIn ?? (masked.length > 0 ? this.views.before : undefined);
+    // The hub takes a named deletion as one that its author has seen.
+    const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit) }, lost: [...this.lostOf(edit, structs), ...unmade] };
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade] };
+  }
+
+  /** Whether an edit that the hub never had writes into a container that the new document lacks. */
+  lacksPlace(edit: Queued, structs: Struct[] = Y.decodeUpdate(edit.update).structs): boolean {
+    // Another tab's turn cannot be divided without its document.
+    if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
+    const own = deletionsFrom(structs.map(rangeOf));
+    return structs.some((struct) => {
+      const { id } = struct;
+      const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
+      if (!(struct instanceof Y.Item) || !(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
+      return id.clock >= this.ids.end(id.client) && !this.ids.isDropped(id) && this.isAbsent(struct);
+    });
   }
 
   /** Passes over an edit that the hub or another tab has dealt with. */
@@ -109,10 +129,13 @@ export class Reapplier {
     if (structs.some((struct) => this.isAbsent(struct))) this.noteAbsent(edit);
   }
 
-  /** Passes over a rejected edit. Returns its writes, without those that the hub has accepted. */
-  undo(edit: Edit): Write[] {
+  /**
+   * Passes over a rejected edit. Returns its writes, without those that the hub has accepted.
+   * `invalid`: transactions that overwrite its values are undone too.
+   */
+  undo(edit: Edit, { invalid }: { invalid: boolean }): Write[] {
     const { structs } = this.read(edit);
-    for (const struct of structs) if (this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
+    for (const struct of structs) if (invalid && this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
     this.noteAbsent(edit);
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
     const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
@@ -132,17 +155,15 @@ export class Reapplier {
     return this.views.now !== "" && this.views.now !== this.views.before;
   }
 
-  /** Whether an edit has `deleted` units that it has not `named`, although the old document has their IDs. It had them masked. */
-  private meetsMasked({ update }: Edit, deleted: Deletions, named: Deletions): boolean {
-    if (this.views.before === "" || this.views.before === this.views.now) return false;
-    const own = idsOf(update);
-    for (const { client, clock: first, len } of unitsIn(deleted)) {
-      for (let clock = first; clock < Math.min(first + len, Y.getState(this.before.store, client)); ++clock) {
-        const id = Y.createID(client, clock);
-        if (!Y.isDeleted(named, id) && !contains(own, id) && !Y.isDeleted(this.queue.arrived(), id)) return true;
-      }
-    }
-    return false;
+  /** The units that an edit has `deleted` and not `named`, although the old document has their IDs. Its author had them masked. */
+  private maskedAmong(deleted: Deletions, { madeIn }: Edit, structs: Y.Item[], named: Deletions): Units[] {
+    if (!madeIn && (this.views.before === "" || this.views.before === this.views.now)) return [];
+    const translated = (units: Units[]): Deletions => deletionsFrom(units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ ...to, len })));
+    const seen = [...structs.map(rangeOf), ...unitsIn(named).flatMap((each) => [each, ...this.originalsOf(each)])];
+    const unnamed = outside(unitsIn(deleted), translated(seen));
+    if (unnamed.length === 0) return [];
+    const had = [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len }));
+    return inside(unnamed, translated(outside(outside(had, this.queue.arrived()), this.queue.deleted())));
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
@@ -271,7 +292,7 @@ export class Reapplier {
   /** Whether the edit can be sent as it is. */
   private fits(edit: Queued, structs: Y.Item[], ds: Deletions): boolean {
     const { ids, doc } = this;
-    const units = structs.map(({ id, length }) => ({ ...id, len: length }));
+    const units = structs.map(rangeOf);
     if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
     const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
@@ -323,9 +344,15 @@ export class Reapplier {
     return complete;
   }
 
+  /** Whether `struct` is a transaction's write over an invalid member, from which it may have been computed. */
+  private overwritesUndone(struct: Y.Item, edit: Edit): boolean {
+    if (edit.viaView || edit.blind || !struct.origin || !this.undone.has(idKey(struct.origin)) || !this.isAbsent(struct)) return false;
+    return typeof this.targetOf(struct, struct.id, edit)?.key === "string";
+  }
+
   /** Whether a member is set again. That displaces its value at the hub. */
-  private maySet(struct: Y.Item, target: Target, { viaView, blind }: Edit): boolean {
-    if (!viaView && !blind && struct.origin && this.undone.has(idKey(struct.origin))) {
+  private maySet(struct: Y.Item, target: Target, edit: Edit): boolean {
+    if (this.overwritesUndone(struct, edit)) {
       this.undone.add(idKey(struct.lastId));
       return false;
     }

@@ -83,7 +83,7 @@ class Attempt {
   };
 
   constructor(
-    private readonly before: Y.Doc,
+    readonly before: Y.Doc,
     base: Uint8Array[],
     readonly origin: Origin,
     private readonly outbox: Outbox,
@@ -182,6 +182,7 @@ export class Recovery {
         this.settle(item, { kind: "rejected", error, paths: [], partly: true });
       }
     }
+    this.outbox.unbatch((item) => !this.outcomes.has(item));
   }
 
   /** Applies another client's update to the current attempt. */
@@ -196,7 +197,7 @@ export class Recovery {
     if (attempt.batch.length > 0) attempt.batchMax *= 2;
     attempt.batch = [];
     while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
-      const item = outbox.items[attempt.next++]!;
+      const item = this.takeNext(attempt);
       const edit = this.reapply(attempt, item);
       if (!edit) continue;
       this.posted.set(item, edit.update);
@@ -212,12 +213,14 @@ export class Recovery {
     const attempt = this.attempt!;
     const { doc, origin } = attempt;
     const state = stored ? Y.encodeStateAsUpdate(doc) : null;
-    const { items } = outbox;
-    const edits = items.slice(attempt.next).flatMap((item): [Queued, Edit][] => {
+    const edits: [Queued, Edit][] = [];
+    while (attempt.next < outbox.items.length) {
+      const item = this.takeNext(attempt);
       const edit = this.reapply(attempt, item);
       // A later edit may delete the places.
-      return edit ? [[item, { ...edit, places: placesOf(edit.update, doc, item.places) }]] : [];
-    });
+      if (edit) edits.push([item, { ...edit, places: placesOf(edit.update, doc, item.places) }]);
+    }
+    const { items } = outbox;
     outbox.reset(edits);
     for (const rejection of attempt.rejected) notices.add(...rejection);
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
@@ -237,19 +240,27 @@ export class Recovery {
     return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
   }
 
+  /** Returns the next item to reapply. A turn is first divided if one of its edits cannot be made. */
+  private takeNext(attempt: Attempt): Queued {
+    const item = this.outbox.items[attempt.next]!;
+    if (item.wholes?.length && !this.outcomes.has(item) && attempt.reapplier(item.incarnation).lacksPlace(item)) this.outbox.split(item, attempt.before);
+    return this.outbox.items[attempt.next++]!;
+  }
+
   private reapply(attempt: Attempt, item: Queued): Edit | null {
     const reapplier = attempt.reapplier(item.incarnation);
     const outcome = this.outcomes.get(item);
     if (outcome?.kind === "rejected") {
       this.lost.delete(item);
-      attempt.rejected.push([outcome.error, outcome.paths, reapplier.undo(item)]);
+      // Some values of an edit that was denied whole may be allowed.
+      attempt.rejected.push([outcome.error, outcome.paths, reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 })]);
     } else if (outcome) {
       reapplier.skip(item);
     } else {
       const { made, lost } = reapplier.reapply(item);
       this.lost.set(item, lost);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, madeIn: item.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
+      return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }

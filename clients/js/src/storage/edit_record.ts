@@ -3,29 +3,27 @@
 import * as Y from "yjs";
 import type { Path } from "../changes.js";
 import type { Edit } from "../queue/queue.js";
-import type { Whole } from "../queue/wholes.js";
 import type { Mark } from "../tentative/marks.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
 
 /** The optional members are missing from the records of version 0.2. */
-interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView"> {
+interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn"> {
   incarnation: string;
   restores?: boolean;
   blind?: boolean | undefined;
   marks?: Mark[];
-  wholes?: Whole[] | undefined;
   places?: StoredPlace[];
 }
 
-export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, places: known }: Edit, incarnation: string): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: known }: Edit, incarnation: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
-  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, places });
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, members, madeIn, places });
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string } {
-  const { update, relayed, viaView, incarnation, restores = false, blind, marks = [], wholes, places = [] } = decodeRecord<EditRecord>(bytes);
+  const { update, relayed, viaView, incarnation, restores = false, blind, marks = [], wholes, members, madeIn, places = [] } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, places: new Map(entries) }, incarnation };
+  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: new Map(entries) }, incarnation };
 }

@@ -216,7 +216,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       tree.writeText(old, value, commit);
     } else {
       let id: Y.ID;
-      tree.replaceTogether(type, () => (id = replaceElement(type, this.ids[index]!, value, true)), () => ((this.ids[index] = id), commit()));
+      tree.replace(type, () => (id = replaceElement(type, this.ids[index]!, value, true)), () => ((this.ids[index] = id), commit()), "scalar");
     }
     return true;
   }

@@ -36,7 +36,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null)) return this.overwrite(key, value, whole);
     const change = (): void => tree.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);
-    else tree.write(change, () => this.store(key, value));
+    else tree.write(change, () => this.store(key, value), "scalar");
   }
 
   erase(key: string): boolean {
@@ -53,7 +53,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
       this.foreign?.delete(key);
       this.type!.delete(key);
     };
-    this.tree.write(change, () => this.drop(key));
+    this.tree.write(change, () => this.drop(key), "value");
     return true;
   }
 

@@ -8,6 +8,7 @@ import { SynclineError } from "../error.js";
 import type { Shareable } from "../json.js";
 import { Recorder } from "../observe/recorder.js";
 import { subjects } from "../observe/subject.js";
+import type { ViewWrite } from "./edits.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
 
@@ -45,6 +46,9 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   former: { parent: ViewNode; key: string | null; successor?: ViewNode | undefined } | null = null;
   /** Marks the last assignment that left this node in its place. */
   keptBy: symbol | null = null;
+  /** The writes that last removed this node, and that last inserted a copy of it. */
+  removedBy: ViewWrite | null = null;
+  copiedBy: ViewWrite | null = null;
   /** Called after each change at or below this node. */
   watchers: Set<() => void> | null = null;
   /** Called after each change of this node's own members or elements. */
@@ -116,6 +120,7 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   detach(): void {
     if (this.tree.plan?.keeps(this)) return;
     this.type = this.json = null;
+    this.tree.edits.removed(this);
     this.watchers?.forEach((watcher) => displaced.add(watcher));
     for (const child of this.children()) child.detach();
   }

@@ -10,17 +10,18 @@ import { logError, SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
 import { isContainer } from "../json.js";
-import { noteWhole } from "../queue/wholes.js";
 import { clientsOf } from "../single_writes.js";
 import { itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import { Remote } from "../wire.js";
 import { Assigned } from "./assigned.js";
+import { Edits } from "./edits.js";
 import { ListNode } from "./list_node.js";
 import { Literals } from "./literals.js";
 import { MapNode } from "./map_node.js";
 import { nodeOf } from "./node.js";
 import type { Container, ViewNode } from "./node.js";
+import { readings } from "./readings.js";
 import type { Reordering } from "./reordering.js";
 
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
@@ -29,8 +30,6 @@ export interface Writer {
   /** Whether `changed` events are computed. */
   reporting(): boolean;
   requireWriter(): void;
-  /** Whether the writes of a turn may be divided after a rejection, to find the invalid one. */
-  mayDivide(): boolean;
   /** Runs `change` in a transaction and then `commit` in the same one, unless it is `checked` and the rules forbid it. */
   write(change: () => void, commit: (transaction: Y.Transaction) => void, checked: boolean): void;
   /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
@@ -52,6 +51,9 @@ export interface Assignment<R> {
   commit(planned: R): void;
 }
 
+/** What a write changes: a scalar, one value that may be or replace a moved record, or several values. */
+type Extent = "scalar" | "value" | "several";
+
 const nodes = new WeakMap<object, ViewNode>();
 
 /** The node that was last bound to `type`. */
@@ -70,6 +72,7 @@ export class ViewTree {
   hot: HotKeys;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
   readonly preserved = new WeakMap<object, unknown>();
+  readonly edits = new Edits();
   readonly literals = new Literals(this);
   /** The index writes to a list that the document does not have yet. */
   reordering: Reordering | null = null;
@@ -97,28 +100,22 @@ export class ViewTree {
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
-  /** Makes a write: `change` in the document, then `commit` in the view. `compound`: its edits must not be divided. */
-  write(change: () => void, commit: () => void, compound = false): void {
+  /** Makes a write: `change` in the document, then `commit` in the view. */
+  write(change: () => void, commit: () => void, extent: Extent): void {
     const alone = this.doc._transaction === null;
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
-      if (alone && compound && this.writer.mayDivide()) noteWhole(this.doc, unitsOf(transaction));
-      this.finish(commit);
+      this.finish(alone && extent !== "scalar" ? () => this.edits.record(unitsOf(transaction), extent === "value", commit) : commit);
       if (!alone) this.caughtUp = progressOf(transaction);
     };
     this.writer.write(change, finish, !this.late);
   }
 
   /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
-  replace(type: Container, change: () => void, commit: () => void): void {
-    if (this.writer.writeQuietly(type, change)) this.finish(commit);
-    else this.write(change, commit);
-  }
-
-  /** As `replace`, for a change that makes several edits. */
-  replaceTogether(type: Container, change: () => void, commit: () => void): void {
-    if (this.writer.mayDivide()) this.write(change, commit, true);
-    else this.replace(type, change, commit);
+  replace(type: Container, change: () => void, commit: () => void, extent: Extent): void {
+    const units: Units[] | null = extent === "scalar" ? null : [];
+    if (!this.writer.writeQuietly(type, units ? () => this.hot.collect(units, change) : change)) this.write(change, commit, extent);
+    else this.finish(units ? () => this.edits.record(units, extent === "value", commit) : commit);
   }
 
   /** Makes a live text read `value`. */
@@ -130,7 +127,7 @@ export class ViewTree {
         if (edits > 1 && this.writer.reporting()) Assigned.of(this.doc._transaction!).add(text, []);
         commit();
       },
-      true,
+      "several",
     );
   }
 
@@ -155,8 +152,8 @@ export class ViewTree {
         plan.orderKeys();
         assignment.commit(planned);
       });
-    if (plan.isQuiet(node.type!)) this.replaceTogether(node.type!, change, commit);
-    else this.write(change, commit, !plan.onlyInserts);
+    if (plan.isQuiet(node.type!)) this.replace(node.type!, change, commit, "several");
+    else this.write(change, commit, plan.addsOneElement ? "value" : "several");
   }
 
   /** Makes a write in `node`, which mirrors plain JSON, by storing the whole plain value again with `json` in it. */
@@ -171,7 +168,7 @@ export class ViewTree {
       for (const [each, content] of path) each.json = content;
       commit();
     };
-    if (!equalityDeep(node.json, json)) return this.replaceTogether(node.parent!.type!, () => node.parent!.storePlain(node, json), finish);
+    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => node.parent!.storePlain(node, json), finish, "value");
     this.writer.requireWriter();
     this.finish(finish);
   }
@@ -270,6 +267,8 @@ export class ViewTree {
       original.parent = parent;
       return original.object;
     }
+    const source = original ?? (given ? readings.sourceOf(given) : undefined);
+    if (source) this.edits.inserted((source.lastType && nodes.get(source.lastType)) ?? source);
     const list = shared instanceof Y.Array || Array.isArray(shared);
     // A Yjs type or a typed form is no guide to the content.
     const guide = isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given)) ? (original?.target ?? given) : undefined;

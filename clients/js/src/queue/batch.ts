@@ -1,0 +1,94 @@
+// Merges queued edits into batches, which are stored and sent as one update. A batch keeps its members,
+// so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
+import * as Y from "yjs";
+import { mergeMarks } from "../tentative/marks.js";
+import type { Mark } from "../tentative/marks.js";
+import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import type { Member, Queued } from "./queue.js";
+import { squash } from "./squash.js";
+import { hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
+
+/** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
+export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
+  const runs: Queued[][] = [];
+  let bytes = 0;
+  for (const item of items) {
+    const last = runs.at(-1)?.at(-1);
+    // Two tabs' edits may be concurrent, and the hub must see them one after the other.
+    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
+    if (joins && bytes + item.update.length <= bytesMax) {
+      runs.at(-1)?.push(item);
+      bytes += item.update.length;
+    } else {
+      runs.push([item]);
+      bytes = item.update.length;
+    }
+  }
+  return runs;
+}
+
+/** One item that does what a run of them does. With `doc`, which has applied them, it drops overwritten values. */
+export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
+  if (run.length === 1) return run[0]!;
+  const marks = run.flatMap((item) => item.marks);
+  const all = run.flatMap(({ members, update, viaView, wholes, blind }) => members ?? [{ update, viaView, wholes, blind }]);
+  const members = doc ? squashOverwritten(all, marks, doc) : all;
+  const update = mergeUpdates((members.length < all.length ? members : run).map((each) => each.update));
+  return {
+    ...run[0]!,
+    update,
+    members,
+    wholes: undefined,
+    marks: mergeMarks(update, marks),
+    arrived: run.flatMap(({ arrived }) => arrived ?? []),
+    places: new Map(run.flatMap(({ places }) => [...(places ?? [])])),
+    viaView: run.some(({ viaView }) => viaView),
+    madeIn: run.find(({ madeIn }) => madeIn)?.madeIn,
+    keys: run.flatMap(({ keys }) => keys),
+  };
+}
+
+/** A member, with the units that it leaves in the document and the earlier ones that it deletes. */
+interface Change extends Member {
+  added: Units[];
+  removed: Units[];
+}
+
+function changeOf(member: Member): Change {
+  const { structs, ds } = Y.decodeUpdate(member.update);
+  const own = deletionsFrom(structs.map(rangeOf));
+  return { ...member, added: outside(unitsIn(own), ds), removed: outside(unitsIn(ds), own) };
+}
+
+/** Squashes each run of members that later ones have overwritten. The other members stay as they were made. */
+function squashOverwritten(members: Member[], marks: Mark[], doc: Y.Doc): Member[] {
+  const changes = members.map(changeOf);
+  const allAdded = deletionsFrom(changes.flatMap(({ added }) => added));
+  const allRemoved = deletionsFrom(changes.flatMap(({ removed }) => removed));
+  const isOverwritten = ({ added, removed }: Change): boolean => {
+    const overwrites = inside(removed, allAdded).length > 0;
+    if (added.length === 0) return overwrites || removed.length === 0;
+    // In a chain of overwrites, a member may also add something that stays.
+    return overwrites ? inside(added, allRemoved).length > 0 : outside(added, allRemoved).length === 0;
+  };
+  const marked = deletionsFrom(marks);
+  const result: Member[] = [];
+  for (let at = 0, end = 0; at < members.length; at = end = Math.max(end, at + 1)) {
+    while (end < members.length && isOverwritten(changes[end]!)) ++end;
+    result.push(end - at > 1 ? squashed(changes.slice(at, end), marked, doc) : members[at]!);
+  }
+  return result;
+}
+
+/** One member for `run`, in the form of a turn. Its edits that overwrite each other become one whole. */
+function squashed(run: Change[], marked: Deletions, doc: Y.Doc): Member {
+  const update = squash(run.map((each) => each.update));
+  const recorded = run.flatMap(({ wholes, added, removed }) => wholes ?? [[...added, ...removed]]);
+  if (recorded.length === 0 && marked.clients.size === 0) return { update, viaView: true, wholes: [] };
+  // The tombstones are left out, since their ranges would grow with each overwrite.
+  const { added, removed } = changeOf({ update, viaView: true });
+  const net = deletionsFrom([...added, ...removed]);
+  const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc)]).map((whole) => inside(whole, net));
+  return { update, viaView: true, wholes: wholes.filter(hasSeveralUnits) };
+}

@@ -1,0 +1,127 @@
+// What counts as one edit in JavaScript, and that a real hub accepts all of it or none.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { liveText } from "@syncline/client";
+import { denying, offlineSyncer } from "./js_support.mjs";
+import { objectPath, restClient } from "./rest_client.mjs";
+import { startHub, syncer, unique } from "./support.mjs";
+
+const hub = await startHub();
+const owner = syncer(hub, "owner");
+test.after(async () => {
+  await owner.close();
+  await hub.stop();
+});
+
+async function subscriber(t, url, options) {
+  const writer = offlineSyncer(hub, "writer");
+  t.after(() => writer.close());
+  await writer.goOnline();
+  const object = await writer.subscribe(url, options);
+  object.on("refused", () => {});
+  return { writer, object };
+}
+
+/** Runs `write` offline, while the owner denies an action at a path. Returns the writer's object once it equals the hub's. */
+async function denied(t, initial, denial, write) {
+  const { url } = await owner.create(unique(), initial, { access: "open" });
+  const { writer, object } = await subscriber(t, url);
+  await writer.goOffline();
+  await write(object.value, object);
+  await owner.setAccess(url, denying(writer.identity, ...denial));
+  await writer.goOnline();
+  assert.deepEqual(await owner.read(url), object.toJSON());
+  return object;
+}
+
+const BOARD = { todo: [{ id: "b" }, { id: "a" }], done: [], slots: { left: { id: "c" }, right: null }, point: { x: 0, y: 0 }, cells: [1, 2] };
+const NO_DONE = ["add", "/done/*"];
+const NO_REMOVAL = ["remove", "/todo/*"];
+const EDITS = {
+  "a pop and a push": [NO_DONE, ({ todo, done }) => done.push(todo.pop())],
+  "a push and a splice": [NO_REMOVAL, ({ todo, done }) => (done.push(todo[0]), todo.splice(0, 1))],
+  "a push and a filter": [NO_DONE, (board) => (board.done.push(board.todo[0]), (board.todo = board.todo.filter(({ id }) => id !== "b")))],
+  "a move into a new record": [NO_DONE, ({ todo, done }) => (done.push({ cards: [] }), done[0].cards.push(todo.pop()))],
+  "a move out of a map": [NO_DONE, ({ slots, done }) => (done.push(slots.left), delete slots.left)],
+  "a move between members": [["write", "/slots/right"], ({ slots }) => ((slots.right = slots.left), (slots.left = null))],
+  "a sort without the right to add": [["add", "/todo/*"], ({ todo }) => todo.sort((a, b) => a.id.localeCompare(b.id))],
+  "a sort without the right to remove": [NO_REMOVAL, ({ todo }) => todo.sort((a, b) => a.id.localeCompare(b.id))],
+  "an assignment of several members": [["write", "/point/y"], (board) => (board.point = { x: 1, y: 1 })],
+  "an assignment and an overwrite of its member": [["write", "/point/y"], (board) => ((board.point = { x: 1, y: 1 }), (board.point.y = 2))],
+  "an assignment of an element": [["add", "/cells/*"], ({ cells }) => ((cells[0] = 5), (cells[0] = 6))],
+};
+
+for (const [name, [denial, edit]] of Object.entries(EDITS)) {
+  for (const observed of [false, true]) {
+    test(`${name} is rejected whole, and the rest of the turn stays${observed ? ", with an observer" : ""}`, async (t) => {
+      const object = await denied(t, BOARD, denial, (board, object) => {
+        if (observed) object.on("changed", () => {});
+        board.before = 1;
+        edit(board);
+        board.after = 2;
+      });
+      assert.deepEqual(object.toJSON(), { ...BOARD, before: 1, after: 2 });
+      assert.deepEqual(object.rejected.map(({ error }) => error.reason), ["denied"]);
+    });
+  }
+}
+
+test("a move of plain JSON is rejected whole", async (t) => {
+  const object = await denied(t, { todo: [], done: [] }, NO_DONE, ({ todo, done }, { data }) => {
+    data.get("todo").push([{ id: "a" }]);
+    done.push(todo.pop());
+  });
+  assert.deepEqual(object.toJSON(), { todo: [{ id: "a" }], done: [] });
+});
+
+test("a move into a rejected list is undone, and the rest of its turn stays", async (t) => {
+  const object = await denied(t, BOARD, ["add", "/later"], async (board) => {
+    await (board.later = []);
+    board.later.push(board.todo.pop());
+    board.after = 2;
+  });
+  assert.deepEqual(object.toJSON(), { ...BOARD, after: 2 });
+});
+
+test("a long offline queue keeps the boundaries of its edits", async (t) => {
+  const object = await denied(t, { wallet: 1000, pot: 0, cards: [], point: { x: 0, y: 0 } }, ["write", "/pot"], async (board, object) => {
+    for (let n = 1; n <= 300; ++n) {
+      object.transact(() => (--board.wallet, ++board.pot));
+      await (board.point = { x: n, y: n });
+      if (n % 100 === 1) await board.cards.push({ title: "new" });
+    }
+    for (const card of board.cards) await (card.title = "renamed");
+    assert.ok(object.pending < 150);
+  });
+  assert.deepEqual(object.toJSON(), { wallet: 1000, pot: 0, cards: new Array(3).fill({ title: "renamed" }), point: { x: 300, y: 300 } });
+});
+
+test("denied typing is deleted without a rebuild", async (t) => {
+  let before;
+  const object = await denied(t, { notes: liveText("a") }, ["write", "/notes"], (_, { doc, data }) => {
+    before = doc;
+    for (const letter of "bc") data.get("notes").insert(1, letter);
+  });
+  assert.deepEqual([object.toJSON(), object.doc === before], [{ notes: "a" }, true]);
+});
+
+test("a REST write with one denied member changes nothing", async () => {
+  const { url } = await owner.create(unique(), BOARD, { access: denying("hyperty://example.org/writer", "write", "/point/y") });
+  const response = await restClient(hub, "writer").send("PUT", `${objectPath(url)}/data/point`, JSON.stringify({ x: 1, y: 1 }));
+  assert.deepEqual([response.status, await owner.read(url)], [403, BOARD]);
+});
+
+for (const event of ["a compaction", "a rejection"]) {
+  test(`moving records of a selection loses nothing after a wider selection and ${event}`, async (t) => {
+    const staff = ["Ann", "Bea", "Cem"].map((name, id) => ({ id, name, salary: 100 + id }));
+    const { url } = await owner.create(unique(), { staff, n: 1 }, { access: "open", schema: { properties: { n: { minimum: 0 } } } });
+    const { writer, object } = await subscriber(t, url, { only: ["/n", "/staff/*/id", "/staff/*/name"] });
+    await writer.goOffline();
+    if (event === "a rejection") await (object.value.n = -1);
+    object.value.staff.reverse();
+    await writer.subscribe(url);
+    if (event === "a compaction") await owner.compact(url);
+    await writer.goOnline();
+    assert.deepEqual([await owner.read(url, "/staff"), object.rejected.at(-1).error.reason], [staff, "hidden"]);
+  });
+}
