@@ -4,7 +4,7 @@ import test from "node:test";
 import { liveText } from "@syncline/client";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { objectPath, restClient } from "./rest_client.mjs";
-import { startHub, syncer, unique } from "./support.mjs";
+import { startHub, syncer, unique, when } from "./support.mjs";
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");
@@ -12,6 +12,8 @@ test.after(async () => {
   await owner.close();
   await hub.stop();
 });
+
+const POSITIVE = { properties: { n: { minimum: 0 } } };
 
 async function subscriber(t, url, options) {
   const writer = offlineSyncer(hub, "writer");
@@ -114,7 +116,7 @@ test("a REST write with one denied member changes nothing", async () => {
 for (const event of ["a compaction", "a rejection"]) {
   test(`moving records of a selection loses nothing after a wider selection and ${event}`, async (t) => {
     const staff = ["Ann", "Bea", "Cem"].map((name, id) => ({ id, name, salary: 100 + id }));
-    const { url } = await owner.create(unique(), { staff, n: 1 }, { access: "open", schema: { properties: { n: { minimum: 0 } } } });
+    const { url } = await owner.create(unique(), { staff, n: 1 }, { access: "open", schema: POSITIVE });
     const { writer, object } = await subscriber(t, url, { only: ["/n", "/staff/*/id", "/staff/*/name"] });
     await writer.goOffline();
     if (event === "a rejection") await (object.value.n = -1);
@@ -125,3 +127,17 @@ for (const event of ["a compaction", "a rejection"]) {
     assert.deepEqual([await owner.read(url, "/staff"), object.rejected.at(-1).error.reason], [staff, "hidden"]);
   });
 }
+
+test("both users see each other's presence after a rejection", async (t) => {
+  const original = await owner.create(unique(), { n: 1 }, { access: "open", schema: POSITIVE });
+  const { object } = await subscriber(t, original.url);
+  const namesIn = ({ awareness }) => [...awareness.getStates().values()].map(({ name }) => name).sort().join();
+  const seesBoth = (copy) => when(() => namesIn(copy) === "Ann,Ben", (check) => copy.awareness.on("change", check), "both names");
+  original.awareness.setLocalState({ name: "Ann" });
+  object.awareness.setLocalState({ name: "Ben" });
+  await seesBoth(object);
+  Object.assign(object.value, { n: -1, title: "Plan" });
+  await object.flush();
+  assert.equal(namesIn(object), "Ann,Ben");
+  await seesBoth(original);
+});

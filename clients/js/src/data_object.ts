@@ -264,12 +264,15 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void {
     const before = this.data;
     const presence = this.presence.getLocalState();
+    const others = this.presence.encodeOthers();
     this.updates.stop();
     undisturbed(() => this.presence.destroy());
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
     const changes = difference(before, this.data, cause);
     this.emit("rebuilt", doc);
+    // After the event, so that the listeners of the new awareness are notified.
+    if (!this.over) undisturbed(() => applyAwarenessUpdate(this.presence, others, "remote"));
     if (changes.length > 0) this.emit("changed", changes);
   }
 

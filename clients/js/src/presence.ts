@@ -60,6 +60,11 @@ export class Presence extends Awareness {
     for (const id of others) this.meta.delete(id);
   }
 
+  /** The other clients' states, as an awareness update. */
+  encodeOthers(): Uint8Array {
+    return encodeAwarenessUpdate(this, this.others);
+  }
+
   private get isHere(): boolean {
     const state = this.getLocalState();
     return state !== null && (typeof state !== "object" || Object.keys(state).length > 0);
