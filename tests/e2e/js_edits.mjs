@@ -141,3 +141,16 @@ test("both users see each other's presence after a rejection", async (t) => {
   assert.equal(namesIn(object), "Ann,Ben");
   await seesBoth(original);
 });
+
+test("a rejection is logged with its path and reason, unless it has a listener", async (t) => {
+  const { mock } = t.mock.method(console, "warn", () => {});
+  const object = await owner.create(unique(), { n: 1 }, { schema: POSITIVE });
+  object.transact(() => Object.assign(object.value, { n: -1, map: {} }));
+  object.value.map.inner = 1;
+  await object.flush();
+  object.on("refused", () => {});
+  object.value.n = -2;
+  await object.flush();
+  const lines = mock.calls.map((call) => call.arguments[0].match(/ at (.*?\))/)[1]);
+  assert.deepEqual(lines, ['"/n" was rejected (422 schema)', '"/map/inner" was rejected (409 depends_on_refused)']);
+});

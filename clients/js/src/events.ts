@@ -19,7 +19,7 @@ export interface Refusal {
 export type DataObjectEvents = {
   /** Something changed, here or elsewhere. */
   changed: Change[];
-  /** A local write was refused. After `rebuilt`, where the document had to be replaced. */
+  /** A local write was refused. After `rebuilt`, where the document had to be replaced. Without a listener, it is logged as a warning. */
   refused: Refusal;
   /** `doc`, `data` and `awareness` are new ones; those from before are dead. */
   rebuilt: Y.Doc;

@@ -63,7 +63,8 @@ export interface ReplicaHost {
   channelOpened(): void;
   /** Handles a message about presence, an event or a call. */
   received(message: Message): void;
-  emit<N extends keyof DataObjectEvents>(name: N, event: DataObjectEvents[N]): void;
+  /** Returns whether the event has a listener. */
+  emit<N extends keyof DataObjectEvents>(name: N, event: DataObjectEvents[N]): boolean;
   end(error: SynclineError): void;
 }
 
@@ -402,7 +403,7 @@ export class Replica {
         const { owner, access, epoch } = message;
         this.rights.learn({ owner, access, epoch, mayWrite: message.may_write as MayWrite });
         this.journal?.described(this.rights.metadata, this.incarnation);
-        return this.host.emit("access", null);
+        return void this.host.emit("access", null);
       }
       case "unsubscribed":
         return this.unsubscribed(message);
@@ -633,7 +634,7 @@ export class Replica {
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
-      this.host.emit("refused", { ...notice, doc: this.doc });
+      if (!this.host.emit("refused", { ...notice, doc: this.doc })) this.notices.warn(notice);
     }
   }
 

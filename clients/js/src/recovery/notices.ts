@@ -8,6 +8,13 @@ import type { Write } from "./writes.js";
 
 export type Notice = Omit<Refusal, "doc">;
 
+const LOGGED_PATHS_MAX = 8;
+
+function pointerOf({ root, path }: Write): string {
+  const pointer = path.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+  return root === "data" || root === "" ? pointer : `${root}:${pointer}`;
+}
+
 export class Notices {
   private waiting: Notice[] = [];
 
@@ -39,6 +46,13 @@ export class Notices {
   /** Queues the event for an edit that is already kept. */
   addKept(edit: RejectedEdit): void {
     if (!this.waiting.some((notice) => notice.edit?.id === edit.id)) this.waiting.push({ error: edit.error, paths: [], edit });
+  }
+
+  /** Logs a notice that no listener has received. */
+  warn({ error, paths, edit }: Notice): void {
+    const all = new Set(paths.length > 0 ? paths : edit?.writes.map(pointerOf));
+    const where = all.size > 0 ? ` at ${[...all].slice(0, LOGGED_PATHS_MAX).map((path) => JSON.stringify(path)).join(", ")}` : "";
+    console.warn(`syncline: an edit of ${this.url}${where} was rejected (${error.code} ${error.reason}): ${error.message}`);
   }
 
   take(): Notice[] {
