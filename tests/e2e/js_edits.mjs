@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { liveText } from "@syncline/client";
+import * as Y from "yjs";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { objectPath, restClient } from "./rest_client.mjs";
 import { startHub, syncer, unique, when } from "./support.mjs";
@@ -154,3 +155,20 @@ test("a rejection is logged with its path and reason, unless it has a listener",
   const lines = mock.calls.map((call) => call.arguments[0].match(/ at (.*?\))/)[1]);
   assert.deepEqual(lines, ['"/n" was rejected (422 schema)', '"/map/inner" was rejected (409 depends_on_refused)']);
 });
+
+for (const online of [true, false]) {
+  test(`two creators of one XML fragment keep both contents and one template, ${online ? "online" : "offline"}`, async (t) => {
+    const holding = (type, child) => (type.insert(0, [child]), type);
+    const element = (name, text) => holding(new Y.XmlElement(name), new Y.XmlText(text));
+    const original = await owner.create(unique(), {}, { access: "open" });
+    const { writer, object } = await subscriber(t, original.url);
+    if (!online) await writer.goOffline();
+    for (const [{ value }, name] of [[original, "Ann"], [object, "Ben"]]) {
+      value.body ??= holding(new Y.XmlFragment(), element("h1", "Title"));
+      value.body.push([element("p", name)]);
+    }
+    await original.flush();
+    await writer.goOnline();
+    assert.match(await owner.read(original.url, "/body"), /^<h1>Title<.h1><p>(Ann<.p><p>Ben|Ben<.p><p>Ann)<.p>$/);
+  });
+}

@@ -186,7 +186,7 @@ export class HotKeys {
 }
 
 function isContainer(value: unknown): boolean {
-  return value instanceof Y.AbstractType && [Y.Map, Y.Array, Y.Text].some((kind) => value.constructor === kind);
+  return value instanceof Y.AbstractType && [Y.Map, Y.Array, Y.Text, Y.XmlFragment].some((kind) => value.constructor === kind);
 }
 
 /** The item whose place `item` took: the key's previous value, or a deleted left neighbour in a list. */

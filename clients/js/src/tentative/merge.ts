@@ -11,6 +11,7 @@ import type { Creation } from "./marks.js";
 import { memberOf, sameKind } from "./rivals.js";
 
 type Type = Y.AbstractType<unknown>;
+type List = Y.Array<unknown> | Y.XmlFragment;
 
 /** Receives each unit that yields, with the rival's unit that stands for it, or null if there is none. */
 export type Yield = (ours: Y.ID, theirs: Y.ID | null) => void;
@@ -35,7 +36,7 @@ function areOtherRecords(ours: unknown, theirs: unknown): boolean {
 export function mergeContent(ours: unknown, theirs: unknown, give: Yield): void {
   if (!sameKind(ours, theirs)) return;
   if (ours instanceof Y.Map) mergeMembers(ours, theirs as Type, give);
-  else if (ours instanceof Y.Array) mergeElements(ours, theirs as Y.Array<unknown>, give);
+  else if (ours instanceof Y.Array || ours instanceof Y.XmlFragment) mergeElements(ours, theirs as List, give);
   else if (ours instanceof Y.Text) mergeText(ours, theirs as Y.Text, give);
 }
 
@@ -47,7 +48,7 @@ function mergeMembers(ours: Y.Map<unknown>, theirs: Type, give: Yield): void {
   }
 }
 
-function mergeElements(ours: Y.Array<unknown>, theirs: Y.Array<unknown>, give: Yield): void {
+function mergeElements(ours: List, theirs: List, give: Yield): void {
   const [values, others] = [ours.toArray(), theirs.toArray()];
   const [ids, otherIds] = [liveIds(ours), liveIds(theirs)];
   if (values.length > 1 && values.length === others.length && isTuple(values) && isTuple(others)) return ids.forEach((id, at) => give(id, otherIds[at]!));
