@@ -101,7 +101,7 @@ export class Replica {
   ) {
     this.rights = new Rights(wire, url, () => this.channel !== 0);
     this.notices = new Notices(url, wire.rejected);
-    this.recovery = new Recovery(this.outbox, this.notices, (item, edit) => this.post(item, edit));
+    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
   }
 
   get pending(): number {

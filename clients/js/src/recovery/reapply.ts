@@ -2,6 +2,7 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
+import type { Foresight } from "../foresight.js";
 import { clocksOf } from "../incarnation.js";
 import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
 import { Paths } from "../paths.js";
@@ -65,7 +66,7 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
-  /** The edits whose creation does not merge into its rival: it is another record, or was deleted since. */
+  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was deleted since. */
   private readonly overwriting = new Set<Edit>();
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
@@ -78,6 +79,7 @@ export class Reapplier {
     private readonly made: Made,
     private readonly queue: QueueUnits,
     private readonly views: Views,
+    private readonly foresight: Foresight,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -197,14 +199,18 @@ export class Reapplier {
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     const isGone = itemAt(this.before, creation)?.deleted === true;
+    const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
-      if (this.ids.find(ours) && !this.ids.yields(ours.client, ours.clock)) return;
-      this.ids.give(ours, theirs);
-      const content = theirs && itemAt(this.doc, theirs)!.content;
-      if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
+      if (!this.ids.find(ours) || this.ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
     });
-    if (!merges) return void this.overwriting.add(edit);
+    const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(this.doc, theirs)!] : []));
+    // Where only the first writer of a member succeeds, the second must get the hub's rejection.
+    const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>
+      parentSub !== null && !(content instanceof Y.ContentType) && this.foresight.forbids(parent as Type, parentSub, "change");
+    if (!merges || (this.foresight.judges && items.some(isFinal))) return void this.overwriting.add(edit);
+    for (const pair of pairs) this.ids.give(...pair);
+    for (const { content } of items) if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
     this.merged.push(creation);
     this.mergedEdits.add(edit);
   }

@@ -7,6 +7,7 @@
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
+import type { Foresight } from "../foresight.js";
 import { idKey } from "../insertions.js";
 import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
@@ -87,6 +88,7 @@ class Attempt {
     base: Uint8Array[],
     readonly origin: Origin,
     private readonly outbox: Outbox,
+    private readonly foresight: Foresight,
   ) {
     const { gc, gcFilter, guid, meta } = before;
     this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
@@ -100,7 +102,7 @@ class Attempt {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views, this.foresight)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -127,6 +129,7 @@ export class Recovery {
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
     private readonly outbox: Outbox,
+    private readonly foresight: Foresight,
     private readonly notices: Notices,
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
@@ -164,7 +167,7 @@ export class Recovery {
   start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
     this.base = complete && this.position ? [...this.base, ...missing] : missing;
     this.active = true;
-    const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
+    const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox, this.foresight));
     // The next attempt may get another view, which cannot continue this one.
     this.position = views.now === "" ? position : null;
     this.outbox.leaveOtherViews(views);
