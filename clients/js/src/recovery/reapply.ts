@@ -87,10 +87,16 @@ export class Reapplier {
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
+    const make = (change: (transaction: Y.Transaction) => void) =>
+      this.doc.transact((transaction) => {
+        change(transaction);
+        // Yjs collects the content of deleted containers when the transaction ends.
+        const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
+        return { transaction, masked, madeIn: edit.madeIn ?? (masked.length > 0 ? this.views.before : undefined) };
+      });
     if (this.fits(edit, structs, ds)) {
-      const deleted = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet));
-      const madeIn = edit.madeIn ?? (this.maskedAmong(deleted, edit, structs, ds).length > 0 ? this.views.before : undefined);
-      return { made: deleted.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
+      const { transaction, madeIn } = make(() => Y.applyUpdate(this.doc, edit.update));
+      return { made: transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
@@ -98,13 +104,10 @@ export class Reapplier {
     // In a turn without wholes, each write is an edit.
     if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }) };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
-    const transaction = this.doc.transact((transaction) => {
+    const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
-      return transaction;
     });
-    const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
-    const madeIn = edit.madeIn ?? (masked.length > 0 ? this.views.before : undefined);
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
@@ -165,7 +168,7 @@ export class Reapplier {
     const unnamed = outside(unitsIn(deleted), translated(seen));
     if (unnamed.length === 0) return [];
     const had = [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len }));
-    return inside(unnamed, translated(outside(outside(had, this.queue.arrived()), this.queue.deleted())));
+    return inside(unnamed, translated(outside(had, this.queue.arrived())));
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
