@@ -1,11 +1,14 @@
 // What counts as one edit in JavaScript, and that a real hub accepts all of it or none.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
 import test from "node:test";
 import { liveText } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { objectPath, restClient } from "./rest_client.mjs";
-import { startHub, syncer, unique, when } from "./support.mjs";
+import { startHub, syncer, temporaryDirectory, unique, when } from "./support.mjs";
 
 const hub = await startHub();
 const owner = syncer(hub, "owner");
@@ -172,3 +175,44 @@ for (const online of [true, false]) {
     assert.match(await owner.read(original.url, "/body"), /^<h1>Title<.h1><p>(Ann<.p><p>Ben|Ben<.p><p>Ann)<.p>$/);
   });
 }
+
+const picture = (bytes) => new Uint8Array(randomBytes(bytes));
+
+test("rejections and rivals do not download the object, and the confirmed state stays bounded", async (t) => {
+  const original = await owner.create(unique(), { n: 1, picture: picture(300_000) }, { access: "open", schema: POSITIVE });
+  const { writer, object } = await subscriber(t, original.url);
+  const before = writer.bytesReceived;
+  // The queue is never empty meanwhile.
+  for (let n = 2, earlier; n <= 60; ++n) {
+    Object.assign(object.value, { n, sketch: picture(50_000) });
+    [earlier] = [object.flush(), await earlier];
+  }
+  await object.flush();
+  assert.ok(object.replica.recovery.confirmed.updates.reduce((sum, { length }) => sum + length, 0) < 1_600_000);
+  object.value.n = -1;
+  await object.flush();
+  await writer.goOffline();
+  (object.value.votes ??= {}).ben = true;
+  (original.value.votes ??= {}).ann = true;
+  await original.flush();
+  await writer.goOnline();
+  assert.deepEqual([object.value.n, object.value.votes], [60, { ann: true, ben: true }]);
+  assert.ok(writer.bytesReceived - before < 10_000, `received ${writer.bytesReceived - before} bytes`);
+});
+
+test("the rejection of a stored edit does not download the object", async (t) => {
+  const { url } = await owner.create(unique(), { n: 1, picture: picture(300_000) }, { access: "open", schema: POSITIVE });
+  const file = join(temporaryDirectory(), "client.db");
+  const first = offlineSyncer(hub, "writer", fileStorage(file));
+  await first.goOnline();
+  const { value } = await first.subscribe(url);
+  await first.goOffline();
+  value.n = -1;
+  await first.close();
+  const second = offlineSyncer(hub, "writer", fileStorage(file));
+  t.after(() => second.close());
+  const object = await second.subscribe(url);
+  await Promise.all([object.once("refused"), second.goOnline()]);
+  assert.equal(object.value.n, 1);
+  assert.ok(second.bytesReceived < 10_000, `received ${second.bytesReceived} bytes`);
+});

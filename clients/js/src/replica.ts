@@ -165,7 +165,7 @@ export class Replica {
     const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
     this.selection.ask(this.compacted && this.outbox.items.length > 0);
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
-    return { url: this.url, since: whole ? this.recovery.position : this.position, state_vector, live: true };
+    return { url: this.url, since: this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position, state_vector, live: true };
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -175,6 +175,7 @@ export class Replica {
     this.markIncarnation(this.doc, position.incarnation);
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.journal?.received(this.creation!.state);
+    if (!earlier) this.recovery.confirmed.reset([this.creation!.state], position);
     this.creation = null;
     this.whole = false;
     if (earlier || this.rebuilding || this.selection.wanted) return this.wire.resubscribe(this.url);
@@ -211,7 +212,7 @@ export class Replica {
     const isNew = this.position === null && !this.journal;
     const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
-    this.recovery.start(doc, { ...message, missing: message.missing.map(({ update }) => unmarked(update)) }, origin);
+    if (!recovery.start(doc, message, origin)) return this.reopen();
     this.position = position;
     this.cancelRetry();
     this.continueRebuild();
@@ -261,12 +262,17 @@ export class Replica {
   /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
   private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
     const { doc, outbox, mayWrite } = this;
+    const { confirmed } = this.recovery;
     outbox.confirm(clocks);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
+    // A hub that was restored from a backup may have lost a part of the confirmed state.
+    const hubHasLess = hasMore(doc, message.state_vector, outbox.items) || (deletions && deletedAlone(doc, [...message.missing, ...outbox.items].map(({ update }) => update)) !== null);
+    if (hubHasLess || viewOf(clocks) !== "") confirmed.drop();
+    confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
     if (!diverges) {
       this.creation = null;
       this.compactions.clear();
@@ -379,6 +385,8 @@ export class Replica {
       for (const item of items) if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
       return this.continueRebuild();
     }
+    for (const { update } of items) this.recovery.confirmed.add(update);
+    this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
     this.reportSynced();
@@ -426,6 +434,13 @@ export class Replica {
       this.apply(message.parts);
     }
     this.advance(message.seq);
+    // The position may include a queued edit whose acknowledgement is still to come.
+    if (this.pending === 0) this.advanceConfirmed();
+  }
+
+  private advanceConfirmed(): void {
+    this.host.seal();
+    if (this.position && this.channel !== 0 && !this.rebuilding && !this.selection.view) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
   private collides(parts: Part[]): boolean {
@@ -461,6 +476,7 @@ export class Replica {
   /** Applies updates that the hub has, and deletes the local replacements that lose to them, and what they double. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
+    for (const update of updates) this.recovery.confirmed.add(update);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
@@ -547,7 +563,9 @@ export class Replica {
     // The document needs no rebuild, so editors stay bound to it.
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);
-    this.applyQuietly([new Uint8Array([0, ...message.deletes])]); // an update without structs
+    const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
+    for (const update of [item.update, deletes]) this.recovery.confirmed.add(update);
+    this.applyQuietly([deletes]);
     this.reportRefusals();
     this.host.emit("pending", this.pending);
     this.reportSynced();
@@ -609,7 +627,7 @@ export class Replica {
     if (!recovery.advance()) return;
     const { incarnation } = this.position!;
     if (outbox.items.some((item) => recovery.outcomeOf(item)?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, merged, crossings, translate } = recovery.finish(journal !== null);
+    const { doc, state, merged, crossings, translate } = recovery.finish(this.position!);
     const { cause } = this;
     this.cause = "refused";
     this.creation = null;
@@ -619,7 +637,7 @@ export class Replica {
     journal?.select(this.selection.held, this.selection.view);
     journal?.keepMerged(merged);
     journal?.keepCrossings(crossings);
-    journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
+    journal?.replace(this.rights.metadata, incarnation, state, outbox.items, doc);
     host.replaceDocument(doc, translate, cause);
     host.seal();
     host.emit("pending", this.pending);

@@ -5,9 +5,10 @@
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
 import * as Y from "yjs";
-import type { Position } from "../codec.js";
+import type { MessageOf, Position } from "../codec.js";
 import { SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
+import { isMark, unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
 import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
@@ -17,6 +18,7 @@ import { deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
+import { ConfirmedState } from "./confirmed.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import { Made, Reapplier } from "./reapply.js";
@@ -49,8 +51,8 @@ export type Outcome =
 
 export interface Rebuilt {
   doc: Y.Doc;
-  /** The hub's state, if it is to be stored. */
-  state: Uint8Array | null;
+  /** The hub's state. */
+  state: Uint8Array;
   /** The old edits with a creation that was merged into its rival. */
   merged: Queued[];
   /** The compactions across which edits were reapplied. */
@@ -85,7 +87,7 @@ class Attempt {
 
   constructor(
     readonly before: Y.Doc,
-    base: Uint8Array[],
+    base: readonly Uint8Array[],
     readonly origin: Origin,
     private readonly outbox: Outbox,
     private readonly foresight: Foresight,
@@ -112,13 +114,10 @@ class Attempt {
 export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
-  /** Where `base` ends in the hub's log, or null if there is none. */
-  position: Position | null = null;
+  readonly confirmed = new ConfirmedState();
 
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
-  /** The hub's state. Later attempts fetch only what has been added. */
-  private base: Uint8Array[] = [];
   private attempt: Attempt | null = null;
   private readonly outcomes = new Map<Queued, Outcome>();
   /** The update that was last sent for each edit. */
@@ -163,13 +162,23 @@ export class Recovery {
     this.attempt = null;
   }
 
-  /** Starts an attempt. `missing` continues the earlier state if it is `complete`, and is the whole state otherwise. */
-  start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
-    this.base = complete && this.position ? [...this.base, ...missing] : missing;
+  /**
+   * Starts an attempt. `missing` continues the confirmed state if it is `complete`, and is the whole state
+   * otherwise. Returns false if the result is not the hub's state, which must then be downloaded.
+   */
+  start(before: Y.Doc, { missing, complete, position, state_vector }: MessageOf<"subscribed">, origin: Origin): boolean {
+    const { confirmed } = this;
+    const updates = missing.map(({ update }) => unmarked(update));
+    if (complete) confirmed.extend(updates, position);
+    else confirmed.reset(updates, position);
     this.active = true;
-    const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox, this.foresight));
+    const attempt = new Attempt(before, confirmed.updates, origin, this.outbox, this.foresight);
+    const { doc, views } = attempt;
+    const differs = complete && !hasClocks(doc, Y.decodeStateVector(state_vector));
     // The next attempt may get another view, which cannot continue this one.
-    this.position = views.now === "" ? position : null;
+    if (differs || views.now !== "") confirmed.drop();
+    if (differs) return false;
+    this.attempt = attempt;
     this.outbox.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
@@ -186,6 +195,7 @@ export class Recovery {
       }
     }
     this.outbox.unbatch((item) => !this.outcomes.has(item));
+    return true;
   }
 
   /** Applies another client's update to the current attempt. */
@@ -211,11 +221,12 @@ export class Recovery {
   }
 
   /** Puts the remaining edits into the new document and the queue, and reports what was undone. */
-  finish(stored: boolean): Rebuilt {
+  finish(position: Position): Rebuilt {
     const { outbox, notices } = this;
     const attempt = this.attempt!;
     const { doc, origin } = attempt;
-    const state = stored ? Y.encodeStateAsUpdate(doc) : null;
+    const state = Y.encodeStateAsUpdate(doc);
+    if (attempt.views.now === "") this.confirmed.reset([state], position);
     const edits: [Queued, Edit][] = [];
     while (attempt.next < outbox.items.length) {
       const item = this.takeNext(attempt);
@@ -231,8 +242,7 @@ export class Recovery {
     notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
     this.active = false;
     this.awaited = -1;
-    this.attempt = this.position = null;
-    this.base = [];
+    this.attempt = null;
     const merged = items.filter((item) => this.outcomes.get(item)?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
     const crossings = [...origin.maps].flatMap(([from, map]) => {
       const edits = items.filter((item) => (item.incarnation ?? "") === from && !this.outcomes.has(item));
@@ -267,4 +277,8 @@ export class Recovery {
     }
     return null;
   }
+}
+
+function hasClocks({ store }: Y.Doc, clocks: Map<number, number>): boolean {
+  return [...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0));
 }
