@@ -102,6 +102,15 @@ test("a long offline queue keeps the boundaries of its edits", async (t) => {
   assert.deepEqual(object.toJSON(), { wallet: 1000, pot: 0, cards: new Array(3).fill({ title: "renamed" }), point: { x: 300, y: 300 } });
 });
 
+test("many denied edits take few attempts", async (t) => {
+  const keys = Array.from({ length: 200 }, (_, n) => `key${n}`);
+  const object = await denied(t, { locked: {}, free: [] }, ["write", "/locked"], async ({ locked, free }) => {
+    for (const key of keys) await free.push((locked[key] = key));
+  });
+  assert.deepEqual([object.toJSON(), object.rejected.flatMap(({ writes }) => writes).length], [{ locked: {}, free: keys }, keys.length]);
+  assert.ok(object.channel < 10, `${object.channel} channels`);
+});
+
 test("denied typing is deleted without a rebuild", async (t) => {
   let before;
   const object = await denied(t, { notes: liveText("a") }, ["write", "/notes"], (_, { doc, data }) => {
@@ -176,12 +185,13 @@ for (const online of [true, false]) {
   });
 }
 
+const bytesReceived = ({ socket }) => socket._socket.bytesRead;
 const picture = (bytes) => new Uint8Array(randomBytes(bytes));
 
 test("rejections and rivals do not download the object, and the confirmed state stays bounded", async (t) => {
   const original = await owner.create(unique(), { n: 1, picture: picture(300_000) }, { access: "open", schema: POSITIVE });
   const { writer, object } = await subscriber(t, original.url);
-  const before = writer.bytesReceived;
+  const before = bytesReceived(writer);
   // The queue is never empty meanwhile.
   for (let n = 2, earlier; n <= 60; ++n) {
     Object.assign(object.value, { n, sketch: picture(50_000) });
@@ -191,13 +201,14 @@ test("rejections and rivals do not download the object, and the confirmed state 
   assert.ok(object.replica.recovery.confirmed.updates.reduce((sum, { length }) => sum + length, 0) < 1_600_000);
   object.value.n = -1;
   await object.flush();
+  assert.ok(bytesReceived(writer) - before < 10_000);
   await writer.goOffline();
   (object.value.votes ??= {}).ben = true;
   (original.value.votes ??= {}).ann = true;
   await original.flush();
   await writer.goOnline();
   assert.deepEqual([object.value.n, object.value.votes], [60, { ann: true, ben: true }]);
-  assert.ok(writer.bytesReceived - before < 10_000, `received ${writer.bytesReceived - before} bytes`);
+  assert.ok(bytesReceived(writer) < 10_000);
 });
 
 test("the rejection of a stored edit does not download the object", async (t) => {
@@ -214,5 +225,5 @@ test("the rejection of a stored edit does not download the object", async (t) =>
   const object = await second.subscribe(url);
   await Promise.all([object.once("refused"), second.goOnline()]);
   assert.equal(object.value.n, 1);
-  assert.ok(second.bytesReceived < 10_000, `received ${second.bytesReceived} bytes`);
+  assert.ok(bytesReceived(second) < 10_000);
 });

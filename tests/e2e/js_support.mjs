@@ -11,16 +11,13 @@ export class NoNetwork {
   close() {}
 }
 
-/** Starts a syncer that has no network until its `goOnline()` is called. `socket` is its last connection; `bytesReceived` covers all of them. */
+/** Starts a syncer that has no network until its `goOnline()` is called. `socket` is its last connection. */
 export function offlineSyncer(hub, name, storage) {
   let online = false;
   function Socket(...all) {
-    if (!online) return new NoNetwork();
-    syncer.socket = new WebSocket(...all);
-    return syncer.socket.on("message", ({ byteLength }) => (syncer.bytesReceived += byteLength));
+    return online ? (syncer.socket = new WebSocket(...all)) : new NoNetwork();
   }
   const syncer = new Syncer({ url: hub.url, identity: `hyperty://example.org/${name}`, WebSocket: Socket, storage });
-  syncer.bytesReceived = 0;
   const reach = async (state) => {
     while (syncer.state !== state) await within(syncer.once("state"), `state "${state}"`);
   };

@@ -54,23 +54,37 @@ export class Foresight {
       if (holder && draft.made.has(holder)) continue; // part of what made that
       const touch = holder?.deleted ? this.takenAlong(item, draft) : this.touch(item, draft);
       const rule = touch && this.rules?.forbidding(touch.place, touch.action, touch.removed);
-      if (!rule) continue;
-      const who = this.identity === ANONYMOUS ? "an anonymous session" : this.identity;
-      const why = rule === "default" ? "no rule of the object allows it" : `denied by ${rule}`;
-      return new SynclineError(403, "denied", `${who} may not ${touch.action} ${print(touch.place)} of ${url}: ${why}`, rule);
+      if (rule) return this.errorFor(touch, rule, url);
     }
     return null;
   }
 
   /** Whether the rules are known to forbid `action` on a member of `type`, on an element (null), or on a text itself. */
   forbids(type: Y.AbstractType<any>, key: string | null, action: Action): boolean {
-    const { root, steps } = type._item ? this.placeOf(type._item) : { root: "data", steps: [] };
-    return !!this.rules?.forbidding({ root, steps: type instanceof Y.Text ? steps : [...steps, { key, own: null }] }, action);
+    return !!this.rules?.forbidding(this.placeIn(type, key), action);
+  }
+
+  /** As `forbids`, but returns the rejection that the hub would send. */
+  rejection(type: Y.AbstractType<unknown>, key: string | null, action: Action, url: string): { error: SynclineError; paths: string[] } | null {
+    const place = this.placeIn(type, key);
+    const rule = this.rules?.forbidding(place, action);
+    return rule ? { error: this.errorFor({ place, action }, rule, url), paths: [print(place)] } : null;
   }
 
   /** Whether the hub might allow replacing a value but not changing it, by data that only the hub has. */
   get mayFavourReplacing(): boolean {
     return this.rules?.mayFavourReplacing ?? false;
+  }
+
+  private errorFor(touch: Touch, rule: string, url: string): SynclineError {
+    const who = this.identity === ANONYMOUS ? "an anonymous session" : this.identity;
+    const why = rule === "default" ? "no rule of the object allows it" : `denied by ${rule}`;
+    return new SynclineError(403, "denied", `${who} may not ${touch.action} ${print(touch.place)} of ${url}: ${why}`, rule);
+  }
+
+  private placeIn(type: Y.AbstractType<unknown>, key: string | null): Place {
+    const { root, steps } = type._item ? this.placeOf(type._item) : { root: Y.findRootTypeKey(type), steps: [] };
+    return { root, steps: key === null && type instanceof Y.Text ? steps : [...steps, { key, own: null }] };
   }
 
   /** What an item that came or went does to a type that stays. */

@@ -19,7 +19,7 @@ export class Notices {
   private waiting: Notice[] = [];
 
   constructor(
-    private readonly url: string,
+    readonly url: string,
     private readonly kept: RejectedEdits,
   ) {}
 

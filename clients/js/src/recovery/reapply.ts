@@ -123,9 +123,26 @@ export class Reapplier {
     return structs.some((struct) => {
       const { id } = struct;
       const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
-      if (!(struct instanceof Y.Item) || !(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
-      return id.clock >= this.ids.end(id.client) && !this.ids.isDropped(id) && this.isAbsent(struct);
+      return parent instanceof Y.ID && !Y.isDeleted(own, parent) && !this.targets.typeOf(parent) && this.isUnsent(struct);
     });
+  }
+
+  /** The hub's rejection of an edit that it never had, if the rules are known to forbid one of its values. */
+  foresee({ update, relayed }: Edit, url: string): ReturnType<Foresight["rejection"]> {
+    if (relayed || !this.foresight.judges || this.views.now !== "") return null;
+    const { structs, ds } = Y.decodeUpdate(update);
+    for (const struct of structs) {
+      const { parent: holder, key } = placeOf(itemAt(this.before, struct.id));
+      const parent = this.targets.typeOf(holder);
+      // The kind of a root's sequence is not known.
+      if (!parent || (key === null && !parent._item) || !this.isUnsent(struct) || Y.isDeleted(ds, struct.id)) continue;
+      const changes = key === null ? parent instanceof Y.Text : parent._map.get(key)?.deleted === false;
+      // A container may merge with the one that is there.
+      if (changes && struct.content instanceof Y.ContentType) continue;
+      const rejection = this.foresight.rejection(parent, key, changes ? "change" : "add", url);
+      if (rejection) return rejection;
+    }
+    return null;
   }
 
   /** Passes over an edit that the hub or another tab has dealt with. */
@@ -451,6 +468,11 @@ export class Reapplier {
     const { parent, parentSub, content } = itemAt(this.doc, id)!;
     const isMember = parentSub !== null && content instanceof Y.ContentType && this.targets.rivals.has(parent as Y.AbstractType<unknown>);
     return isMember ? [{ kind: "creation", ...id, len: 1, content: { ...id, len: 0 } }] : [];
+  }
+
+  /** Whether `struct` has content that never reached the hub. */
+  private isUnsent(struct: Struct): struct is Y.Item {
+    return struct instanceof Y.Item && struct.id.clock >= this.ids.end(struct.id.client) && !this.ids.isDropped(struct.id) && this.isAbsent(struct);
   }
 
   private isAbsent({ id, length, content }: Y.Item): boolean {

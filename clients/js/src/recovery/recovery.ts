@@ -68,7 +68,7 @@ class Attempt {
   next = 0;
   batch: Queued[] = [];
   batchMax = BATCH_FIRST;
-  readonly rejected: [error: SynclineError, paths: string[], writes: Write[]][] = [];
+  readonly rejected: { number: number; error: SynclineError; paths: Set<string>; writes: Write[] }[] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
   private deleted: Deletions | undefined;
@@ -97,6 +97,14 @@ class Attempt {
     this.doc.transact(() => base.forEach((update) => Y.applyUpdate(this.doc, update)));
     this.views = { before: viewOfDocument(before), now: viewOfDocument(this.doc) };
     if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
+  }
+
+  /** Notes a rejected edit. The edits of one batch or turn that the same rule denies share a notice. */
+  reject({ number }: Queued, { error, paths }: { error: SynclineError; paths: string[] }, writes: Write[]): void {
+    let notice = this.rejected.at(-1);
+    if (notice?.number !== number || error.rule === "" || notice.error.rule !== error.rule) this.rejected.push((notice = { number, error, paths: new Set(), writes: [] }));
+    for (const path of paths) notice.paths.add(path);
+    for (const write of writes) notice.writes.push(write);
   }
 
   /** `incarnation`: that of the edit, if it is not the old document's. */
@@ -236,7 +244,7 @@ export class Recovery {
     }
     const { items } = outbox;
     outbox.reset(edits);
-    for (const rejection of attempt.rejected) notices.add(...rejection);
+    for (const { error, paths, writes } of attempt.rejected) notices.add(error, [...paths], writes);
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
     notices.addLost(origin.whyLost, lost(false));
     notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
@@ -256,8 +264,16 @@ export class Recovery {
   /** Returns the next item to reapply. A turn is first divided if one of its edits cannot be made. */
   private takeNext(attempt: Attempt): Queued {
     const item = this.outbox.items[attempt.next]!;
-    if (item.wholes?.length && !this.outcomes.has(item) && attempt.reapplier(item.incarnation).lacksPlace(item)) this.outbox.split(item, attempt.before);
-    return this.outbox.items[attempt.next++]!;
+    if (!this.outcomes.has(item)) {
+      const reapplier = attempt.reapplier(item.incarnation);
+      // Each denial by the hub costs an attempt, so after the first one the client applies the rules itself.
+      const rejection = attempt.rejected.some(({ error }) => error.reason === "denied") && reapplier.foresee(item, this.notices.url);
+      const fails = rejection || (item.wholes?.length && reapplier.lacksPlace(item));
+      if (fails && this.outbox.split(item, attempt.before)) return this.takeNext(attempt);
+      if (rejection) this.settle(item, { kind: "rejected", ...rejection, partly: false });
+    }
+    ++attempt.next;
+    return item;
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {
@@ -266,7 +282,7 @@ export class Recovery {
     if (outcome?.kind === "rejected") {
       this.lost.delete(item);
       // Some values of an edit that was denied whole may be allowed.
-      attempt.rejected.push([outcome.error, outcome.paths, reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 })]);
+      attempt.reject(item, outcome, reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 }));
     } else if (outcome) {
       reapplier.skip(item);
     } else {
