@@ -270,8 +270,8 @@ export class Replica {
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
     // A hub that was restored from a backup may have lost a part of the confirmed state.
-    const hubHasLess = hasMore(doc, message.state_vector, outbox.items) || (deletions && deletedAlone(doc, [...message.missing, ...outbox.items].map(({ update }) => update)) !== null);
-    if (hubHasLess || viewOf(clocks) !== "") confirmed.drop();
+    if (tainted || viewOf(clocks) !== "" || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
+    if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
     confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
     if (!diverges) {
       this.creation = null;
@@ -574,6 +574,8 @@ export class Replica {
   /** `whole`: the hub has kept nothing of the update, although only one of its edits may be at fault. */
   private reject(item: Queued, error: SynclineError, paths: string[], whole: boolean): void {
     const { code, reason } = error;
+    // Resent content may be a part of the confirmed state.
+    if (item.relayed) this.recovery.confirmed.drop();
     const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
     const divided = whole && !passing && this.mayWrite && this.outbox.split(item, this.doc);
     if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: !whole && code === 403 && this.mayWrite && item.setbacks++ === 0 });

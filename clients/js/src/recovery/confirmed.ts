@@ -1,9 +1,10 @@
 // The hub's state of an object in encoded form, so that a rebuild fetches only the rest of the log.
 // The document cannot stand in for it, because Yjs forgets the values that queued edits overwrite.
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import type { Position } from "../codec.js";
-import { stateOf } from "../incarnation.js";
+import { isMark, stateOf } from "../incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
+import { outside, unitsIn } from "../updates.js";
 
 /** The updates are replaced by a snapshot when they have grown by this many bytes, and by twice the largest one. */
 const GROWTH_BYTES_MIN = 1024 * 1024;
@@ -19,6 +20,8 @@ export class ConfirmedState {
   private lost = false;
   /** The document with the edits up to `last`. Once the hub has accepted those, it replaces the first `count` updates. */
   private snapshot: { state: Uint8Array; last: number; count: number } | null = null;
+  /** The last state-vector difference. It has all of the hub's deletions, so also those of the first `count` updates. */
+  private difference: { updates: Uint8Array[]; count: number } | null = null;
 
   get updates(): readonly Uint8Array[] {
     return this.all;
@@ -44,6 +47,19 @@ export class ConfirmedState {
     if (!this.lost) this.end = position;
   }
 
+  /** Notes that the hub has sent a state-vector difference, as it does after a restore from a backup. */
+  noteDifference(updates: Uint8Array[]): void {
+    if (this.all.length > 0) this.difference = { updates, count: this.all.length };
+  }
+
+  /** Whether the hub, which has `clocks`, has lost nothing of the updates and has nothing more. `doc` has applied them. */
+  matches({ store }: Y.Doc, clocks: Map<number, number>): boolean {
+    const deletedBy = (updates: Uint8Array[]) => Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
+    const { updates = [], count = 0 } = this.difference ?? {};
+    const isEqual = (client: number): boolean => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0);
+    return [...clocks.keys(), ...store.clients.keys()].every(isEqual) && outside(unitsIn(deletedBy(this.all.slice(0, count))), deletedBy(updates)).length === 0;
+  }
+
   /** Starts again from the hub's whole state. */
   reset(updates: Uint8Array[], position: Position): void {
     this.drop();
@@ -54,7 +70,7 @@ export class ConfirmedState {
   drop(): void {
     this.all = [];
     this.bytes = this.largest = 0;
-    this.end = this.snapshot = null;
+    this.end = this.snapshot = this.difference = null;
     this.lost = true;
   }
 

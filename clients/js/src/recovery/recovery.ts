@@ -8,7 +8,7 @@ import * as Y from "yjs";
 import type { MessageOf, Position } from "../codec.js";
 import { SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
-import { isMark, unmarked } from "../incarnation.js";
+import { unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
 import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
@@ -182,7 +182,7 @@ export class Recovery {
     this.active = true;
     const attempt = new Attempt(before, confirmed.updates, origin, this.outbox, this.foresight);
     const { doc, views } = attempt;
-    const differs = complete && !hasClocks(doc, Y.decodeStateVector(state_vector));
+    const differs = complete && !confirmed.matches(doc, Y.decodeStateVector(state_vector));
     // The next attempt may get another view, which cannot continue this one.
     if (differs || views.now !== "") confirmed.drop();
     if (differs) return false;
@@ -293,8 +293,4 @@ export class Recovery {
     }
     return null;
   }
-}
-
-function hasClocks({ store }: Y.Doc, clocks: Map<number, number>): boolean {
-  return [...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0));
 }
