@@ -210,14 +210,32 @@ test("of elements that were appended in one turn, only the invalid one is report
   assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes.map(({ inserted }) => inserted)), [[7]]);
 });
 
-test("a rejection whose answer was lost is reported after a compaction", async () => {
+function sharedWithLock() {
   // The client cannot foresee a rule with a condition.
   const rules = [
     { effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "*" },
     { effect: "deny", actions: "write", who: "*", path: "/locked", when: { time: { between: ["00:00", "12:00"] } } },
     { effect: "deny", actions: "write", who: "*", path: "/locked", when: { time: { between: ["12:00", "00:00"] } } },
   ];
-  const { theirs, alice, mine } = await shared({ list: [], locked: {} }, { access: { rules } });
+  return shared({ list: [], locked: {} }, { access: { rules } });
+}
+
+test("a rejection whose answer was lost is reported after a compaction", async () => {
+  const { theirs, alice, mine } = await sharedWithLock();
+  const answered = new Promise((resolve) => alice.socket.removeAllListeners("message").on("message", resolve));
+  mine.value.locked.note = "denied";
+  mine.value.list.push("allowed");
+  await answered;
+  await alice.goOffline();
+  await compact(theirs);
+  await alice.goOnline();
+  await assertContent(mine, { list: ["allowed"], locked: {} });
+  assert.deepEqual(mine.rejected.flatMap(({ writes }) => writes), [{ type: "set", root: "data", path: ["locked", "note"], value: "denied" }]);
+});
+
+test("so is the partial rejection of a hub without whole updates", async () => {
+  const { theirs, alice, mine } = await sharedWithLock();
+  Object.defineProperty(mine.replica.wire, "wholeUpdates", { value: false });
   alice.socket.removeAllListeners("message");
   mine.value.locked.note = "denied";
   mine.value.list.push("allowed");

@@ -123,7 +123,9 @@ export class Reapplier {
     return structs.some((struct) => {
       const { id } = struct;
       const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
-      return parent instanceof Y.ID && !Y.isDeleted(own, parent) && !this.targets.typeOf(parent) && this.isUnsent(struct);
+      if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
+      // Nothing is missing if the author's copy has deleted the container too.
+      return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.queue.deleted(), parent) : isLive(this.before, parent));
     });
   }
 
