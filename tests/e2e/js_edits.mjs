@@ -54,14 +54,16 @@ const EDITS = {
   "a sort without the right to remove": [NO_REMOVAL, ({ todo }) => todo.sort((a, b) => a.id.localeCompare(b.id))],
   "an assignment of several members": [["write", "/point/y"], (board) => (board.point = { x: 1, y: 1 })],
   "an assignment and an overwrite of its member": [["write", "/point/y"], (board) => ((board.point = { x: 1, y: 1 }), (board.point.y = 2))],
+  "a change of a record and its move": [NO_DONE, ({ todo, done }) => ((todo[1].id = "z"), done.push(todo.pop()))],
+  "a change of a list and its replacement": [["change", "/cells"], (board) => (board.cells.splice(0, 1, 5, 6), (board.cells = null))],
   "an assignment of an element": [["add", "/cells/*"], ({ cells }) => ((cells[0] = 5), (cells[0] = 6))],
 };
 
 for (const [name, [denial, edit]] of Object.entries(EDITS)) {
   for (const observed of [false, true]) {
-    test(`${name} is rejected whole, and the rest of the turn stays${observed ? ", with an observer" : ""}`, async (t) => {
+    test(`${name} is rejected whole, and the rest of the turn stays${observed ? ", with an undo history" : ""}`, async (t) => {
       const object = await denied(t, BOARD, denial, (board, object) => {
-        if (observed) object.on("changed", () => {});
+        if (observed) new Y.UndoManager(object.data);
         board.before = 1;
         edit(board);
         board.after = 2;

@@ -20,8 +20,11 @@ export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions
   // A part cannot be cut, so it joins all wholes that it has units of.
   const values = parts.filter(({ head }) => head).map((part) => [...outside(part.structs.map(rangeOf), ds), ...outside(part.deletes, own)]);
   const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc), ...values]);
-  // The parts lack the deletions inside deleted containers.
-  const deletes = inside(outside(unitsIn(ds), deletionsFrom(parts.flatMap((part) => part.deletes))), deletionsFrom(wholes.flat()));
+  // The parts lack the deletions inside deleted containers. They stay out if the turn has also
+  // deleted the edit's new values, since alone they would leave their places empty.
+  const dropped = deletionsFrom(inside(unitsIn(ds), own));
+  const intact = wholes.filter((whole) => inside(whole, dropped).length === 0);
+  const deletes = inside(outside(unitsIn(ds), deletionsFrom(parts.flatMap((part) => part.deletes))), deletionsFrom(intact.flat()));
   return joinWholes([...parts, { head: null, structs: [], deletes, hollow: false }], wholes);
 }
 
