@@ -115,7 +115,7 @@ export class Reapplier {
     return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade] };
   }
 
-  /** Whether an edit that the hub never had writes into a container that the new document lacks. */
+  /** Whether an edit that the hub never had writes into a rejected container. */
   lacksPlace(edit: Queued, structs: Struct[] = Y.decodeUpdate(edit.update).structs): boolean {
     // Another tab's turn cannot be divided without its document.
     if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
@@ -124,6 +124,8 @@ export class Reapplier {
       const { id } = struct;
       const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
       if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
+      // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
+      if (parent.clock < this.ids.end(parent.client) || this.ids.isDropped(parent) || this.ids.find(parent)) return false;
       // Nothing is missing if the author's copy has deleted the container too.
       return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.queue.deleted(), parent) : isLive(this.before, parent));
     });
