@@ -85,7 +85,6 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       foresight: this.replica.rights.foresight,
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
-      mayDivide: () => this.schema !== null,
       write: (change, commit, checked) => this.write(change, commit, checked),
       writeQuietly: (type, change) => {
         this.requireWriter();
@@ -162,7 +161,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /**
    * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
-   * and accepted or rejected as a whole by a schema. Throws 403 if the rules are known to forbid any
+   * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
    * of them. Then none is made, and the shared types that `body` inserted are empty.
    */
   transact<R>(body: (data: Y.Map<any>) => R): R {
@@ -265,12 +264,15 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void {
     const before = this.data;
     const presence = this.presence.getLocalState();
+    const others = this.presence.encodeOthers();
     this.updates.stop();
     undisturbed(() => this.presence.destroy());
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
     const changes = difference(before, this.data, cause);
     this.emit("rebuilt", doc);
+    // After the event, so that the listeners of the new awareness are notified.
+    if (!this.over) undisturbed(() => applyAwarenessUpdate(this.presence, others, "remote"));
     if (changes.length > 0) this.emit("changed", changes);
   }
 
@@ -281,7 +283,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
-      captured: (...all) => this.replica.captured(...all),
+      captured: (update, viaView, clients) => this.replica.captured(update, clients, viaView ? this.tree!.edits.take() : undefined),
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {

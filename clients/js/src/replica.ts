@@ -13,24 +13,25 @@ import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
-import { Outbox } from "./outbox.js";
-import { beyond, deletedAlone, hasMore, takesAway } from "./queue.js";
-import type { Edit, Queued } from "./queue.js";
+import { Outbox } from "./queue/outbox.js";
+import { beyond, deletedAlone, hasMore, takesAway } from "./queue/queue.js";
+import type { Edit, Queued } from "./queue/queue.js";
+import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
 import { originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
-import { doubledIn, successorsOf } from "./recovery/translation.js";
+import { doubledIn } from "./recovery/translation.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
-import { takeWholes } from "./recovery/wholes.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
+import { Selection } from "./selection.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
+import { successorsOf } from "./successors.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
-import { Selection } from "./selection.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
 import type { Units } from "./updates.js";
@@ -49,9 +50,7 @@ const SETBACKS_MAX = 8;
 /** The most that a message adds to the size of its update. */
 const MESSAGE_OVERHEAD = 64;
 
-/** The sequence of an update that must wait for the next channel. */
-const NEVER_ACKNOWLEDGED = Infinity;
-
+const NO_MARKS = new Uint8Array();
 const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
 /** What a replica needs from its data object. */
@@ -64,7 +63,8 @@ export interface ReplicaHost {
   channelOpened(): void;
   /** Handles a message about presence, an event or a call. */
   received(message: Message): void;
-  emit<N extends keyof DataObjectEvents>(name: N, event: DataObjectEvents[N]): void;
+  /** Returns whether the event has a listener. */
+  emit<N extends keyof DataObjectEvents>(name: N, event: DataObjectEvents[N]): boolean;
   end(error: SynclineError): void;
 }
 
@@ -101,7 +101,7 @@ export class Replica {
   ) {
     this.rights = new Rights(wire, url, () => this.channel !== 0);
     this.notices = new Notices(url, wire.rejected);
-    this.recovery = new Recovery(this.outbox, this.notices, (item, edit) => this.post(item, edit));
+    this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
   }
 
   get pending(): number {
@@ -156,7 +156,7 @@ export class Replica {
       this.markIncarnation(this.doc, copy.incarnation);
     }
     const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
-    if (takeIn(copy, { outbox, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
+    if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
 
@@ -165,7 +165,7 @@ export class Replica {
     const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
     this.selection.ask(this.compacted && this.outbox.items.length > 0);
     const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
-    return { url: this.url, since: whole ? this.recovery.position : this.position, state_vector, live: true };
+    return { url: this.url, since: this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position, state_vector, live: true };
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -175,6 +175,7 @@ export class Replica {
     this.markIncarnation(this.doc, position.incarnation);
     this.journal?.described(this.rights.metadata, position.incarnation);
     this.journal?.received(this.creation!.state);
+    if (!earlier) this.recovery.confirmed.reset([this.creation!.state], position);
     this.creation = null;
     this.whole = false;
     if (earlier || this.rebuilding || this.selection.wanted) return this.wire.resubscribe(this.url);
@@ -207,11 +208,11 @@ export class Replica {
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
-    const { outbox, notices, url, compactions, bytesMax } = this;
+    const { outbox, recovery, notices, url, compactions, bytesMax } = this;
     const isNew = this.position === null && !this.journal;
-    const { origin, cause } = originOf({ url, doc, outbox, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
+    const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
-    this.recovery.start(doc, { ...message, missing: message.missing.map(({ update }) => unmarked(update)) }, origin);
+    if (!recovery.start(doc, message, origin)) return this.reopen();
     this.position = position;
     this.cancelRetry();
     this.continueRebuild();
@@ -234,7 +235,7 @@ export class Replica {
   stop(error: SynclineError): void {
     this.closeChannel();
     clearTimeout(this.retry);
-    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.addEdits(error, this.outbox.take(() => true), this.doc);
+    if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (error.code === 410) this.journal?.clear();
     this.reportRefusals(({ edit }) => edit !== null);
   }
@@ -254,20 +255,24 @@ export class Replica {
     this.creation = null;
     this.applyQuietly([creation.state]);
     // It is relayed, since other clients derive the same client ID from the same content.
-    const item = this.outbox.queued({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, 0);
-    this.outbox.items.unshift(item);
+    const item = this.outbox.add({ update: creation.state, marks: creationsIn(creation.state), relayed: true, viaView: false, restores: false }, this.outbox.items[0], { number: 0 });
     this.journal?.queued(item, this.doc);
   }
 
   /** Continues on the same document. Returns false, and begins a rebuild, if that is not possible. */
   private resume(message: MessageOf<"subscribed">, clocks: Map<number, number>, whole: boolean): boolean {
     const { doc, outbox, mayWrite } = this;
+    const { confirmed } = this.recovery;
     outbox.confirm(clocks);
     const deletions = this.mayHaveDeletions(message);
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
+    // A hub that was restored from a backup may have lost a part of the confirmed state.
+    if (tainted || viewOf(clocks) !== "" || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
+    if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
+    confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
     if (!diverges) {
       this.creation = null;
       this.compactions.clear();
@@ -307,7 +312,8 @@ export class Replica {
     return transaction.origin instanceof Remote || (this.applying && !this.mayWrite && tidiesUp(transaction));
   }
 
-  captured(update: Uint8Array, viaView: boolean, clients: number[]): void {
+  /** `wholes` is given if `update` has the view writes of a turn. */
+  captured(update: Uint8Array, clients: number[], wholes?: Whole[]): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
@@ -316,7 +322,7 @@ export class Replica {
     const relayed = clients.some((client) => !hot.owns(client));
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
-    const wholes = viaView && this.rights.metadata.schema !== null ? takeWholes(this.doc) : undefined;
+    const viaView = wholes !== undefined;
     this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false });
   }
 
@@ -324,7 +330,7 @@ export class Replica {
     const item = this.outbox.add(edit);
     this.journal?.queued(item, this.doc);
     if (this.channel === 0 && !this.rebuilding) {
-      this.outbox.mergeBacklog(this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
+      this.outbox.mergeBacklog(this.doc, this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
@@ -345,7 +351,7 @@ export class Replica {
 
   private sendQueue(): void {
     if (this.channel === 0 || this.rebuilding) return;
-    // A schema accepts or rejects an update as a whole, so there each edit is sent by itself.
+    // A schema validates only the result of an update, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
     for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || !this.post(item, item))) return;
@@ -353,34 +359,34 @@ export class Replica {
 
   /** Sends `edit` for `item`. Returns false if it could not. */
   private post(item: Queued, edit: Edit): boolean {
-    if (this.rebuilding) item.posted = edit.update;
     if (edit.update.length <= this.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
     const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
-    this.reject(item, new SynclineError(413, "too_large", message), []);
+    this.reject(item, new SynclineError(413, "too_large", message), [], true);
     return false;
   }
 
   private transmit({ update, relayed, marks, madeIn }: Edit, sequence: number): boolean {
-    const fields = { request: 0, channel: this.channel, sequence, relayed, update };
     // The hub also rejects a tentative update that another tab has reapplied meanwhile.
     const tentative = (marks.length > 0 || madeIn || this.journal) && this.wire.tentative ? encodeMarks(marks, unitsOfView(madeIn)) : null;
     const fits = tentative && update.length + tentative.length <= this.bytesMax;
-    if (this.channel === 0 || !this.wire.send(fits ? { type: "tentative_update", ...fields, tentative } : { type: "update", ...fields })) return false;
+    const type = this.wire.wholeUpdates ? "whole_update" : fits ? "tentative_update" : "update";
+    if (this.channel === 0 || !this.wire.send({ type, request: 0, channel: this.channel, sequence, relayed, update, tentative: fits ? tentative : NO_MARKS })) return false;
     this.trace("syncer", "bus", "post report change");
     return true;
   }
 
   private acknowledged(upto: number): void {
-    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
     // The queue and the stored edits stay as they were made until the rebuild replaces all of them at once.
-    const items = this.rebuilding ? this.outbox.items.filter(isAnswered) : this.outbox.take(isAnswered);
+    const items = this.outbox.acknowledged(upto, { keep: this.rebuilding });
     if (items.length === 0) return;
     this.trace("bus", "syncer", "acknowledge");
     if (this.rebuilding) {
-      for (const item of items) Object.assign(item, { sequence: 0, outcome: item.outcome ?? { kind: "accepted" } });
+      for (const item of items) if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
       return this.continueRebuild();
     }
+    for (const { update } of items) this.recovery.confirmed.add(update);
+    this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
     this.reportSynced();
@@ -405,7 +411,7 @@ export class Replica {
         const { owner, access, epoch } = message;
         this.rights.learn({ owner, access, epoch, mayWrite: message.may_write as MayWrite });
         this.journal?.described(this.rights.metadata, this.incarnation);
-        return this.host.emit("access", null);
+        return void this.host.emit("access", null);
       }
       case "unsubscribed":
         return this.unsubscribed(message);
@@ -428,6 +434,13 @@ export class Replica {
       this.apply(message.parts);
     }
     this.advance(message.seq);
+    // The position may include a queued edit whose acknowledgement is still to come.
+    if (this.pending === 0) this.advanceConfirmed();
+  }
+
+  private advanceConfirmed(): void {
+    this.host.seal();
+    if (this.position && this.channel !== 0 && !this.rebuilding && !this.selection.view) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
   private collides(parts: Part[]): boolean {
@@ -463,6 +476,7 @@ export class Replica {
   /** Applies updates that the hub has, and deletes the local replacements that lose to them, and what they double. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
+    for (const update of updates) this.recovery.confirmed.add(update);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
@@ -531,35 +545,40 @@ export class Replica {
   // ---- Rejections ----
 
   private updateRefused(message: MessageOf<"update_refused">): void {
-    const item = this.outbox.items.find(({ sequence }) => sequence === message.sequence);
-    if (!item || item.outcome) return;
+    const item = this.outbox.refused(message.sequence);
+    if (!item || this.recovery.outcomeOf(item)) return;
     const { code, reason, correction, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
     const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel;
     if (needsOthers ? (this.retries += reason === "gap" ? RETRIES_PER_GAP : 1) <= RETRIES_FOR_OTHERS : correction === CORRECTION.none) {
       // The update was not validated.
-      item.sequence = NEVER_ACKNOWLEDGED;
       return message.channel === this.channel ? this.retryLater() : undefined;
     }
     const error = new SynclineError(code, reason, message.message, message.rule);
-    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") return this.reject(item, error, paths);
+    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") {
+      const wasWhole = this.wire.wholeUpdates && !item.relayed && correction === CORRECTION.rebuild;
+      return this.reject(item, error, paths, wasWhole || code === 422 || reason === "too_large");
+    }
     // The document needs no rebuild, so editors stay bound to it.
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);
-    this.applyQuietly([new Uint8Array([0, ...message.deletes])]); // an update without structs
+    const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
+    for (const update of [item.update, deletes]) this.recovery.confirmed.add(update);
+    this.applyQuietly([deletes]);
     this.reportRefusals();
     this.host.emit("pending", this.pending);
     this.reportSynced();
   }
 
-  private reject(item: Queued, error: SynclineError, paths: string[]): void {
+  /** `whole`: the hub has kept nothing of the update, although only one of its edits may be at fault. */
+  private reject(item: Queued, error: SynclineError, paths: string[], whole: boolean): void {
     const { code, reason } = error;
-    item.sequence = 0;
+    // Resent content may be a part of the confirmed state.
+    if (item.relayed) this.recovery.confirmed.drop();
     const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
-    // The hub judges an update as a whole, so its writes are sent again one by one.
-    const divided = (code === 422 || reason === "too_large") && this.outbox.split(item, this.doc);
-    if (!passing && !divided) item.outcome = { kind: "rejected", error, paths, partly: code === 403 && this.mayWrite && item.setbacks++ === 0 };
+    const divided = whole && !passing && this.mayWrite && this.outbox.split(item, this.doc);
+    if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: !whole && code === 403 && this.mayWrite && item.setbacks++ === 0 });
     if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: reason !== "created_meanwhile" });
   }
@@ -585,7 +604,7 @@ export class Replica {
   private recreated(): void {
     if (!this.notices.replacing) {
       const message = `${this.url} was deleted and created again; local changes to the old object were undone`;
-      this.notices.addEdits(new SynclineError(410, "recreated", message), this.outbox.take(() => true), this.doc);
+      this.notices.add(new SynclineError(410, "recreated", message), [], this.recovery.abandon(this.doc));
     }
     this.rebuild({ wait: false });
   }
@@ -609,8 +628,8 @@ export class Replica {
     const { recovery, outbox, journal, notices, host } = this;
     if (!recovery.advance()) return;
     const { incarnation } = this.position!;
-    if (outbox.items.some(({ outcome }) => outcome?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, merged, crossings, translate } = recovery.finish(journal !== null);
+    if (outbox.items.some((item) => recovery.outcomeOf(item)?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
+    const { doc, state, merged, crossings, translate } = recovery.finish(this.position!);
     const { cause } = this;
     this.cause = "refused";
     this.creation = null;
@@ -620,7 +639,7 @@ export class Replica {
     journal?.select(this.selection.held, this.selection.view);
     journal?.keepMerged(merged);
     journal?.keepCrossings(crossings);
-    journal?.replace(this.rights.metadata, incarnation, state!, outbox.items, doc);
+    journal?.replace(this.rights.metadata, incarnation, state, outbox.items, doc);
     host.replaceDocument(doc, translate, cause);
     host.seal();
     host.emit("pending", this.pending);
@@ -635,7 +654,7 @@ export class Replica {
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {
     for (const notice of this.notices.take().filter(filter)) {
       this.trace("object", "hyperty", `refused: ${notice.error.reason}`);
-      this.host.emit("refused", { ...notice, doc: this.doc });
+      if (!this.host.emit("refused", { ...notice, doc: this.doc })) this.notices.warn(notice);
     }
   }
 

@@ -2,19 +2,24 @@
 import type * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
-import type { Queued } from "../queue.js";
-import { idKey } from "./insertions.js";
 import type { RejectedEdit, RejectedEdits } from "./rejected.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
 export type Notice = Omit<Refusal, "doc">;
 
+const LOGGED_PATHS_MAX = 8;
+
+function pointerOf({ root, path }: Write): string {
+  const pointer = path.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+  return root === "data" || root === "" ? pointer : `${root}:${pointer}`;
+}
+
 export class Notices {
   private waiting: Notice[] = [];
 
   constructor(
-    private readonly url: string,
+    readonly url: string,
     private readonly kept: RejectedEdits,
   ) {}
 
@@ -38,23 +43,19 @@ export class Notices {
     this.add(error, paths, writesOf(update, doc));
   }
 
-  /** As `add`, for the queued edits of an object that is gone. */
-  addEdits(error: SynclineError, items: Queued[], doc: Y.Doc): void {
-    this.add(error, [], writesIn(items, doc));
-  }
-
   /** Queues the event for an edit that is already kept. */
   addKept(edit: RejectedEdit): void {
     if (!this.waiting.some((notice) => notice.edit?.id === edit.id)) this.waiting.push({ error: edit.error, paths: [], edit });
   }
 
+  /** Logs a notice that no listener has received. */
+  warn({ error, paths, edit }: Notice): void {
+    const all = new Set(paths.length > 0 ? paths : edit?.writes.map(pointerOf));
+    const where = all.size > 0 ? ` at ${[...all].slice(0, LOGGED_PATHS_MAX).map((path) => JSON.stringify(path)).join(", ")}` : "";
+    console.warn(`syncline: an edit of ${this.url}${where} was rejected (${error.code} ${error.reason}): ${error.message}`);
+  }
+
   take(): Notice[] {
     return this.waiting.splice(0);
   }
-}
-
-/** The writes of the queued edits that neither the hub nor another tab has taken. */
-export function writesIn(items: Queued[], doc: Y.Doc): Write[] {
-  const open = items.filter(({ outcome }) => !outcome || outcome.kind === "rejected");
-  return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
 }

@@ -2,16 +2,19 @@
 // docs/internals/decisions/0031-edits-after-a-rejection.md explains the rules.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import type { Edit, Queued } from "../queue.js";
+import type { Foresight } from "../foresight.js";
+import { clocksOf } from "../incarnation.js";
+import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
+import { Paths } from "../paths.js";
+import { partsOf } from "../queue/parts.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
-import { contains, deleteUnits, deletionsFrom, idsOf, inOrder, itemAt, needs, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+import { deleteUnits, deletionsFrom, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
+import type { Views } from "../view_mark.js";
 import type { Run } from "./id_map.js";
-import { idKey, insertionsOf, isLive, placeIn } from "./insertions.js";
-import { partsOf } from "./parts.js";
-import { Paths } from "./paths.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import type { Translation } from "./translation.js";
@@ -20,7 +23,7 @@ import type { Write, WriteFilter } from "./writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
-  made: Pick<Edit, "update" | "marks" | "relayed" | "blind"> | null;
+  made: Pick<Edit, "update" | "marks" | "relayed" | "blind" | "madeIn"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
 }
@@ -53,12 +56,6 @@ export interface QueueUnits {
   arrived(): Deletions;
 }
 
-/** The views of the old and the new document; see view_mark.ts. */
-export interface Views {
-  before: string;
-  now: string;
-}
-
 export class Reapplier {
   private readonly targets: Targets;
   /** The last IDs of the values that were rejected or must not be made. */
@@ -69,7 +66,7 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
-  /** The edits whose creation does not merge into its rival: it is another record, or was deleted since. */
+  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was deleted since. */
   private readonly overwriting = new Set<Edit>();
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
@@ -82,6 +79,7 @@ export class Reapplier {
     private readonly made: Made,
     private readonly queue: QueueUnits,
     private readonly views: Views,
+    private readonly foresight: Foresight,
   ) {
     this.targets = new Targets(before, doc, ids);
   }
@@ -89,23 +87,66 @@ export class Reapplier {
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
+    const make = (change: (transaction: Y.Transaction) => void) =>
+      this.doc.transact((transaction) => {
+        change(transaction);
+        // Yjs collects the content of deleted containers when the transaction ends.
+        const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
+        return { transaction, masked, madeIn: edit.madeIn ?? (masked.length > 0 ? this.views.before : undefined) };
+      });
     if (this.fits(edit, structs, ds)) {
-      const deleted = this.doc.transact((transaction) => (Y.applyUpdate(this.doc, edit.update), transaction.deleteSet));
-      if (this.meetsMasked(edit, deleted, ds)) edit.madeIn = this.views.before;
-      return { made: deleted.clients.size > 0 || structs.length > 0 || this.isNarrowed ? edit : null, lost: [] };
+      const { transaction, madeIn } = make(() => Y.applyUpdate(this.doc, edit.update));
+      return { made: transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
     if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
+    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }) };
+    // In a turn without wholes, each write is an edit.
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }) };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
-    const transaction = this.doc.transact((transaction) => {
+    const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
-      return transaction;
     });
-    const update = updateSince(this.doc, transaction.beforeState, transaction.deleteSet);
+    // The hub takes a named deletion as one that its author has seen.
+    const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit) }, lost: [...this.lostOf(edit, structs), ...unmade] };
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade] };
+  }
+
+  /** Whether an edit that the hub never had writes into a rejected container. */
+  lacksPlace(edit: Queued, structs: Struct[] = Y.decodeUpdate(edit.update).structs): boolean {
+    // Another tab's turn cannot be divided without its document.
+    if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
+    const own = deletionsFrom(structs.map(rangeOf));
+    return structs.some((struct) => {
+      const { id } = struct;
+      const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
+      if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
+      // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
+      if (parent.clock < this.ids.end(parent.client) || this.ids.isDropped(parent) || this.ids.find(parent)) return false;
+      // Nothing is missing if the author's copy has deleted the container too.
+      return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.queue.deleted(), parent) : isLive(this.before, parent));
+    });
+  }
+
+  /** The hub's rejection of an edit that it never had, if the rules are known to forbid one of its values. */
+  foresee({ update, relayed }: Edit, url: string): ReturnType<Foresight["rejection"]> {
+    if (relayed || !this.foresight.judges || this.views.now !== "") return null;
+    const { structs, ds } = Y.decodeUpdate(update);
+    for (const struct of structs) {
+      const { parent: holder, key } = placeOf(itemAt(this.before, struct.id));
+      const parent = this.targets.typeOf(holder);
+      // The kind of a root's sequence is not known.
+      if (!parent || (key === null && !parent._item) || !this.isUnsent(struct) || Y.isDeleted(ds, struct.id)) continue;
+      const changes = key === null ? parent instanceof Y.Text : parent._map.get(key)?.deleted === false;
+      // A container may merge with the one that is there.
+      if (changes && struct.content instanceof Y.ContentType) continue;
+      const rejection = this.foresight.rejection(parent, key, changes ? "change" : "add", url);
+      if (rejection) return rejection;
+    }
+    return null;
   }
 
   /** Passes over an edit that the hub or another tab has dealt with. */
@@ -114,10 +155,13 @@ export class Reapplier {
     if (structs.some((struct) => this.isAbsent(struct))) this.noteAbsent(edit);
   }
 
-  /** Passes over a rejected edit. Returns its writes, without those that the hub has accepted. */
-  undo(edit: Edit): Write[] {
+  /**
+   * Passes over a rejected edit. Returns its writes, without those that the hub has accepted.
+   * `invalid`: transactions that overwrite its values are undone too.
+   */
+  undo(edit: Edit, { invalid }: { invalid: boolean }): Write[] {
     const { structs } = this.read(edit);
-    for (const struct of structs) if (this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
+    for (const struct of structs) if (invalid && this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
     this.noteAbsent(edit);
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
     const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
@@ -137,17 +181,15 @@ export class Reapplier {
     return this.views.now !== "" && this.views.now !== this.views.before;
   }
 
-  /** Whether an edit has `deleted` units that it has not `named`, although the old document has their IDs. It had them masked. */
-  private meetsMasked({ update }: Edit, deleted: Deletions, named: Deletions): boolean {
-    if (this.views.before === "" || this.views.before === this.views.now) return false;
-    const own = idsOf(update);
-    for (const { client, clock: first, len } of unitsIn(deleted)) {
-      for (let clock = first; clock < Math.min(first + len, Y.getState(this.before.store, client)); ++clock) {
-        const id = Y.createID(client, clock);
-        if (!Y.isDeleted(named, id) && !contains(own, id) && !Y.isDeleted(this.queue.arrived(), id)) return true;
-      }
-    }
-    return false;
+  /** The units that an edit has `deleted` and not `named`, although the old document has their IDs. Its author had them masked. */
+  private maskedAmong(deleted: Deletions, { madeIn }: Edit, structs: Y.Item[], named: Deletions): Units[] {
+    if (!madeIn && (this.views.before === "" || this.views.before === this.views.now)) return [];
+    const translated = (units: Units[]): Deletions => deletionsFrom(units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ ...to, len })));
+    const seen = [...structs.map(rangeOf), ...unitsIn(named).flatMap((each) => [each, ...this.originalsOf(each)])];
+    const unnamed = outside(unitsIn(deleted), translated(seen));
+    if (unnamed.length === 0) return [];
+    const had = [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len }));
+    return inside(unnamed, translated(outside(had, this.queue.arrived())));
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
@@ -181,14 +223,18 @@ export class Reapplier {
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     const isGone = itemAt(this.before, creation)?.deleted === true;
+    const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
-      if (this.ids.find(ours) && !this.ids.yields(ours.client, ours.clock)) return;
-      this.ids.give(ours, theirs);
-      const content = theirs && itemAt(this.doc, theirs)!.content;
-      if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
+      if (!this.ids.find(ours) || this.ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
     });
-    if (!merges) return void this.overwriting.add(edit);
+    const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(this.doc, theirs)!] : []));
+    // Where only the first writer of a member succeeds, the second must get the hub's rejection.
+    const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>
+      parentSub !== null && !(content instanceof Y.ContentType) && this.foresight.forbids(parent as Type, parentSub, "change");
+    if (!merges || (this.foresight.judges && items.some(isFinal))) return void this.overwriting.add(edit);
+    for (const pair of pairs) this.ids.give(...pair);
+    for (const { content } of items) if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
     this.merged.push(creation);
     this.mergedEdits.add(edit);
   }
@@ -276,7 +322,7 @@ export class Reapplier {
   /** Whether the edit can be sent as it is. */
   private fits(edit: Queued, structs: Y.Item[], ds: Deletions): boolean {
     const { ids, doc } = this;
-    const units = structs.map(({ id, length }) => ({ ...id, len: length }));
+    const units = structs.map(rangeOf);
     if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
     const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
@@ -328,9 +374,15 @@ export class Reapplier {
     return complete;
   }
 
+  /** Whether `struct` is a transaction's write over an invalid member, from which it may have been computed. */
+  private overwritesUndone(struct: Y.Item, edit: Edit): boolean {
+    if (edit.viaView || edit.blind || !struct.origin || !this.undone.has(idKey(struct.origin)) || !this.isAbsent(struct)) return false;
+    return typeof this.targetOf(struct, struct.id, edit)?.key === "string";
+  }
+
   /** Whether a member is set again. That displaces its value at the hub. */
-  private maySet(struct: Y.Item, target: Target, { viaView, blind }: Edit): boolean {
-    if (!viaView && !blind && struct.origin && this.undone.has(idKey(struct.origin))) {
+  private maySet(struct: Y.Item, target: Target, edit: Edit): boolean {
+    if (this.overwritesUndone(struct, edit)) {
       this.undone.add(idKey(struct.lastId));
       return false;
     }
@@ -420,6 +472,11 @@ export class Reapplier {
     const { parent, parentSub, content } = itemAt(this.doc, id)!;
     const isMember = parentSub !== null && content instanceof Y.ContentType && this.targets.rivals.has(parent as Y.AbstractType<unknown>);
     return isMember ? [{ kind: "creation", ...id, len: 1, content: { ...id, len: 0 } }] : [];
+  }
+
+  /** Whether `struct` has content that never reached the hub. */
+  private isUnsent(struct: Struct): struct is Y.Item {
+    return struct instanceof Y.Item && struct.id.clock >= this.ids.end(struct.id.client) && !this.ids.isDropped(struct.id) && this.isAbsent(struct);
   }
 
   private isAbsent({ id, length, content }: Y.Item): boolean {

@@ -5,21 +5,27 @@
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
 import * as Y from "yjs";
-import type { Position } from "../codec.js";
+import type { MessageOf, Position } from "../codec.js";
 import { SynclineError } from "../error.js";
-import type { Outbox } from "../outbox.js";
-import type { Edit, Queued } from "../queue.js";
+import type { Foresight } from "../foresight.js";
+import { unmarked } from "../incarnation.js";
+import { idKey } from "../insertions.js";
+import { placesOf } from "../paths.js";
+import type { Outbox } from "../queue/outbox.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
-import { viewOfDocument, viewOfUpdate, withoutView } from "../view_mark.js";
+import { viewOfDocument } from "../view_mark.js";
+import type { Views } from "../view_mark.js";
+import { ConfirmedState } from "./confirmed.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
-import { placesOf } from "./paths.js";
 import { Made, Reapplier } from "./reapply.js";
-import type { QueueUnits, Views } from "./reapply.js";
+import type { QueueUnits } from "./reapply.js";
 import { Translation } from "./translation.js";
 import { keptAgainst } from "./unnoticed.js";
+import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
 /** The edits that an attempt sends before it waits for the answers. It doubles each time. */
@@ -35,10 +41,18 @@ export interface Origin {
   whyLost: SynclineError;
 }
 
+/** What became of an edit while its document is being rebuilt. */
+export type Outcome =
+  | { kind: "accepted" }
+  /** `partly`: the hub may have accepted some of its writes. */
+  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
+  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
+  | { kind: "taken"; into?: string };
+
 export interface Rebuilt {
   doc: Y.Doc;
-  /** The hub's state, if it is to be stored. */
-  state: Uint8Array | null;
+  /** The hub's state. */
+  state: Uint8Array;
   /** The old edits with a creation that was merged into its rival. */
   merged: Queued[];
   /** The compactions across which edits were reapplied. */
@@ -54,7 +68,7 @@ class Attempt {
   next = 0;
   batch: Queued[] = [];
   batchMax = BATCH_FIRST;
-  readonly rejected: [Queued, Write[]][] = [];
+  readonly rejected: { number: number; error: SynclineError; paths: Set<string>; writes: Write[] }[] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
   private deleted: Deletions | undefined;
@@ -72,10 +86,11 @@ class Attempt {
   };
 
   constructor(
-    private readonly before: Y.Doc,
-    base: Uint8Array[],
+    readonly before: Y.Doc,
+    base: readonly Uint8Array[],
     readonly origin: Origin,
     private readonly outbox: Outbox,
+    private readonly foresight: Foresight,
   ) {
     const { gc, gcFilter, guid, meta } = before;
     this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
@@ -84,12 +99,20 @@ class Attempt {
     if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
   }
 
+  /** Notes a rejected edit. The edits of one batch or turn that the same rule denies share a notice. */
+  reject({ number }: Queued, { error, paths }: { error: SynclineError; paths: string[] }, writes: Write[]): void {
+    let notice = this.rejected.at(-1);
+    if (notice?.number !== number || error.rule === "" || notice.error.rule !== error.rule) this.rejected.push((notice = { number, error, paths: new Set(), writes: [] }));
+    for (const path of paths) notice.paths.add(path);
+    for (const write of writes) notice.writes.push(write);
+  }
+
   /** `incarnation`: that of the edit, if it is not the old document's. */
   reapplier(incarnation = ""): Reapplier {
     let reapplier = this.reappliers.get(incarnation);
     if (!reapplier) {
       const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views)));
+      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views, this.foresight)));
     }
     reapplier.ids.refresh();
     return reapplier;
@@ -99,18 +122,21 @@ class Attempt {
 export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
-  /** Where `base` ends in the hub's log, or null if there is none. */
-  position: Position | null = null;
+  readonly confirmed = new ConfirmedState();
 
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
-  /** The hub's state. Later attempts fetch only what has been added. */
-  private base: Uint8Array[] = [];
   private attempt: Attempt | null = null;
+  private readonly outcomes = new Map<Queued, Outcome>();
+  /** The update that was last sent for each edit. */
+  private readonly posted = new Map<Queued, Uint8Array>();
+  /** The writes of each edit that have no place any more. */
+  private readonly lost = new Map<Queued, Write[]>();
 
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
     private readonly outbox: Outbox,
+    private readonly foresight: Foresight,
     private readonly notices: Notices,
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
@@ -125,32 +151,59 @@ export class Recovery {
     this.attempt = null;
   }
 
+  outcomeOf(item: Queued): Outcome | undefined {
+    return this.outcomes.get(item);
+  }
+
+  settle(item: Queued, outcome: Outcome): void {
+    this.outcomes.set(item, outcome);
+  }
+
+  /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
+  abandon(doc: Y.Doc, matches: (item: Queued) => boolean = () => true): Write[] {
+    const open = this.outbox.take(matches).filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
+    return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
+  }
+
   /** Ends the current attempt, because its channel is gone. */
   interrupt(): void {
     this.attempt = null;
   }
 
-  /** Starts an attempt. `missing` continues the earlier state if it is `complete`, and is the whole state otherwise. */
-  start(before: Y.Doc, { missing, complete, position }: { missing: Uint8Array[]; complete: boolean; position: Position }, origin: Origin): void {
-    this.base = complete && this.position ? [...this.base, ...missing] : missing;
+  /**
+   * Starts an attempt. `missing` continues the confirmed state if it is `complete`, and is the whole state
+   * otherwise. Returns false if the result is not the hub's state, which must then be downloaded.
+   */
+  start(before: Y.Doc, { missing, complete, position, state_vector }: MessageOf<"subscribed">, origin: Origin): boolean {
+    const { confirmed } = this;
+    const updates = missing.map(({ update }) => unmarked(update));
+    if (complete) confirmed.extend(updates, position);
+    else confirmed.reset(updates, position);
     this.active = true;
-    const { doc, views } = (this.attempt = new Attempt(before, this.base, origin, this.outbox));
+    const attempt = new Attempt(before, confirmed.updates, origin, this.outbox, this.foresight);
+    const { doc, views } = attempt;
+    const differs = complete && !confirmed.matches(doc, Y.decodeStateVector(state_vector));
     // The next attempt may get another view, which cannot continue this one.
-    this.position = views.now === "" ? position : null;
-    this.leaveOtherViews(views);
+    if (differs || views.now !== "") confirmed.drop();
+    if (differs) return false;
+    this.attempt = attempt;
+    this.outbox.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
     const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
     for (const item of origin.maps.has("") ? [] : this.outbox.items.filter(({ incarnation }) => !incarnation)) {
+      const outcome = this.outcomes.get(item);
       // A hub that was restored from a backup may have lost what it accepted.
-      if (item.outcome?.kind === "accepted" && !hubHas(item.posted ?? item.update)) item.outcome = null;
-      if (item.outcome?.kind === "rejected" && item.outcome.partly && !hubHas(item.posted ?? item.update)) item.outcome = null;
-      if (item.outcome?.kind === "taken" && (item.outcome.into ?? position.incarnation) !== position.incarnation) item.outcome = null;
-      if (!item.outcome && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
+      const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
+      if (wasStored && !hubHas(this.posted.get(item) ?? item.update)) this.outcomes.delete(item);
+      if (outcome?.kind === "taken" && (outcome.into ?? position.incarnation) !== position.incarnation) this.outcomes.delete(item);
+      if (!this.outcomes.has(item) && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
         const error = new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection");
-        item.outcome = { kind: "rejected", error, paths: [], partly: true };
+        this.settle(item, { kind: "rejected", error, paths: [], partly: true });
       }
     }
+    this.outbox.unbatch((item) => !this.outcomes.has(item));
+    return true;
   }
 
   /** Applies another client's update to the current attempt. */
@@ -161,66 +214,82 @@ export class Recovery {
   /** Sends the next edits that the rebuild waits for. Returns true if there are none, so that `finish` is due. */
   advance(): boolean {
     const { attempt, outbox } = this;
-    if (!attempt || attempt.batch.some(({ outcome }) => !outcome)) return false;
+    if (!attempt || attempt.batch.some((item) => !this.outcomes.has(item))) return false;
     if (attempt.batch.length > 0) attempt.batchMax *= 2;
     attempt.batch = [];
     while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
-      const item = outbox.items[attempt.next++]!;
+      const item = this.takeNext(attempt);
       const edit = this.reapply(attempt, item);
-      if (edit && !this.post(item, edit)) return false;
-      if (edit) attempt.batch.push(item);
+      if (!edit) continue;
+      this.posted.set(item, edit.update);
+      if (!this.post(item, edit)) return false;
+      attempt.batch.push(item);
     }
     return attempt.batch.length === 0;
   }
 
   /** Puts the remaining edits into the new document and the queue, and reports what was undone. */
-  finish(stored: boolean): Rebuilt {
+  finish(position: Position): Rebuilt {
     const { outbox, notices } = this;
     const attempt = this.attempt!;
     const { doc, origin } = attempt;
-    const state = stored ? Y.encodeStateAsUpdate(doc) : null;
-    const { items } = outbox;
-    outbox.items = items.slice(attempt.next).flatMap((item) => {
+    const state = Y.encodeStateAsUpdate(doc);
+    if (attempt.views.now === "") this.confirmed.reset([state], position);
+    const edits: [Queued, Edit][] = [];
+    while (attempt.next < outbox.items.length) {
+      const item = this.takeNext(attempt);
       const edit = this.reapply(attempt, item);
       // A later edit may delete the places.
-      return edit ? [{ ...outbox.queued(edit, item.number), places: placesOf(edit.update, doc, item.places), setbacks: item.setbacks, fixed: item.fixed }] : [];
-    });
-    for (const [{ outcome }, writes] of attempt.rejected) if (outcome?.kind === "rejected") notices.add(outcome.error, outcome.paths, writes);
-    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? item.lost : []));
+      if (edit) edits.push([item, { ...edit, places: placesOf(edit.update, doc, item.places) }]);
+    }
+    const { items } = outbox;
+    outbox.reset(edits);
+    for (const { error, paths, writes } of attempt.rejected) notices.add(error, [...paths], writes);
+    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
     notices.addLost(origin.whyLost, lost(false));
     notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
     this.active = false;
     this.awaited = -1;
-    this.attempt = this.position = null;
-    this.base = [];
-    const merged = items.filter((item) => item.outcome?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
+    this.attempt = null;
+    const merged = items.filter((item) => this.outcomes.get(item)?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
     const crossings = [...origin.maps].flatMap(([from, map]) => {
-      const edits = items.filter(({ incarnation = "", outcome }) => incarnation === from && !outcome);
+      const edits = items.filter((item) => (item.incarnation ?? "") === from && !this.outcomes.has(item));
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
+    for (const each of [this.outcomes, this.posted, this.lost]) each.clear();
     return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
   }
 
-  /** Removes from the resent states what only holds in the view that they were taken from. */
-  private leaveOtherViews({ before, now }: Views): void {
-    for (const item of this.outbox.items.filter(({ relayed }) => relayed)) {
-      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
+  /** Returns the next item to reapply. A turn is first divided if one of its edits cannot be made. */
+  private takeNext(attempt: Attempt): Queued {
+    const item = this.outbox.items[attempt.next]!;
+    if (!this.outcomes.has(item)) {
+      const reapplier = attempt.reapplier(item.incarnation);
+      // Each denial by the hub costs an attempt, so after the first one the client applies the rules itself.
+      const rejection = attempt.rejected.some(({ error }) => error.reason === "denied") && reapplier.foresee(item, this.notices.url);
+      const fails = rejection || (item.wholes?.length && reapplier.lacksPlace(item));
+      if (fails && this.outbox.split(item, attempt.before)) return this.takeNext(attempt);
+      if (rejection) this.settle(item, { kind: "rejected", ...rejection, partly: false });
     }
+    ++attempt.next;
+    return item;
   }
 
   private reapply(attempt: Attempt, item: Queued): Edit | null {
     const reapplier = attempt.reapplier(item.incarnation);
-    if (item.outcome?.kind === "rejected") {
-      item.lost = [];
-      attempt.rejected.push([item, reapplier.undo(item)]);
-    } else if (item.outcome) {
+    const outcome = this.outcomes.get(item);
+    if (outcome?.kind === "rejected") {
+      this.lost.delete(item);
+      // Some values of an edit that was denied whole may be allowed.
+      attempt.reject(item, outcome, reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 }));
+    } else if (outcome) {
       reapplier.skip(item);
     } else {
       const { made, lost } = reapplier.reapply(item);
-      item.lost = lost;
+      this.lost.set(item, lost);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, madeIn: item.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
+      return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }

@@ -1,16 +1,12 @@
 // The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
-import type { SynclineError } from "./error.js";
-import { clocksOf, stateOf } from "./incarnation.js";
-import type { Places } from "./recovery/paths.js";
-import { mergeWholes } from "./recovery/wholes.js";
-import type { Whole } from "./recovery/wholes.js";
-import type { Write } from "./recovery/writes.js";
-import { mergeMarks } from "./tentative/marks.js";
-import type { Mark } from "./tentative/marks.js";
-import { deletionsFrom, standsOn, updateOf, without } from "./updates.js";
-import type { Units } from "./updates.js";
-import { isViewMark } from "./view_mark.js";
+import { clocksOf, stateOf } from "../incarnation.js";
+import type { Places } from "../paths.js";
+import type { Mark } from "../tentative/marks.js";
+import { deletionsFrom, standsOn, updateOf, without } from "../updates.js";
+import type { Units } from "../updates.js";
+import { isViewMark } from "../view_mark.js";
+import type { Whole } from "./wholes.js";
 
 /** An update, with how it was made. */
 export interface Edit {
@@ -18,10 +14,12 @@ export interface Edit {
   marks: Mark[];
   /** It may hold other clients' structs. */
   relayed: boolean;
-  /** It holds the writes that views made in one turn. The hub may accept some of them and reject others. */
+  /** It holds the writes that views made in one turn. Each is an edit of its own. */
   viaView: boolean;
-  /** Recorded under a schema: its view writes that made several edits. */
+  /** Those of its view writes that change several values. Earlier releases stored them only under a schema. */
   wholes?: Whole[] | undefined;
+  /** If it is a batch: the transactions and turns that were merged into it, in order. */
+  members?: Member[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
@@ -34,13 +32,7 @@ export interface Edit {
   places?: Places | undefined;
 }
 
-/** What became of an edit while its document is being rebuilt. */
-export type Outcome =
-  | { kind: "accepted" }
-  /** `partly`: the hub may have accepted some of its writes. */
-  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
-  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
-  | { kind: "taken"; into?: string };
+export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "blind">;
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
@@ -61,47 +53,12 @@ export interface Queued extends Edit {
   incarnation?: string;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
   arrived?: Units[];
-  /** During a rebuild: the update that was last sent for it. */
-  posted?: Uint8Array;
-  outcome: Outcome | null;
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
-  /** During a rebuild: its writes that have no place any more. */
-  lost: Write[];
-}
-
-/** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
-export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
-  const runs: Queued[][] = [];
-  let bytes = 0;
-  for (const item of items) {
-    const last = runs.at(-1)?.at(-1);
-    // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
-    if (joins && bytes + item.update.length <= bytesMax) {
-      runs.at(-1)?.push(item);
-      bytes += item.update.length;
-    } else {
-      runs.push([item]);
-      bytes = item.update.length;
-    }
-  }
-  return runs;
-}
-
-/** One item that does what a run of them does. */
-export function merged(run: Queued[], merge: (updates: Uint8Array[]) => Uint8Array): Queued {
-  if (run.length === 1) return run[0]!;
-  const update = merge(run.map(({ update }) => update));
-  const marks = mergeMarks(update, run.flatMap(({ marks }) => marks));
-  const places = new Map(run.flatMap(({ places }) => [...(places ?? [])]));
-  const wholes = run.every((item) => item.wholes) ? mergeWholes(run.flatMap((item) => item.wholes!)) : undefined;
-  const arrived = run.flatMap((item) => item.arrived ?? []);
-  return { ...run[0]!, update, marks, arrived, places, wholes, viaView: run.some(({ viaView }) => viaView), blind: run.some(({ blind }) => blind), madeIn: run.find(({ madeIn }) => madeIn)?.madeIn, keys: run.flatMap(({ keys }) => keys) };
 }
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
-export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: Pick<Queued, "update">[]): boolean {
+export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {
   const known = clocksAfter(queue, roomStateVector);
   return [...clocksOf(doc)].some(([client, clock]) => clock > (known.get(client) ?? 0) && !isViewMark(client, clock));
 }
@@ -142,7 +99,7 @@ export function lacking(
 }
 
 /** The content of `doc` between the hub's state and the queue, with the deletions that the queue does not make. */
-export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: Pick<Queued, "update">[]): Uint8Array {
+export function beyond(doc: Y.Doc, hubStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): Uint8Array {
   const known = clocksAfter(queue, hubStateVector);
   const ends = new Map<number, number>();
   for (const { update } of queue) {
@@ -166,7 +123,7 @@ function impliedIn(doc: Y.Doc): Uint8Array {
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */
-function clocksAfter(queue: Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
+function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
   const clocks = Y.decodeStateVector(roomStateVector);
   for (const { update } of queue) {
     const { from, to } = Y.parseUpdateMeta(update);

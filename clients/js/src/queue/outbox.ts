@@ -1,0 +1,254 @@
+// The local updates that the hub has not acknowledged, and their numbers on the current channel.
+import * as Y from "yjs";
+import { idKey } from "../insertions.js";
+import { isReapplied } from "../successors.js";
+import { marksIn } from "../tentative/marks.js";
+import type { Mark } from "../tentative/marks.js";
+import { bringsRival } from "../tentative/rivals.js";
+import { deletionsFrom, documentOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
+import { viewOfUpdate, withoutView } from "../view_mark.js";
+import type { Views } from "../view_mark.js";
+import { batchOf, runsOf } from "./batch.js";
+import { partsOf } from "./parts.js";
+import { beyond, hasMore, lacking } from "./queue.js";
+import type { Edit, Queued } from "./queue.js";
+import { editsOf } from "./wholes.js";
+
+/** Unsent updates are merged up to this size, far below the limit of a message. */
+const MERGE_BYTES = 1024 * 1024;
+/** The same offline. A batch must hold several versions of a large value before it can drop one. */
+const BACKLOG_MERGE_BYTES = 4 * MERGE_BYTES;
+/** The bytes that are queued offline before they are merged. */
+const BACKLOG_BYTES = 4 * 1024;
+/** The same under a schema, where a merge costs precision if the hub rejects a write. */
+const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
+
+/** The sequence of an update that must wait for the next channel. */
+const NEVER_ACKNOWLEDGED = Infinity;
+
+/** What an item may begin with, besides its edit. */
+type ItemState = Partial<Pick<Queued, "number" | "fixed" | "setbacks" | "unapplied" | "incarnation">>;
+
+export class Outbox {
+  /** The number of the last update that was added. */
+  last = 0;
+  private queue: Queued[] = [];
+  private sequence = 0;
+  /** The bytes that were queued offline since the last merge, and those that it left. */
+  private backlog = { added: 0, merged: 0 };
+
+  /** `transmit` sends an update under a sequence number. It returns false if there is no channel. */
+  constructor(private readonly transmit: (edit: Edit, sequence: number) => boolean) {}
+
+  /** The queue, oldest first. */
+  get items(): readonly Queued[] {
+    return this.queue;
+  }
+
+  /** The number of the oldest update. Everything below it is acknowledged or rejected. */
+  get first(): number {
+    return this.queue[0]?.number ?? Infinity;
+  }
+
+  /** The updates at the end of the queue that were not sent on this channel. */
+  get unsent(): Queued[] {
+    let first = this.queue.length;
+    while (this.queue[first - 1]?.sequence === 0) --first;
+    return this.queue.slice(first);
+  }
+
+  /** The tentative units of the queue. */
+  get marks(): Mark[] {
+    return this.queue.flatMap(({ marks }) => marks);
+  }
+
+  /**
+   * Whether applying the hub's `update` to `doc` would harm a queued edit. It may bring the rival of a
+   * creation, of which Yjs would delete one, or a copy of the edit that another tab has reapplied.
+   */
+  collides(update: Uint8Array, doc: Y.Doc): boolean {
+    if (this.queue.length === 0) return false;
+    const { marks } = this;
+    if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
+    if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
+    const fresh = new Set([...Y.parseUpdateMeta(update).from.keys()].filter((client) => !doc.store.clients.has(client)));
+    return fresh.size > 0 && this.queue.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
+  }
+
+  /** Drops the marks of the units below `clocks`, which the hub has accepted. */
+  confirm(clocks: Map<number, number>): void {
+    for (const item of this.queue) {
+      if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
+    }
+  }
+
+  /** Queues `edit` at the end, or ahead of `next` and with its number. */
+  add(edit: Edit, next?: Queued, state?: ItemState): Queued {
+    const item = Object.assign(queued(edit, state?.number ?? next?.number ?? ++this.last), state);
+    if (next) this.queue.splice(this.queue.indexOf(next), 0, item);
+    else this.queue.push(item);
+    return item;
+  }
+
+  /** Replaces the queue by the edits that a rebuild has made for its items. */
+  reset(edits: [Queued, Edit][]): void {
+    this.queue = edits.map(([{ number, setbacks, fixed }, edit]) => ({ ...queued(edit, number), setbacks, fixed }));
+  }
+
+  /** Returns the items that are stored under some of `keys`, which another tab has read. They are not merged any more. */
+  markShared(keys: Set<string>): Queued[] {
+    const items = this.queue.filter((item) => item.keys.some((key) => keys.has(key)));
+    for (const item of items) item.fixed = true;
+    return items;
+  }
+
+  /** Removes from the resent states what only holds in the view that they were taken from. */
+  leaveOtherViews({ before, now }: Views): void {
+    for (const item of this.queue.filter(({ relayed }) => relayed)) {
+      if (![now, ""].includes(viewOfUpdate(item.update) || before)) item.update = withoutView(item.update);
+    }
+  }
+
+  /**
+   * Queues, ahead of all else, the content of `doc` that the hub lacks. `own`: earlier sessions wrote
+   * it. Otherwise the hub has lost it, and it may be any client's.
+   */
+  addMissing(doc: Y.Doc, hubStateVector: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
+    const { update, queue } = lacking(doc, hubStateVector, this.queue);
+    this.queue = queue;
+    this.prepend(update, { own, bytesMax });
+  }
+
+  /**
+   * Queues what the hub has lost of the `confirmed` state. Unlike `doc`, that still has the values which
+   * queued edits overwrite, and the hub may reject those edits.
+   */
+  addLost(doc: Y.Doc, confirmed: () => Uint8Array[], hubStateVector: Uint8Array, bytesMax: number): void {
+    if (this.queue.length === 0 || !hasMore(doc, hubStateVector, this.queue)) return;
+    const [base, restoring] = [documentOf(confirmed()), this.queue.filter(({ restores }) => restores)];
+    if (hasMore(base, hubStateVector, restoring)) this.prepend(beyond(base, hubStateVector, restoring), { own: false, bytesMax });
+  }
+
+  /** As `addMissing`, for a given update. It follows the content that is already being restored. */
+  prepend(whole: Uint8Array, { own, bytesMax }: { own: boolean; bytesMax: number }): void {
+    const updates = whole.length > bytesMax ? pieces(whole, bytesMax) : [whole];
+    const restoring = this.take(({ restores }) => restores);
+    this.queue = [...restoring, ...updates.map((update) => queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.queue];
+  }
+
+  /** Replaces the batches that match by their members. */
+  unbatch(matches: (item: Queued) => boolean): void {
+    this.queue = this.queue.flatMap((item) => (item.members && matches(item) ? divided(item, item.members) : [item]));
+  }
+
+  /** Replaces a batch by its members, or a turn by its edits. Returns false if `item`, which `doc` has applied, is one edit. */
+  split(item: Queued, doc: Y.Doc): boolean {
+    if (item.members) {
+      this.unbatch((each) => each === item);
+      return true;
+    }
+    if (item.single || !(item.viaView || item.relayed)) return false;
+    const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), doc) : partsOf(item.update, doc, item.viaView);
+    if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return false;
+    // The elements of one struct have one recorded place.
+    for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
+      const place = origin && item.places?.get(idKey(origin));
+      if (place && !item.places!.has(idKey(id))) item.places!.set(idKey(id), place);
+    }
+    const edits = parts.map(({ structs, deletes, hollow }) => ({
+      update: updateOf(structs, deletionsFrom(deletes)),
+      wholes: [[...structs.map(rangeOf), ...deletes]],
+      hollow: hollow && !item.restores,
+      fixed: true,
+      single: true,
+      setbacks: 0,
+    }));
+    // The copy had all that the turn deleted, also what no part names.
+    const arrived = [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(Y.decodeUpdate(item.update).ds))];
+    this.queue = this.queue.flatMap((each) => (each === item ? divided({ ...item, arrived }, edits) : [each]));
+    return true;
+  }
+
+  /** Removes and returns the items that match. */
+  take(matches: (item: Queued) => boolean): Queued[] {
+    const [taken, left]: [Queued[], Queued[]] = [[], []];
+    for (const item of this.queue) (matches(item) ? taken : left).push(item);
+    this.queue = left;
+    return taken;
+  }
+
+  /** Merges the unsent updates. Returns whether there are fewer now. */
+  mergeUnsent(bytesMax: number): boolean {
+    const { unsent } = this;
+    const runs = runsOf(unsent, Math.min(bytesMax, MERGE_BYTES), () => true);
+    if (runs.length === unsent.length) return false;
+    // `mergeBacklog` has left few overwritten values. They stay, so that a rejected edit lists them.
+    this.queue = [...this.queue.slice(0, -unsent.length), ...runs.map((run) => batchOf(run))];
+    return true;
+  }
+
+  /**
+   * Called for each update that is queued offline. Merges this session's updates whenever they have
+   * grown by a quarter, and reports each merge.
+   */
+  mergeBacklog(doc: Y.Doc, bytesMax: number, schema: boolean, report: (item: Queued) => void): void {
+    const { backlog } = this;
+    backlog.added += this.queue.at(-1)!.update.length;
+    if (backlog.added < Math.max(schema ? BACKLOG_BYTES_WITH_SCHEMA : BACKLOG_BYTES, backlog.merged / 4)) return;
+    const runs = runsOf(this.queue, Math.min(bytesMax, BACKLOG_MERGE_BYTES), ({ writer }) => !writer);
+    this.queue = runs.map((run) => {
+      const item = batchOf(run, doc);
+      if (run.length > 1) report(item);
+      return item;
+    });
+    this.backlog = { added: 0, merged: this.queue.reduce((sum, { update }) => sum + update.length, 0) };
+  }
+
+  /** Sends `edit` for `item`. Returns false if there is no channel; the next one sends everything again. */
+  send(item: Queued, edit: Edit = item): boolean {
+    if (!this.transmit(edit, this.sequence + 1)) return false;
+    item.sequence = ++this.sequence;
+    item.fixed = true;
+    return true;
+  }
+
+  /** Returns the item that was sent under `sequence`. It awaits no further answer. */
+  refused(sequence: number): Queued | undefined {
+    const item = this.queue.find((each) => each.sequence === sequence);
+    if (item) item.sequence = NEVER_ACKNOWLEDGED;
+    return item;
+  }
+
+  /** Returns the items that an `ack` covers. They leave the queue, unless the caller wants to `keep` them. */
+  acknowledged(upto: number, { keep }: { keep: boolean }): Queued[] {
+    const isAnswered = ({ sequence }: Queued): boolean => sequence !== 0 && sequence <= upto;
+    const items = keep ? this.queue.filter(isAnswered) : this.take(isAnswered);
+    for (const item of items) item.sequence = 0;
+    return items;
+  }
+
+  /** Adds the content of a remote update to `arrived` of the newest edit, if there is one. */
+  noteArrival(update: Uint8Array): void {
+    const newest = this.queue.at(-1);
+    for (const struct of newest ? Y.decodeUpdate(update).structs : []) {
+      if (struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)) (newest!.arrived ??= []).push({ ...struct.id, len: struct.length });
+    }
+  }
+
+  /** Marks everything as unsent, for the next channel. */
+  rewind(): void {
+    this.sequence = 0;
+    this.backlog = { added: 0, merged: 0 };
+    for (const item of this.queue) item.sequence = 0;
+  }
+}
+
+/** The items that take the place of `item`. They share its records in the storage, until the rebuild replaces those. */
+function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]): Queued[] {
+  const { marks, arrived = [] } = item;
+  return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
+}
+
+function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+}
