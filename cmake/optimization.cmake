@@ -96,13 +96,13 @@ syncline_optimize_sources(hot syncline_content
                           "alignment|content_node|diff|json_fidelity|likeness|list_plan|record_match|sequence_.*|stored_kind")
 syncline_optimize_sources(warm syncline_content "assign|assignment_records|baseline|cursor|rich_values|rival|tree_xml|typed_form")
 syncline_optimize_sources(warm syncline_room
-                          "calls|compaction_.*|creation|edits|history/(archive|check|history|index|query|settings)|invitations|people|room_rights|subdocuments|table_.*")
+                          "members/(calls|people)|state/compaction_.*|creation|write/edits|history/(archive|check|history|index|query|settings)|room_rights|table/(invitations|subdocuments|table_.*)")
 syncline_optimize_sources(warm syncline_sync
                           "queue/kept|pending_creation|recovery/.*|replica_lifecycle|requests|syncer_.*|talks?|flushes")
 syncline_optimize_sources(cold syncline_command "arguments.*|command_line")
 
 # Sources that need a unit of their own, because their private names clash with those of a neighbour.
-syncline_optimize_sources(hot syncline_room head)
+syncline_optimize_sources(hot syncline_room state/head)
 syncline_optimize_sources(hot syncline_bench bench/yjs_load)
 
 if(SYNCLINE_COMMAND AND LINUX)

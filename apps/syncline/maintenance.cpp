@@ -17,7 +17,7 @@
 #include "peer/receipt_log.hpp"
 #include "peer/settings.hpp"
 #include "room/history/check.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "storage/history_keys.hpp"
 #include "sync/queue/kept.hpp"
 #include "temporary_directory.hpp"

@@ -5,7 +5,7 @@
 #include "connection.hpp"
 #include "crdt/doc.hpp"
 #include "forms.hpp"
-#include "room/edits.hpp"
+#include "room/write/edits.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "bus/address.hpp"
-#include "room/internal.hpp"
+#include "room/table/internal.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::cluster {

@@ -9,7 +9,7 @@
 #include "bus/codec.hpp"
 #include "bus/precondition.hpp"
 #include "encoding/lib0.hpp"
-#include "room/internal.hpp"
+#include "room/table/internal.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::cluster {

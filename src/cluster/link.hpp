@@ -12,7 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "base/executor.hpp"
-#include "room/backlog.hpp"
+#include "room/state/backlog.hpp"
 
 namespace syncline::cluster {
 

@@ -9,7 +9,7 @@
 #include "cluster/tuning.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
-#include "room/internal.hpp"
+#include "room/table/internal.hpp"
 
 namespace syncline::cluster {
 namespace {

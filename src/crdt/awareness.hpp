@@ -4,7 +4,7 @@
 // Each client has one state, a JSON object, and a clock that grows with it; states are sent whole,
 // never stored, and forgotten when nothing was heard of them for half a minute. Bytes in, bytes
 // out: whoever owns one sends what on_update names and hands it what arrives. The hub's side, with
-// owners, is room/presence.hpp; the bytes are the same.
+// owners, is room/members/presence.hpp; the bytes are the same.
 #pragma once
 
 #include <functional>

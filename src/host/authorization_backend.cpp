@@ -5,7 +5,7 @@
 #include "access/login.hpp"
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 
 namespace syncline::host {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "room/backlog.hpp"
+#include "room/state/backlog.hpp"
 #include "transport/connection.hpp"
 
 namespace syncline::host {

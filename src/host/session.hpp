@@ -14,7 +14,7 @@
 #include "bus/bus.hpp"
 #include "host/frame_cache.hpp"
 #include "host/upload.hpp"
-#include "room/backlog.hpp"
+#include "room/state/backlog.hpp"
 #include "transport/connection.hpp"
 
 namespace syncline::host {

@@ -16,7 +16,7 @@
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/upload.hpp"
-#include "room/backlog.hpp"
+#include "room/state/backlog.hpp"
 
 namespace syncline::host {
 

@@ -10,7 +10,7 @@
 #include "crdt/awareness_codec.hpp"
 #include "encoding/lib0.hpp"
 #include "host/tuning.hpp"
-#include "room/presence.hpp"
+#include "room/members/presence.hpp"
 
 namespace syncline::host {
 namespace {

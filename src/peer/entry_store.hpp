@@ -12,7 +12,7 @@
 
 #include "base/callback_scope.hpp"
 #include "peer/entry.hpp"
-#include "room/head.hpp"
+#include "room/state/head.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::peer {

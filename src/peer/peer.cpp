@@ -13,7 +13,7 @@
 #include "peer/set_gossip.hpp"
 #include "peer/status.hpp"
 #include "peer/twins.hpp"
-#include "room/table.hpp"
+#include "room/table/table.hpp"
 
 namespace syncline::peer {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "room/table.hpp"
+#include "room/table/table.hpp"
 
 namespace syncline::peer {
 namespace {

@@ -11,8 +11,8 @@
 #include "base/callback_scope.hpp"
 #include "peer/author.hpp"
 #include "peer/context.hpp"
-#include "room/head.hpp"
 #include "room/replication.hpp"
+#include "room/state/head.hpp"
 
 namespace syncline::peer {
 

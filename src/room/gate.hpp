@@ -6,8 +6,8 @@
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "room/counters.hpp"
-#include "room/head.hpp"
 #include "room/outputs.hpp"
+#include "room/state/head.hpp"
 
 namespace syncline::room {
 

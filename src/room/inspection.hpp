@@ -7,8 +7,8 @@
 #include <string>
 
 #include "access/check.hpp"
-#include "room/presence.hpp"
-#include "room/subscribers.hpp"
+#include "room/members/presence.hpp"
+#include "room/members/subscribers.hpp"
 
 namespace syncline::room {
 

@@ -8,8 +8,8 @@
 #include <optional>
 
 #include "base/fifo.hpp"
-#include "room/object_state.hpp"
 #include "room/ports.hpp"
+#include "room/state/object_state.hpp"
 
 namespace syncline::room {
 

@@ -8,8 +8,8 @@
 #include "base/executor.hpp"
 #include "base/workers.hpp"
 #include "bus/bus.hpp"
-#include "room/backlog.hpp"
 #include "room/counters.hpp"
+#include "room/state/backlog.hpp"
 #include "room/tuning.hpp"
 #include "storage/storage.hpp"
 

@@ -6,9 +6,9 @@
 #include "access/mask.hpp"
 #include "access/warnings.hpp"
 #include "crdt/rewrite.hpp"
-#include "room/edits.hpp"
 #include "room/inspection.hpp"
-#include "room/precondition.hpp"
+#include "room/write/edits.hpp"
+#include "room/write/precondition.hpp"
 
 namespace syncline::room {
 namespace {

@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
-#include "room/encoded_state.hpp"
-#include "room/presence.hpp"
+#include "room/members/presence.hpp"
 #include "room/services.hpp"
+#include "room/state/encoded_state.hpp"
 
 namespace syncline::room {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "access/warnings.hpp"
-#include "room/precondition.hpp"
+#include "room/write/precondition.hpp"
 
 namespace syncline::room {
 namespace {

@@ -15,13 +15,13 @@
 #include <string>
 #include <vector>
 
-#include "room/calls.hpp"
 #include "room/history/recorder.hpp"
-#include "room/people.hpp"
-#include "room/presence_relay.hpp"
+#include "room/members/calls.hpp"
+#include "room/members/people.hpp"
+#include "room/members/presence_relay.hpp"
 #include "room/reads.hpp"
 #include "room/services.hpp"
-#include "room/writes.hpp"
+#include "room/write/writes.hpp"
 
 namespace syncline::room {
 

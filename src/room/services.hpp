@@ -5,9 +5,9 @@
 
 #include "room/gate.hpp"
 #include "room/job_queue.hpp"
-#include "room/room_log.hpp"
-#include "room/subscribers.hpp"
-#include "room/views.hpp"
+#include "room/members/subscribers.hpp"
+#include "room/members/views.hpp"
+#include "room/state/room_log.hpp"
 
 namespace syncline::room {
 

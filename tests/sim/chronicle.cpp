@@ -6,7 +6,7 @@
 #include <set>
 #include <string_view>
 
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 #include "simulation/random.hpp"
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "room/head.hpp"
+#include "room/state/head.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::sim {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "schema/schema.hpp"
 #include "simulation/random.hpp"
 #include "support/folded_update.hpp"

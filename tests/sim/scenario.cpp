@@ -6,7 +6,7 @@
 
 #include "bus/codec.hpp"
 #include "host/tuning.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "sim/attacker.hpp"
 #include "sim/heap.hpp"
 

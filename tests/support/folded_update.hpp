@@ -2,7 +2,7 @@
 // in them.
 #pragma once
 
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "simulation/random.hpp"
 
 namespace syncline::test {

@@ -13,7 +13,7 @@
 #include "host/loopback_connector.hpp"
 #include "peer/links.hpp"
 #include "peer/peer.hpp"
-#include "room/edits.hpp"
+#include "room/write/edits.hpp"
 #include "simulation/disk.hpp"
 #include "simulation/stream_network.hpp"
 #include "sync/syncer.hpp"

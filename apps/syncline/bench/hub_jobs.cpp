@@ -10,7 +10,7 @@
 #include "bench/tombstones.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/update.hpp"
-#include "room/judgement.hpp"
+#include "room/write/judgement.hpp"
 
 namespace syncline::bench {
 namespace {
@@ -31,7 +31,7 @@ std::vector<Bytes> keystrokes(const Bytes& state, std::size_t count, std::string
 }
 
 /// What a room does for an update of somebody who may write everything: decode, judge, integrate,
-/// record whose it is, and encode it again for the log and the others (src/room/writes.cpp).
+/// record whose it is, and encode it again for the log and the others (src/room/write/writes.cpp).
 void hub_update(RecordedRun& run) {
   constexpr std::size_t kUpdates = 10'000;
   std::string text;

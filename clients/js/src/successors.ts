@@ -1,4 +1,4 @@
-// The client IDs under which edits are reapplied. The hub derives them too (src/room/successors.cpp).
+// The client IDs under which edits are reapplied. The hub derives them too (src/room/write/successors.cpp).
 import * as Y from "yjs";
 
 /** How many successors in a row may be unused. One stays unused if the hub rejects all of its edits. */

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
-#include "room/head.hpp"
 #include "room/history/index.hpp"
+#include "room/state/head.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::room {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "room/holders.hpp"
+#include "room/state/holders.hpp"
 
 namespace syncline::room {
 namespace {

@@ -1,7 +1,7 @@
 #include "room/history/check.hpp"
 
 #include "room/history/changes.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "storage/history_keys.hpp"
 
 namespace syncline::room {

@@ -5,9 +5,9 @@
 
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
-#include "room/edits.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
+#include "room/write/edits.hpp"
 
 namespace syncline::room {
 namespace {

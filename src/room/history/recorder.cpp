@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "room/history/history.hpp"
-#include "room/writes.hpp"
+#include "room/write/writes.hpp"
 
 namespace syncline::room {
 

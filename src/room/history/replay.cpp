@@ -2,7 +2,7 @@
 
 #include "crdt/inspect.hpp"
 #include "room/history/changes.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {

@@ -1,5 +1,5 @@
 // Reads and edits by JSON pointer, made by the room itself.
-#include "room/edits.hpp"
+#include "room/write/edits.hpp"
 
 #include <gtest/gtest.h>
 

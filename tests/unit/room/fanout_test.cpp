@@ -1,6 +1,6 @@
 // What subscribers get: batches of updates and awareness changes, and the state for joiners.
 #include "crdt/awareness_codec.hpp"
-#include "room/state_chunks.hpp"
+#include "room/state/state_chunks.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

@@ -1,6 +1,6 @@
 // Costs that must stay in proportion: folding a growing object, and rejecting a large update.
 #include "crdt/inspect.hpp"
-#include "room/object_state.hpp"
+#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 #include "support.hpp"
 

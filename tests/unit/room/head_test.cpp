@@ -1,5 +1,5 @@
 // What is stored of an object beside its document: head, authorship.
-#include "room/head.hpp"
+#include "room/state/head.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What of an update a room takes.
-#include "room/judgement.hpp"
+#include "room/write/judgement.hpp"
 #include "access/authorship.hpp"
 #include "room/tuning.hpp"
 

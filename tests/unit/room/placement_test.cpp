@@ -1,5 +1,5 @@
 // Where structs may come to stand, whichever way they come.
-#include "room/placement.hpp"
+#include "room/write/placement.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Presence: y-protocols' clock rules, and whose a state is.
-#include "room/presence.hpp"
+#include "room/members/presence.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What somebody may not know, or take, whatever way they try.
-#include "room/presence.hpp"
+#include "room/members/presence.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

@@ -1,5 +1,5 @@
 // What the rooms of subdocuments have from the object that names them.
-#include "room/subdocuments.hpp"
+#include "room/table/subdocuments.hpp"
 
 #include "room/tuning.hpp"
 #include "support.hpp"

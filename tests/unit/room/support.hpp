@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "bus/address.hpp"
-#include "room/directory.hpp"
 #include "room/history/settings.hpp"
-#include "room/table.hpp"
+#include "room/table/directory.hpp"
+#include "room/table/table.hpp"
 #include "simulation/random.hpp"
 #include "storage/contents.hpp"
 #include "storage/pending_appends.hpp"

@@ -1,5 +1,5 @@
 // The table of rooms: creating, opening, listing, shutting down.
-#include "room/table.hpp"
+#include "room/table/table.hpp"
 
 #include "base/log.hpp"
 #include "room/tuning.hpp"

@@ -1,9 +1,9 @@
 // The tail of the log in memory, and the counting of acknowledgements.
-#include "room/tail.hpp"
+#include "room/state/tail.hpp"
 
 #include <gtest/gtest.h>
 
-#include "room/member.hpp"
+#include "room/members/member.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {

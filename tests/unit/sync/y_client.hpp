@@ -7,7 +7,7 @@
 #include "host/y_protocol.hpp"
 #include "host/y_session.hpp"
 #include "hyperties.hpp"
-#include "room/presence.hpp"
+#include "room/members/presence.hpp"
 #include "transport/loopback.hpp"
 
 namespace syncline::sync {

@@ -1,0 +1,194 @@
+#include "room/members/people.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "access/warnings.hpp"
+#include "bus/address.hpp"
+#include "room/creation.hpp"
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+using ChangedRights = PeopleChange::Rights;
+
+/// Parses an identity that is not anonymous. `action` completes "anonymous sessions cannot".
+Result<std::string> named_identity(const std::string& text, const char* action) {
+  SYNCLINE_TRY_ASSIGN(identity, bus::identity_url(text));
+  if (access::is_anonymous(identity))
+    return Error(Code::kMalformed, std::string("anonymous sessions cannot ") + action);
+  return identity;
+}
+
+/// An `epoch` of 0 matches any.
+Result<void> expect_epoch(const Head& head, std::uint64_t epoch) {
+  if (epoch == 0 || epoch == head.epoch) return {};
+  return Error(
+      Code::kConflict, "epoch",
+      head.url + " has epoch " + std::to_string(head.epoch) + ", not " + std::to_string(epoch));
+}
+
+void withdraw(PeopleChange& change, const std::string& identity, Notice notice) {
+  change.changed = true;
+  change.notices.push_back({identity, std::move(notice), true});
+}
+
+void withdraw_offer(Head& head, PeopleChange& change) {
+  if (const std::optional<Offered> offered = std::exchange(head.offered, std::nullopt))
+    withdraw(change, offered->to, bus::Offer{.url = head.url});
+}
+
+void withdraw_invitation(Head& head, PeopleChange& change, const std::string& identity) {
+  std::erase_if(head.invited, [&](const Invited& one) { return one.identity == identity; });
+  withdraw(change, identity, bus::Invitation{.url = head.url});
+}
+
+/// Removes the notice that `by` has declined `what`, if there is one.
+void withdraw_decline(Head& head, PeopleChange& change, std::string_view what,
+                      std::string_view by) {
+  const auto found = std::ranges::find_if(
+      head.declined, [&](const Declined& one) { return one.what == what && one.by == by; });
+  if (found == head.declined.end()) return;
+  withdraw(change, found->to, head.told(*found));
+  head.declined.erase(found);
+}
+
+/// The old owner stays among the invited, unless they `leave`.
+Result<PeopleChange> give_to(Head& head, const std::string& identity, bool leave) {
+  PeopleChange change{.changed = true, .rights = ChangedRights::kAfterReply};
+  const bool owned = !access::is_anonymous(head.owner);
+  if (owned && !leave) SYNCLINE_TRY(add_invited(head, {head.owner, identity, false}));
+  head.leave_parent();
+  if (owned && leave) withdraw_invitation(head, change, head.owner);
+  head.owner = identity;
+  head.kicked.erase(identity);
+  ++head.epoch;
+  withdraw_offer(head, change);
+  return change;
+}
+
+}  // namespace
+
+Result<void> add_invited(Head& head, const Invited& invited) {
+  if (head.find_invited(invited.identity) == nullptr)
+    SYNCLINE_TRY(check_invited(head.all_invited(), head.url, 1));
+  head.leave_parent();
+  std::erase_if(head.invited, [&](const Invited& one) { return one.identity == invited.identity; });
+  head.invited.push_back(invited);
+  head.kicked.erase(invited.identity);
+  return {};
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request) {
+  SYNCLINE_TRY_ASSIGN(identity, named_identity(request.identity, "be invited"));
+  SYNCLINE_TRY(add_invited(head, {identity, by.identity, true}));
+  // The rules may name the invited.
+  PeopleChange change{.changed = true, .rights = ChangedRights::kBeforeReply};
+  withdraw_decline(head, change, bus::kInvitation, identity);
+  change.notices.push_back({identity, bus::Invitation{.url = head.url, .from = by.identity}});
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& /*by*/, const bus::Kick& request) {
+  SYNCLINE_TRY_ASSIGN(
+      identity, named_identity(request.identity, "be kicked: change the access rules instead"));
+  if (identity == head.owner)
+    return Error(Code::kConflict, "owner",
+                 identity + " owns " + head.url + ": transfer ownership first");
+  if (head.all_kicked().size() >= kKicked || request.reason.size() > kReasonBytes)
+    return Error(Code::kTooLarge, "an object can ban at most " + std::to_string(kKicked) +
+                                      " identities, each with a reason of at most " +
+                                      std::to_string(kReasonBytes) + " bytes");
+  PeopleChange change{.rights = ChangedRights::kBeforeReply};
+  head.leave_parent();
+  if (head.offered && (head.offered->to == identity || head.offered->from == identity))
+    withdraw_offer(head, change);
+  head.kicked.insert_or_assign(identity, request.reason);
+  withdraw_invitation(head, change, identity);
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request) {
+  SYNCLINE_TRY(expect_epoch(head, request.if_epoch));
+  PeopleChange change;
+  if (request.to.empty()) {
+    withdraw_offer(head, change);
+    return change;
+  }
+  SYNCLINE_TRY_ASSIGN(to, named_identity(request.to, "own objects"));
+  if (to == head.owner) return change;
+  if (request.at_once) return give_to(head, to, request.leave);
+  if (head.is_on_offer(by.now_ms)) {
+    if (head.offered->to != to)
+      return Error(Code::kConflict, "pending",
+                   head.url + " is already offered to " + head.offered->to +
+                       ": withdraw that offer first, or wait for the answer");
+    if (head.offered->leave == request.leave) return change;
+  }
+  // The parent's rights must not change the object while it is on offer.
+  head.leave_parent();
+  withdraw_offer(head, change);
+  withdraw_decline(head, change, bus::kOwnership, to);
+  head.offered = Offered{to, by.identity, by.now_ms + kOfferedForMs, request.leave};
+  change.changed = true;
+  change.notices.push_back({to, head.offer()});
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by,
+                                   const bus::TakeOver& /*request*/) {
+  if (by.identity == head.owner) return PeopleChange();
+  return give_to(head, by.identity, head.offered->leave);
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Decline& request) {
+  if (request.reason.size() > kReasonBytes)
+    return Error(Code::kTooLarge,
+                 "a reason can have at most " + std::to_string(kReasonBytes) + " bytes");
+  const bool ownership = request.what == bus::kOwnership;
+  if (!ownership && request.what != bus::kInvitation)
+    return Error(
+        Code::kMalformed,
+        "\"" + request.what + "\" cannot be declined: expected \"ownership\" or \"invitation\"");
+  const Invited* const invited = head.find_invited(by.identity);
+  std::string asked_by;
+  if (ownership && head.offered && head.offered->to == by.identity) asked_by = head.offered->from;
+  if (!ownership && invited != nullptr && invited->pending) asked_by = invited->from;
+  PeopleChange change;
+  if (asked_by.empty()) return change;
+  ownership ? withdraw_offer(head, change) : withdraw_invitation(head, change, by.identity);
+  if (!ownership) change.rights = ChangedRights::kBeforeReply;
+  if (head.declined.size() >= kDeclined)
+    withdraw_decline(head, change, head.declined.front().what, head.declined.front().by);
+  head.declined.push_back({asked_by, request.what, by.identity, request.reason});
+  change.notices.push_back({asked_by, head.told(head.declined.back())});
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Heard& request) {
+  const auto is_theirs = [&](const Declined& one) {
+    return one.to == by.identity && one.what == request.what && one.by == request.by;
+  };
+  PeopleChange change;
+  if (std::ranges::any_of(head.declined, is_theirs))
+    withdraw_decline(head, change, request.what, request.by);
+  return change;
+}
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request) {
+  SYNCLINE_TRY(expect_epoch(head, request.if_epoch));
+  SYNCLINE_TRY_ASSIGN(rules, rules_for(request.access, head.owner));
+  head.leave_parent();
+  head.rules = std::move(rules);
+  access::log_warnings(head.url, head.rules, by.policy);
+  ++head.epoch;
+  PeopleChange change{.changed = true, .rights = ChangedRights::kAfterReply};
+  // Only the old rules may have allowed the offer.
+  if (head.offered && head.offered->from != head.owner && head.offered->from != by.identity)
+    withdraw_offer(head, change);
+  return change;
+}
+
+}  // namespace syncline::room

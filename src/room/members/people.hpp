@@ -1,0 +1,51 @@
+// The requests that change who may use an object: invitations, kicks, ownership and rules.
+//
+// Each edits the head and returns what the room must do about it. An error leaves the head as it
+// was.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "room/state/head.hpp"
+#include "room/table/invitations.hpp"
+
+namespace syncline::room {
+
+struct PeopleChange {
+  struct Announcement {
+    std::string identity;
+    Notice notice;
+    /// The notice is withdrawn.
+    bool is_over = false;
+  };
+  /// Whether the subscribers' rights may differ now, and when they are told.
+  enum class Rights { kSame, kBeforeReply, kAfterReply };
+
+  /// Whether the head must be logged. The notices are sent once it is durable.
+  bool changed = false;
+  Rights rights = Rights::kSame;
+  std::vector<Announcement> notices = {};
+};
+
+struct Requester {
+  const std::string& identity;
+  std::int64_t now_ms = 0;
+  /// The hub's groups and roles; may be null.
+  const access::Policy* policy = nullptr;
+};
+
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Invite& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Kick& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Transfer& request);
+/// REQUIRES: the object is offered to `by`, or is theirs already.
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::TakeOver& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Decline& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::Heard& request);
+Result<PeopleChange> change_people(Head& head, const Requester& by, const bus::SetAccess& request);
+
+/// Adds an identity to the list of invited, and lifts its ban. Error: kTooLarge.
+Result<void> add_invited(Head& head, const Invited& invited);
+
+}  // namespace syncline::room

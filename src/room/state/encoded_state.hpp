@@ -1,0 +1,25 @@
+// EncodedState: an object's state as one update, kept so that joiners share one buffer.
+#pragma once
+
+#include "room/state/object_state.hpp"
+#include "room/state/state_chunks.hpp"
+
+namespace syncline::room {
+
+/// Thread: whichever has the document.
+class EncodedState {
+ public:
+  /// Returns the whole state of `state.doc` as a v1 update, without deleted content.
+  SharedBytes get(const ObjectState& state);
+  /// Whether get() would return at once.
+  bool is_current(const ObjectState& state) const;
+  bool empty() const { return bytes_ == nullptr; }
+
+ private:
+  /// Describes `bytes_`, unless that was encoded in one piece.
+  StateChunks chunks_;
+  SharedBytes bytes_;
+  bus::Position position_;
+};
+
+}  // namespace syncline::room

@@ -1,0 +1,313 @@
+#include "room/state/head.hpp"
+
+#include <algorithm>
+
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+using encoding::Reader;
+using encoding::Writer;
+
+/// 1 had no offers of ownership, and nobody was kicked; 2 no offers of an owner who leaves, and
+/// forgot who said no; 3 forgot what was deleted before; 4 knew of no subdocuments; 5 forgot whose
+/// refused values replaced others; 6 forgot which requests had made deleted objects.
+constexpr std::uint64_t kPlainFormat = 7;
+/// Adds `auto_compact`. Only objects that use compaction have it, so older versions read the
+/// others.
+constexpr std::uint64_t kCompactionFormat = 8;
+/// Adds `outbox`. Only objects with undelivered events have it.
+constexpr std::uint64_t kOutboxFormat = 9;
+/// Adds `history`. Only objects that have one have it.
+constexpr std::uint64_t kHistoryFormat = 10;
+/// Adds `templates`, and a flag before `history`. Only objects with templates have it.
+constexpr std::uint64_t kTemplatesFormat = 11;
+/// Adds nothing. Only objects whose rules hide parts or name `self` have it, so that older versions
+/// refuse to open them.
+constexpr std::uint64_t kPartialFormat = 12;
+constexpr std::uint64_t kFormat = kPartialFormat;
+
+bool needs_partial_format(const access::Rule& rule) {
+  return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
+}
+
+/// Milliseconds since 1970 fit a varUint; clocks set before then are recorded as 1970.
+std::uint64_t from_ms(std::int64_t ms) { return ms < 0 ? 0 : static_cast<std::uint64_t>(ms); }
+std::int64_t to_ms(std::uint64_t ms) { return static_cast<std::int64_t>(ms); }
+
+bool read_flag(Reader& reader) {
+  const std::uint8_t byte = reader.u8();
+  if (byte > 1) reader.fail("a flag is neither 0 nor 1");
+  return byte == 1;
+}
+
+}  // namespace
+
+Result<void> check_invited(const std::vector<Invited>& invited, const std::string& url,
+                           std::size_t more) {
+  std::size_t bytes = (invited.size() + more) * url.size();
+  for (const Invited& one : invited) bytes += one.identity.size() + one.from.size();
+  if (invited.size() + more <= kInvited && bytes <= kInvitedBytes) return {};
+  return Error(Code::kTooLarge, "an object can have at most " + std::to_string(kInvited) +
+                                    " invited identities, and the URLs in its invitations "
+                                    "(invitee, inviter and object) at most " +
+                                    std::to_string(kInvitedBytes) + " bytes in total");
+}
+
+access::Subject Head::subject(std::string_view identity, const access::Token* token) const {
+  access::Subject out;
+  out.identity = identity;
+  // Where there are no tokens everybody is believed, and what nobody owns is everybody's who has a
+  // name: nobody else could delete it.
+  const bool unowned = token == nullptr && access::is_anonymous(owner);
+  out.owner = !access::is_anonymous(identity) && (identity == owner || unowned);
+  out.invited = find_invited(identity) != nullptr;
+  out.grant = access::role_on(token, url);
+  if (token != nullptr) {
+    out.groups = token->groups;
+    out.roles = token->roles;
+  }
+  // An administrator cannot be sent away.
+  if (find_kicked(out.identity) != nullptr && out.grant != access::Role::kAdmin)
+    out.grant = access::Role::kNone;
+  return out;
+}
+
+access::Circumstances Head::circumstances(std::int64_t now_ms, const access::Policy* policy) const {
+  access::Circumstances now{.now_ms = now_ms, .schema = {}, .hub = policy};
+  // A schema is known by its name: itself, or its $id.
+  const Value* name = schema.is_object() ? schema.find("$id") : &schema;
+  if (name != nullptr && name->is_string()) now.schema = name->string();
+  return now;
+}
+
+bool Head::is_public() const {
+  return access::is_anonymous(owner) && rules == access::Rules::open() && invited.empty() &&
+         kicked.empty() && !offered && !parent;
+}
+
+void Head::succeed(const Head& tombstone) {
+  outbox = tombstone.outbox;
+  buried = tombstone.buried;
+  buried_nonces = tombstone.buried_nonces;
+  buried_nonces.push_back(tombstone.nonce);
+  if (buried_nonces.size() > kBuriedNonces) buried_nonces.erase(buried_nonces.begin());
+}
+
+void Head::bury(const crdt::StateVector& clocks, const std::vector<crdt::ClientId>& retired) {
+  const auto add = [this](crdt::ClientId client, crdt::Clock clock) {
+    if (buried.size() < kBuriedClients) buried.set(client, clock);
+  };
+  // The IDs of hot keys are consecutive, and come last.
+  for (const auto& [client, clock] : clocks.clocks())
+    if (clocks.get(client - 1) == 0) add(client, clock);
+  for (const crdt::ClientId client : retired) add(client, 1);
+  for (const auto& [client, clock] : clocks.clocks()) add(client, clock);
+}
+
+bool Head::buries(const std::string& create_nonce) const {
+  if (create_nonce.empty()) return false;
+  return (deleted_ms && create_nonce == nonce) ||
+         std::ranges::count(buried_nonces, create_nonce) > 0;
+}
+
+std::shared_ptr<const Heritage> Head::for_subdocuments() const {
+  if (heritage) return heritage;
+  Heritage out{owner, rules.for_subdocuments(), invited, kicked};
+  // Nobody is asked again for each of them.
+  for (Invited& one : out.invited) one.pending = false;
+  return std::make_shared<const Heritage>(std::move(out));
+}
+
+void Head::inherit(std::shared_ptr<const Heritage> rights) {
+  owner = rights->owner;
+  rules = rights->rules;
+  invited.clear();
+  kicked.clear();
+  heritage = std::move(rights);
+}
+
+void Head::leave_parent() {
+  parent.reset();
+  if (const auto rights = std::exchange(heritage, nullptr)) {
+    invited = rights->invited;
+    kicked = rights->kicked;
+  }
+}
+
+const Invited* Head::find_invited(std::string_view identity) const {
+  const auto found = std::ranges::find(all_invited(), identity, &Invited::identity);
+  return found == all_invited().end() ? nullptr : &*found;
+}
+
+const std::string* Head::find_kicked(const std::string& identity) const {
+  const auto found = all_kicked().find(identity);
+  return found == all_kicked().end() ? nullptr : &found->second;
+}
+
+bus::Offer Head::offer() const {
+  return {.url = url, .from = offered->from, .until_ms = from_ms(offered->until_ms)};
+}
+
+bus::Declined Head::told(const Declined& no) const {
+  return {.url = url, .what = no.what, .by = no.by, .reason = no.reason};
+}
+
+Bytes Head::encode() const {
+  Writer writer;
+  std::uint64_t format = auto_compact || is_compacted() ? kCompactionFormat : kPlainFormat;
+  if (!outbox.empty()) format = kOutboxFormat;
+  if (history) format = kHistoryFormat;
+  if (!templates.empty()) format = kTemplatesFormat;
+  if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
+  writer.var_uint(format);
+  writer.var_string(url);
+  writer.var_string(owner);
+  writer.any((parent ? access::Rules::closed() : rules).print());
+  writer.var_uint(epoch);
+  writer.var_string(incarnation);
+  writer.var_uint(from_ms(created_ms));
+  writer.any(schema);
+  writer.var_string(nonce);
+  writer.var_uint(invited.size());
+  for (const Invited& one : invited) {
+    writer.var_string(one.identity);
+    writer.var_string(one.from);
+    writer.u8(one.pending ? 1 : 0);
+  }
+  writer.u8(durable ? 1 : 0);
+  writer.var_uint(base_seq);
+  refused.write_v1(writer);
+  holders.write_fresh(writer);
+  writer.u8(deleted_ms ? 1 : 0);
+  if (deleted_ms) writer.var_uint(from_ms(*deleted_ms));
+  writer.u8(offered ? 1 : 0);
+  if (offered) {
+    writer.var_string(offered->to);
+    writer.var_string(offered->from);
+    writer.var_uint(from_ms(offered->until_ms));
+    writer.u8(offered->leave ? 1 : 0);
+  }
+  writer.var_uint(kicked.size());
+  for (const auto& [identity, reason] : kicked) {
+    writer.var_string(identity);
+    writer.var_string(reason);
+  }
+  writer.var_uint(declined.size());
+  for (const Declined& one : declined) {
+    writer.var_string(one.to);
+    writer.var_string(one.what);
+    writer.var_string(one.by);
+    writer.var_string(one.reason);
+  }
+  writer.var_bytes(buried.encode());
+  writer.u8(parent ? 1 : 0);
+  if (parent) {
+    writer.var_string(parent->url);
+    writer.var_string(parent->incarnation);
+  }
+  writer.var_uint(kept.size());
+  for (const auto& [identity, values] : kept) {
+    writer.var_string(identity);
+    values.write_v1(writer);
+  }
+  writer.var_uint(buried_nonces.size());
+  for (const std::string& one : buried_nonces) writer.var_string(one);
+  if (format >= kCompactionFormat) writer.u8(auto_compact ? 1 : 0);
+  if (format >= kOutboxFormat) outbox.write(writer);
+  if (format >= kTemplatesFormat) writer.u8(history ? 1 : 0);
+  if (history) history->write(writer);
+  if (format >= kTemplatesFormat) templates.write(writer);
+  return writer.take();
+}
+
+bool Head::may_have_events(ByteView bytes) { return Reader(bytes).var_uint() >= kOutboxFormat; }
+
+Result<Head> Head::decode(ByteView bytes) {
+  Reader reader(bytes);
+  const std::uint64_t format = reader.var_uint();
+  if (!reader.failed() && format > kFormat)
+    return Error(Code::kUnavailable,
+                 "an object was stored by a newer version of Syncline (head format " +
+                     std::to_string(format) + ", this one reads up to " + std::to_string(kFormat) +
+                     "): run that version");
+  if (format == 0) reader.fail("invalid format 0");
+  Head head;
+  head.url = reader.var_string();
+  head.owner = reader.var_string();
+  const Value rules = reader.any();
+  head.epoch = reader.var_uint();
+  head.incarnation = reader.var_string();
+  head.created_ms = to_ms(reader.var_uint());
+  head.schema = reader.any();
+  head.nonce = reader.var_string();
+  const std::uint64_t count = reader.var_uint();
+  for (std::uint64_t i = 0; i < count && !reader.failed(); ++i) {
+    Invited one;
+    one.identity = reader.var_string();
+    one.from = reader.var_string();
+    one.pending = read_flag(reader);
+    head.invited.push_back(std::move(one));
+  }
+  head.durable = read_flag(reader);
+  head.base_seq = reader.var_uint();
+  head.refused = crdt::IdSet::read_v1(reader);
+  head.holders = Holders::read(reader);
+  if (read_flag(reader)) head.deleted_ms = to_ms(reader.var_uint());
+  if (format > 1 && read_flag(reader)) {
+    Offered& offered = head.offered.emplace();
+    offered.to = reader.var_string();
+    offered.from = reader.var_string();
+    offered.until_ms = to_ms(reader.var_uint());
+    offered.leave = format > 2 && read_flag(reader);
+  }
+  const std::uint64_t kicks = format > 1 ? reader.var_uint() : 0;
+  for (std::uint64_t i = 0; i < kicks && !reader.failed(); ++i) {
+    const std::string identity(reader.var_string());
+    head.kicked.emplace(identity, reader.var_string());
+  }
+  const std::uint64_t noes = format > 2 ? reader.var_uint() : 0;
+  for (std::uint64_t i = 0; i < noes && !reader.failed(); ++i) {
+    Declined one;
+    one.to = reader.var_string();
+    one.what = reader.var_string();
+    one.by = reader.var_string();
+    one.reason = reader.var_string();
+    head.declined.push_back(std::move(one));
+  }
+  if (format > 3) {
+    const ByteView buried = reader.var_bytes();
+    if (!reader.failed()) {
+      SYNCLINE_TRY_ASSIGN(clocks, crdt::StateVector::decode(buried));
+      head.buried = std::move(clocks);
+    }
+  }
+  if (format > 4 && read_flag(reader)) {
+    Origin& parent = head.parent.emplace();
+    parent.url = reader.var_string();
+    parent.incarnation = reader.var_string();
+  }
+  const std::uint64_t keepers = format > 5 ? reader.var_uint() : 0;
+  for (std::uint64_t i = 0; i < keepers && !reader.failed(); ++i) {
+    const std::string identity(reader.var_string());
+    head.kept.emplace(identity, crdt::IdSet::read_v1(reader));
+  }
+  const std::uint64_t nonces = format > 6 ? reader.var_uint() : 0;
+  for (std::uint64_t i = 0; i < nonces && !reader.failed(); ++i)
+    head.buried_nonces.emplace_back(reader.var_string());
+  head.auto_compact = format > 7 && read_flag(reader);
+  if (format >= kOutboxFormat) head.outbox = EventOutbox::read(reader);
+  if (format >= kTemplatesFormat ? read_flag(reader) : format == kHistoryFormat)
+    head.history = HistoryMark::read(reader);
+  if (format >= kTemplatesFormat) head.templates = Templates::read(reader);
+  if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
+  if (reader.failed())
+    return Error(Code::kMalformed,
+                 "the stored object metadata is damaged: " + reader.error().message());
+  SYNCLINE_TRY_ASSIGN(parsed, access::Rules::parse(rules));
+  head.rules = std::move(parsed);
+  return head;
+}
+
+}  // namespace syncline::room

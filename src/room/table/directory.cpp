@@ -1,0 +1,201 @@
+#include "room/table/directory.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "access/decide.hpp"
+#include "base/log.hpp"
+#include "bus/address.hpp"
+#include "room/tuning.hpp"
+#include "storage/history_keys.hpp"
+
+namespace syncline::room {
+
+Directory::Directory(Ports ports)
+    : ports_(std::move(ports)),
+      attached_(ports_.bus.attach(bus::Address(bus::kRooms), *this,
+                                  [this](const bus::Message& message) { receive(message); })) {}
+
+Result<void> Directory::pass(const bus::Message& message) const {
+  // A list is authorized object by object.
+  if (std::holds_alternative<bus::List>(message.body) ||
+      std::holds_alternative<bus::Hello>(message.body) ||
+      std::holds_alternative<bus::Unsubscribe>(message.body) ||
+      std::holds_alternative<bus::Internal>(message.body))
+    return {};
+  return Error(
+      Code::kMalformed, "unknown_message",
+      "the message \"" + std::string(bus::name_of(message.body)) + "\" needs the URL of an object");
+}
+
+void Directory::receive(const bus::Message& message) {
+  if (const auto* request = std::get_if<bus::List>(&message.body)) {
+    list(message, *request);
+  } else if (const auto* listed = internal_in<VolatileListed>(message)) {
+    add_volatile(*listed);
+  } else if (std::holds_alternative<bus::Hello>(message.body)) {
+    hello(message);
+  } else if (std::holds_alternative<bus::Unsubscribe>(message.body)) {
+    invitations_.session_ended(message);
+    if (index_ == Index::kNone)
+      std::erase_if(greeted_, [&](const bus::Message& one) { return one.from == message.from; });
+  } else if (const auto* added = internal_in<NoticeAdded>(message)) {
+    invitations_.add(added->identity, added->notice);
+    announce(added->identity, added->notice);
+  } else if (const auto* removed = internal_in<NoticeRemoved>(message)) {
+    invitations_.remove(removed->identity, removed->notice);
+  }
+}
+
+void Directory::send(const bus::Address& to, bus::Body body) {
+  ports_.bus.send({.from = bus::Address(bus::kRooms), .to = to, .body = std::move(body)});
+}
+
+// ---- lists -------------------------------------------------------------------------------------
+
+void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+               const Ports& ports, std::vector<bus::Entry>& entries) {
+  if (head.deleted_ms) return;
+  const access::Subject subject = head.subject(identity, token);
+  if (!access::decide(head.rules, subject, access::Action::kRead, {},
+                      head.circumstances(ports.clock.wall_ms(), ports.policy))
+           .allow)
+    return;
+  entries.push_back({head.url, Value::object({{"owner", head.owner},
+                                              {"access", head.rules.print()},
+                                              {"durable", head.durable},
+                                              {"created_ms", head.created_ms}})});
+}
+
+void Directory::list(const bus::Message& message, const bus::List& request) {
+  const Result<std::string> glob = bus::url_glob(request.glob);
+  if (!glob.ok()) return ports_.bus.refuse(message, glob.error());
+  if (glob->size() > kGlobBytes)
+    return ports_.bus.refuse(
+        message, Error(Code::kTooLarge, "the glob has " + std::to_string(glob->size()) +
+                                            " bytes; the limit is " + std::to_string(kGlobBytes)));
+  const std::uint64_t limit =
+      std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
+  const std::uint64_t id = ++last_listing_;
+  std::vector<bus::Address> tables;
+  if (const bus::Gateway* const gateway = ports_.bus.gateway()) tables = gateway->remote_tables();
+  for (std::size_t shard = 0; shard < ports_.bus.shards(); ++shard)
+    tables.push_back(table_address(shard));
+  listings_.emplace(id, Listing{.request = message,
+                                .glob = *glob,
+                                .after = request.after,
+                                .limit = static_cast<std::size_t>(limit),
+                                .tables_left = tables.size()});
+  for (const bus::Address& table : tables)
+    send_internal(ports_.bus, table,
+                  ListVolatile{.listing = id,
+                               .glob = *glob,
+                               .after = request.after,
+                               .identity = message.identity,
+                               .token = message.token});
+}
+
+void Directory::add_volatile(const VolatileListed& listed) {
+  const auto found = listings_.find(listed.listing);
+  if (found == listings_.end()) return;
+  if (!listed.entries.ok()) return fail_list(listed.listing, listed.entries.error());
+  Listing& listing = found->second;
+  std::ranges::copy(*listed.entries, std::back_inserter(listing.in_memory));
+  if (--listing.tables_left == 0) read_page(listed.listing);
+}
+
+void Directory::read_page(std::uint64_t id) {
+  Listing& listing = listings_.at(id);
+  const std::size_t page = std::max(listing.limit, kListPage);
+  const auto on_page = scope_.bind(
+      [this, &listing, id, page](const Result<std::vector<storage::ListEntry>>& entries) {
+        if (!entries.ok()) return fail_list(id, entries.error());
+        for (const storage::ListEntry& entry : *entries) {
+          if (storage::is_history_key(entry.object)) return finish_list(id);
+          listing.after = entry.object;
+          if (const Result<Head> head = Head::decode(entry.head); head.ok())
+            add_entry(*head, listing.request.identity, listing.request.token.get(), ports_,
+                      listing.stored);
+          if (listing.stored.size() == listing.limit) return finish_list(id);
+        }
+        entries->size() == page ? read_page(id) : finish_list(id);
+      });
+  ports_.storage.list(listing.glob, listing.after, page, on_page);
+}
+
+void Directory::finish_list(std::uint64_t id) {
+  Listing listing = std::move(listings_.extract(id).mapped());
+  std::vector<bus::Entry> entries = std::move(listing.stored);
+  std::ranges::move(listing.in_memory, std::back_inserter(entries));
+  std::ranges::sort(entries, {}, &bus::Entry::url);
+  if (entries.size() > listing.limit) entries.resize(listing.limit);
+  send(listing.request.from, bus::Entries{.request = bus::request_of(listing.request.body),
+                                          .entries = std::move(entries)});
+}
+
+void Directory::fail_list(std::uint64_t id, const Error& error) {
+  ports_.bus.refuse(listings_.extract(id).mapped().request, error);
+}
+
+// ---- invitations -------------------------------------------------------------------------------
+
+void Directory::hello(const bus::Message& message) {
+  if (access::is_anonymous(message.identity)) return;
+  invitations_.session_began(message);
+  if (index_ == Index::kReady) return send_notices(message);
+  greeted_.push_back(message);
+  if (std::exchange(index_, Index::kBuilding) == Index::kNone) index_invitations({});
+}
+
+void Directory::send_notices(const bus::Message& hello) {
+  for (const Notice& notice : invitations_.waiting_for(hello.identity, ports_.clock.wall_ms()))
+    if (access::role_on(hello.token.get(), url_of(notice)) != access::Role::kNone)
+      send(hello.from, body_of(notice));
+}
+
+void Directory::announce(const std::string& identity, const Notice& notice) {
+  for (const bus::Address& session : invitations_.sessions_of(identity, url_of(notice)))
+    send(session, body_of(notice));
+}
+
+void Directory::refresh() {
+  if (index_ == Index::kReady) return index_invitations({});
+  if (index_ == Index::kBuilding || greeted_.empty()) return;
+  index_ = Index::kBuilding;
+  index_invitations({});
+}
+
+void Directory::index_head(const Head& head) {
+  if (head.deleted_ms) return;
+  const bool offers = head.is_on_offer(ports_.clock.wall_ms());
+  for (const auto& [identity, notice] : notices_of(head))
+    if (invitations_.add(identity, notice) && index_ == Index::kReady &&
+        (offers || !std::holds_alternative<bus::Offer>(notice)))
+      announce(identity, notice);
+}
+
+/// Reads every head, first at the first hello.
+void Directory::index_invitations(const std::string& after) {
+  ports_.storage.list(
+      {}, after, kListEntries,
+      scope_.bind([this](const Result<std::vector<storage::ListEntry>>& page) {
+        if (page.ok()) {
+          for (const storage::ListEntry& entry : *page) {
+            if (storage::is_history_key(entry.object)) break;
+            if (const Result<Head> head = Head::decode(entry.head); head.ok()) index_head(*head);
+          }
+          if (page->size() == kListEntries && !storage::is_history_key(page->back().object))
+            return index_invitations(page->back().object);
+        } else {
+          log::warning("room", "invitations cannot be read: " + page.error().message());
+        }
+        if (index_ == Index::kReady) return;
+        index_ = page.ok() ? Index::kReady : Index::kNone;
+        // They wait for refresh(), which a cluster calls when it is available again.
+        if (!page.ok() && page.error().reason() == storage::kClusterFault) return;
+        for (const bus::Message& hello : std::exchange(greeted_, {})) send_notices(hello);
+      }));
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,75 @@
+// Directory: answers the requests that concern all objects of a host, on whichever thread their
+// rooms are. It lists objects, and delivers invitations, offers and decline notices.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/callback_scope.hpp"
+#include "room/ports.hpp"
+#include "room/table/internal.hpp"
+
+namespace syncline::room {
+
+/// Appends the object of `head` to `entries` if it exists and the caller may read it.
+void add_entry(const Head& head, const std::string& identity, const access::Token* token,
+               const Ports& ports, std::vector<bus::Entry>& entries);
+
+/// The receiver at bus::kRooms; one per hub. Identity. Thread: the executor of its ports.
+class Directory final : private bus::Gate {
+ public:
+  explicit Directory(Ports ports);
+  Directory(const Directory&) = delete;
+  Directory& operator=(const Directory&) = delete;
+
+  /// Reads all heads again, and delivers the notices that another hub failed to announce.
+  void refresh();
+
+ private:
+  /// A list request in progress. It asks every table, then reads the storage page by page, because
+  /// entries that the caller may not read do not count.
+  struct Listing {
+    bus::Message request;
+    std::string glob;
+    std::string after;
+    std::size_t limit = 0;
+    std::size_t tables_left = 0;
+    std::vector<bus::Entry> in_memory = {};
+    std::vector<bus::Entry> stored = {};
+  };
+  enum class Index { kNone, kBuilding, kReady };
+
+  Result<void> pass(const bus::Message& message) const override;
+  void receive(const bus::Message& message);
+
+  void list(const bus::Message& message, const bus::List& request);
+  void add_volatile(const VolatileListed& listed);
+  void read_page(std::uint64_t id);
+  void finish_list(std::uint64_t id);
+  void fail_list(std::uint64_t id, const Error& error);
+
+  void hello(const bus::Message& message);
+  void send_notices(const bus::Message& hello);
+  void announce(const std::string& identity, const Notice& notice);
+  void index_invitations(const std::string& after);
+  void index_head(const Head& head);
+
+  void send(const bus::Address& to, bus::Body body);
+
+  const Ports ports_;
+  std::map<std::uint64_t, Listing> listings_;
+  std::uint64_t last_listing_ = 0;
+  Invitations invitations_;
+  Index index_ = Index::kNone;
+  /// The hellos that arrived while the index was being built.
+  std::vector<bus::Message> greeted_;
+  Handle attached_;
+  /// Cancels the storage's callbacks.
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::room

@@ -1,0 +1,401 @@
+// Loading, creating and forgetting objects.
+#include "room/table/table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/glob.hpp"
+#include "base/log.hpp"
+#include "bus/address.hpp"
+#include "room/drawn_random.hpp"
+#include "room/gate.hpp"
+#include "room/history/archive.hpp"
+#include "room/table/directory.hpp"
+#include "room/tuning.hpp"
+#include "storage/contents.hpp"
+
+namespace syncline::room {
+namespace {
+
+/// Thread: any.
+Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes) {
+  SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
+                                               message.identity, message.token.get()));
+  if (creation.initial)
+    SYNCLINE_TRY(check_initial_size(*creation.initial, message.to, object_bytes));
+  return creation;
+}
+
+}  // namespace
+
+RoomTable::RoomTable(Ports ports)
+    : ports_(std::move(ports)), families_(ports_, [this](const std::string& url) {
+        const auto found = rooms_.find(url);
+        return found == rooms_.end() ? nullptr : found->second.room;
+      }) {
+  ports_.bus.set_resolver([this](bus::Message message) { resolve(std::move(message)); });
+  attached_ = ports_.bus.attach(table_address(ports_.bus.shard()), gate_,
+                                [this](const bus::Message& message) { receive(message); });
+}
+
+RoomTable::~RoomTable() { ports_.bus.set_resolver({}); }
+
+const Room* RoomTable::find(const std::string& url) const {
+  const auto found = rooms_.find(url);
+  return found == rooms_.end() ? nullptr : found->second.room.get();
+}
+
+void RoomTable::with_room(const std::string& url, std::function<void(Room&)> task) {
+  if (const auto found = rooms_.find(url); found != rooms_.end()) {
+    Room& room = *found->second.room;
+    room.when_free([&room, task = std::move(task)] { task(room); });
+  } else if (const auto loading = loading_.find(url); loading != loading_.end()) {
+    loading->second.tasks.push_back(std::move(task));
+  }
+}
+
+void RoomTable::renew_rights() {
+  std::vector<std::shared_ptr<Room>> rooms;
+  for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
+  for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
+}
+
+void RoomTable::abandon(const std::string& url, const Error& error) {
+  if (const auto loading = loading_.find(url); loading != loading_.end())
+    loading->second.outdated = true;
+  if (const auto found = rooms_.find(url); found != rooms_.end())
+    std::shared_ptr(found->second.room)->abandon(error);
+}
+
+std::vector<std::string> RoomTable::movable() const {
+  std::vector<std::string> urls;
+  if (closing_) return urls;
+  for (const auto& [url, loaded] : rooms_) {
+    const Room& room = *loaded.room;
+    // The tables that watch a parent would not hear of its rights any more.
+    if (room.unloadable() && room.between_requests() && !families_.is_watched(room.head().origin()))
+      urls.push_back(url);
+  }
+  return urls;
+}
+
+void RoomTable::give_away(const std::string& url, std::function<void()> done) {
+  const std::shared_ptr<Room> room = rooms_.at(url).room;
+  room->close("moved", [this, url, done = std::move(done)] {
+    detach(url);
+    done();
+  });
+}
+
+// ---- the directory and the other tables --------------------------------------------------------
+
+Result<void> RoomTable::TableGate::pass(const bus::Message& message) const {
+  if (std::holds_alternative<bus::Internal>(message.body)) return {};
+  return Error(Code::kDenied, "a room table takes internal messages only");
+}
+
+void RoomTable::receive(const bus::Message& message) {
+  if (const auto* list = internal_in<ListVolatile>(message)) {
+    const bool remote = bus::is_remote(message.from);
+    // A hub that is stopping must not fail the lists of the others.
+    send_internal(ports_.bus, remote ? message.from : bus::Address(bus::kRooms),
+                  VolatileListed{list->listing, remote && closing_ ? std::vector<bus::Entry>()
+                                                                   : list_volatile(*list)});
+  } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
+    for (const std::string& url : named->urls) give_rights(url, named->naming);
+  } else {
+    families_.receive(message);
+  }
+}
+
+Result<std::vector<bus::Entry>> RoomTable::list_volatile(const ListVolatile& request) const {
+  if (closing_) return Error(Code::kUnavailable, "shutdown", "the hub is shutting down");
+  std::vector<bus::Entry> entries;
+  for (const auto& [url, loaded] : rooms_)
+    if (!loaded.room->head().durable && url > request.after && glob_match(request.glob, url))
+      add_entry(loaded.room->head(), request.identity, request.token.get(), ports_, entries);
+  return entries;
+}
+
+void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeAdded{identity, notice});
+}
+
+void RoomTable::on_notice_over(const std::string& identity, const Notice& notice) {
+  send_internal(ports_.bus, bus::Address(bus::kRooms), NoticeRemoved{identity, notice});
+}
+
+void RoomTable::withdraw_notices(const Head& head) {
+  for (const auto& [identity, notice] : notices_of(head)) on_notice_over(identity, notice);
+}
+
+// ---- loading -----------------------------------------------------------------------------------
+
+void RoomTable::resolve(bus::Message message) {
+  if (closing_)
+    return refuse(message, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  const std::string url = message.to;
+  if (const Result<std::string> canonical = bus::object_url(url); !canonical.ok())
+    return refuse(message, canonical.error());
+  else if (*canonical != url)
+    return refuse(
+        message,
+        Error(Code::kMalformed, "the URL " + url + " is not in canonical form; use " + *canonical));
+  if (const Result<void> sees = seen(message); !sees.ok()) return refuse(message, sees.error());
+  const bool first = !loading_.contains(url);
+  Waiting& waiting = loading_[url].waiting;
+  if (waiting.size() >= kWaitingMessages)
+    return refuse(message, Error(Code::kUnavailable, "busy",
+                                 "more than " + std::to_string(kWaitingMessages) +
+                                     " requests are waiting for " + url + " to load; try again"));
+  const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
+  if (subscribe != nullptr && subscribe->request != 0 && !message.plain)
+    ports_.bus.send(
+        {.from = url, .to = message.from, .body = bus::Provisional{.request = subscribe->request}});
+  waiting.push_back(std::move(message));
+  if (first) start_load(url);
+}
+
+void RoomTable::start_load(const std::string& url) {
+  loading_.at(url).outdated = false;
+  ports_.storage.load(url, scope_.bind([this, url](Result<std::optional<storage::Stored>> stored) {
+    loaded(url, std::move(stored));
+  }));
+}
+
+void RoomTable::loaded(const std::string& url, Result<std::optional<storage::Stored>> stored) {
+  const Error shutdown(Code::kUnavailable, "shutdown", "the hub is shutting down");
+  if (closing_) refuse_waiting(url, shutdown);
+  if (!stored.ok() && stored.error().reason() == storage::kDamaged)
+    return load_damaged(url, stored.error());
+  if (!stored.ok()) return fail_load(url, stored.error());
+  Loading& loading = loading_.at(url);
+  if (!stored->has_value()) {
+    if (!loading.named.empty()) return store_subdocument(url, *loading.named.front());
+    if (validate_large_create(url, *stored)) return;
+    return answer_missing(url, std::move(loading_.extract(url).mapped()), 0, nullptr);
+  }
+  const Result<Head> head = Head::decode((*stored)->head);
+  // It was only named, and is somebody's already.
+  if (loading.waiting.empty() && !(head.ok() && head->is_public()))
+    return void(loading_.erase(url));
+  if (head.ok() && head->url != url)
+    return load_damaged(url,
+                        Error(Code::kMalformed, "the stored metadata is that of " + head->url));
+  if (!head.ok() || !head->deleted_ms) return decode(url, std::move(**stored));
+  if (validate_large_create(url, *stored)) return;
+  answer_missing(url, std::move(loading_.extract(url).mapped()), last_seq(**stored), &*head);
+}
+
+bool RoomTable::validate_large_create(const std::string& url,
+                                      std::optional<storage::Stored>& stored) {
+  Loading& loading = loading_.at(url);
+  const auto large = std::ranges::find_if(loading.waiting, [this](const bus::Message& message) {
+    const auto* const request = std::get_if<bus::Create>(&message.body);
+    return request != nullptr && request->state.size() >= ports_.offload_bytes;
+  });
+  if (loading.creation || large == loading.waiting.end()) return false;
+  loading.validated = &*large;
+  loading.job = run_job(
+      ports_.workers, ports_.executor,
+      [&loading, limit = ports_.object_bytes] {
+        loading.creation.emplace(validate_create(*loading.validated, limit));
+      },
+      [this, url, tombstone = std::move(stored)] { loaded(url, tombstone); });
+  return true;
+}
+
+void RoomTable::decode(const std::string& url, storage::Stored stored) {
+  std::size_t bytes = stored.snapshot.size();
+  for (const storage::Record& record : stored.tail) bytes += record.bytes.size();
+  if (bytes < ports_.offload_bytes) return decoded(url, load_state(stored, ports_.random));
+  const auto state = std::make_shared<std::optional<Result<ObjectState>>>();
+  loading_.at(url).job = run_job(
+      ports_.workers, ports_.executor,
+      [state, stored = std::move(stored), random = DrawnRandom(ports_.random.next())]() mutable {
+        state->emplace(load_state(stored, random));
+      },
+      [this, url, state] { decoded(url, std::move(**state)); });
+}
+
+void RoomTable::decoded(const std::string& url, Result<ObjectState> state) {
+  if (closing_)
+    refuse_waiting(url, Error(Code::kUnavailable, "shutdown", "the hub is shutting down"));
+  if (!state.ok() && state.error().code() == Code::kUnavailable)
+    return fail_load(url, state.error());
+  if (!state.ok()) return load_damaged(url, state.error());
+  if (!state->head.parent) return finish_load(url, *std::move(state));
+  load_subdocument(url, *std::move(state));
+}
+
+void RoomTable::refuse_waiting(const std::string& url, const Error& error) {
+  for (const bus::Message& message : std::exchange(loading_.at(url).waiting, {}))
+    refuse(message, error);
+}
+
+void RoomTable::fail_load(const std::string& url, const Error& error) {
+  if (error.reason() == storage::kClusterFault) return give_up_load(url, error);
+  const std::string words = url + " cannot be loaded: ";
+  log::error("room", words + error.message());
+  give_up_load(url, Error(Code::kInternal, "storage", words + "see the hub's log"));
+}
+
+void RoomTable::give_up_load(const std::string& url, const Error& error) {
+  refuse_waiting(url, error);
+  loading_.erase(url);
+}
+
+void RoomTable::finish_load(const std::string& url, ObjectState state) {
+  if (loading_.at(url).outdated) return start_load(url);
+  Loading loading = std::move(loading_.extract(url).mapped());
+  const std::shared_ptr<Room> room = attach(std::move(state));
+  if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
+  for (const auto& named : loading.named) join_family(*room, *named);
+  on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
+  for (auto& task : loading.tasks) with_room(room->url(), std::move(task));
+  for (bus::Message& message : loading.waiting) ports_.bus.send(std::move(message));
+}
+
+/// There is no such object (any more): it can be created, or, by plain Yjs clients, opened.
+void RoomTable::answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
+                               const Head* tombstone) {
+  const bool gone = tombstone != nullptr;
+  // A crash may have interrupted the deletion.
+  if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
+  Waiting& waiting = loading.waiting;
+  const auto validate = [&](const bus::Message& message) {
+    return &message == loading.validated ? std::move(*loading.creation)
+                                         : validate_create(message, ports_.object_bytes);
+  };
+  while (!waiting.empty()) {
+    const bus::Message& message = waiting.front();
+    const bus::Subscribe* subscribe = std::get_if<bus::Subscribe>(&message.body);
+    if (const auto* request = std::get_if<bus::Create>(&message.body)) {
+      // Who repeats the request that made a deleted object, because the answer was lost, does not
+      // mean to revive it.
+      const bool repeated = gone && tombstone->buries(request->nonce);
+      if (repeated) refuse(message, Error(Code::kGone, url + " was deleted"));
+      const bool created = !repeated && create(message, validate(message), base_seq, tombstone);
+      waiting.pop_front();
+      if (created) break;
+    } else if (subscribe != nullptr && subscribe->create_open && !gone) {
+      Head head;
+      head.rules = access::Rules::open();
+      ObjectState state = make_state(new_head(std::move(head), url, 0), ports_.random);
+      state.placeholder = true;
+      on_idle(*attach(std::move(state)));  // The gate may reject the subscription.
+      break;
+    } else {
+      refuse(message, gone ? Error(Code::kGone, url + " was deleted") : missing(url));
+      waiting.pop_front();
+    }
+  }
+  for (bus::Message& message : waiting) ports_.bus.send(std::move(message));
+}
+
+bool RoomTable::create(const bus::Message& message, Result<Creation> creation,
+                       std::uint64_t base_seq, const Head* tombstone) {
+  if (!creation.ok()) {
+    refuse(message, creation.error());
+    return false;
+  }
+  Head head = new_head(std::move(creation->head), message.to, base_seq);
+  if (tombstone != nullptr) head.succeed(*tombstone);
+  ObjectState state = make_state(std::move(head), ports_.random);
+  const Result<void> guarded = state.guard_schema();
+  SYNCLINE_CHECK(guarded.ok(), "a schema that was judged cannot be compiled");
+  const std::shared_ptr<Room> room = attach(std::move(state));
+  room->create(message, std::move(creation->initial));
+  return true;
+}
+
+Head RoomTable::new_head(Head head, const std::string& url, std::uint64_t base_seq) {
+  head.url = url;
+  head.incarnation = draw_incarnation(ports_.random);
+  head.created_ms = ports_.clock.wall_ms();
+  head.base_seq = base_seq;
+  return head;
+}
+
+std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
+  RoomEvents& events = *this;
+  const auto room = std::make_shared<Room>(ports_, events, std::move(state));
+  Loaded& loaded = rooms_[room->url()];
+  loaded.room = room;
+  loaded.attached = ports_.bus.attach(room->url(), room->gate(),
+                                      [weak = std::weak_ptr(room)](bus::Message message) {
+                                        if (const auto alive = weak.lock())
+                                          alive->receive(std::move(message));
+                                      });
+  families_.join(*room);
+  // They may have heard of rights that could not be stored.
+  on_rights(*room);
+  return room;
+}
+
+void RoomTable::detach(const std::string& url) {
+  const auto room = rooms_.extract(url);
+  if (!room.empty()) families_.leave(url);
+}
+
+// ---- forgetting --------------------------------------------------------------------------------
+
+void RoomTable::on_idle(Room& room) {
+  const auto found = rooms_.find(room.url());
+  if (found == rooms_.end() || closing_ || !room.unloadable()) return;
+  found->second.idle_timer =
+      ports_.executor.after(kIdleBeforeUnload, [this, url = room.url()] { look_idle(url); });
+}
+
+void RoomTable::look_idle(const std::string& url) {
+  const auto found = rooms_.find(url);
+  if (found == rooms_.end() || !found->second.room->idle()) return;
+  // Folded first, so that the next load is short.
+  const std::shared_ptr<Room> room = found->second.room;
+  room->fold(scope_.bind([this, url] { forget_if_idle(url); }));
+}
+
+void RoomTable::forget_if_idle(const std::string& url) {
+  const auto found = rooms_.find(url);
+  if (found != rooms_.end() && found->second.room->idle() && !closing_) detach(url);
+}
+
+void RoomTable::on_failed(Room& room, const Error& error) {
+  // A cluster logs its own faults.
+  const Duration now = ports_.clock.now();
+  if (now >= tell_failure_at_ && error.reason() != storage::kClusterFault) {
+    tell_failure_at_ = now + kFailureTold;
+    log::error("room", room.url() +
+                           ": a write failed, so its unacknowledged changes were rejected: " +
+                           error.message());
+  }
+  detach(room.url());
+}
+
+void RoomTable::on_replaced(Room& room) { detach(room.url()); }
+
+void RoomTable::on_deleted(Room& room) {
+  withdraw_notices(room.head());
+  detach(room.url());
+}
+
+void RoomTable::close(std::function<void()> done) {
+  SYNCLINE_CHECK(!closing_, "a table is closed once");
+  closing_ = true;
+  // Counts the rooms that are not done; the last one to go calls back.
+  const auto all = std::make_shared<std::function<void()>>(std::move(done));
+  const std::shared_ptr<void> barrier(
+      nullptr, [all, &executor = ports_.executor](void*) { executor.post(std::move(*all)); });
+  for (auto& [url, loading] : loading_)
+    if (!loading.named.empty()) loading.barrier = barrier;
+  std::vector<std::shared_ptr<Room>> rooms;
+  for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
+  // In a cluster, other hubs wait for these objects, and a snapshot would only delay them.
+  const bool folds = ports_.bus.gateway() == nullptr;
+  for (const std::shared_ptr<Room>& room : rooms)
+    room->close("shutdown", [barrier, folds, weak = std::weak_ptr(room)] {
+      if (const auto alive = weak.lock(); alive && folds) alive->fold([barrier] {});
+    });
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,61 @@
+// Write: one change to an object on its way through Writes, and how a request becomes one.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "content/grain.hpp"
+#include "room/members/presence.hpp"
+#include "room/state/object_state.hpp"
+#include "room/write/judgement.hpp"
+
+namespace syncline::room {
+
+struct Write {
+  /// What the rules say. The size limit and the schema may reject the write later.
+  Judgement judgement;
+  /// If set, the room makes this edit under its own client IDs, instead of `judgement.update`.
+  const bus::Edit* edit = nullptr;
+  content::Grain grain = content::Grain::kFine;
+  /// The first state of an object, which passed the size limit and the schema before its room was
+  /// made.
+  bool is_first = false;
+  /// New units that arrived without content. Other copies may still have it, and must delete it.
+  crdt::IdSet collected = {};
+
+  // Set when the write is checked.
+  /// What the subscribers are sent; empty if nothing changed.
+  Bytes relay = {};
+  /// What partial subscribers are sent instead, if any.
+  std::unique_ptr<const MaskedUpdates> masked = nullptr;
+  /// The rooms of the subdocuments that it adds.
+  std::vector<std::string> subdocuments = {};
+  /// The bytes that did not fit into the object.
+  std::optional<std::size_t> excess = {};
+
+  /// A write that is rejected as a whole.
+  static Write rejected(const Error& error);
+  static Write unchanged() { return {.judgement = {.outcome = Judgement::Outcome::kNothingNew}}; }
+  bool is(Judgement::Outcome outcome) const { return judgement.outcome == outcome; }
+};
+
+/// The rejection of a whole update.
+bus::UpdateRefused refusal_for(const Error& error);
+/// The rejection of an update that depends on missing changes. `detail` ends its message.
+bus::UpdateRefused gap_refusal(const std::string& detail = {});
+
+// These apply the access rules. They do not change the document, and are safe on a worker.
+
+/// Also reserves the client IDs that other sessions show in `presence`.
+Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
+                      const Presence& presence);
+/// `edit` must outlive the write. If the writer `may_read` not, no result reveals content.
+Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
+                            const ObjectState& state);
+/// The change that gives the object the content of `target`, under `client` or the next unused ID.
+Result<Write> write_of_revert(const crdt::Doc& target, crdt::ClientId client, const Writer& writer,
+                              const ObjectState& state);
+
+}  // namespace syncline::room
