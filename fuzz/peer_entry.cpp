@@ -6,7 +6,7 @@
 
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "base/check.hpp"
-#include "peer/intake.hpp"
+#include "peer/object/intake.hpp"
 
 namespace {
 

@@ -6,9 +6,9 @@
 #include "base/check.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
-#include "peer/feed_carrier.hpp"
-#include "peer/messages.hpp"
-#include "peer/ticket.hpp"
+#include "peer/gossip/feed_carrier.hpp"
+#include "peer/network/messages.hpp"
+#include "peer/network/ticket.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace syncline;

@@ -1,9 +1,9 @@
 syncline_layer(peer SOURCES
-  author.cpp coverage.cpp entry.cpp intake.cpp ledger.cpp membership.cpp names.cpp pruning.cpp
-  entry_store.cpp object.cpp objects.cpp role_change.cpp room_storage.cpp room_view.cpp settings.cpp
-  undone_edits.cpp
-  downloads.cpp inventory.cpp links.cpp log_gossip.cpp messages.cpp search.cpp set_gossip.cpp
-  want_server.cpp receipt_log.cpp receipts.cpp
-  address_book.cpp dialer.cpp reception.cpp twins.cpp ephemeral.cpp sealed_channel.cpp
-  fetcher.cpp gateway.cpp joiner.cpp ticket.cpp ticket_office.cpp
-  commands.cpp feed_carrier.cpp own_feed.cpp peer.cpp status.cpp)
+  object/author.cpp object/coverage.cpp object/entry.cpp object/intake.cpp object/ledger.cpp object/membership.cpp
+  names.cpp object/pruning.cpp object/entry_store.cpp object/object.cpp objects.cpp object/role_change.cpp
+  room_storage.cpp object/room_view.cpp settings.cpp object/undone_edits.cpp gossip/downloads.cpp gossip/inventory.cpp
+  network/links.cpp gossip/log_gossip.cpp network/messages.cpp gossip/search.cpp gossip/set_gossip.cpp
+  gossip/want_server.cpp gossip/receipt_log.cpp gossip/receipts.cpp network/address_book.cpp network/dialer.cpp
+  network/reception.cpp network/twins.cpp network/ephemeral.cpp network/sealed_channel.cpp fetcher.cpp gateway.cpp
+  network/joiner.cpp network/ticket.cpp network/ticket_office.cpp commands.cpp gossip/feed_carrier.cpp
+  gossip/own_feed.cpp peer.cpp status.cpp)

@@ -5,10 +5,10 @@
 
 #include "bus/address.hpp"
 #include "encoding/json.hpp"
+#include "peer/object/role_change.hpp"
+#include "peer/object/undone_edits.hpp"
 #include "peer/parameters.hpp"
-#include "peer/role_change.hpp"
 #include "peer/status.hpp"
-#include "peer/undone_edits.hpp"
 #include "room/gate.hpp"
 #include "ssb/keys.hpp"
 

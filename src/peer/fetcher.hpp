@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "peer/links.hpp"
+#include "peer/network/links.hpp"
 
 namespace syncline::peer {
 

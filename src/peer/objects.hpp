@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
-#include "peer/object.hpp"
+#include "peer/object/object.hpp"
 
 namespace syncline::peer {
 

@@ -3,12 +3,12 @@
 
 #include <vector>
 
-#include "peer/address_book.hpp"
-#include "peer/downloads.hpp"
-#include "peer/feed_carrier.hpp"
 #include "peer/fetcher.hpp"
-#include "peer/joiner.hpp"
-#include "peer/ticket_office.hpp"
+#include "peer/gossip/downloads.hpp"
+#include "peer/gossip/feed_carrier.hpp"
+#include "peer/network/address_book.hpp"
+#include "peer/network/joiner.hpp"
+#include "peer/network/ticket_office.hpp"
 
 namespace syncline::peer {
 

@@ -5,14 +5,14 @@
 
 #include "base/log.hpp"
 #include "peer/commands.hpp"
-#include "peer/ephemeral.hpp"
 #include "peer/gateway.hpp"
-#include "peer/log_gossip.hpp"
-#include "peer/reception.hpp"
+#include "peer/gossip/log_gossip.hpp"
+#include "peer/gossip/set_gossip.hpp"
+#include "peer/network/ephemeral.hpp"
+#include "peer/network/reception.hpp"
+#include "peer/network/twins.hpp"
 #include "peer/room_storage.hpp"
-#include "peer/set_gossip.hpp"
 #include "peer/status.hpp"
-#include "peer/twins.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::peer {

@@ -10,7 +10,7 @@
 
 #include "base/callback_scope.hpp"
 #include "peer/context.hpp"
-#include "peer/entry.hpp"
+#include "peer/object/entry.hpp"
 #include "ssb/address.hpp"
 
 namespace syncline::peer {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "encoding/lib0.hpp"
-#include "peer/entry.hpp"
+#include "peer/object/entry.hpp"
 #include "ssb/address.hpp"
 
 namespace syncline::peer {

@@ -11,7 +11,7 @@
 #include "base/log.hpp"
 #include "crdt/doc.hpp"
 #include "host/loopback_connector.hpp"
-#include "peer/links.hpp"
+#include "peer/network/links.hpp"
 #include "peer/peer.hpp"
 #include "room/write/edits.hpp"
 #include "simulation/disk.hpp"

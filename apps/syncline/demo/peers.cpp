@@ -5,7 +5,7 @@
 
 #include "base/log.hpp"
 #include "demo/parts.hpp"
-#include "peer/links.hpp"
+#include "peer/network/links.hpp"
 #include "peer/peer.hpp"
 #include "temporary_peer.hpp"
 #include "terminal.hpp"

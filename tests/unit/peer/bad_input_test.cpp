@@ -1,6 +1,6 @@
 // Bad input is rejected with a log line, and the peer goes on and loses nothing.
 #include "encoding/base64.hpp"
-#include "peer/log_gossip.hpp"
+#include "peer/gossip/log_gossip.hpp"
 #include "unit/peer/support.hpp"
 
 namespace syncline::test {

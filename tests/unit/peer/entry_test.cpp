@@ -1,13 +1,13 @@
 // Names, tickets, messages and the bytes of entries.
-#include "peer/entry.hpp"
+#include "peer/object/entry.hpp"
 
 #include <gtest/gtest.h>
 
 #include "adapters/sodium/sodium_crypto.hpp"
 #include "encoding/base64.hpp"
-#include "peer/feed_carrier.hpp"
-#include "peer/messages.hpp"
-#include "peer/ticket.hpp"
+#include "peer/gossip/feed_carrier.hpp"
+#include "peer/network/messages.hpp"
+#include "peer/network/ticket.hpp"
 
 namespace syncline::peer {
 namespace {

@@ -1,5 +1,5 @@
 // Which entries count, without a network.
-#include "peer/ledger.hpp"
+#include "peer/object/ledger.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,8 +8,8 @@
 #include <random>
 
 #include "adapters/sodium/sodium_crypto.hpp"
-#include "peer/author.hpp"
-#include "peer/intake.hpp"
+#include "peer/object/author.hpp"
+#include "peer/object/intake.hpp"
 #include "simulation/random.hpp"
 #include "support/seeds.hpp"
 

@@ -1,5 +1,5 @@
 // Objects that travel through relays, meshes and classic feeds.
-#include "peer/feed_carrier.hpp"
+#include "peer/gossip/feed_carrier.hpp"
 #include "ssb/classic.hpp"
 #include "unit/peer/support.hpp"
 

@@ -1,0 +1,132 @@
+// The messages on the stream `syncline.control`: all that peers exchange besides the logs, which
+// travel by epidemic broadcast trees. docs/reference/entries.md specifies the bytes.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/result.hpp"
+#include "peer/object/entry.hpp"
+#include "ssb/address.hpp"
+#include "ssb/ebt_format.hpp"
+#include "syncline/value.hpp"
+
+namespace syncline::peer {
+
+using Digest = std::array<std::uint8_t, 16>;
+
+/// Drawn at each start of a peer.
+using Instance = std::array<std::uint8_t, 8>;
+
+/// The first message in each direction.
+struct Hello {
+  bool relay = false;
+  /// Set if both sides speak version 2 of the stream.
+  std::optional<Instance> instance = {};
+};
+/// The digest of the List that the sender would send. If the receiver's differs, it sends its List.
+struct Summary {
+  Digest digest{};
+};
+/// The objects that the sender offers. The receiver sends a complete Have for each object that it
+/// offers and that is absent or different here.
+struct List {
+  struct Item {
+    ObjectId object{};
+    Digest digest{};
+  };
+  std::vector<Item> objects;
+};
+/// Asks for a complete Have.
+struct Ask {
+  ObjectId object{};
+};
+/// Announces entries that the sender holds.
+struct Have {
+  std::string url;
+  /// It names all control entries and tips.
+  bool complete = false;
+  std::vector<Hash> controls = {};
+  std::vector<Hash> tips = {};
+};
+/// Asks for entries. The receiver ignores those that it lacks.
+struct Want {
+  ObjectId object{};
+  std::vector<Hash> hashes;
+};
+struct Entries {
+  std::string url;
+  Bytes packed;
+};
+/// The awareness states of the sender's clients. Without bytes, it asks for the receiver's.
+struct Presence {
+  ObjectId object{};
+  Bytes awareness = {};
+};
+struct Event {
+  ObjectId object{};
+  std::string name;
+  Value value;
+};
+
+// The following need version 2.
+
+/// One round of the comparison of all objects. It replaces Summary and List.
+struct Buckets {
+  ssb::Summary summary;
+};
+/// Stands for an entry that is too large to be sent whole.
+struct Offer {
+  std::string url;
+  Hash hash{};
+  std::uint64_t size = 0;
+};
+/// Asks for the bytes of an entry from `offset` on.
+struct WantParts {
+  ObjectId object{};
+  Hash hash{};
+  std::uint64_t offset = 0;
+};
+/// Without bytes, it says that the sender lacks the entry.
+struct Part {
+  Hash hash{};
+  std::uint64_t offset = 0;
+  Bytes bytes = {};
+};
+/// Some entries of an object.
+struct Holding {
+  ObjectId object{};
+  std::vector<Position> logs = {};
+  std::vector<Hash> controls = {};
+
+  bool empty() const { return logs.empty() && controls.empty(); }
+};
+/// Asks for a Receipt once the receiver has stored the entries. It replaces the object's last one.
+struct Claim : Holding {};
+struct Receipt : Holding {};
+/// Where the sender listens, and the members that share an object with the receiver.
+struct Contacts {
+  std::vector<ssb::Address> addresses;
+};
+/// A Presence or an Event that relays pass on.
+struct Sealed {
+  ObjectId object{};
+  KeyId key = 0;
+  Bytes cipher;
+};
+/// Two running peers have connected to the sender with the receiver's key.
+struct Twin {};
+
+/// The index of an alternative, plus one, is its type in the format.
+using Message =
+    std::variant<Hello, Summary, List, Ask, Have, Want, Entries, Presence, Event, Buckets, Offer,
+                 WantParts, Part, Claim, Receipt, Contacts, Sealed, Twin>;
+
+Bytes encode_message(const Message& message);
+/// Error: kMalformed, also past tuning::kItemsMax.
+Result<Message> decode_message(ByteView bytes);
+
+}  // namespace syncline::peer

@@ -1,0 +1,34 @@
+#include "peer/object/role_change.hpp"
+
+#include "peer/tuning.hpp"
+
+namespace syncline::peer {
+
+Result<void> check_may_grant(const std::string& url, const Membership& membership,
+                             const PublicKey& by, Role role) {
+  if (membership.deleted()) return Error(Code::kGone, url + " was deleted");
+  if (membership.role_of(by) != Role::kOwner)
+    return Error(Code::kDenied, "only an owner of " + url + " can change its members");
+  if (role == Role::kOwner && by != membership.founder())
+    return Error(Code::kDenied, "only the founder of " + url + " can name or remove an owner");
+  return {};
+}
+
+Result<void> check_role_change(const std::string& url, const Membership& membership,
+                               const PublicKey& by, const PublicKey& member, Role role) {
+  SYNCLINE_TRY(check_may_grant(url, membership, by, Role::kReader));
+  if (member == membership.founder())
+    return Error(Code::kConflict, "owner",
+                 identity_of(member) + " is the founder of " + url + ", and stays its owner");
+  const Role before = membership.role_of(member);
+  if (before != role) SYNCLINE_TRY(check_may_grant(url, membership, by, std::max(before, role)));
+  if (before == Role::kNone && role == Role::kNone && !membership.is_former(member))
+    return Error(Code::kNotFound, identity_of(member) + " is not a member of " + url);
+  if (before == Role::kNone && role != Role::kNone &&
+      membership.members().size() >= tuning::kMembersMax)
+    return Error(Code::kTooLarge,
+                 "an object can have at most " + std::to_string(tuning::kMembersMax) + " members");
+  return {};
+}
+
+}  // namespace syncline::peer
