@@ -1,7 +1,7 @@
 // What an operator sees of a single hub: readiness, metrics, warnings, backups and webhook pauses.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync } from "node:fs";
+import { chmodSync, copyFileSync, writeFileSync } from "node:fs";
 import https from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -32,10 +32,21 @@ test("a hub is not ready before it has the provider's keys, and counts rejection
   assert.match(metrics, /^syncline_http_errors_total\{status="401"\} 1$/m);
 });
 
+/** Returns the path of an expired copy of a certificate. Only `openssl ca` takes past dates in every version. */
+function expiredYesterday({ cert, key }) {
+  const cwd = temporaryDirectory();
+  const daysAgo = (days) => new Date(Date.now() - days * 86_400_000).toISOString().replace(/[-:T]|\.\d+/g, "");
+  writeFileSync(join(cwd, "index"), "");
+  writeFileSync(join(cwd, "config"), "[ca]\ndefault_ca=ca\ndatabase=index\nserial=serial\npolicy=names\n[names]\ncommonName=supplied\n");
+  const options = "ca -batch -config config -md sha256 -create_serial -notext -outdir . -out cert.pem".split(" ");
+  const dates = ["-startdate", daysAgo(2), "-enddate", daysAgo(1)];
+  execFileSync("openssl", [...options, ...dates, "-cert", cert, "-keyfile", key, "-ss_cert", cert], { cwd, stdio: "pipe" });
+  return join(cwd, "cert.pem");
+}
+
 test("an expired certificate shows in /readyz and the metrics", async (t) => {
   const valid = makeCertificate();
-  const cert = join(temporaryDirectory(), "cert.pem");
-  execFileSync("openssl", ["x509", "-in", valid.cert, "-key", valid.key, "-days", "-1", "-out", cert], { stdio: "ignore" });
+  const cert = expiredYesterday(valid);
   const hub = await startHub({ more: ["--tls-cert", cert, "--tls-key", valid.key] });
   t.after(() => hub.stop());
   const body = (path) =>

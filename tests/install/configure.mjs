@@ -8,7 +8,7 @@ import { attempt, output, repository } from "./support.mjs";
 
 const work = temporaryDirectory();
 const build = join(work, "build");
-const tools = join(work, "bin");
+const tools = join(work, "usr/bin");
 
 /** Makes programs of this machine visible to CMake, which sees no others. */
 function provide(...programs) {
