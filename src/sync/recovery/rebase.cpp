@@ -7,6 +7,7 @@
 #include "access/view_mark.hpp"
 #include "content/rival.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/pending_structs.hpp"
 #include "crdt/reapply.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -43,11 +44,33 @@ bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids, const cr
   return false;
 }
 
+/// If another client has taken IDs of `queue`, then `local` may have its units in place of ours.
+/// Returns a document that has ours, or null if `local` has them.
+std::unique_ptr<crdt::Doc> with_own_units(const crdt::Doc& local, const Queue& queue) {
+  const auto differs = [&local](const auto& of) {
+    const crdt::Clock end = std::min(of.second.back().id.clock + of.second.back().length,
+                                     crdt::clock_of(local, of.first));
+    return access::same_until(local, of.second, end) < end;
+  };
+  const auto is_displaced = [&](const Outbox::Entry& entry) {
+    return entry.needs_new_ids && std::ranges::any_of(decoded(*entry.update).structs, differs);
+  };
+  if (std::ranges::none_of(queue, is_displaced)) return nullptr;
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.cleanup = false});
+  for (crdt::Update& update : base_updates(without_queue(local, queue))) {
+    crdt::drop_pending(update, *doc);
+    doc->apply(std::move(update));
+  }
+  for (const Outbox::Entry& entry : queue) doc->apply(decoded(*entry.update));
+  return doc;
+}
+
 /// One run of rebase(). It lives as long as the translation of IDs.
 class Rebaser {
  public:
   Rebaser(crdt::Doc& before, crdt::Doc& doc, const Queue& queue, const RebaseOptions& options)
-      : before_(before),
+      : own_(with_own_units(before, queue)),
+        before_(own_ ? *own_ : before),
         doc_(doc),
         options_(options),
         known_(options.ids != nullptr ? options.ids->clocks() : doc.state_vector()) {
@@ -215,6 +238,7 @@ class Rebaser {
     return shift;
   }
 
+  const std::unique_ptr<crdt::Doc> own_;
   crdt::Doc& before_;
   crdt::Doc& doc_;
   const RebaseOptions options_;

@@ -1,0 +1,31 @@
+// rebase() on documents alone, without a hub or a replica.
+#include "sync/recovery/rebase.hpp"
+
+#include <gtest/gtest.h>
+
+#include "sync/trees.hpp"
+
+namespace syncline::sync {
+namespace {
+
+/// Returns a document in which client 7 has set one member.
+std::unique_ptr<crdt::Doc> with_member(const char* key, int value) {
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 7});
+  crdt::Map(*doc->root("data", crdt::TypeKind::kMap).value()).set(key, Value(value));
+  return doc;
+}
+
+TEST(Rebase, AnEditKeepsItsPlaceIfTheOldDocumentHasAnotherUnitUnderItsId) {
+  Outbox::Entry edit{.update = share(with_member("ours", 1)->encode_state_as_update_v1())};
+  edit.needs_new_ids = true;
+  const std::unique_ptr<crdt::Doc> before = with_member("theirs", 2);
+
+  const Rebased rebased = rebase(*before, with_member("theirs", 2), {edit}, {});
+
+  EXPECT_EQ(value_of(*rebased.doc), Value::object({{"theirs", 2}, {"ours", 1}}));
+  EXPECT_EQ(rebased.queue.size(), 1U);
+  EXPECT_TRUE(rebased.placeless.empty());
+}
+
+}  // namespace
+}  // namespace syncline::sync
