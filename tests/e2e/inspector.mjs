@@ -384,7 +384,10 @@ test("it works behind a TLS proxy with a path prefix, and charts the metrics", a
       .pipe(socket);
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
-  t.after(() => proxy.close().closeAllConnections());
+  t.after(() => {
+    proxy.close();
+    proxy.closeAllConnections();
+  });
   const prefix = `127.0.0.1:${proxy.address().port}/collab/`;
 
   await alice.create("proxied/a", { n: 0 });

@@ -33,7 +33,10 @@ async function startBackend(t, roles) {
     else response.writeHead(403).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   backend.auth.authorize_url = `http://127.0.0.1:${server.address().port}/authorize`;
   return backend;
 }

@@ -38,7 +38,10 @@ export async function startReceiver(t) {
     if (receiver.status !== 0) response.writeHead(receiver.status, receiver.headers).end();
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   receiver.config = { url: `http://127.0.0.1:${server.address().port}/hook`, secret: receiver.secret, objects: "**" };
   /** The types of the accepted events of one object, without repetitions of an id. */
   receiver.types = (url) => [
