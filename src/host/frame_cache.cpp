@@ -13,6 +13,9 @@
 namespace syncline::host {
 namespace {
 
+/// The unused capacity that the cached message may have, so that usual batches allocate nothing.
+constexpr std::size_t kSpareParts = 16;
+
 /// Returns how many of the first `parts` fit into one merged update; at least one.
 std::size_t mergeable(std::span<const bus::Part> parts) {
   std::size_t count = 1;
@@ -94,6 +97,9 @@ void FrameCache::select(const bus::Updated& updated) {
       std::ranges::equal(updated_.parts, updated.parts, same_part))
     return;
   updated_ = updated;
+  // Otherwise an idle hub would keep the memory of its largest burst.
+  if (updated_.parts.capacity() > updated.parts.size() + kSpareParts)
+    updated_.parts.shrink_to_fit();
   awareness_ = nullptr;
   frames_.clear();
   y_frames_.clear();
