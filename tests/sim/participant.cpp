@@ -279,7 +279,7 @@ Resolution Participant::decide(const Conflict& conflict) {
     case 2:
       return conflict.cause == Conflict::Cause::kRefused ? Resolution::merge()
              : conflict.local && conflict.local->is_array()
-                 ? Resolution::use(Value::array({"decided"}))
+                 ? Resolution::use(Value::array({"choice" + std::to_string(index_)}))
                  : Resolution::use("decided");
     case 3:
       return Resolution::merge();
