@@ -9,13 +9,15 @@ import { until } from "./providers.mjs";
 import { run, Running, startHub, temporaryDirectory } from "./support.mjs";
 
 const ALICE = "identity=hyperty://example.org/alice";
+/** Milliseconds; twice kStatisticsAge and kStreamCheckEvery of src/cluster/tuning.hpp. */
+const TWO_MEASUREMENTS = 28_000;
 const call = (hub, method, path, body) =>
   fetch(`${hub.url.replace("ws", "http")}/api/v1/objects${path}?${ALICE}`, { method, body: body && JSON.stringify(body) });
 const status = async (...request) => (await call(...request)).status;
 const blob = (bytes) => randomBytes(bytes * 0.75).toString("base64");
 
-function notReady(hub, why) {
-  return until(async () => why.test((await (await hub.fetch("/readyz")).json()).error?.message), `/readyz to report ${why}`, RECOVERY);
+function notReady(hub, why, ms = RECOVERY) {
+  return until(async () => why.test((await (await hub.fetch("/readyz")).json()).error?.message), `/readyz to report ${why}`, ms);
 }
 
 async function server(t, options) {
@@ -77,13 +79,17 @@ describe("a cluster", { concurrency: true }, () => {
     const first = await member(t, urls);
     await ready(first);
     let count = 0;
-    while ((await status(first, "POST", "", { url: `doc${count}`, data: { text: blob(100_000) } })) === 201) assert.ok(++count < 500);
-    await notReady(first, /is full/);
+    const fill = async (hub) => {
+      while ((await status(hub, "POST", "", { url: `doc${count}`, data: { text: blob(100_000) } })) === 201) assert.ok(++count < 500);
+      await notReady(hub, /is full/);
+    };
+    await fill(first);
     // A new hub must store a lease, and a claim for each object that it reads.
     await first.stop("SIGKILL");
     const hub = await member(t, urls);
     await until(async () => (await status(hub, "GET", "/doc0/data")) === 200, "a read", RECOVERY);
-    await notReady(hub, /is full/);
+    // Each hub estimates the limit. A slow fill stops just past the first one's estimate, and this one's may be higher.
+    await notReady(hub, /is full/, TWO_MEASUREMENTS).catch(() => fill(hub));
     assert.equal(await status(hub, "PUT", "/doc0/data/more", 1), 500);
     const backup = await run(["backup", join(temporaryDirectory(), "b.db"), "--cluster", urls]);
     assert.match(backup.stdout, new RegExp(`^backed up ${count} objects`), backup.stderr);
