@@ -44,13 +44,36 @@ bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids, const cr
   return false;
 }
 
+/// Returns the first clock of `structs` at which `doc` has a different unit, if there is one.
+std::optional<crdt::Clock> first_difference(const crdt::Doc& doc,
+                                            const std::vector<crdt::Struct>& structs) {
+  const crdt::Struct& last = structs.back();
+  const crdt::Clock end =
+      std::min(last.id.clock + last.length, crdt::clock_of(doc, last.id.client));
+  const crdt::Clock same = access::same_until(doc, structs, end);
+  return same < end ? std::optional(same) : std::nullopt;
+}
+
+/// Whether the `hub` shows a unit in another place under an ID of `update`, which `local` has
+/// applied. Contents prove nothing, since the hub may mask them.
+bool has_taken_id(const crdt::Update& update, const crdt::Doc& local, const crdt::Doc& hub) {
+  const auto is_taken = [&](const crdt::Struct& one) {
+    const std::optional<crdt::UnitView> theirs = crdt::unit_at(hub, one.id);
+    if (!one.is_item() || !theirs || theirs->is_gc() || theirs->deleted) return false;
+    if (one.key() && one.key() != theirs->key) return true;
+    const std::optional<crdt::UnitView> ours = crdt::unit_at(local, one.id);
+    return ours && !ours->is_gc() &&
+           (ours->key != theirs->key || ours->parent.holder != theirs->parent.holder);
+  };
+  return std::ranges::any_of(
+      update.structs, [&](const auto& of) { return std::ranges::any_of(of.second, is_taken); });
+}
+
 /// If another client has taken IDs of `queue`, then `local` may have its units in place of ours.
 /// Returns a document that has ours, or null if `local` has them.
 std::unique_ptr<crdt::Doc> with_own_units(const crdt::Doc& local, const Queue& queue) {
   const auto differs = [&local](const auto& of) {
-    const crdt::Clock end = std::min(of.second.back().id.clock + of.second.back().length,
-                                     crdt::clock_of(local, of.first));
-    return access::same_until(local, of.second, end) < end;
+    return first_difference(local, of.second).has_value();
   };
   const auto is_displaced = [&](const Outbox::Entry& entry) {
     return entry.needs_new_ids && std::ranges::any_of(decoded(*entry.update).structs, differs);
@@ -80,7 +103,8 @@ class Rebaser {
       if (!entry.needs_new_ids || !options.has_same_ids) continue;
       const crdt::Update update = decoded(*entry.update);
       for (const auto& [client, structs] : update.structs)
-        known_.set(client, access::same_until(doc, structs, known_.get(client)));
+        if (const std::optional<crdt::Clock> taken = first_difference(doc, structs))
+          known_.set(client, std::min(*taken, known_.get(client)));
     }
   }
 
@@ -263,6 +287,11 @@ class Rebaser {
 Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
                const RebaseOptions& options) {
   Rebased out{.doc = std::move(hub)};
+  // The hub would reject such an edit, but its answer may not have arrived.
+  for (Outbox::Entry& entry : queue)
+    if (options.has_same_ids && !entry.relayed && !entry.refused &&
+        has_taken_id(decoded(*entry.update), before, *out.doc))
+      entry.needs_new_ids = true;
   const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
   const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
   if (rebaser->must_reapply()) {

@@ -27,5 +27,27 @@ TEST(Rebase, AnEditKeepsItsPlaceIfTheOldDocumentHasAnotherUnitUnderItsId) {
   EXPECT_TRUE(rebased.placeless.empty());
 }
 
+TEST(Rebase, AnEditWhoseIdIsTakenIsReappliedBeforeTheHubRejectsIt) {
+  const std::unique_ptr<crdt::Doc> before = with_member("ours", 1);
+  const Outbox::Entry edit{.update = share(before->encode_state_as_update_v1())};
+
+  const Rebased rebased = rebase(*before, with_member("theirs", 2), {edit}, {});
+
+  EXPECT_EQ(value_of(*rebased.doc), Value::object({{"theirs", 2}, {"ours", 1}}));
+}
+
+TEST(Rebase, EditsThatTheHubAcceptedAfterReportingAGapAreNotRepeated) {
+  const std::unique_ptr<crdt::Doc> before = with_member("first", 1);
+  Queue queue{{.update = share(before->encode_state_as_update_v1())}};
+  queue.front().needs_new_ids = true;
+  const crdt::StateVector clocks = before->state_vector();
+  crdt::Map(*before->root("data", crdt::TypeKind::kMap).value()).set("second", Value(2));
+  queue.push_back({.update = share(before->encode_state_as_update_v1(clocks))});
+  auto hub = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 8});
+  hub->apply_update_v1(before->encode_state_as_update_v1()).value();
+
+  EXPECT_EQ(rebase(*before, std::move(hub), queue, {}).doc->state_vector(), before->state_vector());
+}
+
 }  // namespace
 }  // namespace syncline::sync
