@@ -1,4 +1,5 @@
 // Current and older Yjs clients, used as their own documentation says.
+import "./web_crypto.mjs";
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
