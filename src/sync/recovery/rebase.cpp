@@ -222,13 +222,22 @@ class Rebaser {
     if (stands_on(update, rejected_)) return false;
     // Edits stay in order. An import may overtake them, since other clients may have its IDs too.
     if (entry.relayed) return true;
-    if (has_misfit_) return false;
+    if (has_misfit_ || was_reapplied(update)) return false;
     // Deleting a rejected value must delete the one that it would have replaced.
     const crdt::DeleteSet deletes = minus(update.deletes, contents_);
     if (minus(deletes, rejected_) != deletes) return false;
     const crdt::IdSet& marks = entry.tentative.units;
     return marks.empty() || (!crdt::has_rival_creation(doc_, update, marks) &&
                              crdt::lost_replacements(doc_, update, marks).empty());
+  }
+
+  /// Whether the hub has this queue under derived IDs, as after the restore of a data file. Those
+  /// count from the hub's clocks, so no further update may keep its IDs.
+  bool was_reapplied(const crdt::Update& update) const {
+    return std::ranges::any_of(update.structs, [this](const auto& of) {
+      const auto derived = static_cast<std::uint32_t>(of.first + options_.shift);
+      return crdt::clock_of(doc_, derived) > 0 && old_clocks_.get(derived) == 0;
+    });
   }
 
   /// Applies an update as it is. If that deletes units which were masked for its writer, the entry

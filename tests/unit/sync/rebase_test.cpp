@@ -49,5 +49,19 @@ TEST(Rebase, EditsThatTheHubAcceptedAfterReportingAGapAreNotRepeated) {
   EXPECT_EQ(rebase(*before, std::move(hub), queue, {}).doc->state_vector(), before->state_vector());
 }
 
+TEST(Rebase, ARestoredQueueThatWasReappliedBeforeAddsNothing) {
+  const std::unique_ptr<crdt::Doc> before = with_member("first", 1);
+  const Outbox::Entry edit{.update = share(before->encode_state_as_update_v1())};
+  Outbox::Entry misfit = edit;
+  misfit.needs_new_ids = true;
+  std::unique_ptr<crdt::Doc> hub =
+      rebase(*before, std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 8}), {misfit}, {}).doc;
+
+  const Rebased again = rebase(*before, std::move(hub), {edit}, {});
+
+  EXPECT_EQ(value_of(*again.doc), Value::object({{"first", 1}}));
+  EXPECT_TRUE(again.queue.empty());
+}
+
 }  // namespace
 }  // namespace syncline::sync
