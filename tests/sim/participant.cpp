@@ -221,9 +221,11 @@ void Participant::get_anew(const std::string& url) {
 
 /// From the answer on nobody else's change is taken, whenever it was made.
 void Participant::close(const PlannedObject& planned) {
-  syncer_->set_access(planned.url, "owner", 0, [this, &planned](const Result<void>& done) {
-    if (done.ok()) shared_.closed.insert(planned.url);
-  });
+  syncer_->set_access(planned.url, "owner", 0,
+                      [this, &planned, restores = shared_.restores](const Result<void>& done) {
+                        if (done.ok() && restores == shared_.restores)
+                          shared_.closed.insert(planned.url);
+                      });
 }
 
 void Participant::offer(const PlannedObject& planned) {
@@ -233,8 +235,8 @@ void Participant::offer(const PlannedObject& planned) {
 
 /// From the answer on nothing is taken that the old owner writes, whenever it was made.
 void Participant::inherit(const std::string& url) {
-  syncer_->take_over(url, [this, url](const Result<void>& done) {
-    if (done.ok()) shared_.inherited.insert(url);
+  syncer_->take_over(url, [this, url, restores = shared_.restores](const Result<void>& done) {
+    if (done.ok() && restores == shared_.restores) shared_.inherited.insert(url);
   });
 }
 

@@ -37,8 +37,9 @@ struct Shared {
   /// Objects that were offered to their heirs, and those whose heirs were told that they have them.
   std::set<std::string> offered = {};
   std::set<std::string> inherited = {};
-  /// An old backup was put back under the hub.
-  bool went_back = false;
+  /// How often the hub was restored from a backup. The result of a rule change can reach its caller
+  /// after a restore that has undone it.
+  int restores = 0;
   /// Numbers the marks.
   std::uint64_t marks = 0;
   std::uint64_t refusals = 0;

@@ -269,7 +269,7 @@ void Scenario::put_back_the_hubs_backup() {
   for (auto& [url, chronicle] : oracle_.chronicles()) chronicle.went_back(disk_.durable());
   hub_backup_.reset();
   held_.clear();
-  shared_.went_back = true;
+  ++shared_.restores;
   for (const PlannedObject& planned : plan_.objects) {
     // Where not everybody may write everything, some of it waits for others to bring theirs; and
     // who brings back theirs tells of what was refused: its name, as that of something deleted.
@@ -398,7 +398,7 @@ void Scenario::check_disk() {
     // something before it makes anew (docs/internals/write-path.md), and others bring back the
     // first of it.
     const bool attacked = plan_.attacker && planned.may_write(*plan_.attacker);
-    const bool made_anew = shared_.went_back && shared_.refusals > 0;
+    const bool made_anew = shared_.restores > 0 && shared_.refusals > 0;
     if (!attacked && !made_anew && !oracle_.may_be_twice()) check_nothing_is_twice(copy->get());
   }
 }
