@@ -1,5 +1,6 @@
 syncline_layer(sync SOURCES
   recovery/conflict_resolver.cpp
+  queue/confirmed_state.cpp
   queue/journal.cpp
   queue/kept.cpp
   flushes.cpp

@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/trees.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -118,10 +119,11 @@ void Replica::created(const bus::Created& created, bool lacks) {
   rights_.learn(created.access, "paths", owner_,
                 context_->role_on(url_));  // Of its verdict the room says nothing here.
   empty_ = false;
+  SharedBytes first = creation_.is_open() ? creation_.first() : state_of(live_->doc());
   creation_ = {};
   room_lacks_ = lacks;
   follow(created.channel, created.position.incarnation, created.position.seq);
-  edits_.store({Confirmed{position_->seq}});
+  edits_.confirm(std::move(first), position_->seq);
   settle();
   if (lacks || !selection_.wanted.is_null()) {
     subscribe(Want::kDiff);
@@ -208,25 +210,6 @@ void Replica::subscribe(Want want) {
   if (want_ != Want::kRebuild) leave_channel();
   ++attempt_;
   recovery_.end_attempt();
-  // Writing may go on during a rebuild.
-  const bool asks = resolver_.has_hook() && !edits_.empty();
-  if (!edits_.is_durable() || !(want_ == Want::kRebuild || asks || recovery_.needs_id_map()))
-    return request_subscription();
-  edits_.journal().recall([weak = weak_from_this(), attempt = attempt_](Result<Kept> kept) {
-    const auto self = weak.lock();
-    if (!self || self->attempt_ != attempt || self->phase_ != Phase::kSubscribing) return;
-    if (!kept.ok()) {
-      log::warning("sync",
-                   self->url_ + ": what is kept of it cannot be read: " + kept.error().message());
-      self->phase_ = Phase::kDown;
-      return self->subscribe_later(self->want_);
-    }
-    self->recovery_.set_confirmed(*std::move(kept));
-    self->request_subscription();
-  });
-}
-
-void Replica::request_subscription() {
   const bool compacted = recovery_.needs_id_map();
   bus::Subscribe request{.url = url_, .only = selection_.ask(compacted && !edits_.empty())};
   // The room answers in order, so the map comes first.
@@ -240,9 +223,16 @@ void Replica::request_subscription() {
           if (const Result<void> read = self->recovery_.set_id_map(reply->value); !read.ok())
             log::warning("sync", self->url_ + ": " + read.error().message());
         });
-  const bool whole = want_ == Want::kRebuild || compacted;
-  if (!whole && want_ == Want::kResume) request.since = position_;
-  request.state_vector = (whole ? crdt::StateVector() : live_->doc().state_vector()).encode();
+  crdt::StateVector clocks = live_->doc().state_vector();
+  if (want_ != Want::kRebuild && !compacted) {
+    if (want_ == Want::kResume) request.since = position_;
+  } else {
+    // A hub that cannot resume from the position sends its whole state.
+    const access::ViewMark view = access::view_of_copy(std::exchange(clocks, {}));
+    if (recovery_.can_resume() && !room_went_back_) request.since = position_;
+    if (request.since && view != access::kWholeView) clocks.set(view, access::kViewMarkUnits);
+  }
+  request.state_vector = clocks.encode();
   context_->request(
       std::move(request), Repeat::kNo,
       [weak = weak_from_this(), attempt = attempt_, asked = want_](Result<Answer> answer) {
@@ -265,8 +255,10 @@ void Replica::subscribe_later(Want want) {
 void Replica::answered(Want asked, Result<Answer> answer) {
   if (phase_ != Phase::kSubscribing) return;  // The connection broke; on_up() asks again.
   phase_ = Phase::kDown;
-  if (!answer.ok() && answer.error().reason() == bus::kViewChanged)
+  if (!answer.ok() && answer.error().reason() == bus::kViewChanged) {
+    recovery_.require_download();
     return subscribe(Want::kRebuild);
+  }
   if (!answer.ok()) {
     const bool gone = answer.error().code() == Code::kNotFound;
     if (creation_.is_joining() && (gone || !may_pass(answer.error(), true)))
@@ -288,6 +280,7 @@ void Replica::answered(Want asked, Result<Answer> answer) {
                                     : Error(Code::kMalformed, "no answer to \"subscribe\"");
   if (!adopted.ok()) {
     log::warning("sync", url_ + ": " + adopted.error().message() + "; starting over");
+    recovery_.require_download();
     subscribe_later(Want::kRebuild);
   }
 }
@@ -346,7 +339,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
     use_schema(subscribed.schema, is_partial);
     if (std::exchange(empty_, false)) {
       edits_.reset(
-          {.position = safe_position(), .state = loaded ? loaded : edits_.state_of(live_->doc())});
+          {.position = safe_position(), .state = loaded ? loaded : state_of(live_->doc())});
       if (loaded && !subscribed.missing.empty())
         edits_.store_remote(subscribed.missing, safe_position());
     } else {
@@ -419,8 +412,7 @@ void Replica::on_updated(const bus::Updated& updated) {
     position_->seq = std::max(position_->seq, updated.seq);
   }
   edits_.store_remote(updated.parts, safe_position());
-  // What is written until the rebuild may stand on it.
-  recovery_.add_confirmed(updated.parts);
+  edits_.shorten_confirmed(live_->doc());
 }
 
 void Replica::on_current(const bus::Current& current) {
@@ -447,6 +439,7 @@ void Replica::on_ack(const bus::Ack& ack) {
   if (lacks_no_more) settle();
   if (edits_.settled() == before) return;
   edits_.store_settled(safe_position());
+  edits_.shorten_confirmed(live_->doc());
   backoff_.reset();
   settle();
 }

@@ -203,7 +203,7 @@ class Replica final : public object::LiveObjectEvents,
   enum class Want {
     kResume,   ///< what the log has since the position
     kDiff,     ///< what the state vector lacks: the position cannot be trusted
-    kRebuild,  ///< everything, into a new document
+    kRebuild,  ///< the hub's state, for a new document
   };
 
   /// Looks for the room: creates the object, or subscribes.
@@ -211,7 +211,6 @@ class Replica final : public object::LiveObjectEvents,
   void leave_channel();
   void follow(bus::Channel channel, std::string incarnation, std::uint64_t seq);
   void subscribe(Want want);
-  void request_subscription();
   void subscribe_later(Want want);
   void answered(Want asked, Result<Answer> answer);
   Result<void> adopt(const bus::Subscribed& subscribed, Want asked, const SharedBytes& loaded = {});

@@ -8,6 +8,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
+#include "bus/incarnation.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
 #include "object/reapply.hpp"
@@ -19,18 +20,25 @@
 namespace syncline::sync {
 namespace {
 
-/// What the room took before its acknowledgement was lost belongs to the base.
-void take_accepted(Kept& kept, const crdt::StateVector& clocks) {
-  std::deque<Made> rest;
-  for (Made& made : kept.queue) {
-    const Result<crdt::Update> update = crdt::decode_update_v1(*made.update);
-    if (update.ok() && has_reached(*update, clocks)) {
-      kept.base.push_back(std::move(made.update));
-    } else {
-      rest.push_back(std::move(made));
-    }
-  }
-  kept.queue = std::move(rest);
+/// Returns the state on which the edits were made that a hub with `clocks` lacks. It has the
+/// others, although their acknowledgements were lost.
+Kept base_of_unsent(const PendingEdits& edits, const crdt::StateVector& clocks) {
+  Kept kept = edits.confirmed();
+  for (const Outbox::Entry& edit : edits.outbox().edits())
+    if (has_reached(decoded(*edit.update), clocks)) kept.base.push_back(edit.update);
+  return kept;
+}
+
+/// Returns the hub's state: the `confirmed` one with the rest of the log, or what `answer` brings.
+Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
+                                                const bus::Subscribed& answer,
+                                                crdt::ClientId client) {
+  std::unique_ptr<crdt::Doc> hub = base_document(answer.complete ? confirmed : Kept(), client);
+  for (const bus::Part& part : answer.missing) SYNCLINE_TRY(hub->apply_update_v1(*part.update));
+  SYNCLINE_TRY_ASSIGN(clocks, crdt::StateVector::decode(answer.state_vector));
+  if (hub->has_pending() || (answer.complete && hub->state_vector() != clocks))
+    return Error(Code::kMalformed, "the hub's answer does not lead to its state");
+  return hub;
 }
 
 /// Makes the changes on the document that is in place now, together if the schema lets them;
@@ -270,7 +278,7 @@ void Replica::take_existing() {
   recovery_.set_remade(!creation_.merges() || !edits_.empty());
   creation_ = {};
   // Until the rebuild, the program writes on this state.
-  edits_.reset({.state = edits_.state_of(live_->doc())});
+  edits_.reset({.state = state_of(live_->doc())});
   recovery_.note_drop();
   subscribe(Want::kRebuild);
   settle();
@@ -317,7 +325,7 @@ void Replica::drop(std::function<void(Result<void>)> done) {
     if (!kept.ok()) return done(kept.error());
     const Journal::Batch batch = self->edits_.batch();
     auto base = base_document(*kept, object::draw_client_id(self->context_->random()));
-    self->edits_.reset({.position = kept->position, .state = self->edits_.state_of(*base)});
+    self->edits_.reset({.position = kept->position, .state = state_of(*base)});
     self->live_->replace(std::move(base), "dropped");
     self->settle();
     self->resume();
@@ -328,12 +336,10 @@ void Replica::drop(std::function<void(Result<void>)> done) {
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room,
                     Recovery::Step step) {
   if (resolver_.take_keeps_all()) resolver_.want_tree(value_of(live_->doc()));
-  if (recovery_.confirmed() == nullptr || resolver_.decided() || edits_.empty() ||
-      !resolver_.has_hook())
+  if (!edits_.is_durable() || resolver_.decided() || edits_.empty() || !resolver_.has_hook())
     return true;
-  const bool is_whole = step == Recovery::Step::kRebase;
-  Kept kept = *recovery_.confirmed();
-  take_accepted(kept, room);
+  const bool is_whole = step == Recovery::Step::kRebase && !subscribed.complete;
+  const Kept kept = base_of_unsent(edits_, room);
   const auto base = base_document(kept, 0);
   // After a compaction the hub has sent its whole state, under other IDs.
   const auto remote = base_document(is_whole ? Kept() : kept, 0);
@@ -350,15 +356,12 @@ bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& 
 // ---- rebuilding ---------------------------------------------------------------------------------
 
 Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery::Copy& copy) {
-  auto hub = std::make_unique<crdt::Doc>(
-      crdt::DocOptions{.client = object::draw_client_id(context_->random()), .cleanup = false});
-  for (const bus::Part& part : subscribed.missing) {
-    SYNCLINE_TRY_ASSIGN(applied, hub->apply_update_v1(*part.update));
-    if (applied.pending) return Error(Code::kMalformed, "the hub sent an incomplete state");
-  }
-  const SharedBytes base = edits_.state_of(*hub);
+  const Kept confirmed = edits_.confirmed();
+  SYNCLINE_TRY_ASSIGN(
+      hub, hub_document(confirmed, subscribed, object::draw_client_id(context_->random())));
+  const SharedBytes base = state_of(*hub);
   Recovery::Outcome outcome =
-      recovery_.run(copy, subscribed, std::move(hub), edits_.outbox().edits());
+      recovery_.run(copy, subscribed, std::move(hub), confirmed, edits_.outbox().edits());
   Rebased& rebased = outcome.rebased;
   ConflictResolver::Decision decision = resolver_.decide_rejected(url_, outcome);
   const bool is_compacted = outcome.cause == bus::kCompacted;

@@ -41,6 +41,8 @@ inline Changes difference(crdt::Doc& from, crdt::Doc& to) {
   return object::difference(*before, *after);
 }
 
+inline SharedBytes state_of(const crdt::Doc& doc) { return share(doc.encode_state_as_update_v1()); }
+
 /// A document without these units.
 inline std::unique_ptr<crdt::Doc> without(const crdt::Doc& doc, const crdt::IdSet& units) {
   auto rest = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0});

@@ -66,6 +66,9 @@ inline constexpr std::size_t kMergeBytesMax = 1024 * 1024;
 /// From this size of the queue on, merged updates drop the values that they overwrite themselves.
 /// A writer that overwrites the same keys offline then stays near it.
 inline constexpr std::size_t kSquashFromBytes = 256 * 1024;
+/// Updates that the confirmed state keeps after its snapshot, or twice the snapshot if that is
+/// more. Past it: the document is encoded as a new snapshot.
+inline constexpr std::size_t kConfirmedTailBytes = 256 * 1024;
 /// Bytes queued on the syncer's connection before it stops sending updates until they left.
 inline constexpr std::size_t kSendAheadBytes = 4 * 1024 * 1024;
 /// Paths in the message about a rejection, which should fit a log line. Past it: "...".

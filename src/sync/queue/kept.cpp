@@ -548,7 +548,7 @@ std::vector<crdt::Update> base_updates(const Kept& kept) {
 }
 
 std::unique_ptr<crdt::Doc> base_document(const Kept& kept, crdt::ClientId client) {
-  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client});
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client, .cleanup = false});
   if (kept.folded) {
     SYNCLINE_CHECK(doc->load_stored_state(*kept.folded).ok(), "a stored document cannot be read");
   }

@@ -107,8 +107,9 @@ const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {
   return &entry;
 }
 
-void Outbox::acknowledge(std::uint64_t upto) {
+void Outbox::acknowledge(std::uint64_t upto, FunctionRef<void(const Entry&)> on_entry) {
   while (sent_ > 0 && entries_.front().sequence <= upto) {
+    on_entry(entries_.front());
     bytes_ -= entries_.front().update->size();
     changes_ -= entries_.front().changes;
     if (entries_.front().missing) --missing_;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/function_ref.hpp"
 #include "base/result.hpp"
 #include "crdt/tentative.hpp"
 
@@ -70,8 +71,9 @@ class Outbox {
   /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
   /// Valid until the next call that is not const.
   const Entry* send_next(std::uint64_t sequence);
-  /// Drops what was sent up to `upto`.
-  void acknowledge(std::uint64_t upto);
+  /// Drops what was sent up to `upto`, and shows each such entry to `on_entry`.
+  void acknowledge(
+      std::uint64_t upto, FunctionRef<void(const Entry&)> on_entry = [](const Entry&) {});
   /// Whether `sequence` is in flight.
   bool holds(std::uint64_t sequence) const;
   /// Returns the entries that the rejection of `sequence` is known to concern, for the caller to

@@ -5,6 +5,7 @@
 namespace syncline::sync {
 
 void PendingEdits::restore(const Kept& kept) {
+  confirmed_.restore(kept);
   made_ = kept.made;
   // A number is the newest of the changes in its update: the queue counts as it did before.
   std::uint64_t before = kept.queue.empty() ? 0 : kept.queue.front().number - 1;
@@ -63,9 +64,21 @@ void PendingEdits::prepend(SharedBytes first) {
 }
 
 void PendingEdits::reset(const Base& base, const Queue& queue) {
+  confirmed_.reset(base.state);
   outbox_.clear();
   for (const Outbox::Entry& edit : queue) outbox_.push(edit);
   if (journal_) store(entries_on(base));
+}
+
+void PendingEdits::confirm(SharedBytes first, std::uint64_t position) {
+  confirmed_.reset(std::move(first));
+  store({Confirmed{position}});
+}
+
+void PendingEdits::acknowledge(std::uint64_t upto) {
+  outbox_.acknowledge(upto, [this](const Outbox::Entry& entry) {
+    if (!entry.missing) confirmed_.add(*entry.update);
+  });
 }
 
 std::vector<JournalEntry> PendingEdits::entries_on(const Base& base) const {
@@ -88,6 +101,7 @@ void PendingEdits::store(std::vector<JournalEntry> entries) {
 }
 
 void PendingEdits::store_remote(const std::vector<bus::Part>& parts, std::uint64_t position) {
+  for (const bus::Part& part : parts) confirmed_.add(*part.update);
   if (!journal_) return;
   std::vector<JournalEntry> entries;
   for (const bus::Part& part : parts)
@@ -132,18 +146,16 @@ void PendingEdits::hold_until_stored() {
 }
 
 void PendingEdits::add_unplaced(ParkedEdit edit) {
-  if (!empty() && (!journal_ || store_rejected(edit)))
-    unplaced_.emplace_back(std::move(edit), made_);
+  if (empty() || edit.changes.empty()) return;
+  store_rejected(edit);
+  unplaced_.emplace_back(std::move(edit), made_);
 }
 
 std::vector<ParkedEdit> PendingEdits::take_unplaced(const Error& why) {
   std::vector<ParkedEdit> taken;
   for (auto& [edit, upto] : std::exchange(unplaced_, {})) {
-    // An edit without changes has only its own message to describe it.
-    if (journal_) {
-      journal_->write({Released{edit.id}});
-      edit.why = why;
-    }
+    if (journal_) journal_->write({Released{edit.id}});
+    edit.why = why;
     taken.push_back(std::move(edit));
   }
   return taken;

@@ -1,5 +1,6 @@
 // PendingEdits: the local edits of one replica until the hub has answered them, in memory and in
-// the data file. It is the only code that changes the queue. Without a journal, nothing is stored.
+// the data file, with the confirmed state that they stand on. It is the only code that changes the
+// queue. A journal makes both durable.
 #pragma once
 
 #include <algorithm>
@@ -10,6 +11,7 @@
 
 #include "base/callback_scope.hpp"
 #include "bus/message.hpp"
+#include "sync/queue/confirmed_state.hpp"
 #include "sync/queue/journal.hpp"
 #include "sync/queue/outbox.hpp"
 
@@ -61,14 +63,17 @@ class PendingEdits {
   };
   /// Replaces the confirmed state and the queue, in memory and on disk together.
   void reset(const Base& base, const Queue& queue = {});
-  /// Returns `doc` as a Base::state. Without a journal it encodes nothing.
-  SharedBytes state_of(const crdt::Doc& doc) const {
-    return journal_ ? share(doc.encode_state_as_update_v1()) : nullptr;
-  }
+  /// Makes the initial state of an object the confirmed one, since a hub has created the object.
+  void confirm(SharedBytes first, std::uint64_t position);
+  /// Returns the hub's state without the queue.
+  Kept confirmed() const { return confirmed_.kept(); }
+  /// Keeps the confirmed state small. `doc` is that state with the queue applied.
+  void shorten_confirmed(const crdt::Doc& doc) { confirmed_.shorten(doc, made_, settled()); }
+  /// Moves the edits that were sent up to `upto` into the confirmed state.
+  void acknowledge(std::uint64_t upto);
 
   // As Outbox has them.
   const Outbox::Entry* send_next(std::uint64_t sequence) { return outbox_.send_next(sequence); }
-  void acknowledge(std::uint64_t upto) { outbox_.acknowledge(upto); }
   std::vector<Outbox::Entry*> rejected(std::uint64_t sequence, const crdt::IdSet& units) {
     return outbox_.rejected(sequence, units);
   }
@@ -81,6 +86,7 @@ class PendingEdits {
   Journal::Batch batch() { return Journal::Batch(journal_); }
   /// Stores the entries and the current metadata.
   void store(std::vector<JournalEntry> entries);
+  /// Adds other clients' updates to the confirmed state.
   void store_remote(const std::vector<bus::Part>& parts, std::uint64_t position);
   void store_settled(std::uint64_t position);
   /// Gives `edit` an ID and stores it. Returns false without a journal or without changes.
@@ -100,6 +106,7 @@ class PendingEdits {
  private:
   std::vector<JournalEntry> entries_on(const Base& base) const;
 
+  ConfirmedState confirmed_;
   Outbox outbox_;
   std::shared_ptr<Journal> journal_;
   const std::function<Facts()> facts_;

@@ -308,9 +308,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
   if (std::ranges::any_of(queue, &Outbox::Entry::refused))
-    out.rejected = describe_rejected(
-        options.confirmed != nullptr ? *options.confirmed : without_queue(before, queue), queue,
-        options.has_same_ids ? out.doc.get() : nullptr);
+    out.rejected = describe_rejected(*options.confirmed, queue,
+                                     options.has_same_ids ? out.doc.get() : nullptr);
   return out;
 }
 

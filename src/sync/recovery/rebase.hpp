@@ -26,7 +26,7 @@ struct RebaseOptions {
   std::uint32_t shift = kClientShift;
   /// Whether the hub would reject every edit that it lacks.
   bool is_read_only = false;
-  /// The hub's state before the queue, if it is known. It only serves to describe rejected edits.
+  /// The hub's state before the queue. It describes rejected edits, and may be null without any.
   const Kept* confirmed = nullptr;
   /// The client-side access check, if any.
   content::Tree::Gate may_edit = {};

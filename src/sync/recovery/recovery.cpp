@@ -37,11 +37,6 @@ bool Recovery::meets_rival(const crdt::Doc& doc, const crdt::IdSet& tentative,
   return has_rival_;
 }
 
-void Recovery::end_attempt() {
-  compaction_.reset();
-  before_.reset();
-}
-
 Result<void> Recovery::set_id_map(const Value& reply) {
   const Value* const to = reply.is_object() ? reply.find("incarnation") : nullptr;
   if (to == nullptr || !to->is_string()) return {};
@@ -55,11 +50,6 @@ Result<void> Recovery::set_id_map(const Value& reply) {
   }
   compaction_ = std::move(compaction);
   return {};
-}
-
-void Recovery::add_confirmed(const std::vector<bus::Part>& parts) {
-  if (!before_) return;
-  for (const bus::Part& part : parts) before_->base.push_back(part.update);
 }
 
 Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
@@ -103,12 +93,13 @@ Error Recovery::why_undone(const std::string& url) const {
 }
 
 Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
-                                std::unique_ptr<crdt::Doc> hub, const Queue& queue) {
+                                std::unique_ptr<crdt::Doc> hub, const Kept& confirmed,
+                                const Queue& queue) {
   RebaseOptions options{
       .has_same_ids = copy.position ? copy.position->incarnation == answer.position.incarnation
                                     : view_changed_ && copy.is_joining,
       .is_read_only = refused_ && answer.may_write == "none",
-      .confirmed = confirmed(),
+      .confirmed = &confirmed,
       .may_edit = copy.may_edit};
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
@@ -131,7 +122,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
         .why = Error(Code::kConflict, bus::kViewChanged,
                      "these edits of " + copy.url +
                          " may not have reached the hub, and their place has left the copy"),
-        .changes = before_ ? find_unplaced(*before_, queue, *hub) : Changes()};
+        .changes = find_unplaced(confirmed, queue, *hub)};
 
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
   out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
@@ -145,7 +136,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     out.rebased.doc->continue_client(copy.doc);
 
   remade_ = remade_ || std::ranges::any_of(queue, &Outbox::Entry::needs_new_ids);
-  compacted_ = has_rival_ = view_changed_ = false;
+  compacted_ = has_rival_ = view_changed_ = needs_download_ = false;
   refused_.reset();
   not_taken_back_.reset();
   return out;

@@ -59,13 +59,17 @@ class Recovery {
   bool expects_rejections() const { return refused_ || has_rival_; }
   bool needs_id_map() const { return compacted_; }
 
-  /// Forgets the ID map and the confirmed state, which last for one subscription.
-  void end_attempt();
+  /// Whether the coming rebase can start from the confirmed state and the rest of the hub's log.
+  bool can_resume() const {
+    return expects_rejections() && !compacted_ && !not_taken_back_ && !needs_download_;
+  }
+  /// Makes the coming rebase start from the hub's whole state.
+  void require_download() { needs_download_ = true; }
+
+  /// Forgets the ID map, which lasts for one subscription.
+  void end_attempt() { compaction_.reset(); }
   /// Takes the hub's reply to `id_map`. Error: kMalformed.
   Result<void> set_id_map(const Value& reply);
-  void set_confirmed(Kept kept) { before_ = std::move(kept); }
-  void add_confirmed(const std::vector<bus::Part>& parts);
-  const Kept* confirmed() const { return before_ ? &*before_ : nullptr; }
 
   /// `hub`: the clocks in `answer`. `is_whole`: the subscription asked for a rebuild.
   Step plan(const Copy& copy, const bus::Subscribed& answer, const crdt::StateVector& hub,
@@ -76,7 +80,7 @@ class Recovery {
   /// Rebases `queue` on `hub`, the state in `answer`. REQUIRES: plan() has returned kRebase, and
   /// end_attempt() is not called while the translation of IDs is used.
   Outcome run(const Copy& copy, const bus::Subscribed& answer, std::unique_ptr<crdt::Doc> hub,
-              const Queue& queue);
+              const Kept& confirmed, const Queue& queue);
 
  private:
   static constexpr const char* kDropped = "dropped";
@@ -97,13 +101,13 @@ class Recovery {
   bool has_rival_ = false;
   bool view_changed_ = false;
   bool remade_ = false;
+  bool needs_download_ = false;
   /// The first rejection since the last rebase.
   std::optional<Error> refused_;
   std::string rebuild_cause_;
   /// Set if the hub has rejected content that it had lost: the IDs that it has recorded of it.
   std::optional<crdt::IdSet> not_taken_back_;
   std::optional<Compaction> compaction_;
-  std::optional<Kept> before_;
 };
 
 }  // namespace syncline::sync
