@@ -29,6 +29,13 @@ inline crdt::IdSet minus(crdt::IdSet units, const crdt::IdSet& others) {
   return units;
 }
 
+inline bool overlap(const crdt::IdSet& units, const crdt::IdSet& others) {
+  for (const auto& [client, ranges] : units.ranges())
+    for (const crdt::IdSet::Range& range : ranges)
+      if (others.intersects({client, range.clock, range.length})) return true;
+  return false;
+}
+
 /// Whether a hub with these clocks has `update`. Clocks cannot tell that of a mere deletion.
 inline bool has_reached(const crdt::Update& update, const crdt::StateVector& clocks) {
   return !update.structs.empty() && std::ranges::all_of(update.structs, [&](const auto& of) {

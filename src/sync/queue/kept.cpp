@@ -459,7 +459,7 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
     made.relayed ? outbox.push_relayed(made.update, changes)
                  : outbox.push(made.update, changes, made.tentative);
   }
-  outbox.merge(Outbox::Boundaries::kKeep);
+  outbox.merge();
   std::deque<Made> merged;
   number = queue.front().number - 1;
   for (const Outbox::Entry& entry : outbox.edits())

@@ -2,11 +2,13 @@
 #include "sync/queue/outbox.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/check.hpp"
 #include "crdt/squash.hpp"
 #include "crdt/update.hpp"
+#include "sync/trees.hpp"
 #include "sync/tuning.hpp"
 #include "sync/units.hpp"
 
@@ -33,6 +35,71 @@ void unpack(const Outbox::Entry& entry, Queue& out) {
   out.back().arrived = entry.arrived;
 }
 
+/// Returns one entry that does what `entries` do, without their boundaries.
+Outbox::Entry merged(const std::ranges::range auto& entries) {
+  Outbox::Entry one{.changes = 0};
+  std::vector<Bytes> updates;
+  for (const Outbox::Entry& entry : entries) {
+    updates.push_back(*entry.update);
+    one.changes += entry.changes;
+    one.tentative.add(entry.tentative);
+    one.arrived.add(entry.arrived);
+  }
+  Result<Bytes> update = crdt::merge_updates_v1(updates);
+  SYNCLINE_CHECK(update.ok(), "an update of our own document cannot be read");
+  one.update = share(*std::move(update));
+  return one;
+}
+
+/// The units that an edit leaves in the document, and the earlier ones that it deletes.
+struct Effect {
+  crdt::IdSet added;
+  crdt::IdSet removed;
+
+  explicit Effect(const crdt::Update& update)
+      : added(minus(units_of(update), update.deletes)),
+        removed(minus(update.deletes, units_of(update))) {}
+};
+
+/// Returns for each edit whether later ones have overwritten it.
+std::vector<bool> find_overwritten(const Queue& edits) {
+  std::vector<Effect> effects;
+  crdt::IdSet added;
+  crdt::IdSet removed;
+  for (const Outbox::Entry& edit : edits) {
+    const Effect& effect = effects.emplace_back(decoded(*edit.update));
+    added.add(effect.added);
+    removed.add(effect.removed);
+  }
+  const crdt::IdSet surviving = minus(added, removed);
+  std::vector<bool> overwritten;
+  for (const Effect& effect : effects) {
+    // In a chain of overwrites, an edit may also add something that stays.
+    overwritten.push_back(overlap(effect.removed, added)
+                              ? effect.added.empty() || overlap(effect.added, removed)
+                              : !effect.added.empty() && !overlap(effect.added, surviving));
+  }
+  return overwritten;
+}
+
+/// Makes one edit of each run of overwritten ones, without the values that the run itself deletes.
+/// The last write of each value stays an edit of its own, and so outlasts a rejection of the run.
+Queue squashed(const Queue& edits) {
+  const std::vector<bool> overwritten = find_overwritten(edits);
+  Queue out;
+  for (std::size_t at = 0, end = 1; at < edits.size(); at = end++) {
+    while (overwritten[at] && end < edits.size() && overwritten[end]) ++end;
+    if (end - at == 1) {
+      out.push_back(edits[at]);
+      continue;
+    }
+    Outbox::Entry& run =
+        out.emplace_back(merged(edits | std::views::take(end) | std::views::drop(at)));
+    run.update = share(crdt::squash_update_v1(*run.update));
+  }
+  return out;
+}
+
 }  // namespace
 
 void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative tentative) {
@@ -46,7 +113,7 @@ void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative ten
       {.update = std::move(update), .changes = changes, .tentative = std::move(tentative)});
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
-    merge_unsent(Boundaries::kKeep);
+    merge_unsent();
 }
 
 void Outbox::push(const Entry& edit) {
@@ -61,12 +128,12 @@ void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
   entries_.push_back({.update = std::move(update), .relayed = true, .changes = changes});
 }
 
-void Outbox::merge(Boundaries boundaries) {
+void Outbox::merge() {
   unmerged_ = 0;
   for (auto entry = entries_.rbegin(); unmerged_ < entries_.size() - sent_ && !entry->relayed;
        ++entry)
     ++unmerged_;
-  merge_unsent(boundaries);
+  merge_unsent();
 }
 
 void Outbox::push_missing(SharedBytes update) {
@@ -135,8 +202,7 @@ std::vector<Outbox::Entry*> Outbox::rejected(std::uint64_t sequence, const crdt:
   std::vector<Entry*> found;
   for (; at != entries_.end() && at->sequence == sequence; ++at) {
     bytes_ += at->update->size();
-    if (minus(units, units_of(crdt::decode_update_v1(*at->update).value())) != units)
-      found.push_back(&*at);
+    if (overlap(units, units_of(decoded(*at->update)))) found.push_back(&*at);
   }
   return found;
 }
@@ -165,47 +231,30 @@ Queue Outbox::edits() const {
   return all;
 }
 
-void Outbox::merge_unsent(Boundaries boundaries) {
-  std::vector<Bytes> updates;
-  std::uint64_t changes = 0;
+void Outbox::merge_unsent() {
   std::size_t bytes = 0;
-  std::size_t taken = 0;
-  for (auto entry = entries_.rbegin(); taken < unmerged_; ++entry, ++taken) {
-    if (bytes + entry->update->size() > tuning::kMergeBytesMax) break;
-    bytes += entry->update->size();
-    changes += entry->changes;
-    updates.push_back(*entry->update);
+  auto first = entries_.end();
+  for (std::size_t left = std::exchange(unmerged_, 0); left > 0; --left, --first) {
+    if (bytes + std::prev(first)->update->size() > tuning::kMergeBytesMax) break;
+    bytes += std::prev(first)->update->size();
   }
-  unmerged_ = 0;
-  if (updates.size() < 2) return;
-  std::reverse(updates.begin(), updates.end());
-  Result<Bytes> merged = crdt::merge_updates_v1(updates);
-  SYNCLINE_CHECK(merged.ok(), "an update of our own document cannot be read");
-  if (bytes_ >= tuning::kSquashFromBytes) {
-    const std::size_t unsquashed = merged->size();
-    *merged = crdt::squash_update_v1(*merged);
-    // Edits that overwrite each other share one fate from here on.
-    if (merged->size() < unsquashed) boundaries = Boundaries::kForget;
-    // Overwrites shrink to their last values, which the next merge drops in turn.
-    unmerged_ = merged->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4) ? 1 : 0;
-    unmerged_bytes_ = merged->size();
-  }
-  const auto first = entries_.end() - static_cast<std::ptrdiff_t>(taken);
-  crdt::Tentative marks;
-  crdt::IdSet arrived;
-  encoding::Writer edits;
-  for (auto entry = first; entry != entries_.end(); ++entry) {
-    marks.add(entry->tentative);
-    arrived.add(entry->arrived);
-    if (boundaries == Boundaries::kKeep) pack(*entry, edits);
-  }
+  if (entries_.end() - first < 2) return;
+  const bool squashes = bytes_ >= tuning::kSquashFromBytes;
+  Queue edits;
+  for (auto entry = first; entry != entries_.end(); ++entry)
+    squashes ? unpack(*entry, edits) : edits.push_back(std::move(*entry));
+  if (squashes) edits = squashed(edits);
+  Entry batch = merged(edits);
+  encoding::Writer boundaries;
+  for (const Entry& edit : edits) pack(edit, boundaries);
+  batch.edits = share(boundaries.take());
+  // Overwrites shrink to their last values, which the next merge drops in turn.
+  unmerged_bytes_ = batch.update->size();
+  if (squashes && batch.edits->size() < std::min(bytes / 2, tuning::kMergeBytesMax / 4))
+    unmerged_ = 1;
+  bytes_ = bytes_ - bytes + batch.update->size();
   entries_.erase(first, entries_.end());
-  bytes_ = bytes_ - bytes + merged->size();
-  entries_.push_back({.update = share(std::move(*merged)),
-                      .changes = changes,
-                      .tentative = std::move(marks),
-                      .arrived = std::move(arrived),
-                      .edits = boundaries == Boundaries::kKeep ? share(edits.take()) : nullptr});
+  entries_.push_back(std::move(batch));
 }
 
 }  // namespace syncline::sync

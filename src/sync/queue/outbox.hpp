@@ -47,9 +47,8 @@ class Outbox {
   void push(const Entry& edit);
   /// Appends what came from elsewhere (an imported document), however large.
   void push_relayed(SharedBytes update, std::uint64_t changes = 1);
-  enum class Boundaries { kKeep, kForget };
-  /// Makes one update of everything unsent, as far as kMergeBytesMax permits.
-  void merge(Boundaries boundaries);
+  /// Makes one batch of everything unsent, as far as kMergeBytesMax permits.
+  void merge();
   /// Puts what the room lacks before everything else that is unsent. Gone with unsend().
   void push_missing(SharedBytes update);
 
@@ -88,7 +87,7 @@ class Outbox {
   std::deque<Entry> edits() const;
 
  private:
-  void merge_unsent(Boundaries boundaries);
+  void merge_unsent();
 
   std::deque<Entry> entries_;
   std::size_t sent_ = 0;  // the first `sent_` entries are in flight

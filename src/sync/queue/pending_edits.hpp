@@ -50,8 +50,8 @@ class PendingEdits {
   void add_missing(const crdt::Doc& doc, const crdt::StateVector& room, bool deletions);
   /// Puts an object's initial state before the queue, in memory only, and merges them.
   void prepend(SharedBytes first);
-  /// Gives all unsent edits one fate.
-  void merge() { outbox_.merge(Outbox::Boundaries::kForget); }
+  /// Makes one batch of all unsent edits.
+  void merge() { outbox_.merge(); }
   /// Empties the queue in memory only, and returns the number of its changes.
   std::uint64_t clear() { return outbox_.clear(); }
   struct Base {
