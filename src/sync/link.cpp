@@ -187,11 +187,12 @@ void Link::greeted(bus::Body body) {
   session_ = welcome->session;
   if (welcome->limits.find("grants") != nullptr) grants_ = access::read_grants(welcome->limits);
   bytes_max_ = limit_of(*welcome, "message_bytes", kNoLimit);
-  const bool uploads =
-      std::ranges::find(welcome->features, bus::kUploads) != welcome->features.end();
-  upload_bytes_max_ = uploads ? limit_of(*welcome, "upload_bytes", 0) : 0;
-  takes_tentative_ =
-      std::ranges::find(welcome->features, bus::kTentative) != welcome->features.end();
+  const auto has = [welcome](std::string_view feature) {
+    return std::ranges::find(welcome->features, feature) != welcome->features.end();
+  };
+  upload_bytes_max_ = has(bus::kUploads) ? limit_of(*welcome, "upload_bytes", 0) : 0;
+  takes_tentative_ = has(bus::kTentative);
+  takes_whole_ = has(bus::kWhole);
   if (const std::size_t time_ms = limit_of(*welcome, "time_ms", 0))
     host_clock_.add_reading(time_ms, clock_asked_, clock_.now());
   backoff_.reset();

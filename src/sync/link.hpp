@@ -60,6 +60,7 @@ class Link final : public transport::ConnectionEvents {
   bool up() const { return state_ == State::kUp; }
   /// Whether the host accepts `tentative_update`.
   bool takes_tentative() const { return takes_tentative_; }
+  bool takes_whole() const { return takes_whole_; }
   /// Has no reading if the host knows no deadlines.
   const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
@@ -109,6 +110,7 @@ class Link final : public transport::ConnectionEvents {
   /// Of an update or create that is uploaded in pieces; 0 if the host takes no uploads.
   std::size_t upload_bytes_max_ = 0;
   bool takes_tentative_ = false;
+  bool takes_whole_ = false;
   HostClock host_clock_;
   /// When the first hello of this connection, or its last ping, was sent.
   Duration clock_asked_{0};

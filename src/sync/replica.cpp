@@ -567,7 +567,8 @@ void Replica::pump() {
                                .relayed = entry->relayed,
                                .tentative = entry->tentative.empty() || !context_->takes_tentative()
                                                 ? nullptr
-                                                : encoded(entry->tentative.units)});
+                                                : encoded(entry->tentative.units),
+                               .whole = !entry->relayed && context_->takes_whole()});
   }
   watch_acks();
 }

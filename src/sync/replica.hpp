@@ -52,6 +52,8 @@ class ReplicaContext {
   virtual bool may_send(Replica& replica) = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
+  /// Whether the host can reject an update whole.
+  virtual bool takes_whole() const = 0;
   virtual void send(const bus::Body& body) = 0;
   virtual void request(bus::Body body, Repeat repeat, Requests::Done done) = 0;
   /// The connection is of no use: begin anew.
