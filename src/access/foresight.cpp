@@ -86,6 +86,23 @@ class Supposed final : public Authors {
   std::uint32_t own_ = 0;
 };
 
+/// Notes whether the rules have asked for an author that is not known.
+class Consulted final : public Authors {
+ public:
+  explicit Consulted(const Authors& known) : known_(known) {}
+
+  bool has_met_unknown() const { return has_met_unknown_; }
+  std::optional<std::string_view> author_of(ID unit) const override {
+    const std::optional<std::string_view> author = known_.author_of(unit);
+    has_met_unknown_ = has_met_unknown_ || !author;
+    return author;
+  }
+
+ private:
+  const Authors& known_;
+  mutable bool has_met_unknown_ = false;
+};
+
 }  // namespace
 
 bool tells_change_from_removal(const Value& rules) {
@@ -138,6 +155,15 @@ Result<void> Foresight::judge(const content::TreeTouch& touch, ID since, const A
     if (!is_new(place.steps.back())) SYNCLINE_TRY(judge(touch, place, known, url));
   }
   return {};
+}
+
+bool Foresight::denies(const crdt::Update& update, const crdt::Doc& doc,
+                       const Authors& known) const {
+  const Touches touches = trace(update, doc, known);
+  const Consulted authors(known);
+  Denials denials(verdict_, doc, authors);
+  const auto is_denied = [&](const Touch& touch) { return denials.of(touch).has_value(); };
+  return std::ranges::any_of(touches.touches, is_denied) && !authors.has_met_unknown();
 }
 
 std::optional<PathVerdict::Ruling> Foresight::refusal(const Place& place,

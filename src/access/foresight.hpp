@@ -23,6 +23,9 @@ class Foresight {
   /// it. `known`: who made what, as far as that is known here.
   Result<void> judge(const content::TreeTouch& touch, crdt::ID since, const Authors& known,
                      const std::string& url) const;
+  /// Whether the rules forbid a part of `update`, whatever the author cannot know. REQUIRES: `doc`
+  /// has all that the update depends on.
+  bool denies(const crdt::Update& update, const crdt::Doc& doc, const Authors& known) const;
 
  private:
   Foresight(PathVerdict verdict, std::string identity)

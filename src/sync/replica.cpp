@@ -305,9 +305,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .is_empty = empty_,
                             .is_joining = creation_.is_joining(),
                             .was_missing = missing_,
-                            .may_edit = [this](const content::TreeTouch& touch) {
-                              return may_edit(touch, {touch.type->doc().client(), 0});
-                            }};
+                            .rights = rights_};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_.tentative(), is_whole);
   if (step != kMerge && step != kRebase) {

@@ -55,4 +55,9 @@ Result<void> WriteRights::check(const content::TreeTouch& touch, crdt::ID since,
   return foresight_->judge(touch, since, KnownAuthors(authors_, own, identity_), url);
 }
 
+bool WriteRights::denies(const crdt::Update& update, const crdt::Doc& doc,
+                         const crdt::Doc& own) const {
+  return foresight_->denies(update, doc, KnownAuthors(authors_, own, identity_));
+}
+
 }  // namespace syncline::sync

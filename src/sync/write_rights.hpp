@@ -32,6 +32,8 @@ class WriteRights {
   /// As Foresight::judge(). `own` is the replica's document.
   Result<void> check(const content::TreeTouch& touch, crdt::ID since, const crdt::Doc& own,
                      const std::string& url) const;
+  /// As Foresight::denies(). REQUIRES: has_path_rules().
+  bool denies(const crdt::Update& update, const crdt::Doc& doc, const crdt::Doc& own) const;
 
  private:
   const std::string identity_;

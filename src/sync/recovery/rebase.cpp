@@ -88,6 +88,20 @@ std::unique_ptr<crdt::Doc> with_own_units(const crdt::Doc& local, const Queue& q
   return doc;
 }
 
+/// Marks the edits that the `hub` would deny, each judged on those before it as they were made.
+void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& options) {
+  if (std::ranges::all_of(queue, &Outbox::Entry::refused)) return;
+  const std::unique_ptr<crdt::Doc> doc = without(hub, {});
+  for (Outbox::Entry& entry : queue) {
+    crdt::Update update = decoded(*entry.update);
+    if (entry.needs_new_ids || !doc->unmet(update).empty()) continue;
+    // A creation that merges with its rival becomes another update.
+    if (crdt::has_rival_creation(*doc, update, entry.tentative.units)) return;
+    if (!entry.relayed && options.is_denied(update, *doc)) entry.refused = true;
+    doc->apply(std::move(update));
+  }
+}
+
 /// One run of rebase(). It lives as long as the translation of IDs.
 class Rebaser {
  public:
@@ -301,6 +315,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     if (options.has_same_ids && !entry.relayed && !entry.refused &&
         has_taken_id(decoded(*entry.update), before, *out.doc))
       entry.needs_new_ids = true;
+  if (options.has_same_ids && options.is_denied) mark_denied(queue, *out.doc, options);
   const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
   const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
   if (rebaser->must_reapply()) {

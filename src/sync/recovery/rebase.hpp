@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "content/tree.hpp"
@@ -30,6 +31,8 @@ struct RebaseOptions {
   const Kept* confirmed = nullptr;
   /// The client-side access check, if any.
   content::Tree::Gate may_edit = {};
+  /// If set, tells whether the hub would deny an update of a document.
+  std::function<bool(const crdt::Update&, const crdt::Doc&)> is_denied = {};
 };
 
 struct Rebased {

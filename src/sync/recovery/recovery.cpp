@@ -100,7 +100,14 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
                                     : view_changed_ && copy.is_joining,
       .is_read_only = refused_ && answer.may_write == "none",
       .confirmed = &confirmed,
-      .may_edit = copy.may_edit};
+      .may_edit = [&copy](const content::TreeTouch& touch) {
+        return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
+      }};
+  // Each denial by the hub costs a rebuild, so after the first one the client applies the rules.
+  if (refused_ && refused_->reason() == "denied" && copy.rights.has_path_rules())
+    options.is_denied = [&copy](const crdt::Update& update, const crdt::Doc& doc) {
+      return copy.rights.denies(update, doc, copy.doc);
+    };
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
   if (is_id_taken) options.shift = static_cast<std::uint32_t>(hub->client());

@@ -9,6 +9,7 @@
 
 #include "bus/message.hpp"
 #include "sync/recovery/rebase.hpp"
+#include "sync/write_rights.hpp"
 
 namespace syncline::sync {
 
@@ -24,7 +25,7 @@ class Recovery {
     bool is_joining = false;
     /// The hub had lost the object.
     bool was_missing = false;
-    content::Tree::Gate may_edit = {};
+    const WriteRights& rights;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };
