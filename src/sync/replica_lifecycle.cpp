@@ -41,28 +41,16 @@ Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
   return hub;
 }
 
-/// Makes the changes on the document that is in place now, together if the schema lets them;
-/// returns those that cannot be made.
-Changes remake_lost(object::LiveObject& live, Changes changes) {
-  Changes failed;
-  try {
-    live.transact([&] {
-      for (const Change& change : changes) {
-        try {
-          live.write(change.root, object::root_kind_for(change),
-                     [&](content::Tree& tree) { return object::reapply(change, tree); });
-        } catch (const Error&) {
-          failed.push_back(change);
-        }
-      }
-    });
-  } catch (const Error&) {  // Together they break the schema, so none was made.
-    if (changes.size() == 1) return changes;
-    failed.clear();
-    for (Change& change : changes)
-      std::ranges::move(remake_lost(live, {std::move(change)}), std::back_inserter(failed));
-  }
-  return failed;
+/// Makes all of the changes by value, as one edit, or none of them.
+Result<void> remake_changes(object::LiveObject& live, const Changes& changes) try {
+  live.transact_or_roll_back([&] {
+    for (const Change& change : changes)
+      live.write(change.root, object::root_kind_for(change),
+                 [&](content::Tree& tree) { return object::reapply(change, tree); });
+  });
+  return {};
+} catch (const Error& error) {
+  return error;
 }
 
 }  // namespace
@@ -386,8 +374,8 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     remaking = live_->replace_and_remake(std::move(rebased.doc), outcome.cause, rebased.translate);
   }
   if (!decision.remake.empty()) {
-    std::ranges::move(remake_lost(*live_, std::move(decision.remake)),
-                      std::back_inserter(decision.report));
+    if (!remake_changes(*live_, decision.remake).ok())
+      std::ranges::move(decision.remake, std::back_inserter(decision.report));
     edits_.mark_stand_ins();
     recovery_.set_remade(!edits_.empty());
     edits_.hold_until_stored();
@@ -425,28 +413,13 @@ void Replica::report(ParkedEdit edit, std::uint64_t count) {
 
 Result<void> Replica::remake(const ParkedEdit& parked) {
   SYNCLINE_TRY(may_write());
-  Changes changes = parked.lost ? still_lost(parked, live_->doc()) : parked.changes;
-  // Tried on a copy first: a transaction cannot be taken back.
-  crdt::Doc copy({.client = object::draw_client_id(context_->random())});
-  copy.load_own_state(live_->doc().encode_state_as_update_v1());
-  content::Tree::Gate gate;
-  if (judges_places())
-    gate = [&](const content::TreeTouch& touch) { return may_edit(touch, {copy.client(), 0}); };
-  try {
-    for (const Change& change : changes) {
-      content::Tree tree(object::open_root(copy, change.root, object::root_kind_for(change)), {},
-                         gate);
-      SYNCLINE_TRY(object::reapply(change, tree));
-    }
-  } catch (const Error& error) {  // The root has another type by now.
-    return error;
-  }
-  SYNCLINE_TRY(live_->check_schema(*value_of(copy)));
   const Journal::Batch batch = edits_.batch();
-  edits_.store({Released{parked.id}});
   // After a crash it would be parked still, and could be made again.
   edits_.hold_until_stored();
-  remake_lost(*live_, std::move(changes));
+  SYNCLINE_TRY(
+      remake_changes(*live_, parked.lost ? still_lost(parked, live_->doc()) : parked.changes));
+  edits_.store({Released{parked.id}});
+  edits_.hold_until_stored();  // Now also for the release.
   return {};
 }
 
