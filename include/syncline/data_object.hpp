@@ -341,9 +341,10 @@ class DataObject {
   /// Returns where a cursor is now, or nullopt for the reasons of LiveText::index_of.
   std::optional<CursorLocation> locate(const RelativePosition& cursor) const;
 
-  /// Makes the writes of `body` one update, with one call of each observer. If `body` throws, its
-  /// earlier writes stay and are sent. If the result violates the schema, all are undone and this
-  /// throws kSchema.
+  /// Makes the writes of `body` one update, with one call of each observer. They are accepted or
+  /// rejected together: all are undone if kDenied or kTooLarge of a write ends `body`, or if the
+  /// result violates the schema, which throws kSchema. After any other exception, the earlier
+  /// writes stay and are sent.
   void transact(const std::function<void()>& body) const;
   /// As transact(), but if `body` throws, none of its writes stays, is sent or is observed. Going
   /// back takes about as long as loading the object. Inside another such call, a failure fails that

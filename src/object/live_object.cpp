@@ -31,6 +31,11 @@ std::size_t longest(const Value& value) {
   return most;
 }
 
+/// Whether the hub would reject a write for this reason. The schema is checked at the end.
+bool is_rejection(const Error& error) {
+  return error.code() == Code::kDenied || error.code() == Code::kTooLarge;
+}
+
 }  // namespace
 
 struct LiveObject::Attempt {
@@ -38,6 +43,9 @@ struct LiveObject::Attempt {
   crdt::Rollback rollback;
   /// What a nested one has thrown.
   std::exception_ptr failure;
+  /// Whether any exception rolls it back. Otherwise one does only after a rejected write.
+  bool is_strict = true;
+  bool has_rejected_write = false;
 };
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
@@ -140,6 +148,7 @@ Result<void> LiveObject::ask_to_write() const {
 void LiveObject::transact(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
   if (in_transaction() || (events_ == nullptr && !url().empty())) return body();
+  if (events_ != nullptr) return attempt(body, false);
   change([&] { doc_->transact([&](crdt::Transaction&) { body(); }); });
 }
 
@@ -147,7 +156,7 @@ void LiveObject::transact_or_roll_back(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
   if (events_ == nullptr && !url().empty()) return body();
   if (in_transaction()) {
-    if (attempt_ == nullptr)
+    if (attempt_ == nullptr || !attempt_->is_strict)
       throw Error(Code::kConflict, "inside",
                   "transact_or_roll_back() cannot undo a part of a transaction: use it for the "
                   "outer one too");
@@ -158,9 +167,14 @@ void LiveObject::transact_or_roll_back(FunctionRef<void()> body) {
       throw;
     }
   }
+  attempt(body, true);
+}
+
+void LiveObject::attempt(FunctionRef<void()> body, bool is_strict) {
   // The program's code may drop the last handle.
   const auto self = shared_from_this();
   begin_attempt();
+  attempt_->is_strict = is_strict;
   std::exception_ptr failure;
   try {
     body();
@@ -177,7 +191,7 @@ void LiveObject::begin_attempt() {
 
 void LiveObject::end_attempt(std::exception_ptr failure) {
   if (!failure) failure = attempt_->failure;
-  if (failure) {
+  if (failure && (attempt_->is_strict || attempt_->has_rejected_write)) {
     restored_ = attempt_->rollback.earlier_copy();
     is_rolling_back_ = restored_ != nullptr;
   }
@@ -270,6 +284,8 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     if (records != nullptr) sign(std::span(*records).subspan(before));
     if (records != nullptr && root != kDataRoot)
       for (Change& change : std::span(*records).subspan(before)) change.root = root;
+    if (!done.ok() && attempt_ != nullptr && is_rejection(done.error()))
+      attempt_->has_rejected_write = true;
     done.or_throw();
   };
   if (in_transaction()) return make();

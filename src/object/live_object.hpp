@@ -234,6 +234,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// `runs_program`: whether `body` calls a function of the program.
   template <typename Body>
   void change(const Body& body, bool runs_program = true);
+  /// Runs `body` as a transaction that can be rolled back. `is_strict`: by any exception.
+  void attempt(FunctionRef<void()> body, bool is_strict);
   void begin_change();
   /// Sends and reports the local transaction that has ended, or discards it. Rethrows `thrown`.
   void end_change(std::exception_ptr thrown);
@@ -287,7 +289,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   mutable content::PathReader reader_;
   Anchors anchors_;
   Orders orders_;
-  /// Of the open transact_or_roll_back(), if there is one.
+  /// Of the open transaction, if it can be rolled back.
   struct Attempt;
   std::unique_ptr<Attempt> attempt_;
   /// The document from before the open transaction, once that has failed.
