@@ -510,10 +510,6 @@ Value LiveObject::schema() const {
   return guard_ ? guard_->schema().source() : unchecked_schema_;
 }
 
-Result<void> LiveObject::check_schema(const Value& tree) const {
-  return guard_ ? check(guard_->schema(), tree, url()) : Result<void>();
-}
-
 /// A local transaction that breaks the schema leaves no trace: nobody has heard of it yet.
 std::optional<Error> LiveObject::undo_violation() {
   const std::optional<schema::Violation> violation = guard_->violation();

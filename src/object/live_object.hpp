@@ -127,8 +127,6 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void set_unchecked_schema(Value source);
   /// As it was given; null where there is none.
   Value schema() const;
-  /// Whether this would be right. Error kSchema.
-  Result<void> check_schema(const Value& tree) const;
 
   /// Registers for change records of a place (Node::observe).
   Handle observe(Observation observation);
