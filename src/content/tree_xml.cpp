@@ -21,15 +21,7 @@ Result<void> Tree::make_xml(const Path& path) {
     SYNCLINE_TRY(require_xml(path));
     return {};
   }
-  Result<void> done;
-  root_->doc().transact([&](Transaction&) {
-    // The JSON form of an empty fragment is the empty string.
-    done = set(path, "");
-    NewType fragment;
-    fragment.kind = TypeKind::kXmlFragment;
-    if (done.ok()) done = convert(path, std::move(fragment));
-  });
-  return done;
+  return set(path, Value::object({{"$type", "xml-fragment"}}));
 }
 
 Result<void> Tree::splice_xml(const Path& path, std::size_t index, std::size_t count,
