@@ -22,6 +22,15 @@ const Item* find_item(Doc& doc, const std::optional<ID>& id) {
 
 ID last_id(const StructStore& store, Ref item) { return store.id_of(store[item].last()); }
 
+std::optional<ID> last_unit(const SharedType& list) {
+  const TypeState& type = state_of(list);
+  const StructStore& store = type.engine.store;
+  Ref ref = type.first;
+  if (ref == kNone) return std::nullopt;
+  while (store[ref].right != kNone) ref = store[ref].right;
+  return last_id(store, ref);
+}
+
 /// Returns the items of `update`, each after those that it refers to.
 std::vector<Struct> in_causal_order(Update& update) {
   struct Collector {
@@ -307,7 +316,13 @@ std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id,
   const Item* const old = find_item(before_, id);
   if (old == nullptr) return target_in_deleted_type(item);
   std::optional<Target> target = parent_of(*old);
-  if (target && !target->key) target->left = nearest_left(id, *target->parent);
+  if (target && !target->key) {
+    // The first content of a container that has yielded goes behind that of its rival.
+    const bool is_first = id == item.id && !item.origin && !item.right_origin;
+    target->left = is_first && item.holder && yielded_.contains(*item.holder)
+                       ? last_unit(*target->parent)
+                       : nearest_left(id, *target->parent);
+  }
   if (!target || !target->key) return target;
   const std::optional<ID> value = Map(*target->parent).entry_id(*target->key);
   if (value && deleted.contains(*value)) return target;
