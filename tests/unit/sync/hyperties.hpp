@@ -54,7 +54,8 @@ struct Hyperty {
 
 class HypertiesTest : public ::testing::Test {
  protected:
-  std::unique_ptr<Hyperty> hyperty(const std::string& identity, Syncer::Options options = {}) {
+  std::unique_ptr<Hyperty> hyperty(const std::string& identity, Syncer::Options options = {},
+                                   transport::Connector* connector = nullptr) {
     auto made = std::make_unique<Hyperty>();
     Hyperty* const raw = made.get();
     made->identity = identity;
@@ -73,7 +74,8 @@ class HypertiesTest : public ::testing::Test {
       raw->ended.push_back(why.message());
     };
     made->syncer =
-        std::make_unique<Syncer>(executor_, executor_, random_, line_, std::move(options));
+        std::make_unique<Syncer>(executor_, executor_, random_,
+                                 connector != nullptr ? *connector : line_, std::move(options));
     made->syncer->trace_messages(
         [this, identity](bool sent, std::string_view message, const std::string&) {
           sequence_.push_back(identity.substr(identity.rfind('/') + 1) + (sent ? " -> " : " <- ") +

@@ -35,6 +35,14 @@ TEST(Outbox, SendsInOrderAndForgetsWhatWasAcknowledged) {
   EXPECT_EQ(outbox.bytes(), 0u);
 }
 
+TEST(Outbox, StaysFlatWhileAKeyIsOverwritten) {
+  crdt::Doc doc({.client = 1});
+  Outbox outbox;
+  for (const SharedBytes& update : updates(100'000, doc)) outbox.push(update);
+  EXPECT_LT(outbox.bytes(), tuning::kSquashFromBytes * 11 / 10);
+  EXPECT_EQ(outbox.changes(), 100'000u);
+}
+
 TEST(Outbox, SendsEverythingAgainAfterTheConnectionBroke) {
   crdt::Doc doc({.client = 1});
   Outbox outbox;

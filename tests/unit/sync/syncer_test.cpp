@@ -224,7 +224,8 @@ TEST_F(SyncerTest, RebuildsUnderANewClientIdWhenARefusalSaysSo) {
                                .correction = bus::Correction::kRebuild});
   const auto subscribe = host_.take<bus::Subscribe>();
   ASSERT_TRUE(subscribe);
-  EXPECT_FALSE(subscribe->since);
+  ASSERT_TRUE(subscribe->since);
+  EXPECT_EQ(subscribe->since->seq, 1u);
   EXPECT_EQ(subscribe->state_vector, crdt::StateVector().encode());
   (*board_)["d"] = 4;
   heard.clear();

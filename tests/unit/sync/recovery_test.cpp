@@ -1,0 +1,358 @@
+// An edit is accepted or rejected whole, the other edits stay, and the recovery is local.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+#include <set>
+#include <sstream>
+
+#include "cable.hpp"
+#include "hyperties.hpp"
+#include "room/tuning.hpp"
+#include "sync/tuning.hpp"
+#include "syncline/live_xml.hpp"
+
+namespace syncline::sync {
+namespace {
+
+enum class Mode { kInMemory, kWithFile, kRestarted };
+
+/// Alice owns the object. Bob writes, and may lose his connection.
+class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<Mode> {
+ protected:
+  void begin(const Value& initial, const Value& schema = {}) {
+    bob_.reset();
+    if (hers_) done([&](auto then) { alice_->syncer->remove(kBoard, then); }).or_throw();
+    hers_.emplace(create(*alice_, initial, {.access = "open", .schema = schema}));
+    file_ = std::make_unique<storage::MemoryStorage>(executor_);
+    start_bob();
+  }
+
+  void deny(const Value& action, const Value& path) {
+    Value access = Value::parse(R"({"rules": [{"effect": "allow", "who": "*",
+        "actions": ["read", "subscribe", "presence", "write", "administer", "delete"]}]})");
+    Value::Array rules = access["rules"].items();
+    rules.push_back(
+        Value::object({{"effect", "deny"}, {"actions", action}, {"who", kBob}, {"path", path}}));
+    access.set("rules", std::move(rules));
+    done([&](auto then) { alice_->syncer->set_access(kBoard, access, 0, then); }).or_throw();
+  }
+
+  void go_offline() {
+    cable_.unplug();
+    settle();
+    cable_.received_bytes = 0;
+  }
+
+  void go_online() {
+    settle();
+    if (GetParam() == Mode::kRestarted) {
+      std::vector<std::string> told = bob_->refused;
+      start_bob();
+      bob_->refused = std::move(told);
+    }
+    cable_.is_deaf = false;
+    cable_.plug();
+    executor_.advance(std::chrono::minutes(1));
+    EXPECT_EQ(his_->get(), hers_->get());
+    EXPECT_EQ(his_->unacknowledged(), 0U);
+  }
+
+  /// Makes one edit of tests/conformance/recoveries.json.
+  static void make(const DataObject& object, const Value& edit) {
+    object.transact([&] {
+      for (const Value& operation : edit.items()) {
+        const Node node = object.at(operation[1].string());
+        if (operation[0] == "set") node = operation[2];
+        if (operation[0] == "push") node.push_back(operation[2]);
+        if (operation[0] == "remove") node.remove();
+      }
+    });
+  }
+
+  void transfer() const {
+    his_->transact([&] {
+      (*his_)["wallet"] = 70;
+      (*his_)["pot"] = 30;
+    });
+  }
+
+  std::ptrdiff_t subscriptions_of_bob() const {
+    return std::ranges::count(sequence_, "bob -> subscribe");
+  }
+
+  Cable cable_{executor_, connector_};
+  std::unique_ptr<storage::MemoryStorage> file_;
+  ConflictHook hook_;
+  std::unique_ptr<Hyperty> alice_ = hyperty(kAlice);
+  std::unique_ptr<Hyperty> bob_;
+  std::optional<DataObject> hers_;
+  std::optional<DataObject> his_;
+  const Value accounts_ = Value::object({{"wallet", 100}, {"pot", 0}});
+
+ private:
+  void start_bob() {
+    bob_.reset();
+    Syncer::Options options{.storage = GetParam() == Mode::kInMemory ? nullptr : file_.get()};
+    options.on_conflict = hook_;
+    bob_ = hyperty(kBob, std::move(options), &cable_);
+    his_.emplace(subscribe(*bob_));
+    settle();
+  }
+};
+
+TEST_P(RecoveryTest, FollowsTheSharedTable) {
+  std::stringstream text;
+  text << std::ifstream(SYNCLINE_RECOVERIES).rdbuf();
+  const Value table = Value::parse(text.str());
+  ASSERT_GE(table["cases"].items().size(), 10U);
+  for (const Value& example : table["cases"].items()) {
+    SCOPED_TRACE(example["name"].string());
+    const Value* const schema = example.find("schema");
+    begin(example["initial"], schema != nullptr ? *schema : Value());
+    go_offline();
+    for (const Value& edit : example["queued"].items()) make(*his_, edit);
+    for (const Value& step : example["hub"].items()) {
+      if (const Value* const edit = step.find("edit")) make(*hers_, *edit);
+      if (const Value* const rule = step.find("deny")) deny((*rule)[0], (*rule)[1]);
+      if (step.find("compact") != nullptr)
+        ask<Value>([&](auto then) { alice_->syncer->compact(kBoard, then); }).take_or_throw();
+      settle();
+    }
+    go_online();
+
+    EXPECT_EQ(hers_->get(), example["content"]);
+    std::set<std::string> reasons;
+    for (const Value& rejected : example["rejected"].items())
+      reasons.insert(rejected["reason"].string());
+    // Such an edit is reported with the one that it writes inside, so that both resume together.
+    reasons.erase("depends_on_refused");
+    EXPECT_EQ(std::set(bob_->refused.begin(), bob_->refused.end()), reasons);
+  }
+}
+
+TEST_P(RecoveryTest, AWriteThatTheClientRejectsUndoesItsTransaction) {
+  begin(accounts_);
+  deny("write", "/pot");
+  int calls = 0;
+  const Handle watching = his_->observe([&](const Changes&) { ++calls; });
+
+  EXPECT_THROW(transfer(), Error);
+  EXPECT_THROW(his_->transact([&] {
+    (*his_)["wallet"] = 70;
+    (*his_)["note"] = std::string(tuning::kUpdateBytesMax + 1, 'x');
+  }),
+               Error);
+  settle();
+
+  EXPECT_EQ(calls, 0);
+  EXPECT_EQ(his_->get(), accounts_);
+  EXPECT_EQ(hers_->get(), accounts_);
+}
+
+TEST_P(RecoveryTest, OtherExceptionsAndCaughtDenialsLeaveTheTransaction) {
+  begin(accounts_);
+  deny("write", "/pot");
+
+  EXPECT_THROW(his_->transact([&] {
+    (*his_)["wallet"] = 90;
+    throw std::runtime_error("the program's own");
+  }),
+               std::runtime_error);
+  his_->transact([&] {
+    (*his_)["note"] = "kept";
+    EXPECT_THROW((*his_)["pot"] = 10, Error);
+  });
+  settle();
+
+  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 90}, {"pot", 0}, {"note", "kept"}}));
+}
+
+TEST_P(RecoveryTest, AnEditStaysWholeIfItsRejectionIsLost) {
+  begin(accounts_);
+  cable_.is_deaf = true;
+  deny("write", "/pot");
+  transfer();
+  (*his_)["note"] = "kept";
+  settle();
+  go_offline();
+  go_online();
+
+  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 100}, {"pot", 0}, {"note", "kept"}}));
+  EXPECT_EQ(bob_->refused, std::vector<std::string>{"denied"});
+}
+
+TEST_P(RecoveryTest, AHookThatRetriesMakesAllOfAnEditOrNone) {
+  hook_ = [](const Conflict&) { return Resolution::merge(); };
+  begin(accounts_);
+  go_offline();
+  transfer();
+  deny("write", "/pot");
+  go_online();
+
+  EXPECT_EQ(hers_->get(), accounts_);
+  EXPECT_EQ(bob_->refused, std::vector<std::string>{"denied"});
+}
+
+TEST_P(RecoveryTest, ADecisionOfTheHookDoesNotTieTheOtherEditsToARejectedOne) {
+  hook_ = [](const Conflict&) { return Resolution::keep(); };
+  begin({{"title", "a"}, {"pot", 0}});
+  go_offline();
+  (*his_)["title"] = "his";
+  (*his_)["pot"] = 1;
+  (*his_)["note"] = "kept";
+  (*hers_)["title"] = "hers";
+  deny("write", "/pot");
+  go_online();
+
+  EXPECT_EQ((*hers_)["note"], "kept");
+  EXPECT_EQ((*hers_)["pot"], 0);
+}
+
+TEST_P(RecoveryTest, ResumingRestoresAllOfAnEdit) {
+  begin(accounts_);
+  go_offline();
+  his_->transact([&] {
+    transfer();
+    (*his_)["receipt"] = Value::parse(R"({"items": [{"id": 1}]})");
+  });
+  const Value wanted = his_->get();
+  deny("write", "/pot");
+  go_online();
+  const std::vector<Parked> parked = bob_->syncer->parked();
+  ASSERT_EQ(parked.size(), GetParam() == Mode::kInMemory ? 0U : 1U);
+  if (parked.empty()) return;
+  const auto resume = [&] {
+    return done([&](auto then) { bob_->syncer->resume(kBoard, parked[0].id, then); });
+  };
+
+  EXPECT_EQ(resume().error().code(), Code::kDenied);
+  EXPECT_EQ(his_->get(), accounts_);
+  deny("write", "/other");
+  EXPECT_TRUE(resume().ok());
+  executor_.advance(std::chrono::seconds(1));
+  EXPECT_EQ(hers_->get(), wanted);
+}
+
+TEST_P(RecoveryTest, ManyDeniedEditsTakeFewRebuilds) {
+  begin({{"notes", Value::array()}, {"pot", 0}});
+  go_offline();
+  for (int n = 1; n <= 500; ++n) {
+    (*his_)["pot"] = n;
+    (*his_)["notes"].push_back(n);
+  }
+  deny("write", "/pot");
+  go_online();
+
+  EXPECT_EQ((*hers_)["notes"].size(), 500U);
+  EXPECT_EQ((*hers_)["pot"], 0);
+  EXPECT_LT(subscriptions_of_bob(), 10);
+}
+
+TEST_P(RecoveryTest, ALongQueueOfOverwritesStaysFlatAndKeepsTheOtherEdits) {
+  begin({{"notes", Value::array()}, {"x", 0}, {"pot", 0}});
+  go_offline();
+  constexpr int kFrames = 20'000;
+  for (int n = 1; n <= kFrames; ++n) {
+    (*his_)["x"] = n;
+    (*his_)["pot"] = std::string(100, 'x') + std::to_string(n);
+    if (n % 1000 == 0) (*his_)["notes"].push_back(n);
+  }
+  deny("write", "/pot");
+  const int before = static_cast<int>(sequence_.size());
+  go_online();
+
+  EXPECT_EQ((*hers_)["notes"].size(), 20U);
+  EXPECT_EQ((*hers_)["x"], kFrames);
+  EXPECT_EQ((*hers_)["pot"], 0);
+  EXPECT_LT(static_cast<int>(sequence_.size()) - before, kFrames / 10);
+}
+
+/// 20 MB, which nothing here compresses.
+Value with_pictures(Value object) {
+  object.set("pictures", Value::Array(20, Value(std::string(1'000'000, 'p'))));
+  return object;
+}
+
+TEST_P(RecoveryTest, ARejectionDownloadsNothing) {
+  begin(with_pictures(accounts_));
+  // More than the hub's log keeps.
+  for (std::size_t n = 0; n < 2 * room::kTailUpdates; ++n) {
+    (n % 2 == 0 ? *hers_ : *his_)["n"] = n;
+    settle();
+  }
+  go_offline();
+  transfer();
+  (*hers_)["hers"] = true;
+  deny("write", "/pot");
+  go_online();
+
+  EXPECT_EQ((*his_)["wallet"], 100);
+  EXPECT_LT(cable_.received_bytes, 100'000U);
+}
+
+TEST_P(RecoveryTest, ARejectionInAPartialCopyDownloadsNothing) {
+  begin(with_pictures(Value::parse(R"({"seats": [], "secret": 1})")),
+        Value::parse(R"({"properties": {"seats": {"maxItems": 1}}})"));
+  deny("read", "/secret");
+  executor_.advance(std::chrono::seconds(1));
+  ASSERT_FALSE((*his_)["secret"].exists());
+  cable_.received_bytes = 0;
+  (*hers_)["seats"].push_back("alice");
+  (*his_)["seats"].push_back("bob");
+  (*his_)["note"] = "kept";
+  executor_.advance(std::chrono::seconds(1));
+
+  EXPECT_EQ((*his_)["seats"].get(), Value::array({"alice"}));
+  EXPECT_EQ((*hers_)["note"], "kept");
+  EXPECT_LT(cable_.received_bytes, 100'000U);
+}
+
+TEST_P(RecoveryTest, TwoCreationsOfAContainerDownloadNothing) {
+  begin(with_pictures(Value::object()));
+  go_offline();
+  (*his_)["votes"] = Value::object({{"bob", true}});
+  (*hers_)["votes"] = Value::object({{"alice", true}});
+  go_online();
+
+  EXPECT_EQ((*his_)["votes"].size(), 2U);
+  EXPECT_LT(cable_.received_bytes, 100'000U);
+}
+
+TEST_P(RecoveryTest, ARejectionAfterASnapshotRestoresTheOverwrittenValues) {
+  begin(accounts_);
+  // The rejected edit is in flight while the others' updates make a snapshot due.
+  for (const bool is_denied : {false, true}) {
+    const std::string large(tuning::kConfirmedTailBytes, 'x');
+    for (int n = 0; n < 4; ++n) (*hers_)["large"] = large + std::to_string(n);
+    if (is_denied) alice_->syncer->set_access(kBoard, "owner", 0, [](const Result<void>&) {});
+    (*his_)["wallet"] = is_denied ? 70 : 90;
+    executor_.advance(std::chrono::seconds(1));
+  }
+
+  EXPECT_EQ((*his_)["wallet"], 90);
+  EXPECT_EQ(his_->get(), hers_->get());
+  EXPECT_EQ(bob_->refused, std::vector<std::string>{"denied"});
+}
+
+TEST_P(RecoveryTest, TwoCreationsOfAnXmlFragmentKeepBothContents) {
+  begin(Value::object());
+  go_offline();
+  (*his_)["page"].xml().insert_element(0, "his");
+  (*hers_)["page"].xml().insert_element(0, "hers");
+  go_online();
+
+  EXPECT_EQ((*hers_)["page"].xml().size(), 2U);
+  EXPECT_TRUE(bob_->refused.empty());
+}
+
+std::string name_of(const ::testing::TestParamInfo<Mode>& mode) {
+  return std::array{"InMemory", "WithFile", "Restarted"}[mode.index];
+}
+INSTANTIATE_TEST_SUITE_P(Modes, RecoveryTest,
+                         ::testing::Values(Mode::kInMemory, Mode::kWithFile, Mode::kRestarted),
+                         name_of);
+
+}  // namespace
+}  // namespace syncline::sync
