@@ -105,6 +105,11 @@ void Awareness::remove_states(std::span<const ClientId> clients, const Value& or
   tell(change, {}, origin);
 }
 
+void Awareness::forget(std::span<const ClientId> clients, const Value& origin) {
+  for (const ClientId id : clients) heard_.erase(id);
+  remove_states(clients, origin);
+}
+
 void Awareness::check_later(Executor& executor) {
   checking_ = executor.after(tuning::kAwarenessCheck, [this, &executor] {
     check();

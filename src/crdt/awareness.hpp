@@ -63,6 +63,8 @@ class Awareness {
   Bytes encode_update() const;
   /// Takes these for gone, for instance when the connection they came through closed.
   void remove_states(std::span<const ClientId> clients, const Value& origin);
+  /// The same for other clients, which may return with the clocks that they had.
+  void forget(std::span<const ClientId> clients, const Value& origin);
 
   /// Renews the own state, takes silent ones away.
   void check();

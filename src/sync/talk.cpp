@@ -1,6 +1,7 @@
 #include "sync/talk.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/log.hpp"
@@ -53,10 +54,23 @@ void Talk::on_event(const bus::Event& event) const {
 
 void Talk::on_presence(const bus::Presence& presence) {
   if (!presence.awareness) return;
+  // A channel's first message has all states. The hub does not report who left between two channels.
+  if (std::exchange(presence_followed_, followed_) != followed_) keep_only(*presence.awareness);
   if (const Result<void> read = this->presence().apply_update(*presence.awareness, "room");
       !read.ok())
     log::warning("sync", "presence cannot be read: " + read.error().message());
   for (const auto& joined : joined_) joined->on_presence(presence);
+}
+
+void Talk::keep_only(ByteView all) {
+  const Result<std::vector<crdt::PresenceState>> present = crdt::decode_presence(all);
+  if (!present.ok()) return;
+  std::set<crdt::ClientId> staying{presence().client()};
+  for (const crdt::PresenceState& state : *present) staying.insert(state.client);
+  std::vector<crdt::ClientId> gone;
+  for (const auto& [client, state] : presence().states())
+    if (!staying.contains(client)) gone.push_back(client);
+  presence().forget(gone, "room");
 }
 
 Awareness& Talk::presence() {

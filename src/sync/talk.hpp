@@ -61,6 +61,8 @@ class Talk {
 
  private:
   void say_what_is_handled();
+  /// Removes the other clients' states that `all`, an awareness update, does not name.
+  void keep_only(ByteView all);
 
   std::string url_;
   ReplicaContext& context_;
@@ -72,6 +74,8 @@ class Talk {
   /// In order of registration; no list is empty.
   std::map<std::string, std::vector<std::shared_ptr<Answerer>>> answerers_;
   std::unique_ptr<Awareness> presence_;
+  /// The value of `followed_` at the last presence message.
+  std::uint64_t presence_followed_ = 0;
   Handle sending_presence_;
   /// They hear what this one hears; what they handled is handled here.
   std::vector<std::shared_ptr<Talk>> joined_;

@@ -347,6 +347,26 @@ TEST_P(RecoveryTest, TwoCreationsOfAnXmlFragmentKeepBothContents) {
   EXPECT_TRUE(bob_->refused.empty());
 }
 
+TEST_P(RecoveryTest, PresenceOutlastsARejectionAndDropsThoseWhoLeft) {
+  begin(accounts_);
+  auto carol = hyperty(kCarol);
+  subscribe(*carol);
+  for (Hyperty* who : {alice_.get(), carol.get()})
+    who->syncer->talk(kBoard).presence().set_local_state(who->identity);
+  settle();
+  go_offline();
+  transfer();
+  carol.reset();
+  deny("write", "/pot");
+  cable_.plug();
+  executor_.advance(std::chrono::seconds(5));
+
+  ASSERT_EQ(bob_->refused, std::vector<std::string>{"denied"});
+  const auto& states = bob_->syncer->talk(kBoard).presence().states();
+  ASSERT_EQ(states.size(), 1U);
+  EXPECT_EQ(states.begin()->second, kAlice);
+}
+
 std::string name_of(const ::testing::TestParamInfo<Mode>& mode) {
   return std::array{"InMemory", "WithFile", "Restarted"}[mode.index];
 }
