@@ -41,7 +41,11 @@ Presence::Received Presence::receive(const std::string& session, const std::stri
     const bool own = state.client == mine->second && first_to_show(state.client, identity);
     bool raise = false;
     std::optional<Left> seen;
-    if (own && first_frame && returning != Returning::kNo) {
+    if (own && first_frame && returning == Returning::kSyncApi) {
+      const std::optional<Left> last = last_seen(state.client, now);
+      raise = last && !state.is_null() && state.clock <= last->clock;
+      if (raise) state.clock = last->clock;
+    } else if (own && first_frame && returning != Returning::kNo) {
       seen = last_seen(state.client, now);
       raise = seen ? state.clock == seen->clock : returning == Returning::kLikely;
     } else if (const auto found = entries_.find(state.client); own && found != entries_.end()) {

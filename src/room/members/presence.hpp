@@ -26,7 +26,8 @@ class Presence {
  public:
   /// Whether a session may be a Yjs provider that has reconnected.
   enum class Returning {
-    kNo,       ///< a sync-api client, which raises its own clock
+    kNo,       ///< another peer, which passes states on
+    kSyncApi,  ///< a client that raises its own clock, but may have missed that the room did
     kIfKnown,  ///< it is, if the room knows its client id
     kLikely,   ///< it came with content; the room may have been restarted since
   };

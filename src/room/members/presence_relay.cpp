@@ -14,7 +14,7 @@ void PresenceRelay::receive(const bus::Message& message, const bus::Presence& fr
   const Result<std::vector<crdt::PresenceState>> states = crdt::decode_presence(*frame.awareness);
   if (!states.ok()) return room_.refuse(message, states.error());
   using Returning = Presence::Returning;
-  const Returning returning = !member->plain        ? Returning::kNo
+  const Returning returning = !member->plain        ? Returning::kSyncApi
                               : member->had_content ? Returning::kLikely
                                                     : Returning::kIfKnown;
   Presence::Received received = presence_.make().receive(message.from, message.identity, *states,

@@ -36,6 +36,17 @@ TEST_F(PresenceTest, TakesNewerClocksOnly) {
   EXPECT_EQ(states(), (States{{1, 3, "{\"x\":1}"}}));
 }
 
+TEST_F(PresenceTest, AClientThatMissedARaisedClockIsSeenWhenItReturns) {
+  connect("yjs", {1, 1, "1"});
+  connect("ann", {2, 1, "2"}, Presence::Returning::kSyncApi);
+  now_ += std::chrono::seconds(1);
+  presence_.leave("yjs", now_);
+  ASSERT_EQ(connect("yjs again", {1, 1, "1"}).changed, (States{{1, 2, "1"}, {2, 2, "2"}}));
+  presence_.leave("ann", now_);
+  EXPECT_EQ(connect("ann again", {2, 2, "2"}, Presence::Returning::kSyncApi).changed,
+            (States{{2, 3, "2"}}));
+}
+
 TEST_F(PresenceTest, AnEchoOfTheSameClockChangesNothing) {
   receive("s1", "a", {{1, 1, "{}"}});
   EXPECT_EQ(receive("s2", "b", {{1, 1, "{}"}}), States{});
