@@ -389,7 +389,8 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
 
 void Replica::on_updated(const bus::Updated& updated) {
   if (!position_ || phase_ == Phase::kEnded) return;
-  if (recovery_.meets_rival(live_->doc(), edits_.tentative(), updated.parts))
+  if (recovery_.has_rejected_restore() ||
+      recovery_.meets_rival(live_->doc(), edits_.tentative(), updated.parts))
     return subscribe(Want::kRebuild);
   const bool gap = updated.first > position_->seq + 1;
   epoch_ = std::max(epoch_, updated.epoch);

@@ -58,6 +58,9 @@ class Recovery {
                    const std::vector<bus::Part>& parts);
 
   bool expects_rejections() const { return refused_ || has_rival_; }
+  /// Whether the hub has rejected content that it had lost. No remote update may then be applied,
+  /// since the next one deletes that content before the rebase has described it.
+  bool has_rejected_restore() const { return not_taken_back_.has_value(); }
   bool needs_id_map() const { return compacted_; }
 
   /// Whether the coming rebase can start from the confirmed state and the rest of the hub's log.
