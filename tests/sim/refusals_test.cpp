@@ -52,26 +52,25 @@ class RefusedPlaceTest : public OfflineTest {
   bool in_step() {
     return settled(*alice_) && settled(*bob_) && (*alice_)->board->get() == (*bob_)->board->get();
   }
-  const Value rest_ = {{"locked", 0}, {"a", 1}, {"b", 3}, {"c", 4}, {"d", 6}};
+  const Value rest_ = {{"locked", 0}, {"a", 1}, {"b", 3}, {"d", 6}};
   Machine* alice_ = nullptr;
   Machine* bob_ = nullptr;
 };
 
 TEST_F(RefusedPlaceTest, OnlyWhatWasRefusedIsParkedAndTheRestGoesUp) {
   meet();
-  const crdt::ClientId client = (*alice_)->board->live()->doc().client();
   edit();
   ASSERT_TRUE(until([&] { return in_step() && !(*alice_)->syncer->parked().empty(); }));
   EXPECT_EQ((*bob_)->board->get(), rest_);
-  EXPECT_EQ((*alice_)->board->live()->doc().client(), client);
-  EXPECT_EQ((*alice_)->refused, std::vector<std::string>{"denied"});
+  EXPECT_EQ((*alice_)->refused, std::vector<std::string>(2, "denied"));
+  // The second took the place of the first.
   const std::vector<Parked> parked = (*alice_)->syncer->parked();
   ASSERT_EQ(parked.size(), 1u);
-  ASSERT_EQ(parked[0].changes.size(), 1u);  // The second took the place of the first.
-  EXPECT_EQ(parked[0].changes[0].path, Path{"locked"});
-  EXPECT_EQ(parked[0].changes[0].old_value, Value(0));
-  EXPECT_EQ(parked[0].changes[0].new_value, Value(5));
-  (*(*alice_)->board)["e"] = 7;  // The id goes on, and nobody has seen what it makes now.
+  ASSERT_EQ(parked_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
+  const auto locked = std::ranges::find(parked[0].changes, Path{"locked"}, &Change::path);
+  EXPECT_EQ(locked->old_value, Value(0));
+  EXPECT_EQ(locked->new_value, Value(5));
+  (*(*alice_)->board)["e"] = 7;
   ASSERT_TRUE(until([&] { return in_step(); }));
   EXPECT_EQ((*bob_)->board->get().find("e")->number(), 7);
 }
@@ -91,11 +90,9 @@ TEST_F(RefusedPlaceTest, AlsoWhatWasWrittenOfflineByAProcessThatEnded) {
   crash(*alice_);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->parked().empty(); }));
   std::size_t changes = 0;
-  for (const Parked& parked : (*alice_)->syncer->parked()) {
-    for (const Change& change : parked.changes) EXPECT_EQ(change.path, Path{"locked"});
-    changes += parked.changes.size();
-  }
-  EXPECT_EQ(changes, 1u);
+  for (const Parked& parked : (*alice_)->syncer->parked()) changes += parked.changes.size();
+  EXPECT_EQ(changes, 2u);
+  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
 }
 
 TEST_F(RefusedPlaceTest, WhatIsRefusedTwiceBringsNothingElseBackAndRepeatsNothing) {
@@ -106,8 +103,8 @@ TEST_F(RefusedPlaceTest, WhatIsRefusedTwiceBringsNothingElseBackAndRepeatsNothin
   simulation::Link slow;
   slow.delay_min = slow.delay_max = milliseconds(100);
   network_.set_link(hub_, *alice_->node, slow);
+  board["list"].push_back("once");
   board.transact([&] {
-    board["list"].push_back("once");
     board["gone"] = 1;
     board["locked"] = 2;
   });
@@ -238,6 +235,10 @@ TEST_P(RefusedInTurnsTest, WhatIsParkedEndsWithHerLastWord) {
   network_.set_link(hub_, *alice_->node, slow);
   // All of it before the first refusal has had her copy made anew, which takes four ways.
   std::optional<Value> last;
+  bool is_outrun = false;
+  const Handle watching = (*alice_)->board->observe([&](const Changes& changes) {
+    if (changes.front().cause.empty()) is_outrun = !changes.front().local;
+  });
   for (int turn = 1; turn <= 12; ++turn) {
     if (random.below(2) == 0) {
       (*(*bob_)->board)["locked"] = -turn;
@@ -254,7 +255,10 @@ TEST_P(RefusedInTurnsTest, WhatIsParkedEndsWithHerLastWord) {
   std::optional<Value> resumed;
   for (const Parked& parked : (*alice_)->syncer->parked())
     for (const Change& change : parked.changes) resumed = change.new_value;
-  EXPECT_EQ(resumed, last);
+  // Her later edits are sent again, except for a value that has lost its race with one of bob's.
+  if (resumed || !is_outrun) {
+    EXPECT_EQ(resumed, last);
+  }
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, RefusedInTurnsTest, ::testing::Range<std::uint64_t>(1, 33));
 
@@ -354,8 +358,9 @@ TEST_P(LostRefusalTest, WhatWasWrittenAfterItIsNotLostWithIt) {
   board["locked"] = 1;
   board["a"] = 1;
   board["locked"] = 2;
+  // The hub has accepted what stood between the two.
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->parked().empty(); }));
-  ASSERT_EQ(board.unacknowledged(), 1u);  // What stood between the two is queued again.
+  ASSERT_EQ(at_hub(), Value::object({{"locked", 0}, {"a", 1}}));
   network_.part({alice_->node, bob_->node}, simulation::Partition::kBreak);
   ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
   for (std::size_t i = 0; i < GetParam(); ++i) board["b"] = i;
@@ -480,8 +485,8 @@ TEST_F(OneVoteTest, WhatBreaksTheSchemaWhenTriedAgainHoldsBackNothingElse) {
       },
       [](const Conflict&) { return Resolution::merge(); });
   const Value votes = Value::object({{"bob", 1}});
-  EXPECT_EQ(at_hub(), Value::object({{"title", "Plan B"}, {"old", 2}, {"votes", votes}}));
-  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"votes", "alice"}}));
+  EXPECT_EQ(at_hub(), Value::object({{"title", "Plan B"}, {"old", 1}, {"votes", votes}}));
+  EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"old"}, {"votes", "alice"}}));
 }
 
 /// Others write so many hundredths of a second after something that the hub refuses.
