@@ -292,6 +292,10 @@ Tentative Reapplier::translate(const Tentative& marks) const {
       for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
         if (run.clock >= ids_.clocks().get(client) && !yielded_.contains({client, run.clock}))
           made.units.add(run.to.client, run.to.clock, run.length);
+  for (const auto& [client, ranges] : marks.totals.ranges())
+    for (const IdSet::Range& range : ranges)
+      for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
+        made.totals.add(run.to.client, run.to.clock, run.length);
   for (const Tentative::Conversion& conversion : marks.conversions) {
     const std::optional<ID> text = new_id(conversion.text);
     const std::optional<ID> first = new_id(conversion.first);

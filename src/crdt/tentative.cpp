@@ -163,6 +163,7 @@ ID read_id(encoding::Reader& reader) {
 
 void Tentative::add(const Tentative& other) {
   units.add(other.units);
+  totals.add(other.totals);
   conversions.insert(conversions.end(), other.conversions.begin(), other.conversions.end());
 }
 

@@ -23,6 +23,9 @@ struct Tentative {
   /// New containers with their initial content, and list elements that replace others.
   IdSet units;
   std::vector<Conversion> conversions;
+  /// Numbers that are their member's previous number plus an amount. They do not yield, and
+  /// empty(), write() and read() ignore them.
+  IdSet totals = {};
 
   bool empty() const { return units.empty(); }
   void add(const Tentative& other);

@@ -64,8 +64,17 @@ void Counter::add(std::int64_t amount) const {
   check(amount);
   place_.target_.object->transact([&] {
     if (missing(place_.target_, kCounter)) place_ = Value::object();
-    const Node mine = place_[place_.target_.object->writer()];
+    object::LiveObject& live = *place_.target_.object;
+    const std::string writer = live.writer();
+    const Node mine = place_[writer];
     mine = check(mine.value_or<std::int64_t>(0) + amount);
+    if (live.url().empty() || amount == 0) return;
+    // If an earlier addition is rejected, the recovery subtracts it from this total.
+    object::read_at(place_.target_, [&](const content::Tree& tree, const Path& path) {
+      crdt::SharedType* const parts = tree.find(path).type(crdt::TypeKind::kMap);
+      if (const auto total = parts != nullptr ? crdt::Map(*parts).entry_id(writer) : std::nullopt)
+        live.tentative().totals.add(total->client, total->clock, 1);
+    });
   });
 }
 

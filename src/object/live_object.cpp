@@ -256,7 +256,7 @@ void LiveObject::end_change(std::exception_ptr thrown) {
   if (!delivery_.open().empty()) delivery_.close();
   if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr)
     events_->on_local_update(std::move(made));
-  if (!log_.tentative.empty()) log_.tentative = {};
+  if (!log_.tentative.empty() || !log_.tentative.totals.empty()) log_.tentative = {};
   deliver();
   if (thrown) std::rethrow_exception(thrown);
 }

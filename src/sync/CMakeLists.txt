@@ -10,6 +10,7 @@ syncline_layer(sync SOURCES
   pending_creation.cpp
   recovery/rebase.cpp
   recovery/recovery.cpp
+  recovery/rejected_amounts.cpp
   recovery/rejected_edits.cpp
   replica.cpp
   replica_lifecycle.cpp

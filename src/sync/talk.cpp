@@ -54,7 +54,8 @@ void Talk::on_event(const bus::Event& event) const {
 
 void Talk::on_presence(const bus::Presence& presence) {
   if (!presence.awareness) return;
-  // A channel's first message has all states. The hub does not report who left between two channels.
+  // A channel's first message has all states. The hub does not report who left between two
+  // channels.
   if (std::exchange(presence_followed_, followed_) != followed_) keep_only(*presence.awareness);
   if (const Result<void> read = this->presence().apply_update(*presence.awareness, "room");
       !read.ok())

@@ -24,6 +24,8 @@ using encoding::Writer;
 constexpr std::uint64_t kFormat = 5;
 /// Adds `only` to the facts. Only partial subscriptions have it.
 constexpr std::uint64_t kSelectionFormat = 6;
+/// Adds the totals of counters to the queue of a snapshot. Only a queue with such totals has it.
+constexpr std::uint64_t kTotalsFormat = 7;
 
 constexpr std::string_view kMissing = "missing";
 
@@ -38,6 +40,7 @@ enum EntryKind : std::uint64_t {
   kReleased = 8,
   kLost = 9,
   kMadeTentative = 10,
+  kMadeTotals = 11,
 };
 
 SharedBytes read_bytes(Reader& reader) {
@@ -58,12 +61,12 @@ Result<void> finished(Reader& reader, const char* what) {
                std::string("a stored ") + what + " is damaged: " + reader.error().message());
 }
 
-Result<void> known_format(Reader& reader, std::uint64_t format) {
-  if (!reader.failed() && format > kSelectionFormat)
+Result<void> known_format(Reader& reader, std::uint64_t format, std::uint64_t newest) {
+  if (!reader.failed() && format > newest)
     return Error(Code::kUnavailable,
                  "the data was written by a newer version of Syncline (format " +
-                     std::to_string(format) + ", this one reads up to " +
-                     std::to_string(kSelectionFormat) + "): run that version");
+                     std::to_string(format) + ", this one reads up to " + std::to_string(newest) +
+                     "): run that version");
   if (format == 0) reader.fail("invalid format 0");
   return {};
 }
@@ -176,6 +179,8 @@ void write_made(Writer& writer, const Made& made) {
   writer.var_bytes(*made.update);
 }
 
+bool has_totals(const Made& made) { return !made.tentative.totals.empty(); }
+
 Made read_made(Reader& reader) {
   Made made;
   made.number = reader.var_uint();
@@ -187,7 +192,7 @@ Made read_made(Reader& reader) {
 Result<JournalEntry> decode_entry(const storage::Record& record) {
   Reader reader(record.bytes);
   JournalEntry entry;
-  switch (reader.var_uint()) {
+  switch (const std::uint64_t kind = reader.var_uint()) {
     case kBegan:
       entry = Began{read_bytes(reader)};
       break;
@@ -197,9 +202,11 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
     case kMade:
       entry = read_made(reader);
       break;
-    case kMadeTentative: {
+    case kMadeTentative:
+    case kMadeTotals: {
       Made made = read_made(reader);
       made.tentative = crdt::Tentative::read(reader);
+      if (kind == kMadeTotals) made.tentative.totals = crdt::IdSet::read_v1(reader);
       entry = std::move(made);
       break;
     }
@@ -299,7 +306,7 @@ Bytes Facts::encode() const {
 Result<Facts> Facts::decode(ByteView bytes) {
   Reader reader(bytes);
   const std::uint64_t format = reader.var_uint();
-  SYNCLINE_TRY(known_format(reader, format));
+  SYNCLINE_TRY(known_format(reader, format, kSelectionFormat));
   Facts facts;
   facts.owner = reader.var_string();
   facts.epoch = reader.var_uint();
@@ -338,9 +345,12 @@ Bytes encode_entry(const JournalEntry& entry) {
           writer.var_uint(kConfirmed);
           writer.var_uint(one.position);
         } else if constexpr (std::is_same_v<E, Made>) {
-          writer.var_uint(one.tentative.empty() ? kMade : kMadeTentative);
+          const EntryKind marked = has_totals(one) ? kMadeTotals : kMadeTentative;
+          const EntryKind kind = one.tentative.empty() && !has_totals(one) ? kMade : marked;
+          writer.var_uint(kind);
           write_made(writer, one);
-          if (!one.tentative.empty()) one.tentative.write(writer);
+          if (kind != kMade) one.tentative.write(writer);
+          if (kind == kMadeTotals) one.tentative.totals.write_v1(writer);
         } else if constexpr (std::is_same_v<E, Came>) {
           writer.var_uint(kCame);
           writer.var_uint(one.position);
@@ -471,7 +481,8 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
 
 Bytes Kept::encode_snapshot() const {
   Writer writer;
-  writer.var_uint(kFormat);
+  const bool with_totals = std::ranges::any_of(queue, has_totals);
+  writer.var_uint(with_totals ? kTotalsFormat : kFormat);
   if (!base.empty()) {
     writer.var_bytes(fold_base(*this));
   } else {
@@ -486,6 +497,7 @@ Bytes Kept::encode_snapshot() const {
   for (const Made& one : queued) {
     write_made(writer, one);
     one.tentative.write(writer);
+    if (with_totals) one.tentative.totals.write_v1(writer);
   }
   writer.var_uint(last_parked);
   writer.var_uint(parked.size());
@@ -505,7 +517,7 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   if (!stored.snapshot.empty()) {
     Reader reader(stored.snapshot);
     const std::uint64_t format = reader.var_uint();
-    SYNCLINE_TRY(known_format(reader, format));
+    SYNCLINE_TRY(known_format(reader, format, kTotalsFormat));
     if (SharedBytes base = read_bytes(reader); format < 3 && !base->empty()) {
       kept.base.push_back(std::move(base));
     } else if (!base->empty()) {
@@ -519,6 +531,8 @@ Result<Kept> read_kept(const storage::Stored& stored) {
     for (std::uint64_t i = 0; i < queued && !reader.failed(); ++i) {
       kept.queue.push_back(read_made(reader));
       if (format >= 5) kept.queue.back().tentative = crdt::Tentative::read(reader);
+      if (format >= kTotalsFormat)
+        kept.queue.back().tentative.totals = crdt::IdSet::read_v1(reader);
     }
     kept.last_parked = reader.var_uint();
     const std::uint64_t parked = reader.var_uint();

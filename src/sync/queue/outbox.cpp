@@ -21,6 +21,7 @@ void pack(const Outbox::Entry& entry, encoding::Writer& edits) {
   edits.var_bytes(*entry.update);
   edits.var_uint(entry.changes);
   entry.tentative.write(edits);
+  entry.tentative.totals.write_v1(edits);
 }
 
 void unpack(const Outbox::Entry& entry, Queue& out) {
@@ -31,6 +32,7 @@ void unpack(const Outbox::Entry& entry, Queue& out) {
                    .changes = reader.var_uint(),
                    .sequence = entry.sequence,
                    .tentative = crdt::Tentative::read(reader)});
+    out.back().tentative.totals = crdt::IdSet::read_v1(reader);
   }
   out.back().arrived = entry.arrived;
 }

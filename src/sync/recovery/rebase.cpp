@@ -1,6 +1,7 @@
 #include "sync/recovery/rebase.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "access/same_units.hpp"
@@ -9,6 +10,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/pending_structs.hpp"
 #include "crdt/reapply.hpp"
+#include "sync/recovery/rejected_amounts.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -156,10 +158,12 @@ class Rebaser {
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
       if (rejects(*entry, update)) {
+        amounts_.reject(update, entry->tentative.totals);
         reapplier_->skip(std::move(update), contents_);
         continue;
       }
       written.add(units_of(update));
+      amounts_.correct(update, entry->tentative.totals);
       if (Bytes again = reapplier_->reapply(std::move(update)); !again.empty())
         out.push_back({.update = share(std::move(again)),
                        .changes = entry->changes,
@@ -171,6 +175,7 @@ class Rebaser {
   }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
+  const RejectedAmounts& amounts() const { return amounts_; }
 
  private:
   /// A creation does not merge if it would lose a member that its writer may not change. It then
@@ -303,6 +308,7 @@ class Rebaser {
   bool has_misfit_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
+  RejectedAmounts amounts_{before_, doc_, [this](crdt::ID old) { return new_id(old); }};
 };
 
 }  // namespace
@@ -325,6 +331,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
   if (std::ranges::any_of(queue, &Outbox::Entry::refused))
     out.rejected = describe_rejected(*options.confirmed, queue,
                                      options.has_same_ids ? out.doc.get() : nullptr);
+  std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(out.rejected.changes));
   return out;
 }
 

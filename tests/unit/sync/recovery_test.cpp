@@ -11,6 +11,7 @@
 #include "hyperties.hpp"
 #include "room/tuning.hpp"
 #include "sync/tuning.hpp"
+#include "syncline/counter.hpp"
 #include "syncline/live_xml.hpp"
 
 namespace syncline::sync {
@@ -233,6 +234,34 @@ TEST_P(RecoveryTest, ResumingRestoresAllOfAnEdit) {
   EXPECT_TRUE(resume().ok());
   executor_.advance(std::chrono::seconds(1));
   EXPECT_EQ(hers_->get(), wanted);
+}
+
+TEST_P(RecoveryTest, ALaterAdditionToACounterLeavesOutTheRejectedAmount) {
+  begin(Value::parse(R"({"wallet": {"alice": 100}, "pot": {}})"));
+  const Counter wallet((*hers_)["wallet"]);
+  go_offline();
+  const Counter his_wallet((*his_)["wallet"]);
+  his_wallet.add(5);
+  for (int n = 0; n < 2; ++n) {
+    his_->transact([&] {
+      his_wallet.add(-30);
+      Counter((*his_)["pot"]).add(30);
+    });
+    his_wallet.add(1);
+  }
+  (*his_)["folds the journal"] = std::string(tuning::kJournalFoldBytes, 'x');
+  deny("write", "/pot/*");
+  go_online();
+  EXPECT_EQ(wallet.value(), 107);
+  EXPECT_EQ(Counter((*hers_)["pot"]).value(), 0);
+  if (GetParam() == Mode::kInMemory) return;
+
+  deny("write", "/other");
+  for (const Parked& parked : bob_->syncer->parked())
+    done([&](auto then) { bob_->syncer->resume(kBoard, parked.id, then); }).or_throw();
+  executor_.advance(std::chrono::seconds(1));
+  EXPECT_EQ(wallet.value(), 47);
+  EXPECT_EQ(Counter((*hers_)["pot"]).value(), 60);
 }
 
 TEST_P(RecoveryTest, ManyDeniedEditsTakeFewRebuilds) {

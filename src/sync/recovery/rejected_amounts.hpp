@@ -1,0 +1,56 @@
+// RejectedAmounts: keeps the amounts of rejected edits out of a counter.
+//
+// A writer stores its part of a counter as a running total, so each later addition also contains a
+// rejected amount. docs/internals/decisions/0094-one-rebase-in-cpp.md has the reasons.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "crdt/doc.hpp"
+#include "syncline/changes.hpp"
+
+namespace syncline::sync {
+
+/// Sees the updates of one rebase in their order, each with the `totals` of its marks.
+class RejectedAmounts {
+ public:
+  /// `before` has applied the updates, and `doc` is being rebuilt. `new_id` leads from the IDs of
+  /// one to those of the other.
+  RejectedAmounts(const crdt::Doc& before, crdt::Doc& doc,
+                  std::function<std::optional<crdt::ID>(crdt::ID)> new_id)
+      : before_(before), doc_(doc), new_id_(std::move(new_id)) {}
+
+  /// Notes what a rejected update has added.
+  void reject(const crdt::Update& update, const crdt::IdSet& totals);
+  /// Subtracts the rejected amounts from the totals in an update that is about to be reapplied.
+  void correct(crdt::Update& update, const crdt::IdSet& totals);
+  /// Returns changes that add the subtracted amounts again. The description of a rejected edit
+  /// lacks them, since it leaves out the values that later edits have overwritten.
+  Changes subtracted() const;
+
+ private:
+  /// One writer's member of one counter, in the new document.
+  struct Part {
+    std::string root;
+    std::optional<crdt::ID> holder;
+    std::string key;
+
+    friend auto operator<=>(const Part&, const Part&) = default;
+  };
+  struct Amount {
+    double rejected = 0;
+    bool is_subtracted = false;
+  };
+
+  std::optional<Part> part_of(const crdt::Struct& item, const crdt::IdSet& totals) const;
+
+  const crdt::Doc& before_;
+  crdt::Doc& doc_;
+  const std::function<std::optional<crdt::ID>(crdt::ID)> new_id_;
+  std::map<Part, Amount> amounts_;
+};
+
+}  // namespace syncline::sync
