@@ -212,7 +212,8 @@ export class Replica {
     const isNew = this.position === null && !this.journal;
     const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
-    if (!recovery.start(doc, message, origin)) return this.reopen();
+    const hub = { updates: message.missing.map(({ update }) => unmarked(update)), incarnation: position.incarnation, clocks: message.complete ? clocks : undefined };
+    if (!recovery.rebase(doc, hub, position, origin)) return this.reopen();
     this.position = position;
     this.cancelRetry();
     this.continueRebuild();
@@ -625,11 +626,11 @@ export class Replica {
 
   /** Sends the next edits of the rebuild, or replaces the document. */
   private continueRebuild(): void {
-    const { recovery, outbox, journal, notices, host } = this;
-    if (!recovery.advance()) return;
+    const { outbox, journal, host } = this;
+    const rebuilt = this.recovery.advance(this.position);
+    if (!rebuilt) return;
     const { incarnation } = this.position!;
-    if (outbox.items.some((item) => recovery.outcomeOf(item)?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, merged, crossings, translate } = recovery.finish(this.position!);
+    const { doc, state, merged, crossings, translate } = rebuilt;
     const { cause } = this;
     this.cause = "refused";
     this.creation = null;

@@ -41,7 +41,7 @@ export class ConfirmedState {
   }
 
   /** Adds the updates that lead to `position`. */
-  extend(updates: Uint8Array[], position: Position): void {
+  extend(updates: Uint8Array[], position: Position | null): void {
     this.snapshot = null;
     for (const update of updates) this.add(update);
     if (!this.lost) this.end = position;
@@ -61,7 +61,7 @@ export class ConfirmedState {
   }
 
   /** Starts again from the hub's whole state. */
-  reset(updates: Uint8Array[], position: Position): void {
+  reset(updates: Uint8Array[], position: Position | null): void {
     this.drop();
     this.lost = false;
     this.extend(updates, position);

@@ -2,7 +2,7 @@
 import type * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
-import type { RejectedEdit, RejectedEdits } from "./rejected.js";
+import type { RejectedEdits } from "./rejected.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
@@ -43,9 +43,9 @@ export class Notices {
     this.add(error, paths, writesOf(update, doc));
   }
 
-  /** Queues the event for an edit that is already kept. */
-  addKept(edit: RejectedEdit): void {
-    if (!this.waiting.some((notice) => notice.edit?.id === edit.id)) this.waiting.push({ error: edit.error, paths: [], edit });
+  /** Queues the events for the edits that other tabs have kept as rejected. */
+  addFromOtherTabs(): void {
+    for (const edit of this.kept.takeNews(this.url)) this.waiting.push({ error: edit.error, paths: [], edit });
   }
 
   /** Logs a notice that no listener has received. */

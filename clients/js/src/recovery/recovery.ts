@@ -5,10 +5,9 @@
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
 import * as Y from "yjs";
-import type { MessageOf, Position } from "../codec.js";
+import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
-import { unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
 import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
@@ -30,6 +29,14 @@ import type { Write } from "./writes.js";
 
 /** The edits that an attempt sends before it waits for the answers. It doubles each time. */
 const BATCH_FIRST = 16;
+
+/** The hub's state, as the hub has sent it or the storage has kept it. */
+export interface HubState {
+  updates: Uint8Array[];
+  incarnation: string;
+  /** The hub's clocks, if `updates` only continue the confirmed state. */
+  clocks?: Map<number, number> | undefined;
+}
 
 /** How the old document's IDs relate to the hub's. */
 export interface Origin {
@@ -171,18 +178,17 @@ export class Recovery {
   }
 
   /**
-   * Starts an attempt. `missing` continues the confirmed state if it is `complete`, and is the whole state
-   * otherwise. Returns false if the result is not the hub's state, which must then be downloaded.
+   * Starts to reapply the queue of `before` on the hub's state; `advance` returns the result. Every recovery
+   * begins here. Returns false if the confirmed state does not lead to the hub's, which must then be downloaded.
    */
-  start(before: Y.Doc, { missing, complete, position, state_vector }: MessageOf<"subscribed">, origin: Origin): boolean {
+  rebase(before: Y.Doc, { updates, incarnation, clocks }: HubState, position: Position | null, origin: Origin): boolean {
     const { confirmed } = this;
-    const updates = missing.map(({ update }) => unmarked(update));
-    if (complete) confirmed.extend(updates, position);
+    if (clocks) confirmed.extend(updates, position);
     else confirmed.reset(updates, position);
     this.active = true;
     const attempt = new Attempt(before, confirmed.updates, origin, this.outbox, this.foresight);
     const { doc, views } = attempt;
-    const differs = complete && !confirmed.matches(doc, Y.decodeStateVector(state_vector));
+    const differs = clocks && !confirmed.matches(doc, clocks);
     // The next attempt may get another view, which cannot continue this one.
     if (differs || views.now !== "") confirmed.drop();
     if (differs) return false;
@@ -196,7 +202,7 @@ export class Recovery {
       // A hub that was restored from a backup may have lost what it accepted.
       const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
       if (wasStored && !hubHas(this.posted.get(item) ?? item.update)) this.outcomes.delete(item);
-      if (outcome?.kind === "taken" && (outcome.into ?? position.incarnation) !== position.incarnation) this.outcomes.delete(item);
+      if (outcome?.kind === "taken" && (outcome.into ?? incarnation) !== incarnation) this.outcomes.delete(item);
       if (!this.outcomes.has(item) && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
         const error = new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection");
         this.settle(item, { kind: "rejected", error, paths: [], partly: true });
@@ -211,10 +217,10 @@ export class Recovery {
     if (this.attempt) Y.applyUpdate(this.attempt.doc, update);
   }
 
-  /** Sends the next edits that the rebuild waits for. Returns true if there are none, so that `finish` is due. */
-  advance(): boolean {
+  /** Sends the next edits that the rebuild waits for. If there are none, it ends the rebuild at `position`. */
+  advance(position: Position | null): Rebuilt | null {
     const { attempt, outbox } = this;
-    if (!attempt || attempt.batch.some((item) => !this.outcomes.has(item))) return false;
+    if (!attempt || attempt.batch.some((item) => !this.outcomes.has(item))) return null;
     if (attempt.batch.length > 0) attempt.batchMax *= 2;
     attempt.batch = [];
     while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
@@ -222,16 +228,15 @@ export class Recovery {
       const edit = this.reapply(attempt, item);
       if (!edit) continue;
       this.posted.set(item, edit.update);
-      if (!this.post(item, edit)) return false;
+      if (!this.post(item, edit)) return null;
       attempt.batch.push(item);
     }
-    return attempt.batch.length === 0;
+    return attempt.batch.length === 0 ? this.finish(attempt, position) : null;
   }
 
   /** Puts the remaining edits into the new document and the queue, and reports what was undone. */
-  finish(position: Position): Rebuilt {
+  private finish(attempt: Attempt, position: Position | null): Rebuilt {
     const { outbox, notices } = this;
-    const attempt = this.attempt!;
     const { doc, origin } = attempt;
     const state = Y.encodeStateAsUpdate(doc);
     if (attempt.views.now === "") this.confirmed.reset([state], position);
@@ -244,6 +249,7 @@ export class Recovery {
     }
     const { items } = outbox;
     outbox.reset(edits);
+    if (items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
     for (const { error, paths, writes } of attempt.rejected) notices.add(error, [...paths], writes);
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
     notices.addLost(origin.whyLost, lost(false));
