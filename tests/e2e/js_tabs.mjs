@@ -28,7 +28,7 @@ async function twoTabs(initial) {
     await each.flush();
     await each.goOffline();
   }
-  return { theirs, tab, one: tabs[0], two: tabs[1] };
+  return { theirs, storage, tab, one: tabs[0], two: tabs[1] };
 }
 
 test("a rejected value among overwrites takes no other member along", async () => {
@@ -100,4 +100,71 @@ test("two offline tabs that create one list keep both elements", async () => {
   await Promise.all([one.save(), two.save()]);
   await Promise.all([one.goOnline(), two.goOnline()]);
   assert.deepEqual((await owner.read(theirs.url, "/list")).sort(), ["one", "two"]);
+});
+
+/** Makes the tab `one` rebuild the stored copy, while the other tab keeps the old one. */
+const REBUILDS = {
+  async "a rejection"({ one, two }) {
+    await (two.object.value.label = "too long");
+    two.object.value.list.push("early");
+    await two.save();
+    await one.goOnline();
+  },
+  async "three compactions"({ theirs, one }) {
+    await one.goOnline();
+    for (let round = 0; round < 3; ++round) await Promise.all([theirs.once("rebuilt"), one.object.once("rebuilt"), owner.compact(theirs.url)]);
+  },
+};
+
+/** Returns tabs of which `two` has replaced the list and a cell on a stale copy. All of them are closed. */
+async function withStaleReplacements(rebuild) {
+  const tabs = await twoTabs({ label: "", list: ["old"], cells: ["a", "b"] });
+  await rebuild(tabs);
+  await tabs.one.close();
+  const { value } = tabs.two.object;
+  delete value.list;
+  value.list = ["new"];
+  value.cells[0] = "first";
+  await tabs.two.close();
+  return tabs;
+}
+
+for (const [cause, rebuild] of Object.entries(REBUILDS)) {
+  test(`a reloaded tab shows its saved edits offline, after another tab has rebuilt the copy for ${cause}`, async () => {
+    const { theirs, tab } = await withStaleReplacements(rebuild);
+    const reloaded = [tab(), tab()];
+    const objects = await Promise.all(reloaded.map((each) => each.subscribe(theirs.url)));
+    for (const { value } of objects) assert.deepEqual(value, { label: "", list: ["new"], cells: ["first", "b"] });
+    objects[0].value.list.push("later");
+    objects[0].value.cells[0] = "second";
+    for (const each of reloaded) await each.goOnline();
+    assert.deepEqual(await owner.read(theirs.url), { label: "", list: ["new", "later"], cells: ["second", "b"] });
+  });
+}
+
+test("if a saved edit must wait for the hub's ID map, the writes that it takes away are kept as rejected", async () => {
+  const { theirs, storage, tab } = await withStaleReplacements(REBUILDS["three compactions"]);
+  // An earlier release stores no maps.
+  for (const [url, key] of await storage.keys()) if (key.endsWith("maps")) await storage.write([{ url, key, value: null }]);
+  const reloaded = tab();
+  const object = await reloaded.subscribe(theirs.url);
+  object.value.list.push("later");
+  object.value.cells[0] = "second";
+  object.value.label = "new";
+  await reloaded.goOnline();
+  assert.deepEqual(await owner.read(theirs.url), { label: "new", list: ["new"], cells: ["first", "b"] });
+  assert.deepEqual(object.rejected.flatMap(({ writes }) => writes.map(({ inserted }) => inserted)).sort(), [["later"], ["second"]]);
+});
+
+test("a reloaded tab shows the lists that two tabs have created in an object that the hub does not have yet", async () => {
+  const [url, storage] = [unique(), fileStorage(join(temporaryDirectory(), "client.db"))];
+  const tabs = [0, 1, 2].map(() => sessions[sessions.push(offlineSyncer(hub, "alice", storage)) - 1]);
+  const open = (tab) => tab.open(url, { initial: { label: "" }, access: "open" });
+  const objects = [await open(tabs[0]), await open(tabs[1])];
+  objects.forEach(({ value }, at) => (value.list = [`tab ${at}`]));
+  await Promise.all([tabs[0].close(), tabs[1].close()]);
+  const { value } = await open(tabs[2]);
+  assert.deepEqual([...value.list].sort(), ["tab 0", "tab 1"]);
+  await tabs[2].goOnline();
+  assert.deepEqual((await owner.read(url, "/list")).sort(), ["tab 0", "tab 1"]);
 });

@@ -91,14 +91,9 @@ async function revert({ hub, ledger }, _writer, fraction) {
 }
 
 async function restart(run, writer, how) {
-  const before = countTokens(await run.read(writer));
   await writer.close(how);
   run.copies.delete(writer);
   await run.open(writer);
-  // An edit on a copy that another tab has replaced shows only after the next connection (decision 0032).
-  const after = countTokens(await run.read(writer));
-  const isHidden = ({ delivered, puts }) => delivered === Infinity && puts.some(({ token }) => before.has(token) && !after.has(token));
-  for (const edit of run.ledger.editsOf(writer.name).filter(isHidden)) edit.hiddenAt ??= ++run.ledger.time;
 }
 
 export const EVENTS = {

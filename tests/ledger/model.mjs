@@ -14,7 +14,6 @@ export class Fault extends Error {
 }
 
 const precedes = (a, b) => a.time < b.time && !a.mayBeLost && (a.writer === b.writer || a.delivered <= b.basis);
-const isCell = (place) => /\/\d+$/.test(place);
 const has = (list, token) => list.some((found) => found.token === token);
 
 /** Makes two concurrent creations of one member ordinary writes, of which one wins. */
@@ -197,11 +196,7 @@ export class Ledger {
 
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
   #mayRemove(other, edit, { token, place, register }) {
-    if (other !== edit && other.hiddenAt && other.destroyed.some((container) => isWithin(place, container))) return true;
-    // A writer has not seen its own hidden replacement, so that is a rival.
     const replaced = this.#replacedBy(token);
-    const isRival = replaced.some((old) => has(other.takes, old)) || (isCell(place) && other.puts.some((rival) => rival.place === place));
-    if (isRival && other.hiddenAt < edit.time && edit.time < other.delivered) return true;
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
     // The hub judges the writes of an undo one by one.

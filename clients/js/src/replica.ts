@@ -20,8 +20,9 @@ import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
-import { originOf } from "./recovery/origin.js";
+import { originInStorage, originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
+import type { Rebuilt } from "./recovery/recovery.js";
 import { doubledIn } from "./recovery/translation.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { Rights } from "./rights.js";
@@ -148,7 +149,7 @@ export class Replica {
     const { host, outbox, pending } = this;
     host.seal();
     if (all) this.stored = copy.confirmed;
-    this.compactions.crossings = copy.crossings;
+    this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
       this.selection.wanted = this.selection.held = copy.only;
@@ -158,6 +159,19 @@ export class Replica {
     const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
     if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
+  }
+
+  /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
+  rebaseStored(copy: StoredCopy): void {
+    const { url, doc, outbox, recovery, notices, compactions, incarnation } = this;
+    const isSame = copy.incarnation === incarnation && copy.view === viewOfDocument(doc);
+    const origin = isSame && originInStorage({ url, doc, outbox, recovery, notices, compactions }, incarnation);
+    recovery.hidesEdits = !origin;
+    if (!origin) return;
+    recovery.rebase(doc, { updates: this.creation ? [this.creation.state] : copy.confirmed(), incarnation }, null, origin);
+    const rebuilt = recovery.advance(null)!;
+    this.stored = () => [rebuilt.state];
+    this.install(rebuilt, incarnation);
   }
 
   /** The fields of the next `subscribe` request. */
@@ -626,22 +640,13 @@ export class Replica {
 
   /** Sends the next edits of the rebuild, or replaces the document. */
   private continueRebuild(): void {
-    const { outbox, journal, host } = this;
+    const { host } = this;
     const rebuilt = this.recovery.advance(this.position);
     if (!rebuilt) return;
-    const { incarnation } = this.position!;
-    const { doc, state, merged, crossings, translate } = rebuilt;
-    const { cause } = this;
-    this.cause = "refused";
     this.creation = null;
-    this.compactions.clear();
-    this.markIncarnation(doc, incarnation);
-    this.selection.hold(viewOfDocument(doc));
-    journal?.select(this.selection.held, this.selection.view);
-    journal?.keepMerged(merged);
-    journal?.keepCrossings(crossings);
-    journal?.replace(this.rights.metadata, incarnation, state, outbox.items, doc);
-    host.replaceDocument(doc, translate, cause);
+    this.selection.hold(viewOfDocument(rebuilt.doc));
+    this.journal?.select(this.selection.held, this.selection.view);
+    this.install(rebuilt, this.position!.incarnation);
     host.seal();
     host.emit("pending", this.pending);
     host.channelOpened();
@@ -650,6 +655,17 @@ export class Replica {
     host.emit("access", null);
     this.reportRefusals();
     this.reportSynced();
+  }
+
+  /** Continues on a rebuilt document, in the storage and in the program. */
+  private install({ doc, state, merged, crossings, translate }: Rebuilt, incarnation: string): void {
+    const { cause, journal, compactions } = this;
+    this.cause = "refused";
+    if (incarnation) this.markIncarnation(doc, incarnation);
+    journal?.keepPast(merged, crossings);
+    journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
+    compactions.clear();
+    this.host.replaceDocument(doc, translate, cause);
   }
 
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {

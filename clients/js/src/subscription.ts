@@ -116,6 +116,8 @@ export class Subscription {
     if (stored) {
       replica.restore(stored, true);
       this.createSent = true;
+      if (replica.rebuilding) await this.tabs!.rebase();
+      if (this.object.ended) return;
     }
     if (stored || (replica.journal && creation)) await this.openLocally(stored !== null);
     else await Promise.race([this.negotiate({ repeatable: true, patient }), this.object.once("ended")]);
@@ -138,7 +140,7 @@ export class Subscription {
   private async negotiate(options: RequestOptions): Promise<void> {
     const { replica } = this.object;
     const subscribe = async (): Promise<void> => {
-      for (const incarnation of replica.compactions.wanted) await this.askIdMap(incarnation);
+      if (replica.compacted) await Promise.all(replica.compactions.wanted.map((incarnation) => this.askIdMap(incarnation)));
       const fields = replica.request();
       const only = replica.selection.asked;
       try {

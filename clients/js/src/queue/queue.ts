@@ -51,6 +51,8 @@ export interface Queued extends Edit {
   unapplied?: boolean;
   /** The incarnation of an unapplied edit, if that is not the document's. */
   incarnation?: string;
+  /** It is unapplied, and was made on a copy with another view than the stored one. */
+  inOtherView?: boolean;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
   arrived?: Units[];
   /** How often the hub has rejected it for a cause that a rebuild removes. */
@@ -123,7 +125,7 @@ function impliedIn(doc: Y.Doc): Uint8Array {
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */
-function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
+export function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
   const clocks = Y.decodeStateVector(roomStateVector);
   for (const { update } of queue) {
     const { from, to } = Y.parseUpdateMeta(update);

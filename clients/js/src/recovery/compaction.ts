@@ -9,6 +9,12 @@ export interface MapAnswer {
   restored?: boolean;
 }
 
+/** By old incarnation, newest first. */
+export type MapAnswers = [from: string, answer: MapAnswer][];
+
+/** The old incarnations for which the storage keeps a map. An edit of an older one waits for the hub. */
+const STORED_MAX = 16;
+
 export interface Compaction {
   /** The hub's incarnation. */
   to: string;
@@ -21,30 +27,42 @@ export interface Compaction {
 export class Compactions {
   /** By old incarnation. Null until the hub has answered. */
   private readonly all = new Map<string, Compaction | null>();
-  /** The crossings in the storage, at its last read. */
-  crossings: Crossing[] = [];
+  private readonly answers = new Map<string, MapAnswer>();
+  /** What the storage had at its last read. Other tabs may still write to copies of these incarnations. */
+  stored: { incarnation: string; maps: MapAnswers; crossings: Crossing[] } = { incarnation: "", maps: [], crossings: [] };
 
-  /** The old incarnations to ask the hub about before subscribing. */
+  /** The old incarnations to ask the hub about before subscribing. The stored maps are renewed with them. */
   get wanted(): string[] {
-    return [...this.all.keys()];
+    const { incarnation, maps } = this.stored;
+    return this.all.size === 0 ? [] : [...new Set([...this.all.keys(), ...(incarnation ? [incarnation] : []), ...maps.map(([from]) => from)])];
   }
 
   want(from: string): void {
     if (!this.all.has(from)) this.all.set(from, null);
   }
 
-  answered(from: string, { incarnation, map, restored = false }: MapAnswer): void {
+  answered(from: string, answer: MapAnswer): void {
+    const { incarnation, map, restored = false } = answer;
+    this.answers.set(from, answer);
     this.all.set(from, { to: incarnation, ids: map && new IdMap(map, from, incarnation), restored });
   }
 
   /** The compaction that leads from `from` to `to`, if the hub has answered for these two. */
   get(from: string, to: string): Compaction | null {
     const compaction = this.all.get(from);
-    compaction?.ids?.learn(this.crossings);
+    compaction?.ids?.learn(this.stored.crossings);
     return compaction?.to === to ? compaction : null;
+  }
+
+  /** Returns the maps that the storage is to keep with a copy of the incarnation `to`. */
+  keep(to: string): MapAnswers {
+    const maps = [...this.answers, ...this.stored.maps.filter(([from]) => !this.answers.has(from))];
+    this.stored = { ...this.stored, incarnation: to, maps: maps.filter(([from, { incarnation }]) => from !== to && incarnation === to).slice(0, STORED_MAX) };
+    return this.stored.maps;
   }
 
   clear(): void {
     this.all.clear();
+    this.answers.clear();
   }
 }

@@ -4,10 +4,12 @@ import type { Cause } from "../changes.js";
 import type { MessageOf } from "../codec.js";
 import type { Creation } from "../creation.js";
 import { SynclineError } from "../error.js";
-import { stateOf } from "../incarnation.js";
+import { baseOf, stateOf } from "../incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
-import { beyond, hasMore } from "../queue/queue.js";
-import type { Compaction, Compactions } from "./compaction.js";
+import { beyond, clocksAfter, hasMore } from "../queue/queue.js";
+import { standsOn } from "../updates.js";
+import { Compactions } from "./compaction.js";
+import type { Compaction } from "./compaction.js";
 import type { IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
 import type { Origin, Recovery } from "./recovery.js";
@@ -30,10 +32,7 @@ export interface Copy {
 export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation: Creation | null, compaction: Compaction | null): { origin: Origin; cause: Cause } {
   const { url, doc, outbox, recovery, notices, bytesMax } = copy;
   const lost = (reason: string, why: string): SynclineError => new SynclineError(409, reason, why);
-  const origin: Origin = {
-    maps: mapsOfStoredEdits(copy, message.position.incarnation),
-    whyLost: lost("depends_on_refused", "writes were undone because they depended on a rejected, lost or deleted value"),
-  };
+  const origin = originOfEdits(copy, message.position.incarnation);
   if (creation?.orOpen) {
     Y.applyUpdate((origin.initial = new Y.Doc()), creation.state);
     origin.whyLost = lost("depends_on_refused", "offline writes were undone because the object on the hub lacks the place that they changed");
@@ -69,8 +68,24 @@ export function originOf(copy: Copy, message: MessageOf<"subscribed">, creation:
   return { origin: { ...origin, whyLost: lost("compacted", `writes were undone because their place was deleted before ${url} was compacted`) }, cause: "compacted" };
 }
 
-/** The maps for other tabs' edits of earlier incarnations. Rejects those for which there is none. */
-function mapsOfStoredEdits({ url, recovery, notices, compactions }: Copy, hubIncarnation: string): Map<string, IdMap> {
+/** The origin for a rebase on the stored state, which is of `incarnation`. Null if only the hub can place one of the edits. */
+export function originInStorage(copy: Omit<Copy, "mayWrite" | "bytesMax" | "isNew">, incarnation: string): Origin | null {
+  const { doc, outbox, recovery } = copy;
+  const compactions = new Compactions();
+  compactions.stored = copy.compactions.stored;
+  for (const [from, answer] of compactions.stored.maps) compactions.answered(from, answer);
+  const clocks = clocksAfter(outbox.items, Y.encodeStateVector(doc));
+  const needsHub = outbox.items.some((item) => {
+    if (recovery.outcomeOf(item)) return false;
+    if (item.incarnation) return (!incarnation || baseOf(item.incarnation) === baseOf(incarnation)) && !compactions.get(item.incarnation, incarnation);
+    // A tab with another view may have received more than the stored state has.
+    return item.inOtherView && !standsOn(item.update, clocks);
+  });
+  return needsHub ? null : originOfEdits({ ...copy, compactions }, incarnation);
+}
+
+/** An origin with the maps for other tabs' edits of earlier incarnations. Rejects the edits for which there is none. */
+function originOfEdits({ url, recovery, notices, compactions }: Pick<Copy, "url" | "recovery" | "notices" | "compactions">, hubIncarnation: string): Origin {
   const maps = new Map<string, IdMap>();
   const unmapped = recovery.abandon(new Y.Doc(), ({ incarnation }) => {
     if (!incarnation || incarnation === hubIncarnation) return false;
@@ -80,7 +95,7 @@ function mapsOfStoredEdits({ url, recovery, notices, compactions }: Copy, hubInc
   });
   const error = new SynclineError(409, "depends_on_refused", `stored edits belong to a copy of ${url} that was replaced`);
   notices.addLost(error, unmapped);
-  return maps;
+  return { maps, whyLost: new SynclineError(409, "depends_on_refused", "writes were undone because they depended on a rejected, lost or deleted value") };
 }
 
 function forgotten(url: string): SynclineError {

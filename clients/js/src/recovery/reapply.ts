@@ -168,6 +168,11 @@ export class Reapplier {
     return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
   }
 
+  /** The values of a reapplied edit that the old document shows and the new one does not. */
+  vanished(edit: Edit): Write[] {
+    return this.describe(edit, { inserted: (id) => isLive(this.before, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+  }
+
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
   readonly shownAt = (old: Y.ID): Y.ID => {
     const id = this.ids.find(old);

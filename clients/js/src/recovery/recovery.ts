@@ -4,6 +4,7 @@
 //
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
 // made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
+import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
 import { SynclineError } from "../error.js";
@@ -130,6 +131,8 @@ export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
   readonly confirmed = new ConfirmedState();
+  /** The program writes without seeing some stored edits, so the rebuild reports the values that those take away. */
+  hidesEdits = false;
 
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
@@ -254,7 +257,7 @@ export class Recovery {
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
     notices.addLost(origin.whyLost, lost(false));
     notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
-    this.active = false;
+    this.active = this.hidesEdits = false;
     this.awaited = -1;
     this.attempt = null;
     const merged = items.filter((item) => this.outcomes.get(item)?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
@@ -293,7 +296,8 @@ export class Recovery {
       reapplier.skip(item);
     } else {
       const { made, lost } = reapplier.reapply(item);
-      this.lost.set(item, lost);
+      const vanished = this.hidesEdits && !item.unapplied ? reapplier.vanished(item) : [];
+      this.lost.set(item, [...lost, ...vanished.filter((write) => !lost.some((each) => equalityDeep(each, write)))]);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
       return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }

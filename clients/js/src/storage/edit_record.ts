@@ -11,19 +11,20 @@ type StoredPlace = [id: string, parent: string | [client: number, clock: number]
 /** The optional members are missing from the records of version 0.2. */
 interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn"> {
   incarnation: string;
+  view?: string;
   restores?: boolean;
   blind?: boolean | undefined;
   marks?: Mark[];
   places?: StoredPlace[];
 }
 
-export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: known }: Edit, incarnation: string): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: known }: Edit, incarnation: string, view: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
-  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, members, madeIn, places });
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, ...(view && { view }), restores, blind, marks, wholes, members, madeIn, places });
 }
 
-export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string } {
-  const { update, relayed, viaView, incarnation, restores = false, blind, marks = [], wholes, members, madeIn, places = [] } = decodeRecord<EditRecord>(bytes);
+export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string; view: string } {
+  const { update, relayed, viaView, incarnation, view = "", restores = false, blind, marks = [], wholes, members, madeIn, places = [] } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: new Map(entries) }, incarnation };
+  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: new Map(entries) }, incarnation, view };
 }

@@ -56,7 +56,12 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
 
 /** Queues edits that the next rebuild applies. `stale`: another tab has rebuilt the copy of this one. */
 function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, recovery, journal, incarnation }: Recipient, stale: boolean): void {
-  const unapplied = (stored: StoredEdit) => ({ unapplied: true, fixed: true, ...(![incarnation, ""].includes(stored.incarnation) && { incarnation: stored.incarnation }) });
+  const unapplied = (stored: StoredEdit) => ({
+    unapplied: true,
+    fixed: true,
+    inOtherView: stored.view !== copy.view,
+    ...(![incarnation, ""].includes(stored.incarnation) && { incarnation: stored.incarnation }),
+  });
   const incarnations = new Set(edits.map((stored) => stored.incarnation));
   const merged = copy.merged.filter((stored) => incarnations.has(stored.incarnation));
   const isOpen = (item: Queued): boolean => recovery.outcomeOf(item)?.kind !== "taken";

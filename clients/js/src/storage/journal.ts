@@ -7,6 +7,7 @@
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
 //   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
 //   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
+//   maps                   the ID maps from earlier incarnations, to which a stale tab may still write
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
 //
 // For a partial copy, INCARNATION is followed by ~VIEW, since tabs with different views cannot share a base.
@@ -18,6 +19,7 @@ import type { Creation } from "../creation.js";
 import { placesOf } from "../paths.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { randomId } from "../random.js";
+import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
 import type { Metadata } from "../rights.js";
@@ -30,6 +32,7 @@ import type { Store } from "./store.js";
 export const CREATION = "creation";
 const CROSSING = "crossing/";
 export const EDIT = "edit/";
+const MAPS = "maps";
 const MERGED = "merged/";
 export const OBJECT = "object";
 export const REBUILT = "rebuilt";
@@ -42,8 +45,9 @@ const ORDER_DIGITS = 12;
 export interface StoredEdit {
   key: string;
   edit: Edit;
-  /** That of the copy on which it was made. */
+  /** Those of the copy on which it was made. */
   incarnation: string;
+  view: string;
 }
 
 /** The stored records that a replica has not seen. */
@@ -51,6 +55,7 @@ export interface StoredCopy {
   metadata: Metadata | null;
   /** Empty until the hub has confirmed the object. */
   incarnation: string;
+  view: string;
   /** The selected paths, or null for all. */
   only: Only;
   creation: Creation | null;
@@ -60,6 +65,7 @@ export interface StoredCopy {
   edits: StoredEdit[];
   merged: StoredEdit[];
   crossings: Crossing[];
+  maps: MapAnswers;
   /** The keys of the known edits that another tab has deleted. */
   gone: string[];
   /** If another tab has rebuilt the copy since: the ID of its last rebuild. */
@@ -176,7 +182,7 @@ export class Journal {
     item.keys = [key];
     item.places = placesOf(item.update, doc, item.places);
     this.edits.set(key, item.update);
-    this.store.put(this.url, key, encodeEdit(item, this.incarnation));
+    this.store.put(this.url, key, encodeEdit(item, this.incarnation, this.view));
   }
 
   /** Replaces the records of an edit that was merged from several by one. Its key is new, since another tab may delete those that it has read. */
@@ -203,27 +209,29 @@ export class Journal {
     for (const key of keys) if (this.edits.delete(key)) this.delete(key);
   }
 
-  /** Keeps the edits of the current copy whose creations a rebuild has merged. */
-  keepMerged(items: Queued[]): void {
-    for (const item of items.slice(-PAST_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation));
-  }
-
-  keepCrossings(crossings: Crossing[]): void {
+  /** Keeps what later edits of a stale tab may need: the edits whose creations a rebuild has merged, and its crossings. */
+  keepPast(merged: Queued[], crossings: Crossing[]): void {
+    for (const item of merged.slice(-PAST_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation, this.view));
     for (const crossing of crossings) this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
   }
 
-  /** Replaces the whole copy after a rebuild. `doc` is the hub's `state` with the queue. */
-  replace(metadata: Metadata, incarnation: string, state: Uint8Array, queue: readonly Queued[], doc: Y.Doc): void {
+  /** Replaces the whole copy after a rebuild. `doc` is `base` with the queue. */
+  replace(base: Creation | { metadata: Metadata; incarnation: string; state: Uint8Array; maps: MapAnswers }, queue: readonly Queued[], doc: Y.Doc): void {
     this.clear();
-    this.described(metadata, incarnation);
-    this.put(REBUILT, (this.rebuilt = `${randomId()} ${baseName(incarnation, this.view)}`));
-    this.received(state);
+    if ("metadata" in base) {
+      this.described(base.metadata, base.incarnation);
+      this.received(base.state);
+      if (base.maps.length > 0) this.put(MAPS, base.maps);
+    } else {
+      this.proposed(base);
+    }
+    this.put(REBUILT, (this.rebuilt = `${randomId()} ${baseName(this.incarnation, this.view)}`));
     for (const item of queue) this.queued(item, doc);
   }
 
   /** Deletes the copy. Rejected edits, merged edits and crossings stay. */
   clear(): void {
-    for (const key of [OBJECT, CREATION, REBUILT]) this.delete(key);
+    for (const key of [OBJECT, CREATION, REBUILT, MAPS]) this.delete(key);
     this.forget([...this.edits.keys()]);
     this.base.clear();
   }
@@ -246,6 +254,7 @@ export class Journal {
     return {
       metadata,
       incarnation,
+      view,
       only,
       creation: metadata ? null : optional<Creation>(CREATION),
       base: this.base.read(records),
@@ -253,6 +262,7 @@ export class Journal {
       edits,
       merged: edits.length > 0 ? merged.map((key) => ({ key, ...decodeEdit(records.get(key)!) })) : [],
       crossings: this.newest(records, CROSSING).map((key) => decodeRecord<Crossing>(records.get(key)!)),
+      maps: optional<MapAnswers>(MAPS) ?? [],
       gone: [...known].filter((key) => this.edits.has(key) && !records.has(key)),
       rebuilt: rebuilt === this.rebuilt ? null : rebuilt,
     };

@@ -2,7 +2,7 @@
 import type { DataObject } from "../data_object.js";
 import { atMost } from "../requests.js";
 import { EDIT, REBUILT } from "./journal.js";
-import type { Journal } from "./journal.js";
+import type { Journal, StoredCopy } from "./journal.js";
 
 /** Milliseconds that a tab may keep others waiting while it sends the stored edits. */
 const UPLOAD_MAX = 10_000;
@@ -46,9 +46,7 @@ export class Tabs {
   async takeTurn(): Promise<void> {
     const { object, journal } = this;
     const release = this.hasTurn ? null : await journal.lock();
-    this.behind = this.hasOrphans = this.rebuilt = false;
-    const more = await journal.loadMore().catch(() => null);
-    if (more && !object.ended) object.replica.restore(more, true);
+    await this.pickUp();
     if (!release) return;
     if (object.pending === 0 && !object.replica.compacted && !object.replica.rebuilding) return release();
     this.hasTurn = true;
@@ -57,6 +55,18 @@ export class Tabs {
       await journal.save().catch(() => {});
       release();
     });
+  }
+
+  /** Makes the stored edits show that were made on a copy which another tab has replaced. Only one tab at a time may reapply them. */
+  async rebase(): Promise<void> {
+    const { object, journal } = this;
+    const release = await journal.lock();
+    try {
+      const more = await this.pickUp();
+      if (more) object.replica.rebaseStored(more);
+    } finally {
+      journal.save().then(release, release);
+    }
   }
 
   /** Notes that some tab has written or deleted the record `key`. */
@@ -81,6 +91,15 @@ export class Tabs {
       if (more && this.isOffline() && !this.object.ended) this.object.replica.restore(more, false);
       this.catchUp();
     });
+  }
+
+  /** Brings all new records into the replica, and returns them. */
+  private async pickUp(): Promise<StoredCopy | null> {
+    this.behind = this.hasOrphans = this.rebuilt = false;
+    const more = await this.journal.loadMore().catch(() => null);
+    if (!more || this.object.ended) return null;
+    this.object.replica.restore(more, true);
+    return more;
   }
 
   private async findOrphans(): Promise<void> {
