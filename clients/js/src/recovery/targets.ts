@@ -114,7 +114,7 @@ export class Targets {
     const place = origin || struct.rightOrigin ? stored : { parent: struct.parent as Place["parent"], key: struct.parentSub };
     const { parent, key } = neighbour
       ? { parent: neighbour.parent as Type, key: neighbour.parentSub }
-      : (earlier ?? { parent: this.typeOf(place?.parent ?? null), key: place?.key ?? null });
+      : (earlier ?? (struct.rightOrigin && this.behind(struct.rightOrigin)) ?? { parent: this.typeOf(place?.parent ?? null), key: place?.key ?? null });
     if (!parent || parent._item?.deleted) return null;
     if (key !== null) return entry(parent, key);
     if (left) return { parent, key, left: this.ids.find(origin!) };
