@@ -168,3 +168,22 @@ test("a reloaded tab shows the lists that two tabs have created in an object tha
   await tabs[2].goOnline();
   assert.deepEqual((await owner.read(url, "/list")).sort(), ["tab 0", "tab 1"]);
 });
+
+for (const first of [0, 1]) {
+  test(`an edit that a reloaded tab has reapplied offline is there once, if the original of tab ${first} arrives first`, async () => {
+    const { theirs, tab, one, two } = await twoTabs({});
+    const tabs = [one, two];
+    for (const each of tabs) await each.goOnline();
+    for (const { socket } of tabs) socket._socket.cork();
+    tabs.forEach(({ object }, at) => (object.value.list = [`tab ${at}`]));
+    await Promise.all(tabs.map((each) => each.save()));
+    await tabs[1 - first].goOffline();
+    const reloaded = tab();
+    const { value } = await reloaded.subscribe(theirs.url);
+    value.list.push("later");
+    tabs[first].socket._socket.uncork();
+    await tabs[first].object.flush();
+    for (const each of [reloaded, tabs[1 - first]]) await each.goOnline();
+    assert.deepEqual((await owner.read(theirs.url, "/list")).sort(), ["later", "tab 0", "tab 1"]);
+  });
+}

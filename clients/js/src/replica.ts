@@ -14,7 +14,7 @@ import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./queue/outbox.js";
-import { beyond, deletedAlone, hasMore, takesAway } from "./queue/queue.js";
+import { beyond, deletedAlone, deletionOf, hasMore, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
@@ -23,7 +23,6 @@ import type { Notice } from "./recovery/notices.js";
 import { originInStorage, originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
 import type { Rebuilt } from "./recovery/recovery.js";
-import { doubledIn } from "./recovery/translation.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
@@ -34,7 +33,7 @@ import { successorsOf } from "./successors.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
+import { deleteUnits, idsOf, tidiesUp, without } from "./updates.js";
 import type { Units } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
@@ -488,7 +487,7 @@ export class Replica {
     }
   }
 
-  /** Applies updates that the hub has, and deletes the local replacements that lose to them, and what they double. */
+  /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
     for (const update of updates) this.recovery.confirmed.add(update);
@@ -496,15 +495,13 @@ export class Replica {
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
       if (outbox.items.length === 0) return;
-      // Another tab may have sent the queued edits.
-      if (this.journal) losers = updates.flatMap((update) => doubledIn(update, doc));
       if (outbox.marks.length > 0) {
         for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
-        losers = losers.concat(updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client))));
+        losers = updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client)));
       }
       deleteUnits(transaction, losers);
     });
-    if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
+    if (losers.length > 0) this.enqueue(deletionOf(losers));
   }
 
   /** Applies updates without sending them. An observer that throws does not interrupt the caller. */

@@ -6,10 +6,15 @@ const UNUSED_MAX = 4;
 
 export const successorOf = (client: number): number => (Math.imul(client % 2 ** 32, 1664525) + 1013904223) >>> 0;
 
+const predecessorOf = (client: number): number => Math.imul(client - 1013904223, 4276115653) >>> 0;
+
+/** The clients that are `used` and of which `client` is a successor. */
+export const predecessorsOf = (client: number, used: (client: number) => boolean): number[] => successorsOf(client, used, predecessorOf);
+
 /** The successors of `client` that are `used`, oldest first. */
-export function successorsOf(client: number, used: (client: number) => boolean): number[] {
+export function successorsOf(client: number, used: (client: number) => boolean, step = successorOf): number[] {
   const found = [];
-  for (let next = successorOf(client), unused = 0; unused < UNUSED_MAX; next = successorOf(next)) {
+  for (let next = step(client), unused = 0; unused < UNUSED_MAX; next = step(next)) {
     unused = used(next) ? 0 : unused + 1;
     if (unused === 0) found.push(next);
   }

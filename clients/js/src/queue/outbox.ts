@@ -1,11 +1,11 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
-import { isReapplied } from "../successors.js";
+import { isReapplied, successorsOf } from "../successors.js";
 import { marksIn } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
-import { deletionsFrom, documentOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
+import { deletionsFrom, documentOf, idsOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
 import { batchOf, runsOf } from "./batch.js";
@@ -64,14 +64,18 @@ export class Outbox {
 
   /**
    * Whether applying the hub's `update` to `doc` would harm a queued edit. It may bring the rival of a
-   * creation, of which Yjs would delete one, or a copy of the edit that another tab has reapplied.
+   * creation, of which Yjs would delete one, a copy of the edit that another tab has reapplied, or
+   * the original of a reapplied edit.
    */
   collides(update: Uint8Array, doc: Y.Doc): boolean {
     if (this.queue.length === 0) return false;
     const { marks } = this;
     if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
     if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
-    const fresh = new Set([...Y.parseUpdateMeta(update).from.keys()].filter((client) => !doc.store.clients.has(client)));
+    const grown = idsOf(update).filter(({ client, to }) => to > Y.getState(doc.store, client));
+    const copies = new Set(grown.flatMap(({ client }) => successorsOf(client, (each) => doc.store.clients.has(each))));
+    if (copies.size > 0 && this.queue.some((item) => idsOf(item.update).some(({ client }) => copies.has(client)))) return true;
+    const fresh = new Set(grown.map(({ client }) => client).filter((client) => !doc.store.clients.has(client)));
     return fresh.size > 0 && this.queue.some((item) => isReapplied(item.update, (client) => fresh.has(client)));
   }
 
@@ -92,7 +96,7 @@ export class Outbox {
 
   /** Replaces the queue by the edits that a rebuild has made for its items. */
   reset(edits: [Queued, Edit][]): void {
-    this.queue = edits.map(([{ number, setbacks, fixed }, edit]) => ({ ...queued(edit, number), setbacks, fixed }));
+    this.queue = edits.map(([{ number, setbacks, fixed, writer }, edit]) => ({ ...queued(edit, number), setbacks, fixed, rebased: true, ...(writer && { writer }) }));
   }
 
   /** Returns the items that are stored under some of `keys`, which another tab has read. They are not merged any more. */
@@ -249,6 +253,6 @@ function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]
   return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
 }
 
-function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn, rebased }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, rebased, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

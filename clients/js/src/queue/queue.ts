@@ -26,6 +26,8 @@ export interface Edit {
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
   madeIn?: string | undefined;
+  /** It was in the queue at the last rebuild, so it precedes what a stale tab has stored since. */
+  rebased?: boolean | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */
@@ -58,6 +60,9 @@ export interface Queued extends Edit {
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
 }
+
+/** The edit that deletes `units`. */
+export const deletionOf = (units: Units[]): Edit => ({ update: updateOf([], deletionsFrom(units)), marks: [], relayed: false, viaView: false, restores: false });
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
 export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {

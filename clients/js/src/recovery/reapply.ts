@@ -87,6 +87,8 @@ export class Reapplier {
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
+    // The original has made its own deletions. The copy's may name values that won against it.
+    if (this.hasOriginal(structs)) return { made: null, lost: [] };
     const make = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
@@ -106,7 +108,7 @@ export class Reapplier {
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
+      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
@@ -180,6 +182,12 @@ export class Reapplier {
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
   };
+
+  /** Whether these are the structs of a reapplied edit that the new document has as it was first made. */
+  private hasOriginal(structs: Y.Item[]): boolean {
+    const values = structs.filter(({ content }) => !(content instanceof Y.ContentDeleted));
+    return values.length > 0 && values.every((struct) => this.ids.originalsOf(rangeOf(struct)).length > 0 && !this.isAbsent(struct));
+  }
 
   /** Whether the new document may lack a part that the old one had. */
   private get isNarrowed(): boolean {
@@ -452,12 +460,17 @@ export class Reapplier {
     return [...(this.replaced.get(client) ?? [])].flatMap(([at, originals]) => (at >= clock && at < clock + len ? originals : []));
   }
 
-  private delete(deletes: Units[], transaction: Y.Transaction): void {
+  private delete(deletes: Units[], { unapplied }: Queued, transaction: Y.Transaction): void {
     const all = deletes.flatMap((each) => [each, ...this.originalsOf(each)]);
     const deleted = deletionsFrom(all);
     // Deleting a container deletes this client's content, but not the rival that it was merged into.
     const spared = deletionsFrom(this.merged.filter((mark) => Y.isDeleted(deleted, mark)).flatMap((mark) => [mark, mark.content]));
-    const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock }) => !this.ids.yields(each.client, clock) || !Y.isDeleted(spared, Y.createID(each.client, clock))));
+    const stays = (old: Y.ID, to: Y.ID): boolean => {
+      if (this.ids.yields(old.client, old.clock)) return Y.isDeleted(spared, old);
+      // Of a doubled unit, the author has deleted only the original.
+      return !unapplied && to.client !== old.client && isLive(this.before, to) && itemAt(this.before, old)?.deleted === true;
+    };
+    const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock, to }) => !stays(Y.createID(each.client, clock), to)));
     deleteUnits(transaction, runs.map(({ to, len }) => ({ ...to, len })));
   }
 

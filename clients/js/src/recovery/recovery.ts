@@ -12,9 +12,10 @@ import type { Foresight } from "../foresight.js";
 import { idKey } from "../insertions.js";
 import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
+import { deletionOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { deletionsFrom, idsOf } from "../updates.js";
+import { deleteUnits, deletionsFrom, idsOf } from "../updates.js";
 import type { Deletions } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
@@ -252,6 +253,11 @@ export class Recovery {
     }
     const { items } = outbox;
     outbox.reset(edits);
+    const doubled = items.flatMap(({ update, incarnation }) => idsOf(update).flatMap(({ client, from, to }) => attempt.reapplier(incarnation).ids.doubled({ client, clock: from, len: to - from })));
+    if (doubled.length > 0) {
+      doc.transact((transaction) => deleteUnits(transaction, doubled));
+      outbox.add(deletionOf(doubled));
+    }
     if (items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
     for (const { error, paths, writes } of attempt.rejected) notices.add(error, [...paths], writes);
     const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));

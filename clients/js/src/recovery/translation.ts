@@ -1,10 +1,12 @@
 // Where the units of an old document are in a rebuilt one.
 //
 // A reapplied unit keeps its clock, under the successor of its client ID. So every tab and session
-// derives the same new ID, and finds an edit that another one has already reapplied.
+// derives the same new ID, and finds an edit that another one has already reapplied. The hub may also have
+// accepted the original of a reapplied unit, which then stands for it.
 import * as Y from "yjs";
-import { successorOf, successorsOf } from "../successors.js";
-import { idsOf, itemAt, structsIn } from "../updates.js";
+import { isLive } from "../insertions.js";
+import { predecessorsOf, successorOf, successorsOf } from "../successors.js";
+import { itemAt, rangeOf, structsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { IdMap, Run } from "./id_map.js";
 
@@ -12,24 +14,6 @@ import type { IdMap, Run } from "./id_map.js";
 interface Lane {
   client: number;
   from: number;
-}
-
-/**
- * The elements and characters of `update`, which `doc` has applied, that were also reapplied in the same
- * list or text. The hub accepts both if the original arrives first. The later edits continue the copy.
- */
-export function doubledIn(update: Uint8Array, doc: Y.Doc): Units[] {
-  return idsOf(update).flatMap(({ client, from, to }) => {
-    const copies = successorsOf(client, (each) => doc.store.clients.has(each)).flatMap((each) => structsIn(doc, { client: each, clock: from, len: to - from }));
-    return copies.flatMap((copy) => {
-      if (!(copy instanceof Y.Item) || copy.parentSub !== null) return [];
-      const originals = structsIn(doc, { client, clock: copy.id.clock, len: copy.length }).filter((item) => !item.deleted && (item as Y.Item).parent === copy.parent);
-      return originals.map(({ id, length }) => {
-        const clock = Math.max(id.clock, copy.id.clock);
-        return { client, clock, len: Math.min(id.clock + length, copy.id.clock + copy.length) - clock };
-      });
-    });
-  });
 }
 
 export class Translation {
@@ -72,7 +56,7 @@ export class Translation {
       const first = Math.max(clock, lane.from);
       if (first < clock + len) candidates.push({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) });
     }
-    const runs = candidates.flatMap((run) => this.itemsOf(run));
+    const runs = [...candidates.flatMap((run) => this.itemsOf(run)), ...this.originalsOf(units)];
     for (const [at, to] of this.yieldedIn(units)) if (to) runs.push({ clock: at, len: 1, to });
     return runs.sort((a, b) => a.clock - b.clock);
   }
@@ -90,9 +74,30 @@ export class Translation {
     return gaps;
   }
 
-  /** Whether these units may keep their IDs: none of them yields, and their client has no successor. */
+  /** Whether these units may keep their IDs: none of them yields or has an original, and their client has no successor. */
   keeps(units: Units): boolean {
-    return !this.map && this.lanesOf(units.client).length === 1 && this.yieldedIn(units).length === 0;
+    return !this.map && this.lanesOf(units.client).length === 1 && this.yieldedIn(units).length === 0 && this.originalsOf(units).length === 0;
+  }
+
+  /** The parts of reapplied units that the new document has under an earlier ID. */
+  originalsOf({ client, clock, len }: Units): Run[] {
+    const { map } = this;
+    const runs = predecessorsOf(client, map ? (each) => map.end(each) > 0 : this.isUsed).flatMap((each) =>
+      map ? map.runsIn(each, clock, clock + len) : [{ clock, len, to: Y.createID(each, clock) }],
+    );
+    return runs.flatMap((run) => this.itemsOf(run));
+  }
+
+  /**
+   * The originals of reapplied elements and characters that are in their list or text twice. The hub
+   * accepts both if the original arrives first. The later edits continue the copy.
+   */
+  doubled(units: Units): Units[] {
+    const copies = this.map ? [] : structsIn(this.doc, units).filter((copy): copy is Y.Item => copy instanceof Y.Item && copy.parentSub === null);
+    return copies.flatMap((copy) => {
+      const originals = this.originalsOf(rangeOf(copy)).map(({ to, len }) => ({ ...to, len }));
+      return originals.filter((id) => isLive(this.doc, id) && itemAt(this.doc, id)!.parent === copy.parent);
+    });
   }
 
   /** The first clock of `client` that never reached the hub under its old ID. */

@@ -9,7 +9,7 @@ import { decodeRecord, encodeRecord } from "./records.js";
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
 
 /** The optional members are missing from the records of version 0.2. */
-interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn"> {
+interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn" | "rebased"> {
   incarnation: string;
   view?: string;
   restores?: boolean;
@@ -18,13 +18,13 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "whol
   places?: StoredPlace[];
 }
 
-export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: known }: Edit, incarnation: string, view: string): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, rebased, places: known }: Edit, incarnation: string, view: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
-  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, ...(view && { view }), restores, blind, marks, wholes, members, madeIn, places });
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, ...(view && { view }), restores, blind, marks, wholes, members, madeIn, ...(rebased && { rebased }), places });
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string; view: string } {
-  const { update, relayed, viaView, incarnation, view = "", restores = false, blind, marks = [], wholes, members, madeIn, places = [] } = decodeRecord<EditRecord>(bytes);
+  const { update, relayed, viaView, incarnation, view = "", restores = false, blind, marks = [], wholes, members, madeIn, rebased, places = [] } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, places: new Map(entries) }, incarnation, view };
+  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, rebased, places: new Map(entries) }, incarnation, view };
 }

@@ -3,12 +3,13 @@ import * as Y from "yjs";
 import type { Outbox } from "../queue/outbox.js";
 import type { Queued } from "../queue/queue.js";
 import type { Recovery } from "../recovery/recovery.js";
+import { Translation } from "../recovery/translation.js";
 import { keptAgainst } from "../recovery/unnoticed.js";
 import { isReapplied } from "../successors.js";
 import { meetsRival } from "../tentative/rivals.js";
-import { idsOf, needs, standsOn, unitsIn } from "../updates.js";
-import type { Ids } from "../updates.js";
-import { writerOf } from "./journal.js";
+import { idsOf, needs, rangeOf, standsOn, unitsIn } from "../updates.js";
+import type { Ids, Struct } from "../updates.js";
+import { precedes, writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
 
 /** What the intake needs from a replica. */
@@ -73,16 +74,18 @@ function queueUnapplied(edits: StoredEdit[], copy: StoredCopy, { outbox, recover
     open.push(...idsOf(stored.edit.update));
     return false;
   });
-  const first = outbox.items.find(isOpen);
-  const lead = (stored: StoredEdit): Queued => outbox.add(stored.edit, first, { ...unapplied(stored), number: 0 });
-  for (const stored of merged) recovery.settle(lead(stored), { kind: "taken" });
+  const first = outbox.items.find((item) => isOpen(item) && !item.rebased);
+  // The rival of a taken creation may be among the reapplied edits, so those come first.
+  const nextOf = ({ edit }: StoredEdit) => (edit.rebased ? outbox.items.find((item) => !isOpen(item) || !item.rebased) : first);
+  const lead = (stored: StoredEdit): Queued => outbox.add(stored.edit, nextOf(stored), { ...unapplied(stored), number: 0 });
+  for (const stored of merged) recovery.settle(lead({ ...stored, edit: { ...stored.edit, rebased: false } }), { kind: "taken" });
   for (const stored of leading) journal.adopt(stored.key, lead(stored));
 }
 
 /** The first of the adopted edits at the end of the queue that were stored after `stored`. They were applied first because they fit. */
 function firstLater({ key, edit }: StoredEdit, queue: readonly Queued[], recovery: Recovery): Queued | undefined {
   let first = queue.length;
-  const isLater = (item: Queued): boolean => item.writer !== undefined && !recovery.outcomeOf(item) && item.keys[0]! > key && !buildsOn(edit.update, idsOf(item.update));
+  const isLater = (item: Queued): boolean => item.writer !== undefined && !recovery.outcomeOf(item) && precedes(key, edit, item.keys[0]!, item) && !buildsOn(edit.update, idsOf(item.update));
   while (first > 0 && isLater(queue[first - 1]!)) --first;
   return queue[first];
 }
@@ -97,12 +100,15 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
 function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
   const { outbox, journal, doc, incarnation } = recipient;
+  const ids = new Translation(doc, null);
+  const hasOriginal = (struct: Struct): boolean => struct instanceof Y.Item && ids.originalsOf(rangeOf(struct)).length > 0;
   const fits = ({ edit, incarnation: its }: StoredEdit): boolean =>
     (its === "" || its === incarnation) &&
     standsOn(edit.update, doc) &&
     keptAgainst(edit.update, doc).length === 0 &&
     !meetsRival(edit.update, doc, edit.marks) &&
-    !isReapplied(edit.update, (client) => doc.store.clients.has(client));
+    !isReapplied(edit.update, (client) => doc.store.clients.has(client)) &&
+    !Y.decodeUpdate(edit.update).structs.some(hasOriginal);
   let waiting = edits;
   for (let count = Infinity; waiting.length < count; ) {
     count = waiting.length;

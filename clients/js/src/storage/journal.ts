@@ -83,6 +83,9 @@ const baseName = (incarnation: string, view: string): string => (view ? `${incar
 
 export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") + 1);
 
+/** Whether the first of two stored edits, each given with its key, is to be applied first. */
+export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit): boolean => (!edit.rebased === !other.rebased ? key < otherKey : !!edit.rebased);
+
 export class Journal {
   private incarnation = "";
   private view = "";
@@ -248,7 +251,8 @@ export class Journal {
     const [incarnation = "", view = ""] = hasBase ? rebuiltAt.split("~") : [described, describedView];
     prepare?.(records, incarnation, view);
     const isNew = (key: string): boolean => key.startsWith(EDIT) && !known.has(key) && !this.edits.has(key) && writerOf(key) !== this.writer;
-    const edits = [...records.keys()].filter(isNew).sort().map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
+    const edits = [...records.keys()].filter(isNew).map((key) => ({ key, ...decodeEdit(records.get(key)!) }));
+    edits.sort((a, b) => (precedes(a.key, a.edit, b.key, b.edit) ? -1 : 1));
     for (const { key } of edits) this.order = Math.max(this.order, Number.parseInt(key.slice(EDIT.length)));
     const merged = this.newest(records, MERGED);
     return {
