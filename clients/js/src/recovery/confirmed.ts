@@ -1,18 +1,24 @@
 // The hub's state of an object in encoded form, so that a rebuild fetches only the rest of the log.
 // The document cannot stand in for it, because Yjs forgets the values that queued edits overwrite.
+import * as decoding from "lib0/decoding";
+import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
-import { isMark, stateOf } from "../incarnation.js";
+import { isMark, unmarked } from "../incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
 import { outside, unitsIn } from "../updates.js";
 
 /** The updates are replaced by a snapshot when they have grown by this many bytes, and by twice the largest one. */
 const GROWTH_BYTES_MIN = 1024 * 1024;
-/** About the memory that an update takes besides its bytes. */
-const UPDATE_OVERHEAD = 200;
+/** Counted for each update besides its bytes, since a rebuild applies them one by one. */
+const UPDATE_OVERHEAD = 32;
+/** Updates are packed into chunks of about this size. An object for each would burden the garbage collector. */
+const CHUNK_BYTES = 64 * 1024;
 
 export class ConfirmedState {
-  private all: Uint8Array[] = [];
+  private chunks: Uint8Array[] = [];
+  private open = encoding.createEncoder();
+  private count = 0;
   private bytes = 0;
   private largest = 0;
   private end: Position | null = null;
@@ -23,8 +29,13 @@ export class ConfirmedState {
   /** The last state-vector difference. It has all of the hub's deletions, so also those of the first `count` updates. */
   private difference: { updates: Uint8Array[]; count: number } | null = null;
 
-  get updates(): readonly Uint8Array[] {
-    return this.all;
+  /** The marks of a snapshot are removed only here, since that costs more than taking it. */
+  get updates(): Uint8Array[] {
+    const all = [];
+    for (const chunk of [...this.chunks, encoding.toUint8Array(this.open)]) {
+      for (const decoder = decoding.createDecoder(chunk); decoding.hasContent(decoder); ) all.push(unmarked(decoding.readVarUint8Array(decoder)));
+    }
+    return all;
   }
 
   /** The updates cover the hub's log up to here. Null if a rebuild must download the state. */
@@ -35,7 +46,12 @@ export class ConfirmedState {
   /** Adds an update that the hub has. */
   add(update: Uint8Array): void {
     if (this.lost && !this.snapshot) return;
-    this.all.push(update);
+    encoding.writeVarUint8Array(this.open, update);
+    if (encoding.length(this.open) >= CHUNK_BYTES) {
+      this.chunks.push(encoding.toUint8Array(this.open));
+      this.open = encoding.createEncoder();
+    }
+    ++this.count;
     this.bytes += update.length + UPDATE_OVERHEAD;
     this.largest = Math.max(this.largest, update.length);
   }
@@ -49,7 +65,7 @@ export class ConfirmedState {
 
   /** Notes that the hub has sent a state-vector difference, as it does after a restore from a backup. */
   noteDifference(updates: Uint8Array[]): void {
-    if (this.all.length > 0) this.difference = { updates, count: this.all.length };
+    if (this.count > 0) this.difference = { updates, count: this.count };
   }
 
   /** Whether the hub, which has `clocks`, has lost nothing of the updates and has nothing more. `doc` has applied them. */
@@ -57,7 +73,7 @@ export class ConfirmedState {
     const deletedBy = (updates: Uint8Array[]) => Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
     const { updates = [], count = 0 } = this.difference ?? {};
     const isEqual = (client: number): boolean => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0);
-    return [...clocks.keys(), ...store.clients.keys()].every(isEqual) && outside(unitsIn(deletedBy(this.all.slice(0, count))), deletedBy(updates)).length === 0;
+    return [...clocks.keys(), ...store.clients.keys()].every(isEqual) && outside(unitsIn(deletedBy(count > 0 ? this.updates.slice(0, count) : [])), deletedBy(updates)).length === 0;
   }
 
   /** Starts again from the hub's whole state. */
@@ -68,8 +84,9 @@ export class ConfirmedState {
   }
 
   drop(): void {
-    this.all = [];
-    this.bytes = this.largest = 0;
+    this.chunks = [];
+    this.open = encoding.createEncoder();
+    this.count = this.bytes = this.largest = 0;
     this.end = this.snapshot = this.difference = null;
     this.lost = true;
   }
@@ -77,9 +94,9 @@ export class ConfirmedState {
   /** Notes that every update up to `position` was added. `doc` must be the hub's state with the edits of `outbox`. */
   advance(position: Position, doc: Y.Doc, outbox: Outbox): void {
     const isDue = this.lost || this.bytes - this.largest > Math.max(GROWTH_BYTES_MIN, 2 * this.largest);
-    if (isDue) this.snapshot ??= { state: stateOf(doc), last: outbox.last, count: this.all.length };
+    if (isDue) this.snapshot ??= { state: Y.encodeStateAsUpdate(doc), last: outbox.last, count: this.count };
     const { snapshot } = this;
-    if (snapshot && outbox.first > snapshot.last) this.reset([snapshot.state, ...this.all.slice(snapshot.count)], position);
+    if (snapshot && outbox.first > snapshot.last) this.reset([snapshot.state, ...(this.count > snapshot.count ? this.updates.slice(snapshot.count) : [])], position);
     else if (!this.lost) this.end = position;
   }
 }
