@@ -28,17 +28,19 @@ const gameJob = 'game'
 const gossipJob = 'gossip'
 const historyJob = 'history'
 const partialJob = 'partial'
+// Measured by writes/run.sh, beside the built checkout that --baseline names.
+const writesJob = 'writes'
 // Measured by python/run.sh.
 const pythonJob = 'python'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, apiJob, pythonJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
 function options () {
-  const given = { traces: '', rounds: 5, peers: rivals, native: false, jobs: jobNames.filter(job => !jobs[job]?.onRequest) }
+  const given = { traces: '', baseline: '', rounds: 5, peers: rivals, native: false, jobs: jobNames.filter(job => !jobs[job]?.onRequest) }
   const rest = process.argv.slice(2)
   const complain = why => {
-    console.error(`bench: ${why}\nusage: make bench [PEERS=native] ARGS="[--traces DIR] [--rounds N] [--peers ${rivals.join(',')}] [--jobs ${jobNames.join(',')}]"`)
+    console.error(`bench: ${why}\nusage: make bench [PEERS=native] ARGS="[--traces DIR] [--baseline CHECKOUT] [--rounds N] [--peers ${rivals.join(',')}] [--jobs ${jobNames.join(',')}]"`)
     process.exit(2)
   }
   const names = (text, known) => text.split(',').map(name => known.includes(name) ? name : complain(`there is no ${name}`))
@@ -47,6 +49,7 @@ function options () {
     if (option === '--native') { given.native = true; continue }
     const value = rest.shift() ?? complain(`${option} needs a value`)
     if (option === '--traces') given.traces = value
+    else if (option === '--baseline') given.baseline = value
     else if (option === '--rounds') given.rounds = Number.parseInt(value) > 0 ? Number.parseInt(value) : complain('--rounds needs a number')
     else if (option === '--peers') given.peers = names(value, rivals)
     else if (option === '--jobs') given.jobs = names(value, jobNames)
@@ -152,10 +155,11 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob, partialJob, apiJob, pythonJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
-  execFileSync(`bench/${own}/run.sh`, ['--rounds', String(rounds)], { stdio: 'inherit' })
+  const baseline = own === writesJob && given.baseline ? ['--baseline', given.baseline] : []
+  execFileSync(`bench/${own}/run.sh`, ['--rounds', String(rounds), ...baseline], { stdio: 'inherit' })
   given.jobs = given.jobs.filter(job => job !== own)
   if (given.jobs.length === 0) process.exit(0)
 }
