@@ -11,13 +11,11 @@ function(syncline_ledger name scripts)
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/ledger.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${scripts}
                    $<TARGET_FILE:ledger_writer>
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(ledger.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED client_js
+  set_tests_properties(ledger.${name} PROPERTIES LABELS e2e TIMEOUT 300 FIXTURES_REQUIRED "client_js;client_python"
                        ENVIRONMENT SYNCLINE_FIRST_SEED=1)
 endfunction()
 
 syncline_ledger(writes writes)
-syncline_ledger(python python)
-set_property(TEST ledger.python APPEND PROPERTY FIXTURES_REQUIRED client_python)
 syncline_ledger(partial partial)
 syncline_ledger(recovery recovery)
 syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)

@@ -16,15 +16,21 @@ import { WriterProcess } from "./writers/program.mjs";
 /** The hub, C++ and Python draw their own client IDs, so a race may need several runs to go the same way. */
 const ATTEMPTS = 3;
 
-const [profileName, cppProgram] = process.argv.slice(3);
+const tree = dirname(process.argv[2]);
+const [profileName, cppProgram = `${tree}/tests/ledger/ledger_writer`] = process.argv.slice(3);
 const profile = PROFILES[profileName];
 if (!profile && !profileName?.endsWith(".jsonl")) {
   console.error(`usage: node ${process.argv[1]} SYNCLINE ${Object.keys(PROFILES).join("|")}|FILE.jsonl [CPP-WRITER]`);
   process.exit(2);
 }
-const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 30, SYNCLINE_SHRINK_SECONDS = 30, SYNCLINE_LEDGER_KEEP } = process.env;
+const { SYNCLINE_SEED, SYNCLINE_FIRST_SEED = 1, SYNCLINE_SEEDS = 40, SYNCLINE_SHRINK_SECONDS = 30, SYNCLINE_LEDGER_KEEP } = process.env;
 const first = Number(SYNCLINE_SEED ?? SYNCLINE_FIRST_SEED);
 const count = SYNCLINE_SEED ? 1 : Number(SYNCLINE_SEEDS);
+const without = process.env.SYNCLINE_LEDGER_WITHOUT?.split(",") ?? [];
+if (without.some((kind) => kind && kind !== "cpp" && kind !== "python")) {
+  console.error(`invalid SYNCLINE_LEDGER_WITHOUT "${without}": expected cpp, python or cpp,python`);
+  process.exit(2);
+}
 
 // Most of a run's time would be spent in fsync.
 if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
@@ -34,7 +40,7 @@ const processes = new Map();
 const COMMANDS = {
   cpp: [cppProgram],
   // packaging/wheel.sh installs the client beside the command.
-  python: ["env", `PYTHONPATH=${dirname(process.argv[2])}/python/site`, "build/python/bin/python", "tests/ledger/writer.py"],
+  python: ["env", `PYTHONPATH=${tree}/python/site`, "build/python/bin/python", "tests/ledger/writer.py"],
 };
 
 function processOf(name, kind) {
@@ -75,7 +81,7 @@ async function report(found) {
 }
 
 const runs = profile
-  ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n) }))
+  ? Array.from({ length: count }, (_, n) => ({ setup: setupOf(profile, first + n, without) }))
   : readFileSync(profileName, "utf8").trim().split("\n").map((line) => JSON.parse(line));
 const failed = [];
 for (const { setup, script } of runs) {

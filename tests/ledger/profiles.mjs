@@ -6,29 +6,25 @@ import { Chance } from "../property/support.mjs";
 import { LAYOUT } from "./board.mjs";
 
 const ALL_MEMBERS = Object.keys(LAYOUT.members);
+/** Every profile draws these, beside its JavaScript writers. */
+const WRITERS = { cat: ["cpp", 0.4], eve: ["cpp without a file", 0.35], pam: ["python", 0.4], rest: ["rest", 0.3] };
 
 export const PROFILES = {
   writes: {
     steps: 40,
-    writers: { ann: ["javascript", 0.7], bob: ["javascript", 0.4], cat: ["cpp", 0.7], dan: ["cpp", 0.3], rest: ["rest", 0.4], yjs: ["yjs", 0.4] },
-    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1, resuming: 0.4 },
-    members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
-  },
-  python: {
-    steps: 40,
-    writers: { pam: ["python", 1], pia: ["python", 0.5], ann: ["javascript", 0.5], rest: ["rest", 0.3], yjs: ["yjs", 0.3] },
+    writers: { ann: ["javascript", 0.6], bob: ["javascript", 0.3], ...WRITERS, dan: ["cpp", 0.2], pia: ["python", 0.2], yjs: ["yjs", 0.35] },
     features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1, resuming: 0.4 },
     members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
   partial: {
     steps: 50,
-    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], cat: ["cpp", 0.6], rest: ["rest", 0.3] },
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS },
     features: { "hidden paths": 1, offline: 0.4, undo: 0.3, compaction: 0.4, restarts: 0.4, "hub restarts": 0.1 },
     members: [...ALL_MEMBERS, "point", "point", "point", "cards", "cards", "cards", "cards"],
   },
   recovery: {
     steps: 60,
-    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.6], rest: ["rest", 0.3], cat: ["cpp", 0.5], eve: ["cpp without a file", 0.5] },
+    writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.5], ...WRITERS },
     features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.25, restore: 0.15, resuming: 0.4 },
     members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
@@ -37,10 +33,12 @@ export const PROFILES = {
 /** The members on which a feature acts. */
 const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget"] };
 
-export function setupOf(profile, seed) {
+/** `without` lists the kinds of writer to leave out. */
+export function setupOf(profile, seed, without = []) {
   const chance = new Chance(-seed);
+  const available = Object.entries(profile.writers).filter(([, [kind]]) => !without.includes(kind.split(" ")[0]));
   let writers = [];
-  while (writers.length < 2) writers = Object.entries(profile.writers).filter(([, [, probability]]) => chance.chance(probability));
+  while (writers.length < 2) writers = available.filter(([, [, probability]]) => chance.chance(probability));
   const features = Object.keys(profile.features).filter((name) => chance.chance(profile.features[name]));
   const members = [
     ...Array.from({ length: chance.from(1, 3) }, () => chance.pick(profile.members)),

@@ -32,7 +32,8 @@ command_tests() {
   script "$work/ledger_writer" "${@:2}" "$work/tree/tests/ports/ledger_writer$1"
   SYNCLINE_PORT=$target node tests/ports/interop.mjs "$work/syncline" "$native"
   node tests/e2e/kill9.mjs "$work/syncline"
-  export SYNCLINE_SEEDS=${SYNCLINE_SEEDS:-5}
+  # A cross build has no Python wheel.
+  export SYNCLINE_SEEDS=${SYNCLINE_SEEDS:-5} SYNCLINE_LEDGER_WITHOUT=python
   node tests/ledger/ledger.mjs "$work/syncline" writes "$work/ledger_writer"
   node tests/ledger/ledger.mjs "$work/syncline" recovery "$work/ledger_writer"
 }
