@@ -18,6 +18,8 @@ const dictionary = { type: "dictionary", kind: "map" };
 const counter = { type: "counter", kind: "map" };
 /** A Set of tokens. */
 const set = { type: "set", kind: "map" };
+/** A list to which the rules let no writer add. Each record's ID, after a "!", is a token. */
+const archive = { type: "archive", kind: "list" };
 const list = (of) => ({ type: "list", kind: "list", of });
 const map = (members) => ({ type: "map", kind: "map", members });
 /** A map whose member `name` has the token of the whole record. */
@@ -52,6 +54,7 @@ export const LAYOUT = map({
   guests: optional(set),
   seats: guarded(list(tag)),
   budget: guarded(field),
+  archive,
 });
 
 /** Makes a record whose tokens all start with `name`. */
@@ -84,17 +87,26 @@ export const INITIAL = {
   members: {},
   seats: ["seat1"],
   budget: "budget0",
+  archive: [],
 };
 
 /** These records are never removed, so that a new record always has a sibling to take its kinds from. */
 export const PERMANENT = new Set(["card3", "row3", "shape3"]);
 
-/** The schema forbids tokens that start with "!". */
+/** Tokens that start with "!" are written only where the schema or the rules forbid them. */
 export const isInvalid = (token) => token.startsWith("!");
 const valid = { pattern: "^[^!]" };
+export const SEATS_MAX = 2;
 export const SCHEMA = {
-  properties: { title: valid, point: { properties: { label: valid } }, tags: { items: valid }, seats: { maxItems: 2 } },
+  properties: { title: valid, point: { properties: { label: valid } }, tags: { items: valid }, seats: { maxItems: SEATS_MAX } },
 };
+
+/** The rules of a run with the feature "rules". Only the hub knows the group, so it rejects an addition to the archive late. */
+export const RULES = [
+  { effect: "allow", actions: ["read", "subscribe", "presence", "write"], who: "*" },
+  { effect: "allow", actions: ["delete", "administer"], who: "owner" },
+  { effect: "deny", actions: "write", who: "group:writers", path: "/archive" },
+];
 
 export const isWithin = (place, container) => place === container || place.startsWith(`${container}/`);
 export const nameOf = (layout, element) => (layout.name ? element?.[layout.name] : element);
@@ -145,6 +157,7 @@ function ownTokens({ layout, value, place }) {
     case "map": return layout.name ? [{ token: value[layout.name], place }] : [];
     case "text": case "string": return each([...value]);
     case "dictionary": case "set": return each(Object.values(value).sort());
+    case "archive": return each(value.map(({ id }) => `!${id}`));
     case "counter": return each(bitsOf(Object.values(value).reduce((sum, part) => sum + part, 0)));
     default: return [];
   }

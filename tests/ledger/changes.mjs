@@ -6,10 +6,12 @@
 //   like      the change whose idioms it shares
 //   weight    how often it is drawn, 1 by default
 //   needs     the feature of a profile that it needs
+//   risky     the hub or the client rejects it; an edit at two places prefers it as one half
 //   special   assigning `next` does not express it, so the idioms under `any` do not apply
 //
 // A plan may list the elements that it `moves`, name the element that it `replaces`, or say that it
 // `destroys` the node. Concurrent edits of those are the documented exceptions to the promise.
+// It may name a record that it `archives`, which makes it an edit at two places.
 import { inOrder, isInvalid, nameOf, newRecord, PERMANENT } from "./board.mjs";
 
 const is = (...types) => ({ layout, value }) => types.includes(layout.type) && value !== undefined;
@@ -183,6 +185,7 @@ export const CHANGES = {
   "set invalid": {
     on: ({ place }) => place === "title" || place === "point/label",
     needs: "schema",
+    risky: true,
     weight: 1.5,
     like: "set",
     plan: (_, { token }) => ({ next: `!${token}` }),
@@ -190,7 +193,37 @@ export const CHANGES = {
   "append invalid": {
     on: ({ place }) => place === "tags",
     needs: "schema",
+    risky: true,
     like: "append",
     plan: (node, { token }) => insert(node, { token: `!${token}` }),
+  },
+  "append denied": {
+    on: is("archive"),
+    needs: "rules",
+    risky: true,
+    like: "append",
+    plan: ({ value }, { token }) => ({ index: value.length, element: { id: token }, next: [...value, { id: token }] }),
+  },
+  // A user drags a card to a column that he may not add to.
+  "move to the archive": {
+    on: ({ place }) => place === "cards",
+    needs: "rules",
+    risky: true,
+    special: true,
+    weight: 2,
+    choose: removable,
+    plan(node, { target }) {
+      const index = uniqueIndex(names(node), target);
+      return index >= 0 && { index, archives: node.value[index], next: spliced(node.value, index, 1) };
+    },
+  },
+  // This would destroy the point's hidden member.
+  "overwrite the point": {
+    on: ({ place }) => place === "point",
+    needs: "hidden paths",
+    risky: true,
+    special: true,
+    like: "overwrite",
+    plan: ({ layout }, { token }) => ({ destroys: true, next: newRecord(layout, `!${token}`) }),
   },
 };

@@ -6,7 +6,7 @@
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
-import { isWithin, kindOf, nodesOf } from "./board.mjs";
+import { isWithin, kindOf, nodesOf, RULES } from "./board.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { clock } from "./world/clock.mjs";
@@ -15,11 +15,13 @@ const isClient = (writer) => writer.link;
 const isTab = (writer) => writer.disk;
 const someFrames = (chance) => chance.pick([1, 2, undefined, undefined]);
 
-const OPEN = [
-  { effect: "allow", actions: ["read", "subscribe", "presence", "write"], who: "*" },
-  { effect: "allow", actions: ["delete", "administer"], who: "owner" },
-];
 const LOCK = { effect: "deny", actions: "write", who: "hyperty://example.org/*", path: "/budget" };
+
+async function lockBudget({ hub, ledger }, isLocked) {
+  await hub.ok("PUT", "/access", { body: { rules: isLocked ? [...RULES, LOCK] : RULES } });
+  if (isLocked) ledger.lock("budget");
+  else ledger.unlock();
+}
 
 /** An undo is an edit, whose effects the ledger reads from the writer's copy. It may remove only the writer's own work. */
 async function undo(run, writer, direction) {
@@ -86,7 +88,7 @@ async function revert({ hub, ledger }, _writer, fraction) {
   for (const { place, value } of nodesOf(now)) if (texts.has(place) && value && rewritesLetters(texts.get(place), value)) moved.push(place);
   const destroyed = ["votes", "likes"].filter((counter) => old[counter] && !isDeepStrictEqual(old[counter], now[counter]));
   ledger.synced("reverter");
-  ledger.record("reverter", effectsOf(old, now, { moved, destroyed })).onlyOnHub = true;
+  Object.assign(ledger.record("reverter", effectsOf(old, now, { moved, destroyed })), { onlyOnHub: true, isByOwner: true });
   ledger.synced("reverter");
 }
 
@@ -133,8 +135,8 @@ export const EVENTS = {
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
 
-  "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
-  "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },
+  "lock budget": { needs: "rules", weight: 8, perform: (run) => lockBudget(run, true) },
+  "unlock budget": { needs: "rules", weight: 4, perform: (run) => lockBudget(run, false) },
 
   "write a secret": {
     needs: "hidden paths",
@@ -216,9 +218,11 @@ export const EVENTS = {
       for (const edit of run.ledger.edits.filter(({ delivered }) => delivered > run.backupTime)) {
         edit.delivered = Infinity;
         edit.mayBeRejected = true;
+        edit.deniedAt = null;
         edit.mayBeLost ||= edit.onlyOnHub || edit.writer === "rest";
       }
       for (const edit of resent) run.ledger.resent(edit);
+      run.ledger.unlock(); // the backup has its own rules
       run.ledger.restoredAt = ++run.ledger.time;
       run.backupTime = 0;
     },

@@ -2,7 +2,7 @@
 //
 // The model does not merge. It knows only that one edit precedes another if the same writer made
 // both, or if the hub had the first when the second's writer last synced. Other edits are concurrent.
-import { INITIAL, isInvalid, isWithin, kindOf, nodesOf, storedAt, tokensOf } from "./board.mjs";
+import { INITIAL, isInvalid, isWithin, kindOf, nodesOf, SEATS_MAX, storedAt, tokensOf } from "./board.mjs";
 import { countTokens, effectsOf } from "./effects.mjs";
 
 /** A broken promise. Two faults with the same `kind` count as the same when a script is shrunk. */
@@ -16,6 +16,20 @@ export class Fault extends Error {
 const precedes = (a, b) => a.time < b.time && !a.mayBeLost && (a.writer === b.writer || a.delivered <= b.basis);
 const isCell = (place) => /\/\d+$/.test(place);
 const has = (list, token) => list.some((found) => found.token === token);
+/** Tabs of one user see each other's unsent edits. */
+const userOf = (writer) => writer.replace(/^(\D+)2$/, "$1");
+
+/** Whether `place` is in a container or record that `edit` has made. An edit of the summary may make it a text. */
+const isInside = (place, { created, destroyed, puts, takes }) =>
+  [...created, ...destroyed].some((container) => isWithin(place, container)) ||
+  puts.some((put) => place.startsWith(`${put.place}/`)) ||
+  (isWithin(place, "summary") && [...puts, ...takes].some((found) => isWithin(found.place, "summary")));
+
+/** Whether the records around a token are there. A missing record is judged by its own token. */
+function hasRecords({ token, place }, present) {
+  const records = place.split("/").filter((step) => step.startsWith("#")).map((step) => step.slice(1));
+  return records.every((name) => name === token || present.has(name));
+}
 
 /** Makes two concurrent creations of one member ordinary writes, of which one wins. */
 function contest(a, b) {
@@ -31,14 +45,17 @@ export class Ledger {
   restoredAt = 0;
   /** Whether the point and a card have hidden members, so that replacing or moving them is rejected. */
   hasSecrets = false;
+  hasSchema = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
   /** The tokens whose rejection a writer was told. */
   #reported = new Set();
+  /** The `{ place, time }` of the rule that now denies writes, or null. */
+  #lock = null;
 
   constructor() {
-    this.record("creator", effectsOf({}, INITIAL));
+    this.record("creator", effectsOf({}, INITIAL)).mayBeRejected = false;
     this.synced("creator");
   }
 
@@ -50,7 +67,20 @@ export class Ledger {
   /** Notes that `writer` and the hub have each other's edits. */
   synced(writer) {
     this.#syncedAt.set(writer, ++this.time);
-    for (const edit of this.editsOf(writer)) edit.delivered = Math.min(edit.delivered, this.time);
+    for (const edit of this.editsOf(writer).filter(({ delivered }) => delivered === Infinity)) {
+      edit.delivered = this.time;
+      // The rule was in force for as long as the edit could reach the hub.
+      if (this.#lock?.time < edit.time && !edit.isByOwner && !edit.mayBeLost) edit.deniedAt = this.#lock.place;
+    }
+  }
+
+  /** Notes that the rules deny the writers' edits at `place`, until `unlock`. */
+  lock(place) {
+    this.#lock ??= { place, time: ++this.time };
+  }
+
+  unlock() {
+    this.#lock = null;
   }
 
   editsOf(writer) {
@@ -67,8 +97,10 @@ export class Ledger {
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
     // The hub also rejects the other insertions into that list which it gets with a move.
     const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
+    const unanswered = this.edits.filter((other) => other.mayBeRejected && other.delivered === Infinity && userOf(other.writer) === userOf(writer));
+    const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other)));
     const mayBeRejected =
-      invalid || meetsSecrets || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
+      invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
     if (turn) this.#joinTurn(edit);
     for (const { token, place, register, count, copy } of effects.puts) {
@@ -139,7 +171,9 @@ export class Ledger {
     const copy = data.toJSON();
     this.inspect(copy, whose);
     this.#auditKinds(data, copy);
+    this.auditDenied(copy);
     const present = countTokens(copy);
+    for (const edit of this.edits) if (edit.mayBeRejected || edit.mayBeLost) this.#auditWhole(edit, present, whose);
     for (const entry of this.#entries.values()) {
       const { token, place } = entry;
       const count = present.get(token)?.count ?? 0;
@@ -150,6 +184,29 @@ export class Ledger {
       }
     }
     this.#auditReplacements(present);
+  }
+
+  /** Checks that the hub's content has no value that the schema or the rules forbid. This holds at any time. */
+  auditDenied(copy) {
+    for (const { token, place } of tokensOf(copy)) {
+      const isDenied = isInvalid(token) || this.#entries.get(token)?.puts.every(({ edit }) => edit.deniedAt === place);
+      if (isDenied) throw new Fault("denied value stored", `the hub has ${token} at ${place}`);
+    }
+    if (this.hasSchema && copy.seats?.length > SEATS_MAX) throw new Fault("denied value stored", `the hub has seats = ${JSON.stringify(copy.seats)}`);
+  }
+
+  /** Checks that all of `edit` has happened, or none of it. A token shows which, unless another edit can explain its state. */
+  #auditWhole(edit, present, whose) {
+    const [puts, takes] = [edit.puts, edit.takes.filter(({ all }) => all)].map((found) => found.map(({ token }) => this.#entries.get(token)));
+    const isThere = (entry) => present.has(entry.token) && entry.puts.length === 1;
+    const isGone = (entry, putter) =>
+      !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
+    const wasRemoved = (entry) => entry.puts.some((put) => !put.edit.mayBeLost && !put.edit.mayBeRejected && isGone(entry, put.edit));
+    const done = puts.find(isThere) ?? takes.find(wasRemoved);
+    const undone = puts.find((entry) => isGone(entry, edit)) ?? takes.find(isThere);
+    if (!done || !undone) return;
+    const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
+    throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
   }
 
   #auditKinds(data, copy) {
@@ -182,9 +239,7 @@ export class Ledger {
   }
 
   #isRequired(entry, present) {
-    // A missing record is judged by its own token.
-    const containers = entry.place.split("/").filter((step) => step.startsWith("#")).map((step) => step.slice(1));
-    if (containers.some((name) => name !== entry.token && !present.has(name))) return false;
+    if (!hasRecords(entry, present)) return false;
     if (this.#reported.has(entry.token) && entry.puts.some(({ edit }) => edit.mayBeRejected)) return false;
     return entry.puts.some(({ edit }) => !edit.mayBeLost && !this.edits.some((other) => this.#mayRemove(other, edit, entry)));
   }
@@ -193,6 +248,12 @@ export class Ledger {
   #replacedBy(token) {
     const { replaces } = this.#entries.get(token).puts[0].edit;
     return replaces?.by === token ? [replaces.token, ...this.#replacedBy(replaces.token)] : [];
+  }
+
+  /** Whether what `edit` does at `place` is certain to be rejected. A later edit may overwrite its invalid half before the hub sees that. */
+  #isRejectedAt(edit, place) {
+    const isFinal = (put) => put.place === place || this.#entries.get(put.token).takes.every((take) => take.edit.time < edit.time);
+    return edit.invalid && edit.puts.some((put) => isInvalid(put.token) && isFinal(put));
   }
 
   /** The promise: only a later or concurrent write of the same value, or of one that contains it, removes a token. */
@@ -204,8 +265,7 @@ export class Ledger {
     if (isRival && other.hiddenAt < edit.time && edit.time < other.delivered) return true;
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
-    // The hub judges the writes of an undo one by one.
-    if (other.invalid && !other.isUndo && !edit.mayBeRejected) return false;
+    if (!edit.mayBeRejected && this.#isRejectedAt(other, place)) return false;
     if (replaced.some((old) => has(other.takes, old))) return true;
     // An undo restores a replaced element by replacing it in turn.
     const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
@@ -224,5 +284,6 @@ export class Ledger {
 /** Whether the rejected `content`, whose JSON text is `words`, has the token. */
 function mentions(words, token, content) {
   if (token.length === 1) return typeof content === "string" ? content.includes(token) : new RegExp(`"(notes|memo|summary)":"[^"]*${token}`).test(words);
-  return words.includes(token.startsWith("(") ? token.slice(1, -1) : `"${token}"`);
+  if (token.startsWith("(")) return words.includes(token.slice(1, -1));
+  return words.includes(`"${token}"`) || (isInvalid(token) && words.includes(`"id":"${token.slice(1)}"`));
 }

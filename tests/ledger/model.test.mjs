@@ -5,6 +5,7 @@ import * as Y from "yjs";
 import { INITIAL, LAYOUT, toYjs } from "./board.mjs";
 import { effectsOf } from "./effects.mjs";
 import { Ledger } from "./model.mjs";
+import { auditPresence } from "./presence.mjs";
 
 function changed(copy, ...changes) {
   const result = structuredClone(copy);
@@ -93,4 +94,74 @@ test("two creations merge, unless a restored hub has lost one", () => {
   ledger.resent(ledger.edits[1]);
   accepts(ledger, links("t1"));
   accepts(ledger, links("t2"));
+});
+
+const budget = (token) => (board) => (board.budget = token);
+const both = (...changes) => (board) => changes.forEach((change) => change(board));
+
+test("an edit that the hub may reject is there whole or not at all", () => {
+  const transfer = concurrent(both(title("t1"), budget("t2")));
+  accepts(transfer, title("t1"), budget("t2"));
+  transfer.report("writer0", { root: "data", path: ["title"], content: "t1" });
+  transfer.report("writer0", { root: "data", path: ["budget"], content: "t2" });
+  accepts(transfer);
+  rejects("half an edit", transfer, title("t1"));
+  rejects("half an edit", transfer, budget("t2"));
+
+  const seat = (board) => board.seats.push("t1");
+  const move = concurrent(both(removeCard, seat));
+  move.report("writer0", { root: "data", path: ["seats"], content: ["t1"] });
+  accepts(move);
+  accepts(move, removeCard, seat);
+  rejects("half an edit", move, removeCard);
+  rejects("half an edit", move, seat);
+});
+
+test("another writer may overwrite one half of an edit", () => {
+  accepts(concurrent(both(title("t1"), budget("t2")), title("t3")), title("t3"), budget("t2"));
+});
+
+test("an edit inside a rejected one may be rejected too, with a report", () => {
+  const create = both((board) => (board.extras = ["t1"]), title("!t2"));
+  const ledger = concurrent(create);
+  ledger.record("writer0", effectsOf(changed(INITIAL, create), changed(INITIAL, create, (board) => board.extras.push("t3"))));
+  ledger.report("writer0", { root: "data", path: ["title"], content: "!t2" });
+  ledger.report("writer0", { root: "data", path: ["extras"], content: ["t1"] });
+  rejects("lost", ledger);
+  ledger.report("writer0", { root: "data", path: ["extras"], content: ["t3"] });
+  accepts(ledger);
+});
+
+test("a value that the schema or the rules forbid must not be stored", () => {
+  const archive = (board) => board.archive.push({ id: "t1" });
+  const seat = (token) => (board) => board.seats.push(token);
+  rejects("denied value stored", concurrent(title("!t1")), title("!t1"));
+  rejects("denied value stored", concurrent(archive), archive);
+  rejects("denied value stored", Object.assign(concurrent(seat("t1"), seat("t2")), { hasSchema: true }), seat("t1"), seat("t2"));
+});
+
+test("a lock denies the edits that can reach the hub only while it holds", () => {
+  const play = (...steps) => {
+    const ledger = new Ledger();
+    for (const step of steps) step(ledger);
+    ledger.synced("ann");
+    return ledger;
+  };
+  const write = (ledger) => ledger.record("ann", effectsOf(INITIAL, changed(INITIAL, budget("t1"))));
+  const [lock, unlock] = [(ledger) => ledger.lock("budget"), (ledger) => ledger.unlock()];
+  rejects("denied value stored", play(lock, write), budget("t1"));
+  accepts(play(write, lock), budget("t1"));
+  accepts(play(lock, write, unlock), budget("t1"));
+});
+
+test("each client must see the present state of every other, once", () => {
+  const [ann, bob] = ["ann", "bob"].map((name) => (round) => ({ name, round }));
+  const audit = (round, seenByBob) => auditPresence(new Map([["ann", { states: [bob(round)] }], ["bob", seenByBob]]), round);
+  const fails = (...parameters) => assert.throws(() => audit(...parameters), { kind: "wrong presence" });
+  audit(1, { states: [ann(1)] });
+  fails(1, { states: [] });
+  fails(1, { states: [ann(1), ann(1)] });
+  fails(2, { states: [ann(1)] });
+  audit(1, { states: [], timedOut: ["ann"] });
+  fails(2, { states: [], timedOut: ["ann"] });
 });

@@ -5,33 +5,34 @@
 import { Chance } from "../property/support.mjs";
 import { LAYOUT } from "./board.mjs";
 
-const ALL_MEMBERS = Object.keys(LAYOUT.members);
+const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive");
 /** Every profile draws these, beside its JavaScript writers. */
 const WRITERS = { cat: ["cpp", 0.4], eve: ["cpp without a file", 0.35], pam: ["python", 0.4], rest: ["rest", 0.3] };
+const FEATURES = { presence: 0.9, "two places": 0.7 };
 
 export const PROFILES = {
   writes: {
     steps: 40,
     writers: { ann: ["javascript", 0.6], bob: ["javascript", 0.3], ...WRITERS, dan: ["cpp", 0.2], pia: ["python", 0.2], yjs: ["yjs", 0.35] },
-    features: { offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.15, rules: 0.1, resuming: 0.4 },
+    features: { ...FEATURES, offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.2, rules: 0.2, resuming: 0.4 },
     members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
   },
   partial: {
     steps: 50,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.3], bob: ["javascript", 0.3], ...WRITERS },
-    features: { "hidden paths": 1, offline: 0.4, undo: 0.3, compaction: 0.4, restarts: 0.4, "hub restarts": 0.1 },
+    features: { ...FEATURES, "hidden paths": 1, offline: 0.4, undo: 0.3, compaction: 0.4, restarts: 0.4, "hub restarts": 0.1 },
     members: [...ALL_MEMBERS, "point", "point", "point", "cards", "cards", "cards", "cards"],
   },
   recovery: {
     steps: 60,
     writers: { ann: ["javascript", 1], ann2: ["second tab", 0.6], bob: ["javascript", 0.5], ...WRITERS },
-    features: { offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.25, restore: 0.15, resuming: 0.4 },
+    features: { ...FEATURES, offline: 0.7, undo: 0.1, compaction: 0.5, restarts: 0.4, reloads: 0.5, "hub restarts": 0.05, schema: 0.6, rules: 0.4, restore: 0.15, resuming: 0.4 },
     members: [...ALL_MEMBERS, "point", "point", "point", "point", "tags", "tags", "cards", "cards"],
   },
 };
 
 /** The members on which a feature acts. */
-const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget"] };
+const MEMBERS_OF = { schema: ["title", "point", "point", "tags", "seats"], rules: ["budget", "budget", "cards"] };
 
 /** `without` lists the kinds of writer to leave out. */
 export function setupOf(profile, seed, without = []) {

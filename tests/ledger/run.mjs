@@ -4,10 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
 import { Chance } from "../property/support.mjs";
-import { INITIAL, LAYOUT, SCHEMA, toYjs } from "./board.mjs";
-import { chooseEdit, EDITS_MAX, performEdit } from "./edit.mjs";
+import { INITIAL, LAYOUT, RULES, SCHEMA, toYjs } from "./board.mjs";
+import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Fault, Ledger } from "./model.mjs";
+import { auditPresence } from "./presence.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
 import { clock } from "./world/clock.mjs";
@@ -19,6 +20,8 @@ import { YjsWriter } from "./writers/yjs.mjs";
 
 /** Real milliseconds after which a client counts as stuck. The hub waits 5 s for a gap to close. */
 const PATIENCE_MS = 12_000;
+/** Real milliseconds after which the hub and the programs may drop a presence that virtual time has not renewed. */
+const PRESENCE_MS = 25_000;
 /** Leaves out the steps whose printed line matches, in order to look past a known fault. */
 const SKIPPED = process.env.SYNCLINE_LEDGER_SKIP ? new RegExp(process.env.SYNCLINE_LEDGER_SKIP) : null;
 
@@ -30,6 +33,7 @@ export class Run {
   copies = new Map();
   writers = [];
   backupTime = 0;
+  #startedAt = performance.now();
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
   constructor(setup, hub, processOf) {
@@ -45,6 +49,7 @@ export class Run {
         if (step && !SKIPPED?.test(describeStep(step))) await this.#perform(step);
       }
       await this.audit();
+      if (this.setup.features.includes("presence")) await this.#auditPresence();
     } finally {
       for (const writer of this.writers) await writer.close?.();
     }
@@ -55,10 +60,10 @@ export class Run {
     clock.reset(new Chance(seed));
     const doc = new Y.Doc();
     for (const [key, value] of Object.entries(structuredClone(INITIAL))) doc.getMap("data").set(key, toYjs(LAYOUT.members[key], value));
-    await this.hub.create(doc, features.includes("schema") ? SCHEMA : undefined);
+    await this.hub.create(doc, { schema: features.includes("schema") ? SCHEMA : undefined, rules: features.includes("rules") && RULES });
     this.hub.secrets = features.includes("hidden paths") ? new Secrets(this.hub) : null;
     await this.hub.secrets?.start();
-    this.ledger.hasSecrets = Boolean(this.hub.secrets);
+    Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema") });
     for (const [name, kind] of Object.entries(writers)) {
       const writer = this.#newWriter(name, kind);
       this.writers.push(writer);
@@ -89,7 +94,7 @@ export class Run {
     const last = this.script.at(-1);
     const event = !last?.keepsTurn && chance.weighted([[100, null], ...events.map(([name, { weight }]) => [weight, name])]);
     if (!event) {
-      const number = this.script.filter(({ change }) => change).length + 1;
+      const number = this.script.flatMap(halvesOf).length + 1;
       const writer = last?.keepsTurn ? this.writers.find(({ name }) => name === last.by) : chance.pick(this.writers);
       return number <= EDITS_MAX && chooseEdit(this, writer, chance, number);
     }
@@ -120,6 +125,7 @@ export class Run {
       return isOpen;
     });
     await opening;
+    if (this.setup.features.includes("presence")) await writer.setPresence({ name: writer.name, round: 1 });
   }
 
   async save(writer) {
@@ -167,6 +173,7 @@ export class Run {
     });
     for (const report of writer.takeReports?.() ?? []) this.ledger.report(writer.name, report);
     this.ledger.synced(writer.name);
+    this.ledger.auditDenied((await this.hub.content()).value);
   }
 
   /** Syncs all writers until the hub stays the same, and checks the promise. */
@@ -177,6 +184,29 @@ export class Run {
     }
     this.ledger.audit(await this.hub.stored());
     await this.hub.secrets?.audit(this.writers);
+  }
+
+  /** Checks the states that the clients have set at their start, and then new ones. */
+  async #auditPresence() {
+    const clients = this.writers.filter(({ link }) => link);
+    // While one client waits for a timer, another may give up its connection.
+    for (let now; now !== Date.now(); ) {
+      now = Date.now();
+      for (const client of clients) await this.sync(client);
+    }
+    // Virtual time stands still from here, since a renewal would bring back a state that a client has lost.
+    for (const round of [1, 2]) {
+      if (round > 1) for (const client of clients) await client.setPresence({ name: client.name, round });
+      for (let isBusy = true; isBusy; ) {
+        isBusy = false;
+        for (const client of clients) {
+          await client.settle();
+          if (await this.#exchange(client)) isBusy = true;
+        }
+      }
+      const seen = new Map(await Promise.all(clients.map(async (client) => [client.name, await client.presence()])));
+      if (round > 1 || performance.now() - this.#startedAt < PRESENCE_MS) auditPresence(seen, round);
+    }
   }
 
   async #until(problem, attempt) {

@@ -20,6 +20,20 @@ async function withFewerWriters(found, fails) {
   return found;
 }
 
+/** Tries each half of a transaction as an edit of its own. */
+async function withFewerHalves(found, fails) {
+  for (let i = 0; i < found.script.length; i++) {
+    const { setup, script } = found;
+    const { and, both: _, ...first } = script[i];
+    for (const half of and?.idiom ? [first, { ...and, by: first.by }] : []) {
+      const shorter = await fails(setup, script.map((step, at) => (at === i ? half : step)));
+      found = shorter ?? found;
+      if (shorter) break;
+    }
+  }
+  return found;
+}
+
 /**
  * Shrinks `found`, a `{ setup, script, fault }`, until nothing more can go. `fails(setup, script)`
  * resolves to the same for a run that still fails, or to null.
@@ -28,13 +42,18 @@ export async function shrink(found, fails) {
   for (let previous; found !== previous; ) {
     previous = found;
     found = await withFewerSteps(await withFewerWriters(found, fails), fails);
+    found = await withFewerHalves(found, fails);
   }
   return found;
 }
 
-export function describeStep({ by = "", event, argument, change, place, target, index, number, idiom, keepsTurn }) {
+const wordsOf = ({ change, place, target, index, number, idiom }) =>
+  [change, place, target, index !== undefined && `at ${index}`, `(edit ${number}${idiom ? `, ${idiom}` : ""})`];
+
+export function describeStep(step) {
+  const { by = "", event, argument, change, and, both, keepsTurn } = step;
   const words = change
-    ? [change, place, target, index !== undefined && `at ${index}`, `(edit ${number}, ${idiom})`, keepsTurn && "and in the same turn:"]
+    ? [both && `${both}:`, ...wordsOf(step), ...(and ? ["and", ...wordsOf(and)] : []), keepsTurn && "and in the same turn:"]
     : [event, argument !== undefined && String(argument)];
   return `  ${by.padEnd(5)}${words.filter(Boolean).join(" ")}`;
 }

@@ -1,6 +1,7 @@
 // The C++ writer of the ledger. It uses only the public API.
 //
 // Each line of standard input is a request, {"op": ..., "path": [...], "value": ..., "index": ...}.
+// A transaction has a list of such requests as its "writes".
 // Each gets one line of output: {"result": ...}, or {"error": ..., "code": ...}.
 #ifndef _WIN32
 #include <poll.h>
@@ -46,10 +47,10 @@ BOOST_DESCRIBE_STRUCT(Shape, (), (key, val))
 
 /// A part of the layout in board.mjs. Assigning it must preserve the other members.
 struct Board {
-  std::string title, notes;
+  std::string title, notes, budget;
   Dictionary point, labels;
   std::vector<int> position;
-  Strings tags, cells;
+  Strings tags, cells, seats;
   std::vector<Card> cards;
   std::vector<Row> rows;
   std::vector<Shape> shapes;
@@ -58,7 +59,7 @@ struct Board {
 };
 BOOST_DESCRIBE_STRUCT(Board, (),
                       (title, notes, point, labels, position, tags, cells, cards, rows, shapes,
-                       extras, index))
+                       extras, index, seats, budget))
 
 /// A variable that a view initializes, and that is assigned back in a later request.
 struct Copy {
@@ -136,24 +137,18 @@ class Session {
     if (op == "read") return object_.get();
     if (op == "undo") return history_->undo();
     if (op == "redo") return history_->redo();
+    if (op == "presence") return presence();
+    if (op == "set presence") {
+      syncer_.set_presence(object_.url(), request["value"]);
+      return {};
+    }
     if (op == "copy") {
       copy_ = std::make_unique<Copy>(*view_);
       return {};
     }
 
     check_pins();
-    Write write = parse(request);
-    const auto make = [&] {
-      if (op != "assign copy") return kWrites.at(op)(write);
-      copy_->board = write.as<Board>();
-      *view_ = copy_->board;
-    };
-    if (request.find("retried") == nullptr) {
-      make();
-    } else {
-      fail_after(make);
-      object_.transact_or_roll_back(make);
-    }
+    write(request);
     history_->end_step();
     return {};
   }
@@ -165,6 +160,31 @@ class Session {
     history_.emplace(object_);
     view_.emplace(syncline::view<Board>(object_));
     return true;
+  }
+
+  void write(const Value& request) {
+    const std::string& op = request["op"].string();
+    const auto write_all = [&] {
+      for (const Value& inner : request["writes"].items()) write(inner);
+    };
+    if (op == "transact") return object_.transact(write_all);
+    if (op == "transact_or_roll_back") return object_.transact_or_roll_back(write_all);
+    Write parameters = parse(request);
+    const auto make = [&] {
+      if (op != "assign copy") return kWrites.at(op)(parameters);
+      copy_->board = parameters.as<Board>();
+      *view_ = copy_->board;
+    };
+    if (request.find("retried") == nullptr) return make();
+    fail_after(make);
+    object_.transact_or_roll_back(make);
+  }
+
+  Value presence() const {
+    Value::Array states;
+    for (const syncline::Presence& other : syncer_.presence(object_.url()))
+      states.push_back(other.state);
+    return states;
   }
 
   /// Makes a write and removes everything, in a transaction that is rolled back.

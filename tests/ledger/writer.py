@@ -54,6 +54,12 @@ class Session:
                 return getattr(self.history, op)()
             case "write":
                 return self.write(request)
+            case "transaction":
+                return self.transaction(request["writes"])
+            case "set presence":
+                return self.syncer.set_presence(self.board.url, request["value"])
+            case "presence":
+                return [other.state for other in self.syncer.presence(self.board.url)]
 
     def finish_opening(self):
         if self.opening.done():
@@ -71,6 +77,13 @@ class Session:
                 raise RollBack
         with self.board.transaction() if request["retried"] else contextlib.nullcontext():
             self.run(request)
+        self.history.end_step()
+
+    def transaction(self, writes):
+        self.check_cards()
+        with self.board.transaction():
+            for write in writes:
+                self.run(write)
         self.history.end_step()
 
     def run(self, request):

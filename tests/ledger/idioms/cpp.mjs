@@ -1,8 +1,8 @@
 // The ways to write in C++. Each idiom returns an operation of writer.cpp and its parameters.
-import { byIndex, fromCopy, only, valueAfter } from "./idiom.mjs";
+import { alone, byIndex, dependent, fromCopy, only, transaction, valueAfter } from "./idiom.mjs";
 
 /** The members of the struct Board in writer.cpp. */
-const IN_STRUCT = ["title", "point", "position", "tags", "cells", "labels", "notes", "cards", "rows", "shapes", "extras", "index"];
+const IN_STRUCT = ["title", "point", "position", "tags", "cells", "labels", "notes", "cards", "rows", "shapes", "extras", "index", "seats", "budget"];
 const isInStruct = ({ path }) => IN_STRUCT.includes(path[0]);
 const isInCard = ({ path }) => path[0] === "cards" && path.length > 2;
 const isStrings = ({ next }) => Array.isArray(next) && next.every((element) => typeof element === "string");
@@ -13,10 +13,15 @@ const insertText = ({ path, index, letter }) => ["text insert", { path, index, v
 const eraseText = ({ path, index }) => ["text erase", { path, index }];
 const pushBack = ({ path, element }) => ["push_back", { path, value: element }];
 /** Makes the write twice: first in a transaction that is rolled back. */
-const retried = (idiom) => (edit) => {
+const retried = (idiom) => alone((edit) => {
   const [op, parameters] = idiom(edit);
   return [op, { ...parameters, retried: true }];
-};
+});
+/** Makes `writes`, which are the results of idioms, in the transaction that `op` names. */
+const inTransaction = (op, writes) => [op, { writes: writes.map(([inner, parameters]) => ({ op: inner, ...parameters })) }];
+const bothIn = (op) => transaction(({ halves }) => inTransaction(op, halves.map(({ idiom, edit }) => idiom(edit))));
+const archiveIn = (op) => dependent(({ path, index, archives }) =>
+  inTransaction(op, [["erase", { path, index }], pushBack({ path: ["archive"], element: archives })]));
 
 export const IDIOMS = {
   any: {
@@ -30,6 +35,17 @@ export const IDIOMS = {
     "assign one Card": only(isInCard, assign("assign Card", 2)),
     // A move copies the element as it is now, which the ledger cannot tell from the older copy.
     "assign the copy back": fromCopy(only((edit) => isInStruct(edit) && !edit.moves, assign("assign copy", 0))),
+  },
+  both: {
+    transact: bothIn("transact"),
+    transact_or_roll_back: bothIn("transact_or_roll_back"),
+    "assign the common parent": assign("assign"),
+    "assign the struct": only(({ halves }) => halves.every(({ edit }) => isInStruct(edit)), assign("assign Board", 0)),
+  },
+  "move to the archive": {
+    transact: archiveIn("transact"),
+    transact_or_roll_back: archiveIn("transact_or_roll_back"),
+    "assign the board": assign("assign", 0),
   },
   "set cell": { "index assignment": byIndex(({ path, index, element }) => ["assign", { path: [...path, index], value: element }]) },
   append: { push_back: pushBack, "push_back after a rollback": retried(pushBack) },

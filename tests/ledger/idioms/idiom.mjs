@@ -3,6 +3,9 @@
 //
 // An idiom receives the change's plan, and also the node's `path`, `layout` and `place`, and the
 // whole copy as it should be `after` the change.
+//
+// The idioms under `both` make two changes as one edit. They receive `after`, the `path` that
+// contains both places, and the two `halves`.
 import { CHANGES } from "../changes.mjs";
 
 /** Limits an idiom to the edits that satisfy `condition`. */
@@ -19,6 +22,12 @@ export const dependent = (idiom) => Object.assign(idiom, { dependent: true });
 
 /** Marks an idiom that replaces a record by its index. Assigning a list removes and inserts it instead (decision 0074). */
 export const byIndex = (idiom) => Object.assign(idiom, { byIndex: true });
+
+/** Marks an idiom under `both` that writes each half in an idiom of its own. The others assign `after`. */
+export const transaction = (idiom) => Object.assign(dependent(idiom), { isTransaction: true });
+
+/** Marks an idiom that cannot be a half of a transaction. */
+export const alone = (idiom) => Object.assign(idiom, { alone: true });
 
 /** The idioms of `table` for a change, by name. */
 export function idiomsFor(table, change) {

@@ -3,7 +3,7 @@ import { OrderedList, replace } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { byIndex, dependent, only, valueAfter } from "./idiom.mjs";
+import { byIndex, dependent, only, transaction, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
@@ -32,6 +32,10 @@ export const IDIOMS = {
       (board[list] = board[list].map((record, i) => (i === index ? { ...record, [key]: next } : record)))),
     "spread the record": only(isInList, ({ board, path: [list, index], key, next }) =>
       (board[list][index] = { ...board[list][index], [key]: next })),
+  },
+  both: {
+    transact: transaction(({ object, halves }) => object.transact(() => halves.forEach((write) => write()))),
+    "assign the top member": only(({ path }) => path.length > 0, (edit) => (edit.board[edit.path[0]] = valueAfter(edit, 1))),
   },
   set: {
     "_.set": ({ board, path, next }) => _.set(board, path, next),
@@ -79,6 +83,14 @@ export const IDIOMS = {
     "splice twice": ({ view, index, to }) => view.splice(to, 0, ...view.splice(index, 1)),
     "_.sortBy": assigning(({ view, index, to }) =>
       _.sortBy(view, (element) => (element === view[index] ? to + Math.sign(to - index) / 2 : view.indexOf(element)))),
+  },
+  "move to the archive": {
+    "splice and push": ({ board, view, index }) => board.archive.push(...view.splice(index, 1)),
+    "push and splice": ({ board, view, index }) => {
+      board.archive.push(view[index]);
+      view.splice(index, 1);
+    },
+    transact: dependent(({ object, board, view, index }) => object.transact(() => board.archive.push(...view.splice(index, 1)))),
   },
   reverse: {
     reverse: ({ view }) => view.reverse(),

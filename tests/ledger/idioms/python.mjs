@@ -1,6 +1,6 @@
 // The ways to write in Python. Each idiom is a statement that writer.py runs. In it, `view` is the
 // node's value, which is `parent[key]`. The other variables are those of the change's plan.
-import { byIndex, only } from "./idiom.mjs";
+import { alone, byIndex, dependent, only, transaction } from "./idiom.mjs";
 
 const isNested = ({ path }) => path.length > 1;
 const isInList = ({ path, place }) => typeof path[1] === "number" && path.length === 3 && !place.startsWith("cells");
@@ -8,7 +8,7 @@ const isInList = ({ path, place }) => typeof path[1] === "number" && path.length
 const python = (statement, { retried = false } = {}) => ({ path, after, next, element, index, to, name, letter, amount, id }) =>
   ["write", { statement, retried, variables: { path, after, next, element, index, to, name, letter, amount, id } }];
 /** Makes the write twice: first in a transaction that is rolled back. */
-const retried = (statement) => python(statement, { retried: true });
+const retried = (statement) => alone(python(statement, { retried: true }));
 
 const insertText = "parent.text(key).insert(index, letter)";
 const TYPING = { insert: python(insertText), slice: python("parent.text(key)[index:index] = letter"), assign: python("parent.text(key).assign(next)") };
@@ -22,6 +22,14 @@ export const IDIOMS = {
     "update the board": python("board.update(after)"),
     "comprehension and **": only(isInList, python("board[path[0]] = [{**one, key: next} if one is parent else one for one in board[path[0]]]")),
     "| on the record": only(isInList, python("board[path[0]][path[1]] = parent | {key: next}")),
+  },
+  both: {
+    transaction: transaction(({ halves }) => ["transaction", { writes: halves.map(({ idiom, edit }) => idiom(edit)[1]) }]),
+    "update the board": (edit) => python("board.update(after)")({ ...edit, path: edit.halves[0].edit.path }),
+  },
+  "move to the archive": {
+    transaction: dependent(python("with board.transaction(): board['archive'].append(view.pop(index))")),
+    "update the board": python("board.update(after)"),
   },
   set: { "|=": python("parent |= {key: next}") },
   "set cell": {

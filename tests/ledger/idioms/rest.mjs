@@ -8,6 +8,11 @@ export const IDIOMS = {
     "PUT the board": ({ put, after }) => put([], after),
     "PUT with If-Match": fromCopy(({ put, after, etag }) => put([], after, { headers: { "If-Match": etag } })),
   },
+  both: {
+    "PUT the board": ({ put, after }) => put([], after),
+    "PUT the common parent": (edit) => edit.put(edit.path, valueAfter(edit, edit.path.length)),
+  },
+  "move to the archive": { "PUT the board": ({ put, after }) => put([], after) },
   "set cell": { "PUT the element": byIndex(({ put, path, index, element }) => put([...path, index], element)) },
   append: { "PUT at -": ({ put, path, element }) => put([...path, "-"], element) },
   remove: { DELETE: ({ remove, path, index }) => remove([...path, index]) },

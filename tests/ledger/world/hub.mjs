@@ -27,7 +27,7 @@ export class Hub {
 
   async start() {
     const config = join(this.#folder, "hub.json");
-    writeFileSync(config, JSON.stringify({ history: ["**"] }));
+    writeFileSync(config, JSON.stringify({ history: ["**"], groups: { writers: ["hyperty://example.org/*"] } }));
     // With one thread, a reply leaves after the effects of everything that the hub read before.
     this.#process = await startHub({ data: this.#data, more: ["--config", config, "--threads", "1"] });
     return this;
@@ -56,10 +56,10 @@ export class Hub {
   }
 
   /** Creates the object of a new run from a Y.Doc. Its content is version 2. */
-  async create(doc, schema) {
+  async create(doc, { schema, rules }) {
     if (this.room) await this.request("DELETE", "");
     this.room = `board-${++this.#rooms}`;
-    await this.ok("POST", "", { objects: "", body: { url: this.room, access: "open", schema } });
+    await this.ok("POST", "", { objects: "", body: { url: this.room, access: rules ? { rules } : "open", schema } });
     await this.ok("POST", "/update", { body: Y.encodeStateAsUpdate(doc) });
   }
 

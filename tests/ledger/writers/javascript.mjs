@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import { Syncer } from "@syncline/client";
 import { useUndo } from "@syncline/client/react";
 import { IDIOMS } from "../idioms/javascript.mjs";
+import { AwarenessWatcher } from "../presence.mjs";
 import { clock, turn } from "../world/clock.mjs";
 import { Link } from "../world/link.mjs";
 import { HUB_URL, socketClass } from "../world/socket.mjs";
@@ -22,6 +23,7 @@ export class JavaScriptWriter {
   #page;
   #flush = null;
   #reports = [];
+  #others;
 
   constructor(name, hub, disk) {
     Object.assign(this, { name, hub, disk, link: new Link(hub) });
@@ -39,6 +41,8 @@ export class JavaScriptWriter {
     this.object = await this.#syncer.subscribe(this.hub.room, { only: this.only });
     this.object.on("refused", ({ edit }) => storage.isAlive && edit && this.#reports.push(edit));
     this.#reports.push(...this.object.rejected);
+    const others = (this.#others = new AwarenessWatcher(this.object.awareness));
+    this.object.on("rebuilt", () => storage.isAlive && others.watch(this.object.awareness));
     const Page = () => {
       this.history = useUndo(this.object);
       return null;
@@ -74,11 +78,24 @@ export class JavaScriptWriter {
 
   /** With `keepsTurn`, the next write belongs to the same turn. */
   async write(idiom, edit, { keepsTurn }) {
+    clock.keepTurn(() => this.#perform(idiom, edit));
+    if (!keepsTurn) await clock.endTurn();
+  }
+
+  #perform(idiom, edit) {
     const board = this.object.value;
     const parent = edit.path.slice(0, -1).reduce((view, step) => view[step], board);
     const key = edit.path.at(-1);
-    clock.keepTurn(() => idiom({ ...edit, object: this.object, board, parent, key, view: parent[key] }));
-    if (!keepsTurn) await clock.endTurn();
+    const halves = edit.halves?.map((half) => () => this.#perform(half.idiom, half.edit));
+    idiom({ ...edit, object: this.object, board, parent, key, view: parent[key], halves });
+  }
+
+  setPresence(state) {
+    this.object.awareness.setLocalState(state);
+  }
+
+  presence() {
+    return this.#others.read();
   }
 
   async undo(direction) {

@@ -101,6 +101,14 @@ class ProgramWriter {
     return this.#process.call(direction);
   }
 
+  setPresence(value) {
+    return this.call("set presence", { value });
+  }
+
+  async presence() {
+    return { states: await this.call("presence") };
+  }
+
   takeReports() {
     return this.#reports.splice(0);
   }

@@ -4,6 +4,7 @@ import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import { storedAt } from "../board.mjs";
 import { IDIOMS } from "../idioms/yjs.mjs";
+import { AwarenessWatcher } from "../presence.mjs";
 import { clock, turn } from "../world/clock.mjs";
 import { Link } from "../world/link.mjs";
 import { HUB_URL, socketClass } from "../world/socket.mjs";
@@ -14,6 +15,8 @@ export class YjsWriter {
   idioms = IDIOMS;
   #provider;
   #shapes;
+  #others;
+  #presence = null;
 
   /** Calls `onReload` when a compaction makes it drop its document, with any edits that the hub lacks. */
   constructor(name, hub, onReload) {
@@ -25,6 +28,8 @@ export class YjsWriter {
     const provider = new WebsocketProvider(`${HUB_URL}/y`, this.hub.room, doc, { WebSocketPolyfill: socketClass(this.link), disableBc: true });
     this.#provider = provider;
     this.#shapes = null;
+    this.#others = new AwarenessWatcher(provider.awareness);
+    if (this.#presence) this.setPresence(this.#presence);
     this.data = doc.getMap("data");
     provider.once("sync", () => (this.#shapes = new YKeyValue(this.data.get("shapes"))));
     provider.on("connection-close", (event) => {
@@ -51,6 +56,15 @@ export class YjsWriter {
     const parent = storedAt(this.data, edit.path.slice(0, -1));
     const stored = storedAt(this.data, edit.path);
     this.data.doc.transact(() => idiom({ ...edit, parent, key: edit.path.at(-1), stored, shapes: this.#shapes }));
+  }
+
+  setPresence(state) {
+    this.#presence = state;
+    this.#provider.awareness.setLocalState(state);
+  }
+
+  presence() {
+    return this.#others.read();
   }
 
   settle() {
