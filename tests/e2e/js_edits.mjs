@@ -157,6 +157,21 @@ test("both users see each other's presence after a rejection", async (t) => {
   await seesBoth(original);
 });
 
+test("a user's presence shows once after a compaction", async (t) => {
+  const original = await owner.create(unique(), { n: 1 }, { access: "open" });
+  const { object } = await subscriber(t, original.url);
+  const states = () => [...object.awareness.getStates().values()].filter(({ name }) => name);
+  const sees = (cursor) => when(() => states().some((state) => state.cursor === cursor), (check) => object.awareness.on("change", check), "the cursor");
+  original.awareness.setLocalState({ name: "Ann", cursor: 1 });
+  await sees(1);
+  const rebuilt = [original, object].map((copy) => new Promise((resolve) => copy.on("rebuilt", resolve)));
+  await owner.compact(original.url);
+  await Promise.all(rebuilt);
+  original.awareness.setLocalStateField("cursor", 2);
+  await sees(2);
+  assert.deepEqual(states(), [{ name: "Ann", cursor: 2 }]);
+});
+
 test("a rejection is logged with its path and reason, unless it has a listener", async (t) => {
   const { mock } = t.mock.method(console, "warn", () => {});
   const object = await owner.create(unique(), { n: 1 }, { schema: POSITIVE });

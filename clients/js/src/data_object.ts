@@ -34,6 +34,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private document!: Y.Doc;
   private updates!: LocalUpdates;
   private presence!: Presence;
+  /** The channel of the last presence message. */
+  private presenceChannel = 0;
   private tree: ViewTree | null = null;
   /** The last transaction in which the view changed. */
   private viewed: Y.Transaction | null = null;
@@ -256,9 +258,16 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   }
 
   private received(message: Message): void {
-    if (message.type === "presence") applyAwarenessUpdate(this.presence, message.awareness, "remote");
+    if (message.type === "presence") this.receivedPresence(message.channel, message.awareness);
     else if (message.type === "event") this.emit("event", { name: message.name, value: message.value, by: message.by });
     else if (message.type === "asked") void this.questions.asked(message);
+  }
+
+  private receivedPresence(channel: number, update: Uint8Array): void {
+    // A channel's first message has all states. Nobody has told of the clients that left between two channels.
+    if (channel !== this.presenceChannel) this.presence.keepOnly(update);
+    this.presenceChannel = channel;
+    applyAwarenessUpdate(this.presence, update, "remote");
   }
 
   private replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void {

@@ -1,5 +1,6 @@
 // Who is here, as y-protocols' awareness: what of it goes to the room, and what a lost connection
 // takes away. An empty state is nobody's presence: an object where nobody shows one needs no timer.
+import * as decoding from "lib0/decoding";
 import { Awareness, encodeAwarenessUpdate, outdatedTimeout, removeAwarenessStates } from "y-protocols/awareness";
 import type * as Y from "yjs";
 import { SynclineError, undisturbed } from "./error.js";
@@ -54,10 +55,19 @@ export class Presence extends Awareness {
 
   /** The connection is gone, and the others with it. */
   disconnected(): void {
-    const { others } = this;
-    undisturbed(() => removeAwarenessStates(this, others, "disconnected"));
-    // Their states come again as they were, under clocks that are known.
-    for (const id of others) this.meta.delete(id);
+    this.forget(this.others);
+  }
+
+  /** Removes the other clients that `update`, an awareness update, does not name. */
+  keepOnly(update: Uint8Array): void {
+    const absent = new Set(this.others);
+    const decoder = decoding.createDecoder(update);
+    for (let count = decoding.readVarUint(decoder); count > 0; count--) {
+      absent.delete(decoding.readVarUint(decoder));
+      decoding.readVarUint(decoder); // the clock
+      decoding.readVarUint8Array(decoder); // the state
+    }
+    this.forget([...absent]);
   }
 
   /** The other clients' states, as an awareness update. */
@@ -72,6 +82,12 @@ export class Presence extends Awareness {
 
   private get others(): number[] {
     return [...this.getStates().keys()].filter((id) => id !== this.clientID);
+  }
+
+  private forget(ids: number[]): void {
+    undisturbed(() => removeAwarenessStates(this, ids, "disconnected"));
+    // Their states come again as they were, under clocks that are known.
+    for (const id of ids) this.meta.delete(id);
   }
 
   private schedule(needed = this.isHere || this.others.length > 0): void {
