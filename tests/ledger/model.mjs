@@ -270,6 +270,8 @@ export class Ledger {
     // An undo restores a replaced element by replacing it in turn.
     const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
     if (edit.isUndo && edit.takes.some(isRestoredOver)) return true;
+    // A write over a rejected replacement replaces the original.
+    if (other.takes.some((taken) => this.#replacedBy(taken.token).includes(token))) return true;
     if (has(other.puts, token)) return false;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
     const wasSeen = (rival) => has(edit.takes, rival.token) && this.#entries.get(rival.token).puts[0].edit === other;
