@@ -250,9 +250,9 @@ export class Ledger {
     return replaces?.by === token ? [replaces.token, ...this.#replacedBy(replaces.token)] : [];
   }
 
-  /** Whether what `edit` does at `place` is certain to be rejected. A later edit may overwrite its invalid half before the hub sees that. */
+  /** Whether what `edit` does at `place` is certain to be rejected. Another edit may overwrite its invalid half first. */
   #isRejectedAt(edit, place) {
-    const isFinal = (put) => put.place === place || this.#entries.get(put.token).takes.every((take) => take.edit.time < edit.time);
+    const isFinal = (put) => put.place === place || !this.edits.some((other) => this.#mayRemove(other, edit, put));
     return edit.invalid && edit.puts.some((put) => isInvalid(put.token) && isFinal(put));
   }
 
