@@ -44,7 +44,7 @@ export const IDIOMS = {
   },
   "move to the archive": {
     transact: archiveIn("transact"),
-    transact_or_roll_back: archiveIn("transact_or_roll_back"),
+    transact_or_roll_back: alone(archiveIn("transact_or_roll_back")),
     "assign the board": assign("assign", 0),
   },
   "set cell": { "index assignment": byIndex(({ path, index, element }) => ["assign", { path: [...path, index], value: element }]) },
