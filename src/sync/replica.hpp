@@ -52,6 +52,8 @@ class ReplicaContext {
   virtual bool may_send(Replica& replica) = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
+  /// Whether the host can reject an update whole.
+  virtual bool takes_whole() const = 0;
   virtual void send(const bus::Body& body) = 0;
   virtual void request(bus::Body body, Repeat repeat, Requests::Done done) = 0;
   /// The connection is of no use: begin anew.
@@ -203,7 +205,7 @@ class Replica final : public object::LiveObjectEvents,
   enum class Want {
     kResume,   ///< what the log has since the position
     kDiff,     ///< what the state vector lacks: the position cannot be trusted
-    kRebuild,  ///< everything, into a new document
+    kRebuild,  ///< the hub's state, for a new document
   };
 
   /// Looks for the room: creates the object, or subscribes.
@@ -211,7 +213,6 @@ class Replica final : public object::LiveObjectEvents,
   void leave_channel();
   void follow(bus::Channel channel, std::string incarnation, std::uint64_t seq);
   void subscribe(Want want);
-  void request_subscription();
   void subscribe_later(Want want);
   void answered(Want asked, Result<Answer> answer);
   Result<void> adopt(const bus::Subscribed& subscribed, Want asked, const SharedBytes& loaded = {});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/function_ref.hpp"
 #include "base/result.hpp"
 #include "crdt/tentative.hpp"
 
@@ -46,9 +47,8 @@ class Outbox {
   void push(const Entry& edit);
   /// Appends what came from elsewhere (an imported document), however large.
   void push_relayed(SharedBytes update, std::uint64_t changes = 1);
-  enum class Boundaries { kKeep, kForget };
-  /// Makes one update of everything unsent, as far as kMergeBytesMax permits.
-  void merge(Boundaries boundaries);
+  /// Makes one batch of everything unsent, as far as kMergeBytesMax permits.
+  void merge();
   /// Puts what the room lacks before everything else that is unsent. Gone with unsend().
   void push_missing(SharedBytes update);
 
@@ -70,8 +70,9 @@ class Outbox {
   /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
   /// Valid until the next call that is not const.
   const Entry* send_next(std::uint64_t sequence);
-  /// Drops what was sent up to `upto`.
-  void acknowledge(std::uint64_t upto);
+  /// Drops what was sent up to `upto`, and shows each such entry to `on_entry`.
+  void acknowledge(
+      std::uint64_t upto, FunctionRef<void(const Entry&)> on_entry = [](const Entry&) {});
   /// Whether `sequence` is in flight.
   bool holds(std::uint64_t sequence) const;
   /// Returns the entries that the rejection of `sequence` is known to concern, for the caller to
@@ -86,7 +87,7 @@ class Outbox {
   std::deque<Entry> edits() const;
 
  private:
-  void merge_unsent(Boundaries boundaries);
+  void merge_unsent();
 
   std::deque<Entry> entries_;
   std::size_t sent_ = 0;  // the first `sent_` entries are in flight
