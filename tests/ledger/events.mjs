@@ -58,10 +58,13 @@ async function resume(run, writer) {
     if (!isDeepStrictEqual(before, after)) throw new Fault("half resumed", `${writer.name} changed its copy although resuming failed`);
     return;
   }
-  const missing = writes.flatMap((write) => run.ledger.tokensIn(write)).filter((token) => !countTokens(after).has(token));
+  const resumed = writes.flatMap((write) => run.ledger.tokensIn(write));
+  const missing = resumed.filter((token) => !countTokens(after).has(token));
   if (missing.length > 0) throw new Fault("half resumed", `${writer.name} has no ${missing.join(", ")} after resuming ${JSON.stringify(writes)}`);
   run.copies.delete(writer);
-  run.ledger.record(writer.name, effectsOf(before, after, { moved: movedBetween(before, after) }), { dependent: true });
+  // A resumed record replaces the one that is there.
+  const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced] }), { dependent: true });
 }
 
 /** Whether two strings have a letter in common between their common start and end. */
