@@ -222,7 +222,9 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    const isGone = itemAt(this.before, creation)?.deleted === true;
+    const own = itemAt(this.before, creation);
+    // If a later edit has removed an outer container, the hub may still reject that edit.
+    const isGone = own?.deleted === true && !(own.parent as Type)._item?.deleted;
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
