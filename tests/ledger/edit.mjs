@@ -52,6 +52,8 @@ function planStep(copy, step, table) {
   if (halves.length === 1) return halves[0].edit;
   const [a, b] = halves.map(({ edit }) => edit);
   if (isWithin(a.place, b.place) || isWithin(b.place, a.place) || (a.replaces && b.replaces)) return null;
+  // The plan only guesses the IDs that these get, and the second half may assign the whole board.
+  if (["ordered", "counter"].includes(a.layout.type)) return null;
   const edit = { halves, after: b.after, path: a.path.slice(0, a.path.findIndex((key, i) => key !== b.path[i])) };
   return allows(table.both[step.both], edit) ? edit : null;
 }

@@ -213,8 +213,10 @@ export const EVENTS = {
     async perform(run) {
       if (!run.backupTime) return;
       const places = async () => nodesOf((await run.hub.content()).value).flatMap(({ place, value }) => (value === undefined ? [] : place));
-      const before = await places();
+      const isText = async () => kindOf((await run.hub.stored()).get("summary")) === "text";
+      const [before, wasText] = [await places(), await isText()];
       await run.hub.restore();
+      if (wasText && !(await isText())) run.ledger.resentSummary();
       const after = await places();
       const lost = before.filter((place) => !after.includes(place));
       const resent = run.ledger.edits.filter(({ created }) => created.some((place) => lost.includes(place)));

@@ -19,11 +19,14 @@ const has = (list, token) => list.some((found) => found.token === token);
 /** Tabs of one user see each other's unsent edits. */
 const userOf = (writer) => writer.replace(/^(\D+)2$/, "$1");
 
-/** Whether `place` is in a container or record that `edit` has made. An edit of the summary may make it a text. */
-const isInside = (place, { created, destroyed, puts, takes }) =>
-  [...created, ...destroyed].some((container) => isWithin(place, container)) ||
-  puts.some((put) => place.startsWith(`${put.place}/`)) ||
-  (isWithin(place, "summary") && [...puts, ...takes].some((found) => isWithin(found.place, "summary")));
+/** Such an edit creates a text, if the summary is still a plain string. */
+const editsSummary = ({ puts, takes }) => [...puts, ...takes].some(({ place }) => isWithin(place, "summary"));
+
+/** Whether `place` is in a container or record that `edit` has made. */
+const isInside = (place, edit) =>
+  [...edit.created, ...edit.destroyed].some((container) => isWithin(place, container)) ||
+  edit.puts.some((put) => place.startsWith(`${put.place}/`)) ||
+  (isWithin(place, "summary") && editsSummary(edit));
 
 /** Whether the records around a token are there. A missing record is judged by its own token. */
 function hasRecords({ token, place }, present) {
@@ -53,6 +56,7 @@ export class Ledger {
   #reported = new Set();
   /** The `{ place, time }` of the rule that now denies writes, or null. */
   #lock = null;
+  #summaryLostAt = 0;
 
   constructor() {
     this.record("creator", effectsOf({}, INITIAL)).mayBeRejected = false;
@@ -113,7 +117,19 @@ export class Ledger {
     // Creations merge, but an undo that restores a container is an ordinary write of its member.
     for (const other of this.edits) if (isUndo || other.isUndo || other.isResent) contest(other, edit);
     this.edits.push(edit);
+    if (basis < this.#summaryLostAt || this.edits.some((other) => other.delivered === Infinity && other.time < this.#summaryLostAt)) this.#contestSummary();
     return edit;
+  }
+
+  /** As `resent`, for the text that the summary had become. */
+  resentSummary() {
+    this.#summaryLostAt = ++this.time;
+    this.#contestSummary();
+  }
+
+  #contestSummary() {
+    const edits = this.edits.slice(1).filter(editsSummary);
+    if (new Set(edits.map(({ writer }) => writer)).size > 1) for (const edit of edits) edit.mayBeLost = true;
   }
 
   /** Notes that a restored hub has lost the containers of `edit`. Clients resend them as they are, so they do not merge. */
@@ -286,6 +302,7 @@ export class Ledger {
 /** Whether the rejected `content`, whose JSON text is `words`, has the token. */
 function mentions(words, token, content) {
   if (token.length === 1) return typeof content === "string" ? content.includes(token) : new RegExp(`"(notes|memo|summary)":"[^"]*${token}`).test(words);
+  if (token.startsWith("vote")) return (words.match(/(?<!["\w])\d+(?!["\w])/g) ?? []).some((part) => (BigInt(part) >> BigInt(token.slice(4))) & 1n);
   if (token.startsWith("(")) return words.includes(token.slice(1, -1));
   return words.includes(`"${token}"`) || (isInvalid(token) && words.includes(`"id":"${token.slice(1)}"`));
 }
