@@ -214,12 +214,14 @@ export class Ledger {
   /** Checks that all of `edit` has happened, or none of it. A token shows which, unless another edit can explain its state. */
   #auditWhole(edit, present, whose) {
     const [puts, takes] = [edit.puts, edit.takes.filter(({ all }) => all)].map((found) => found.map(({ token }) => this.#entries.get(token)));
-    const isThere = (entry) => present.has(entry.token) && entry.puts.length === 1;
+    // Each vote writes the counter's earlier votes again, which does not make them its own.
+    const isCarried = ({ token }, put) => token.startsWith("vote") && has(put.edit.takes, token);
+    const isThere = (entry) => present.has(entry.token) && entry.puts.slice(1).every((put) => isCarried(entry, put));
     const isGone = (entry, putter) =>
       !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
     const wasRemoved = (entry) => entry.puts.some((put) => !put.edit.mayBeLost && !put.edit.mayBeRejected && isGone(entry, put.edit));
-    const done = puts.find(isThere) ?? takes.find(wasRemoved);
-    const undone = puts.find((entry) => isGone(entry, edit)) ?? takes.find(isThere);
+    const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
+    const undone = puts.find((entry) => isGone(entry, edit)) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
     const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
     throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
