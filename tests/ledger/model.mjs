@@ -219,7 +219,8 @@ export class Ledger {
     const isThere = (entry) => present.has(entry.token) && entry.puts.slice(1).every((put) => isCarried(entry, put));
     const isGone = (entry, putter) =>
       !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
-    const wasRemoved = (entry) => entry.puts.some((put) => !put.edit.mayBeLost && !put.edit.mayBeRejected && isGone(entry, put.edit));
+    const isCertain = (put) => !put.edit.mayBeLost && !put.edit.mayBeRejected;
+    const wasRemoved = (entry) => isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
     const undone = puts.find((entry) => isGone(entry, edit)) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
