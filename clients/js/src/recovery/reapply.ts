@@ -66,7 +66,7 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
-  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was deleted since. */
+  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was replaced since. */
   private readonly overwriting = new Set<Edit>();
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
@@ -223,10 +223,10 @@ export class Reapplier {
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     const own = itemAt(this.before, creation);
-    // If a later edit has removed an outer container, the hub may still reject that edit.
-    const isGone = own?.deleted === true && !(own.parent as Type)._item?.deleted;
+    // A creation that a later edit only deletes still merges, since the hub may reject that edit.
+    const isReplaced = own?.deleted === true && own.right !== null;
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
-    const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
       if (!this.ids.find(ours) || this.ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
     });
