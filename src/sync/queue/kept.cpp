@@ -459,7 +459,7 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
     made.relayed ? outbox.push_relayed(made.update, changes)
                  : outbox.push(made.update, changes, made.tentative);
   }
-  outbox.merge(Outbox::Boundaries::kKeep);
+  outbox.merge();
   std::deque<Made> merged;
   number = queue.front().number - 1;
   for (const Outbox::Entry& entry : outbox.edits())
@@ -548,7 +548,7 @@ std::vector<crdt::Update> base_updates(const Kept& kept) {
 }
 
 std::unique_ptr<crdt::Doc> base_document(const Kept& kept, crdt::ClientId client) {
-  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client});
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client, .cleanup = false});
   if (kept.folded) {
     SYNCLINE_CHECK(doc->load_stored_state(*kept.folded).ok(), "a stored document cannot be read");
   }
