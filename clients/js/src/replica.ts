@@ -33,7 +33,7 @@ import { successorsOf } from "./successors.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { deleteUnits, idsOf, tidiesUp, without } from "./updates.js";
+import { deleteUnits, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
 import type { Units } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
@@ -151,11 +151,17 @@ export class Replica {
     this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
-      this.selection.wanted = this.selection.held = copy.only;
+      Object.assign(this.selection, { wanted: copy.only, held: copy.only, view: copy.view });
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
-    const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
+    const apply = (updates: Uint8Array[], own: boolean): void => {
+      if (!own) return this.applyRemote(updates);
+      // A stored edit may be concurrent with content that this copy shows, which must not pass for masked.
+      this.applyQuietly(updates, this.wire.identity, ({ deleteSet }) => {
+        for (const update of this.selection.view ? updates : []) outbox.noteArrival(update, unitsIn(deleteSet));
+      });
+    };
     if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
   }
@@ -481,7 +487,6 @@ export class Replica {
       this.trace("syncer", "object", "change", by);
       this.rights.foresight.noteAuthor(update, by);
       const content = unmarked(update);
-      if (this.selection.view) this.outbox.noteArrival(content);
       this.journal?.received(content);
       this.applyRemote([content], by);
     }
@@ -490,7 +495,10 @@ export class Replica {
   /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
-    for (const update of updates) this.recovery.confirmed.add(update);
+    for (const update of updates) {
+      this.recovery.confirmed.add(update);
+      if (this.selection.view) outbox.noteArrival(update);
+    }
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {

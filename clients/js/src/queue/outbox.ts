@@ -6,6 +6,7 @@ import { marksIn } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
 import { deletionsFrom, documentOf, idsOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
+import type { Units } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
 import { batchOf, runsOf } from "./batch.js";
@@ -231,12 +232,12 @@ export class Outbox {
     return items;
   }
 
-  /** Adds the content of a remote update to `arrived` of the newest edit, if there is one. */
-  noteArrival(update: Uint8Array): void {
+  /** Adds the content of another client's or tab's update, and what that has `deleted`, to `arrived` of the newest edit. */
+  noteArrival(update: Uint8Array, deleted: Units[] = []): void {
     const newest = this.queue.at(-1);
-    for (const struct of newest ? Y.decodeUpdate(update).structs : []) {
-      if (struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)) (newest!.arrived ??= []).push({ ...struct.id, len: struct.length });
-    }
+    if (!newest) return;
+    const content = Y.decodeUpdate(update).structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted));
+    for (const units of [...content.map(rangeOf), ...deleted]) (newest.arrived ??= []).push(units);
   }
 
   /** Marks everything as unsent, for the next channel. */
