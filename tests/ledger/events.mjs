@@ -6,7 +6,7 @@
 //   choose    draws its `argument`
 //   perform   makes it happen, and tells the ledger what that means for the promise
 import { isDeepStrictEqual } from "node:util";
-import { isWithin, kindOf, nodesOf } from "./board.mjs";
+import { isWithin, kindOf, nodesOf, RULES } from "./board.mjs";
 import { countTokens, effectsOf, movedBetween } from "./effects.mjs";
 import { Fault } from "./model.mjs";
 import { clock } from "./world/clock.mjs";
@@ -15,11 +15,13 @@ const isClient = (writer) => writer.link;
 const isTab = (writer) => writer.disk;
 const someFrames = (chance) => chance.pick([1, 2, undefined, undefined]);
 
-const OPEN = [
-  { effect: "allow", actions: ["read", "subscribe", "presence", "write"], who: "*" },
-  { effect: "allow", actions: ["delete", "administer"], who: "owner" },
-];
 const LOCK = { effect: "deny", actions: "write", who: "hyperty://example.org/*", path: "/budget" };
+
+async function lockBudget({ hub, ledger }, isLocked) {
+  await hub.ok("PUT", "/access", { body: { rules: isLocked ? [...RULES, LOCK] : RULES } });
+  if (isLocked) ledger.lock("budget");
+  else ledger.unlock();
+}
 
 /** An undo is an edit, whose effects the ledger reads from the writer's copy. It may remove only the writer's own work. */
 async function undo(run, writer, direction) {
@@ -56,10 +58,13 @@ async function resume(run, writer) {
     if (!isDeepStrictEqual(before, after)) throw new Fault("half resumed", `${writer.name} changed its copy although resuming failed`);
     return;
   }
-  const missing = writes.flatMap((write) => run.ledger.tokensIn(write)).filter((token) => !countTokens(after).has(token));
+  const resumed = writes.flatMap((write) => run.ledger.tokensIn(write));
+  const missing = resumed.filter((token) => !countTokens(after).has(token));
   if (missing.length > 0) throw new Fault("half resumed", `${writer.name} has no ${missing.join(", ")} after resuming ${JSON.stringify(writes)}`);
   run.copies.delete(writer);
-  run.ledger.record(writer.name, effectsOf(before, after, { moved: movedBetween(before, after) }), { dependent: true });
+  // A resumed record replaces the one that is there.
+  const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced] }), { dependent: true });
 }
 
 /** Whether two strings have a letter in common between their common start and end. */
@@ -86,19 +91,14 @@ async function revert({ hub, ledger }, _writer, fraction) {
   for (const { place, value } of nodesOf(now)) if (texts.has(place) && value && rewritesLetters(texts.get(place), value)) moved.push(place);
   const destroyed = ["votes", "likes"].filter((counter) => old[counter] && !isDeepStrictEqual(old[counter], now[counter]));
   ledger.synced("reverter");
-  ledger.record("reverter", effectsOf(old, now, { moved, destroyed })).onlyOnHub = true;
+  Object.assign(ledger.record("reverter", effectsOf(old, now, { moved, destroyed })), { onlyOnHub: true, isByOwner: true });
   ledger.synced("reverter");
 }
 
 async function restart(run, writer, how) {
-  const before = countTokens(await run.read(writer));
   await writer.close(how);
   run.copies.delete(writer);
   await run.open(writer);
-  // An edit on a copy that another tab has replaced shows only after the next connection (decision 0032).
-  const after = countTokens(await run.read(writer));
-  const isHidden = ({ delivered, puts }) => delivered === Infinity && puts.some(({ token }) => before.has(token) && !after.has(token));
-  for (const edit of run.ledger.editsOf(writer.name).filter(isHidden)) edit.hiddenAt ??= ++run.ledger.time;
 }
 
 export const EVENTS = {
@@ -133,8 +133,8 @@ export const EVENTS = {
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
 
-  "lock budget": { needs: "rules", weight: 8, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: [...OPEN, LOCK] } }) },
-  "unlock budget": { needs: "rules", weight: 4, perform: ({ hub }) => hub.ok("PUT", "/access", { body: { rules: OPEN } }) },
+  "lock budget": { needs: "rules", weight: 8, perform: (run) => lockBudget(run, true) },
+  "unlock budget": { needs: "rules", weight: 4, perform: (run) => lockBudget(run, false) },
 
   "write a secret": {
     needs: "hidden paths",
@@ -208,17 +208,21 @@ export const EVENTS = {
     async perform(run) {
       if (!run.backupTime) return;
       const places = async () => nodesOf((await run.hub.content()).value).flatMap(({ place, value }) => (value === undefined ? [] : place));
-      const before = await places();
+      const isText = async () => kindOf((await run.hub.stored()).get("summary")) === "text";
+      const [before, wasText] = [await places(), await isText()];
       await run.hub.restore();
+      if (wasText && !(await isText())) run.ledger.resentSummary();
       const after = await places();
       const lost = before.filter((place) => !after.includes(place));
       const resent = run.ledger.edits.filter(({ created }) => created.some((place) => lost.includes(place)));
       for (const edit of run.ledger.edits.filter(({ delivered }) => delivered > run.backupTime)) {
         edit.delivered = Infinity;
         edit.mayBeRejected = true;
+        edit.deniedAt = null;
         edit.mayBeLost ||= edit.onlyOnHub || edit.writer === "rest";
       }
       for (const edit of resent) run.ledger.resent(edit);
+      run.ledger.unlock(); // the backup has its own rules
       run.ledger.restoredAt = ++run.ledger.time;
       run.backupTime = 0;
     },

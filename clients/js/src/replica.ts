@@ -14,15 +14,15 @@ import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./queue/outbox.js";
-import { beyond, deletedAlone, hasMore, takesAway } from "./queue/queue.js";
+import { beyond, deletedAlone, deletionOf, hasMore, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
-import { originOf } from "./recovery/origin.js";
+import { originInStorage, originOf } from "./recovery/origin.js";
 import { Recovery } from "./recovery/recovery.js";
-import { doubledIn } from "./recovery/translation.js";
+import type { Rebuilt } from "./recovery/recovery.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
@@ -33,7 +33,7 @@ import { successorsOf } from "./successors.js";
 import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { deleteUnits, deletionsFrom, idsOf, tidiesUp, updateOf, without } from "./updates.js";
+import { deleteUnits, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
 import type { Units } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
@@ -148,16 +148,35 @@ export class Replica {
     const { host, outbox, pending } = this;
     host.seal();
     if (all) this.stored = copy.confirmed;
-    this.compactions.crossings = copy.crossings;
+    this.compactions.stored = { incarnation: copy.incarnation, maps: copy.maps, crossings: copy.crossings };
     if (copy.creation) this.propose(copy.creation);
     if (copy.metadata) {
-      this.selection.wanted = this.selection.held = copy.only;
+      Object.assign(this.selection, { wanted: copy.only, held: copy.only, view: copy.view });
       this.rights.learn(copy.metadata);
       this.markIncarnation(this.doc, copy.incarnation);
     }
-    const apply = (updates: Uint8Array[], own: boolean): void => (own ? this.applyQuietly(updates, this.wire.identity) : this.applyRemote(updates));
+    const apply = (updates: Uint8Array[], own: boolean): void => {
+      if (!own) return this.applyRemote(updates);
+      // A stored edit may be concurrent with content that this copy shows, which must not pass for masked.
+      this.applyQuietly(updates, this.wire.identity, ({ deleteSet }) => {
+        for (const update of this.selection.view ? updates : []) outbox.noteArrival(update, unitsIn(deleteSet));
+      });
+    };
     if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
+  }
+
+  /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
+  rebaseStored(copy: StoredCopy): void {
+    const { url, doc, outbox, recovery, notices, compactions, incarnation } = this;
+    const isSame = copy.incarnation === incarnation && copy.view === viewOfDocument(doc);
+    const origin = isSame && originInStorage({ url, doc, outbox, recovery, notices, compactions }, incarnation);
+    recovery.hidesEdits = !origin;
+    if (!origin) return;
+    recovery.rebase(doc, { updates: this.creation ? [this.creation.state] : copy.confirmed(), incarnation }, null, origin);
+    const rebuilt = recovery.advance(null)!;
+    this.stored = () => [rebuilt.state];
+    this.install(rebuilt, incarnation);
   }
 
   /** The fields of the next `subscribe` request. */
@@ -212,7 +231,8 @@ export class Replica {
     const isNew = this.position === null && !this.journal;
     const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
-    if (!recovery.start(doc, message, origin)) return this.reopen();
+    const hub = { updates: message.missing.map(({ update }) => unmarked(update)), incarnation: position.incarnation, clocks: message.complete ? clocks : undefined };
+    if (!recovery.rebase(doc, hub, position, origin)) return this.reopen();
     this.position = position;
     this.cancelRetry();
     this.continueRebuild();
@@ -467,29 +487,29 @@ export class Replica {
       this.trace("syncer", "object", "change", by);
       this.rights.foresight.noteAuthor(update, by);
       const content = unmarked(update);
-      if (this.selection.view) this.outbox.noteArrival(content);
       this.journal?.received(content);
       this.applyRemote([content], by);
     }
   }
 
-  /** Applies updates that the hub has, and deletes the local replacements that lose to them, and what they double. */
+  /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
   private applyRemote(updates: Uint8Array[], by = ""): void {
     const { outbox, doc } = this;
-    for (const update of updates) this.recovery.confirmed.add(update);
+    for (const update of updates) {
+      this.recovery.confirmed.add(update);
+      if (this.selection.view) outbox.noteArrival(update);
+    }
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
       if (outbox.items.length === 0) return;
-      // Another tab may have sent the queued edits.
-      if (this.journal) losers = updates.flatMap((update) => doubledIn(update, doc));
       if (outbox.marks.length > 0) {
         for (const update of updates) outbox.confirm(Y.parseUpdateMeta(update).to);
-        losers = losers.concat(updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client))));
+        losers = updates.flatMap((update) => losingReplacements(update, doc, outbox.marks, (client) => HotKeys.of(doc).owns(client)));
       }
       deleteUnits(transaction, losers);
     });
-    if (losers.length > 0) this.enqueue({ update: updateOf([], deletionsFrom(losers)), marks: [], relayed: false, viaView: false, restores: false });
+    if (losers.length > 0) this.enqueue(deletionOf(losers));
   }
 
   /** Applies updates without sending them. An observer that throws does not interrupt the caller. */
@@ -625,22 +645,13 @@ export class Replica {
 
   /** Sends the next edits of the rebuild, or replaces the document. */
   private continueRebuild(): void {
-    const { recovery, outbox, journal, notices, host } = this;
-    if (!recovery.advance()) return;
-    const { incarnation } = this.position!;
-    if (outbox.items.some((item) => recovery.outcomeOf(item)?.kind === "taken")) for (const edit of this.wire.rejected.takeNews(this.url)) notices.addKept(edit);
-    const { doc, state, merged, crossings, translate } = recovery.finish(this.position!);
-    const { cause } = this;
-    this.cause = "refused";
+    const { host } = this;
+    const rebuilt = this.recovery.advance(this.position);
+    if (!rebuilt) return;
     this.creation = null;
-    this.compactions.clear();
-    this.markIncarnation(doc, incarnation);
-    this.selection.hold(viewOfDocument(doc));
-    journal?.select(this.selection.held, this.selection.view);
-    journal?.keepMerged(merged);
-    journal?.keepCrossings(crossings);
-    journal?.replace(this.rights.metadata, incarnation, state, outbox.items, doc);
-    host.replaceDocument(doc, translate, cause);
+    this.selection.hold(viewOfDocument(rebuilt.doc));
+    this.journal?.select(this.selection.held, this.selection.view);
+    this.install(rebuilt, this.position!.incarnation);
     host.seal();
     host.emit("pending", this.pending);
     host.channelOpened();
@@ -649,6 +660,17 @@ export class Replica {
     host.emit("access", null);
     this.reportRefusals();
     this.reportSynced();
+  }
+
+  /** Continues on a rebuilt document, in the storage and in the program. */
+  private install({ doc, state, merged, crossings, translate }: Rebuilt, incarnation: string): void {
+    const { cause, journal, compactions } = this;
+    this.cause = "refused";
+    if (incarnation) this.markIncarnation(doc, incarnation);
+    journal?.keepPast(merged, crossings);
+    journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
+    compactions.clear();
+    this.host.replaceDocument(doc, translate, cause);
   }
 
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {

@@ -26,6 +26,8 @@ export interface Edit {
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
   madeIn?: string | undefined;
+  /** It was in the queue at the last rebuild, so it precedes what a stale tab has stored since. */
+  rebased?: boolean | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */
@@ -51,11 +53,16 @@ export interface Queued extends Edit {
   unapplied?: boolean;
   /** The incarnation of an unapplied edit, if that is not the document's. */
   incarnation?: string;
+  /** It is unapplied, and was made on a copy with another view than the stored one. */
+  inOtherView?: boolean;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
   arrived?: Units[];
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
 }
+
+/** The edit that deletes `units`. */
+export const deletionOf = (units: Units[]): Edit => ({ update: updateOf([], deletionsFrom(units)), marks: [], relayed: false, viaView: false, restores: false });
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
 export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {
@@ -123,7 +130,7 @@ function impliedIn(doc: Y.Doc): Uint8Array {
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */
-function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
+export function clocksAfter(queue: readonly Pick<Queued, "update">[], roomStateVector: Uint8Array): Map<number, number> {
   const clocks = Y.decodeStateVector(roomStateVector);
   for (const { update } of queue) {
     const { from, to } = Y.parseUpdateMeta(update);

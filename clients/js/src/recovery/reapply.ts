@@ -66,7 +66,7 @@ export class Reapplier {
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
   readonly mergedEdits = new Set<Edit>();
-  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was deleted since. */
+  /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was replaced since. */
   private readonly overwriting = new Set<Edit>();
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
@@ -87,6 +87,8 @@ export class Reapplier {
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
+    // The original has made its own deletions. The copy's may name values that won against it.
+    if (this.hasOriginal(structs)) return { made: null, lost: [] };
     const make = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
@@ -106,7 +108,7 @@ export class Reapplier {
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], transaction);
+      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
@@ -168,6 +170,11 @@ export class Reapplier {
     return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
   }
 
+  /** The values of a reapplied edit that the old document shows and the new one does not. */
+  vanished(edit: Edit): Write[] {
+    return this.describe(edit, { inserted: (id) => isLive(this.before, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+  }
+
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
   readonly shownAt = (old: Y.ID): Y.ID => {
     const id = this.ids.find(old);
@@ -175,6 +182,12 @@ export class Reapplier {
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
   };
+
+  /** Whether these are the structs of a reapplied edit that the new document has as it was first made. */
+  private hasOriginal(structs: Y.Item[]): boolean {
+    const values = structs.filter(({ content }) => !(content instanceof Y.ContentDeleted));
+    return values.length > 0 && values.every((struct) => this.ids.originalsOf(rangeOf(struct)).length > 0 && !this.isAbsent(struct));
+  }
 
   /** Whether the new document may lack a part that the old one had. */
   private get isNarrowed(): boolean {
@@ -222,9 +235,11 @@ export class Reapplier {
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {
-    const isGone = itemAt(this.before, creation)?.deleted === true;
+    const own = itemAt(this.before, creation);
+    // A creation that a later edit only deletes still merges, since the hub may reject that edit.
+    const isReplaced = own?.deleted === true && own.right !== null;
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
-    const merges = !isGone && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
+    const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.
       if (!this.ids.find(ours) || this.ids.yields(ours.client, ours.clock)) pairs.push([ours, theirs]);
     });
@@ -447,12 +462,17 @@ export class Reapplier {
     return [...(this.replaced.get(client) ?? [])].flatMap(([at, originals]) => (at >= clock && at < clock + len ? originals : []));
   }
 
-  private delete(deletes: Units[], transaction: Y.Transaction): void {
+  private delete(deletes: Units[], { unapplied }: Queued, transaction: Y.Transaction): void {
     const all = deletes.flatMap((each) => [each, ...this.originalsOf(each)]);
     const deleted = deletionsFrom(all);
     // Deleting a container deletes this client's content, but not the rival that it was merged into.
     const spared = deletionsFrom(this.merged.filter((mark) => Y.isDeleted(deleted, mark)).flatMap((mark) => [mark, mark.content]));
-    const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock }) => !this.ids.yields(each.client, clock) || !Y.isDeleted(spared, Y.createID(each.client, clock))));
+    const stays = (old: Y.ID, to: Y.ID): boolean => {
+      if (this.ids.yields(old.client, old.clock)) return Y.isDeleted(spared, old);
+      // Of a doubled unit, the author has deleted only the original.
+      return !unapplied && to.client !== old.client && isLive(this.before, to) && itemAt(this.before, old)?.deleted === true;
+    };
+    const runs = all.flatMap((each) => this.ids.runsIn(each).filter(({ clock, to }) => !stays(Y.createID(each.client, clock), to)));
     deleteUnits(transaction, runs.map(({ to, len }) => ({ ...to, len })));
   }
 
