@@ -31,6 +31,24 @@ std::optional<ID> last_unit(const SharedType& list) {
   return last_id(store, ref);
 }
 
+/// If the deleted element `lost` was a replacement, the one that won may stand before it. Returns a
+/// live element that `counts`, between `lost` and the deleted elements that it descends from.
+const Item* winner_before(const StructStore& store, const Item& lost,
+                          FunctionRef<bool(ID)> counts) {
+  std::size_t steps = 0;
+  for (const Item* at = &lost; at->origin() != kNowhere;) {
+    const Item& replaced = store[store.find(at->origin())];
+    if (!replaced.deleted || replaced.is_gc()) break;
+    for (Ref ref = replaced.right; ref != kNone && &store[ref] != at; ref = store[ref].right) {
+      if (store[ref].visible() && counts(store.id_of(store[ref]))) return &store[ref];
+      if (++steps >= tuning::kRivalSearchItems) return nullptr;
+    }
+    if (++steps >= tuning::kRivalSearchItems) break;
+    at = &replaced;
+  }
+  return nullptr;
+}
+
 /// Returns the items of `update`, each after those that it refers to.
 std::vector<Struct> in_causal_order(Update& update) {
   struct Collector {
@@ -208,6 +226,11 @@ const Item* Reapplier::rival_element(const Struct& item, const SharedType& list)
     return nullptr;
 
   const StructStore& store = engine_of(doc_).store;
+  const auto is_unseen = [&](ID id) {
+    return id.clock >= clock_of(before_, id.client) && id.client != derived_client(item.id.client);
+  };
+  if (const Item* const winner = copy != nullptr ? winner_before(store, *copy, is_unseen) : nullptr)
+    return winner;
   const std::optional<ID> left = nearest_left(item.id, list);
   const Item* const at = find_item(doc_, left);
   if (at != nullptr && at->visible() && left->clock + 1 < at->end())
