@@ -37,6 +37,8 @@ Presence::Received Presence::receive(const std::string& session, const std::stri
   if (states.empty()) return out;
   const auto first = states.size() == 1 ? std::optional(states.front().client) : std::nullopt;
   const auto [mine, first_frame] = own_.try_emplace(session, first);
+  // Such a client sends only its own state, whose client ID changes with a rebuild.
+  if (returning == Returning::kSyncApi && first) mine->second = first;
   for (crdt::PresenceState state : states) {
     const bool own = state.client == mine->second && first_to_show(state.client, identity);
     bool raise = false;
