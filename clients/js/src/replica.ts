@@ -14,7 +14,7 @@ import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { Outbox } from "./queue/outbox.js";
-import { beyond, deletedAlone, deletionOf, hasMore, takesAway } from "./queue/queue.js";
+import { beyond, deletedAlone, deletionOf, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Whole } from "./queue/wholes.js";
 import { Compactions } from "./recovery/compaction.js";
@@ -371,10 +371,12 @@ export class Replica {
 
   private sendQueue(): void {
     if (this.channel === 0 || this.rebuilding) return;
+    // The hub has answered what a provisional edit was waiting for.
+    if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
     // A schema validates only the result of an update, so there each edit is sent by itself.
     if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
-    for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || !this.post(item, item))) return;
+    for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item))) return;
   }
 
   /** Sends `edit` for `item`. Returns false if it could not. */
@@ -409,6 +411,7 @@ export class Replica {
     this.advanceConfirmed();
     this.journal?.acknowledged(items.flatMap(({ keys }) => keys));
     this.host.emit("pending", this.pending);
+    if (this.outbox.items[0]?.original) this.sendQueue();
     this.reportSynced();
   }
 
@@ -556,7 +559,7 @@ export class Replica {
 
   /** Whether the hub, at `to`, has compacted the document or a stored edit, and a map is still to be requested. */
   private needsIdMaps(from: string, to: string): boolean {
-    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.map(({ incarnation }) => incarnation ?? to)];
+    const all = this.notices.replacing ? [] : [from, ...this.outbox.items.flatMap((item) => [item.incarnation ?? to, incarnationOf(item) ?? to])];
     const missing = all.filter((each) => each !== to && baseOf(each) === baseOf(to) && !this.compactions.get(each, to));
     for (const each of missing) this.compactions.want(each);
     return missing.length > 0;
@@ -715,7 +718,8 @@ export class Replica {
   }
 
   private followSelection(): void {
-    if (!this.selection.isHeld) this.reopen();
+    // A provisional edit is reapplied once more, which takes a document that has its places.
+    if (!this.selection.isHeld && !this.outbox.items.some(({ original }) => original)) this.reopen();
   }
 
   private cancelRetry(): void {

@@ -11,7 +11,7 @@ import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
 import { batchOf, runsOf } from "./batch.js";
 import { partsOf } from "./parts.js";
-import { beyond, hasMore, lacking } from "./queue.js";
+import { beyond, hasMore, incarnationOf, lacking } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
 import { editsOf } from "./wholes.js";
 
@@ -97,7 +97,15 @@ export class Outbox {
 
   /** Replaces the queue by the edits that a rebuild has made for its items. */
   reset(edits: [Queued, Edit][]): void {
-    this.queue = edits.map(([{ number, setbacks, fixed, writer }, edit]) => ({ ...queued(edit, number), setbacks, fixed, rebased: true, ...(writer && { writer }) }));
+    this.queue = edits.map(([{ number, setbacks, fixed, writer }, edit]) => ({ ...queued(edit, number), setbacks, fixed, writer, rebased: true }));
+  }
+
+  /** Replaces the provisional edits that match by their originals, which the document lacks. */
+  restoreOriginals(matches: (item: Queued) => boolean): void {
+    this.queue = this.queue.map((item) => {
+      const { original, number, keys, writer } = item;
+      return original && matches(item) ? { ...queued(original, number), keys, writer, fixed: true, unapplied: true, incarnation: incarnationOf(item) } : item;
+    });
   }
 
   /** Returns the items that are stored under some of `keys`, which another tab has read. They are not merged any more. */
@@ -254,6 +262,6 @@ function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]
   return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
 }
 
-function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn, rebased }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, rebased, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn, rebased, writer, original }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

@@ -32,7 +32,17 @@ export interface Edit {
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */
   places?: Places | undefined;
+  /** If it came from the storage: the other tab or earlier session that wrote it. */
+  writer?: string | undefined;
+  /**
+   * It is provisional: it was reapplied on top of another tab's edit, which the hub may still reject.
+   * Then it is shown but never sent, and the next rebuild starts from this edit again.
+   */
+  original?: Original | undefined;
 }
+
+/** `incarnation` is given if the edit was made in another one than its provisional copy. */
+export type Original = Edit & { incarnation?: string | undefined };
 
 export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "blind">;
 
@@ -45,14 +55,12 @@ export interface Queued extends Edit {
   fixed: boolean;
   /** It is a single write of an edit that was divided. */
   single?: boolean;
-  /** If it came from the storage: the other tab or earlier session that wrote it. */
-  writer?: string;
   /** The keys of its records in the storage. */
   keys: string[];
   /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
   unapplied?: boolean;
   /** The incarnation of an unapplied edit, if that is not the document's. */
-  incarnation?: string;
+  incarnation?: string | undefined;
   /** It is unapplied, and was made on a copy with another view than the stored one. */
   inOtherView?: boolean;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
@@ -63,6 +71,9 @@ export interface Queued extends Edit {
 
 /** The edit that deletes `units`. */
 export const deletionOf = (units: Units[]): Edit => ({ update: updateOf([], deletionsFrom(units)), marks: [], relayed: false, viaView: false, restores: false });
+
+/** The incarnation in which the next rebuild finds the IDs of `item`, if that is not the document's. */
+export const incarnationOf = ({ original, incarnation }: Queued): string | undefined => original?.incarnation ?? incarnation;
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
 export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {

@@ -35,7 +35,7 @@ export class IdMap {
   /** The map leads from the incarnation `from` to `to`. Throws if `bytes` end early. */
   constructor(
     bytes: Uint8Array,
-    private readonly from: string,
+    readonly from: string,
     private readonly to: string,
   ) {
     this.shift = shiftOf(from, to);

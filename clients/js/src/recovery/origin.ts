@@ -6,7 +6,7 @@ import type { Creation } from "../creation.js";
 import { SynclineError } from "../error.js";
 import { baseOf, stateOf } from "../incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
-import { beyond, clocksAfter, hasMore } from "../queue/queue.js";
+import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import { standsOn } from "../updates.js";
 import { Compactions } from "./compaction.js";
 import type { Compaction } from "./compaction.js";
@@ -77,7 +77,8 @@ export function originInStorage(copy: Omit<Copy, "mayWrite" | "bytesMax" | "isNe
   const clocks = clocksAfter(outbox.items, Y.encodeStateVector(doc));
   const needsHub = outbox.items.some((item) => {
     if (recovery.outcomeOf(item)) return false;
-    if (item.incarnation) return (!incarnation || baseOf(item.incarnation) === baseOf(incarnation)) && !compactions.get(item.incarnation, incarnation);
+    const from = incarnationOf(item);
+    if (from) return (!incarnation || baseOf(from) === baseOf(incarnation)) && !compactions.get(from, incarnation);
     // A tab with another view may have received more than the stored state has.
     return item.inOtherView && !standsOn(item.update, clocks);
   });
@@ -87,7 +88,8 @@ export function originInStorage(copy: Omit<Copy, "mayWrite" | "bytesMax" | "isNe
 /** An origin with the maps for other tabs' edits of earlier incarnations. Rejects the edits for which there is none. */
 function originOfEdits({ url, recovery, notices, compactions }: Pick<Copy, "url" | "recovery" | "notices" | "compactions">, hubIncarnation: string): Origin {
   const maps = new Map<string, IdMap>();
-  const unmapped = recovery.abandon(new Y.Doc(), ({ incarnation }) => {
+  const unmapped = recovery.abandon(new Y.Doc(), (item) => {
+    const incarnation = recovery.outcomeOf(item) ? item.incarnation : incarnationOf(item);
     if (!incarnation || incarnation === hubIncarnation) return false;
     const ids = compactions.get(incarnation, hubIncarnation)?.ids;
     if (ids) maps.set(incarnation, ids);

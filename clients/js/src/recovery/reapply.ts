@@ -26,6 +26,8 @@ export interface Reapplied {
   made: Pick<Edit, "update" | "marks" | "relayed" | "blind" | "madeIn"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
+  /** It lacks a write or a deletion of the edit, because the new document has a concurrent change. */
+  gaveWay: boolean;
 }
 
 /** The units that one attempt has made under new IDs. */
@@ -88,7 +90,7 @@ export class Reapplier {
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
     // The original has made its own deletions. The copy's may name values that won against it.
-    if (this.hasOriginal(structs)) return { made: null, lost: [] };
+    if (this.hasOriginal(structs)) return { made: null, lost: [], gaveWay: false };
     const make = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
@@ -98,23 +100,27 @@ export class Reapplier {
       });
     if (this.fits(edit, structs, ds)) {
       const { transaction, madeIn } = make(() => Y.applyUpdate(this.doc, edit.update));
-      return { made: transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
+      const isNeeded = transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed;
+      return { made: isNeeded ? { ...edit, madeIn } : null, lost: [], gaveWay: !isNeeded };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
-    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
-    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }) };
+    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs), gaveWay: false };
+    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }), gaveWay: false };
     // In a turn without wholes, each write is an edit.
-    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }) };
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
+    const own = structs.map(rangeOf);
+    let gaveWay = own.some((units) => this.ids.yieldsAny(units)) || !outside(unitsIn(ds), deletionsFrom(own)).every((units) => this.ids.isLive(units));
     const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
+      gaveWay ||= !complete;
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade] };
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
   /** Whether an edit that the hub never had writes into a rejected container. */

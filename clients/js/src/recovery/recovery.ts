@@ -77,6 +77,8 @@ class Attempt {
   next = 0;
   batch: Queued[] = [];
   batchMax = BATCH_FIRST;
+  /** The edits that gave way to a concurrent change. */
+  readonly gaveWay = new Set<Queued>();
   readonly rejected: { number: number; error: SynclineError; paths: Set<string>; writes: Write[] }[] = [];
   private readonly reappliers = new Map<string, Reapplier>();
   private readonly made = new Made();
@@ -173,7 +175,7 @@ export class Recovery {
   /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
   abandon(doc: Y.Doc, matches: (item: Queued) => boolean = () => true): Write[] {
     const open = this.outbox.take(matches).filter((item) => (this.outcomes.get(item)?.kind ?? "rejected") === "rejected");
-    return open.flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
+    return open.map((item) => item.original ?? item).flatMap(({ update, places }) => writesOf(update, doc, undefined, ({ id }) => places?.get(idKey(id))));
   }
 
   /** Ends the current attempt, because its channel is gone. */
@@ -197,6 +199,7 @@ export class Recovery {
     if (differs || views.now !== "") confirmed.drop();
     if (differs) return false;
     this.attempt = attempt;
+    this.outbox.restoreOriginals((item) => !this.outcomes.has(item));
     this.outbox.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
@@ -244,13 +247,7 @@ export class Recovery {
     const { doc, origin } = attempt;
     const state = Y.encodeStateAsUpdate(doc);
     if (attempt.views.now === "") this.confirmed.reset([state], position);
-    const edits: [Queued, Edit][] = [];
-    while (attempt.next < outbox.items.length) {
-      const item = this.takeNext(attempt);
-      const edit = this.reapply(attempt, item);
-      // A later edit may delete the places.
-      if (edit) edits.push([item, { ...edit, places: placesOf(edit.update, doc, item.places) }]);
-    }
+    const edits = this.reapplyRest(attempt);
     const { items } = outbox;
     outbox.reset(edits);
     const doubled = items.flatMap(({ update, incarnation }) => idsOf(update).flatMap(({ client, from, to }) => attempt.reapplier(incarnation).ids.doubled({ client, clock: from, len: to - from })));
@@ -274,6 +271,34 @@ export class Recovery {
     });
     for (const each of [this.outcomes, this.posted, this.lost]) each.clear();
     return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
+  }
+
+  /**
+   * Reapplies the edits that the rebuild does not wait for. One that gives way behind another tab's edit
+   * is provisional, since the hub may reject that edit. So are the later ones that had to change.
+   */
+  private reapplyRest(attempt: Attempt): [Queued, Edit][] {
+    const { doc, origin } = attempt;
+    const edits: [Queued, Edit][] = [];
+    const writers = new Set<string | undefined>();
+    let hasProvisional = false;
+    while (attempt.next < this.outbox.items.length) {
+      const item = this.takeNext(attempt);
+      let edit = this.reapply(attempt, item);
+      const isInDoubt: boolean = hasProvisional || (attempt.gaveWay.has(item) && [...writers].some((writer) => writer !== item.writer));
+      // No later rebuild knows how the IDs of `initial` were paired.
+      if (isInDoubt && edit?.update !== item.update && !this.outcomes.has(item) && !item.relayed && !origin.initial) {
+        const incarnation = origin.maps.get(item.incarnation ?? "")?.from;
+        edit = { ...(edit ?? deletionOf([])), original: { ...item, madeIn: edit?.madeIn ?? item.madeIn, incarnation } };
+        this.lost.delete(item);
+        hasProvisional = true;
+      }
+      if (!edit) continue;
+      // A later edit may delete the places.
+      edits.push([item, { ...edit, places: placesOf(edit.update, doc, item.places) }]);
+      if (!item.relayed) writers.add(item.writer);
+    }
+    return edits;
   }
 
   /** Returns the next item to reapply. A turn is first divided if one of its edits cannot be made. */
@@ -301,7 +326,8 @@ export class Recovery {
     } else if (outcome) {
       reapplier.skip(item);
     } else {
-      const { made, lost } = reapplier.reapply(item);
+      const { made, lost, gaveWay } = reapplier.reapply(item);
+      if (gaveWay) attempt.gaveWay.add(item);
       const vanished = this.hidesEdits && !item.unapplied ? reapplier.vanished(item) : [];
       this.lost.set(item, [...lost, ...vanished.filter((write) => !lost.some((each) => equalityDeep(each, write)))]);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));

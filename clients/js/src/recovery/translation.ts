@@ -38,6 +38,15 @@ export class Translation {
     return this.yielded.get(client)?.has(clock) ?? false;
   }
 
+  yieldsAny(units: Units): boolean {
+    return this.yieldedIn(units).length > 0;
+  }
+
+  /** Whether the new document has all of these old units, and has deleted none. */
+  isLive(units: Units): boolean {
+    return this.absent(units).length === 0 && this.runsIn(units).every(({ to }) => isLive(this.doc, to));
+  }
+
   /** The new ID of a unit, or null if the new document has no item for it. */
   find(id: Y.ID): Y.ID | null {
     const runs = this.runsIn({ ...id, len: 1 });
@@ -76,7 +85,7 @@ export class Translation {
 
   /** Whether these units may keep their IDs: none of them yields or has an original, and their client has no successor. */
   keeps(units: Units): boolean {
-    return !this.map && this.lanesOf(units.client).length === 1 && this.yieldedIn(units).length === 0 && this.originalsOf(units).length === 0;
+    return !this.map && this.lanesOf(units.client).length === 1 && !this.yieldsAny(units) && this.originalsOf(units).length === 0;
   }
 
   /** The parts of reapplied units that the new document has under an earlier ID. */

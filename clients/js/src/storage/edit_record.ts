@@ -9,22 +9,26 @@ import { decodeRecord, encodeRecord } from "./records.js";
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path];
 
 /** The optional members are missing from the records of version 0.2. */
-interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn" | "rebased"> {
+interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "members" | "madeIn" | "rebased" | "writer"> {
   incarnation: string;
   view?: string;
   restores?: boolean;
   blind?: boolean | undefined;
   marks?: Mark[];
   places?: StoredPlace[];
+  /** A record in turn. Its incarnation is empty if it is the same. */
+  original?: Uint8Array;
 }
 
-export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, rebased, places: known }: Edit, incarnation: string, view: string): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, rebased, writer, original, places: known }: Edit, incarnation: string, view: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
-  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, ...(view && { view }), restores, blind, marks, wholes, members, madeIn, ...(rebased && { rebased }), places });
+  const rare = { ...(view && { view }), ...(rebased && { rebased }), ...(writer && { writer }), ...(original && { original: encodeEdit(original, original.incarnation ?? "", "") }) };
+  return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, members, madeIn, places, ...rare });
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string; view: string } {
-  const { update, relayed, viaView, incarnation, view = "", restores = false, blind, marks = [], wholes, members, madeIn, rebased, places = [] } = decodeRecord<EditRecord>(bytes);
+  const { incarnation, view = "", restores = false, marks = [], places = [], original, ...rest } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  return { edit: { update, relayed, viaView, restores, blind, marks, wholes, members, madeIn, rebased, places: new Map(entries) }, incarnation, view };
+  const inner = original && decodeEdit(original);
+  return { edit: { ...rest, restores, marks, places: new Map(entries), original: inner && { ...inner.edit, incarnation: inner.incarnation || undefined } }, incarnation, view };
 }

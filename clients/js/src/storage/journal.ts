@@ -197,7 +197,7 @@ export class Journal {
 
   /** Notes the queue item of an edit that is already stored. */
   adopt(key: string, item: Queued): void {
-    Object.assign(item, { keys: [key], writer: writerOf(key) });
+    Object.assign(item, { keys: [key], writer: item.writer ?? writerOf(key) });
     this.edits.set(key, item.update);
   }
 
