@@ -156,6 +156,37 @@ test("if a saved edit must wait for the hub's ID map, the writes that it takes a
   assert.deepEqual(object.rejected.flatMap(({ writes }) => writes.map(({ inserted }) => inserted)).sort(), [["later"], ["second"]]);
 });
 
+test("such writes are also kept if the tab is reloaded again, after another tab has sent the saved edit", async () => {
+  const { theirs, storage, tab } = await withStaleReplacements(REBUILDS["three compactions"]);
+  for (const [url, key] of await storage.keys()) if (key.endsWith("maps")) await storage.write([{ url, key, value: null }]);
+  const [reloaded, other, again] = [tab(), tab(), tab()];
+  const { value } = await reloaded.subscribe(theirs.url);
+  await other.subscribe(theirs.url);
+  await other.goOnline();
+  await other.close();
+  assert.deepEqual(value.list, ["old"]);
+  value.list.push("later");
+  value.cells[0] = "second";
+  value.label = "new";
+  await reloaded.close();
+  const object = await again.subscribe(theirs.url);
+  await again.goOnline();
+  assert.deepEqual(await owner.read(theirs.url), { label: "new", list: ["new"], cells: ["first", "b"] });
+  assert.deepEqual(object.rejected.flatMap(({ writes }) => writes.map(({ inserted }) => inserted)).sort(), [["later"], ["second"]]);
+});
+
+test("such writes are also kept if another tab sends them together with the saved edit", async () => {
+  const { theirs, storage, tab } = await withStaleReplacements(REBUILDS["three compactions"]);
+  for (const [url, key] of await storage.keys()) if (key.endsWith("maps")) await storage.write([{ url, key, value: null }]);
+  const [reloaded, next] = [tab(), tab()];
+  const { value } = await reloaded.subscribe(theirs.url);
+  value.list.push("later");
+  await reloaded.close();
+  await next.goOnline();
+  assert.deepEqual(await owner.read(theirs.url, "/list"), ["new"]);
+  assert.deepEqual((await next.rejected()).flatMap(({ writes }) => writes.map(({ inserted }) => inserted)), [["later"]]);
+});
+
 test("a reloaded tab shows the lists that two tabs have created in an object that the hub does not have yet", async () => {
   const [url, storage] = [unique(), fileStorage(join(temporaryDirectory(), "client.db"))];
   const tabs = [0, 1, 2].map(() => sessions[sessions.push(offlineSyncer(hub, "alice", storage)) - 1]);

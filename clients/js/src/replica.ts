@@ -343,7 +343,7 @@ export class Replica {
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
     const viaView = wholes !== undefined;
-    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false });
+    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false, unaware: this.recovery.hidesEdits });
   }
 
   private enqueue(edit: Edit): void {

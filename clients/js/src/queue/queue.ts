@@ -26,6 +26,8 @@ export interface Edit {
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
   madeIn?: string | undefined;
+  /** Its author could not see some stored edits, so a rebuild reports the values that those take away. */
+  unaware?: boolean | undefined;
   /** It was in the queue at the last rebuild, so it precedes what a stale tab has stored since. */
   rebased?: boolean | undefined;
   /** It cannot be sent as it is; see `Part`. */

@@ -176,9 +176,9 @@ export class Reapplier {
     return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
   }
 
-  /** The values of a reapplied edit that the old document shows and the new one does not. */
+  /** The values of a reapplied edit that the new document lacks, although no queued edit deletes them. */
   vanished(edit: Edit): Write[] {
-    return this.describe(edit, { inserted: (id) => isLive(this.before, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+    return this.describe(edit, { inserted: (id) => !Y.isDeleted(this.queue.deleted(), id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
   }
 
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */

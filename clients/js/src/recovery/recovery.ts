@@ -134,7 +134,7 @@ export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
   readonly confirmed = new ConfirmedState();
-  /** The program writes without seeing some stored edits, so the rebuild reports the values that those take away. */
+  /** The program writes without seeing some stored edits. */
   hidesEdits = false;
 
   /** The rebuild waits until the hub has answered the edits up to this number. */
@@ -328,7 +328,7 @@ export class Recovery {
     } else {
       const { made, lost, gaveWay } = reapplier.reapply(item);
       if (gaveWay) attempt.gaveWay.add(item);
-      const vanished = this.hidesEdits && !item.unapplied ? reapplier.vanished(item) : [];
+      const vanished = item.unaware ? reapplier.vanished(item) : [];
       this.lost.set(item, [...lost, ...vanished.filter((write) => !lost.some((each) => equalityDeep(each, write)))]);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
       return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };

@@ -52,7 +52,7 @@ export function takeIn(copy: StoredCopy, recipient: Recipient, all: boolean): bo
     journal.caughtUp(copy);
   }
   if (rest.length > 0) queueUnapplied(rest, copy, recipient, stale);
-  return diverges || rest.length > 0;
+  return diverges || rest.length > 0 || (all && outbox.items.some(({ unaware }) => unaware));
 }
 
 /** Queues edits that the next rebuild applies. `stale`: another tab has rebuilt the copy of this one. */
