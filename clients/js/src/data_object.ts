@@ -292,7 +292,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
-      captured: (update, viaView, clients) => this.replica.captured(update, clients, viaView ? this.tree!.edits.take() : undefined),
+      captured: (update, viaView, clients, isUndo) => this.replica.captured(update, clients, viaView ? this.tree!.edits.take() : undefined, isUndo),
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {

@@ -32,7 +32,7 @@ export interface UpdateSink {
   /** Whether a transaction stays local. Asked before its observers run. */
   ignores(transaction: Y.Transaction): boolean;
   /** `clients`: the client IDs of the update's structs. */
-  captured(update: Uint8Array, viaView: boolean, clients: number[]): void;
+  captured(update: Uint8Array, viaView: boolean, clients: number[], isUndo?: boolean): void;
 }
 
 /** The view writes of one turn: the clocks before them, and their deletions. */
@@ -168,7 +168,7 @@ export class LocalUpdates {
     if (!update) return;
     // An observer started this transaction, possibly after a view write, which must leave first.
     if (transaction !== this.doc._transactionCleanups[0]) this.seal();
-    this.sink.captured(update, false, tails.map(({ client }) => client));
+    this.sink.captured(update, false, tails.map(({ client }) => client), transaction.origin instanceof Y.UndoManager);
   };
 }
 

@@ -333,7 +333,7 @@ export class Replica {
   }
 
   /** `wholes` is given if `update` has the view writes of a turn. */
-  captured(update: Uint8Array, clients: number[], wholes?: Whole[]): void {
+  captured(update: Uint8Array, clients: number[], wholes?: Whole[], isUndo?: boolean): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
@@ -343,7 +343,7 @@ export class Replica {
     if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
     const marks = Marks.of(this.doc).take(update);
     const viaView = wholes !== undefined;
-    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false, unaware: this.recovery.hidesEdits });
+    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false, isUndo, unaware: this.recovery.hidesEdits });
   }
 
   private enqueue(edit: Edit): void {

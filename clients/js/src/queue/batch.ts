@@ -32,7 +32,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
 export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
   if (run.length === 1) return run[0]!;
   const marks = run.flatMap((item) => item.marks);
-  const all = run.flatMap(({ members, update, viaView, wholes, blind }) => members ?? [{ update, viaView, wholes, blind }]);
+  const all = run.flatMap(({ members, update, viaView, wholes, isUndo, blind }) => members ?? [{ update, viaView, wholes, blind, ...(isUndo && { isUndo }) }]);
   const members = doc ? squashOverwritten(all, marks, doc) : all;
   const update = mergeUpdates((members.length < all.length ? members : run).map((each) => each.update));
   return {
@@ -40,6 +40,7 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
     update,
     members,
     wholes: undefined,
+    isUndo: undefined,
     marks: mergeMarks(update, marks),
     arrived: run.flatMap(({ arrived }) => arrived ?? []),
     places: new Map(run.flatMap(({ places }) => [...(places ?? [])])),

@@ -262,6 +262,6 @@ function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]
   return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
 }
 
-function queued({ update, marks, relayed, viaView, restores, blind = false, hollow = false, wholes, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, blind, hollow, wholes, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

@@ -22,6 +22,8 @@ export interface Edit {
   members?: Member[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
+  /** It is an undo or redo. The list elements that it restores replace others only where it has marks. */
+  isUndo?: boolean | undefined;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
@@ -46,7 +48,7 @@ export interface Edit {
 /** `incarnation` is given if the edit was made in another one than its provisional copy. */
 export type Original = Edit & { incarnation?: string | undefined };
 
-export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "blind">;
+export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "isUndo" | "blind">;
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */

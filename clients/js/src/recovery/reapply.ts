@@ -424,10 +424,12 @@ export class Reapplier {
 
   /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
   private noteAbsent(edit: Edit): Units[] {
+    const marked = deletionsFrom(edit.marks);
     return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
       if (!head || !this.isAbsent(head)) return deletes;
       const { client, clock } = head.lastId;
       if (deletes.length === 0 || head.content instanceof Y.ContentString) return [];
+      if (edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id)) return [];
       if (!this.replaced.has(client)) this.replaced.set(client, new Map());
       this.replaced.get(client)!.set(clock, deletes.flatMap((each) => [each, ...this.originalsOf(each)]));
       return [];

@@ -331,7 +331,7 @@ export class Recovery {
       const vanished = item.unaware ? reapplier.vanished(item) : [];
       this.lost.set(item, [...lost, ...vanished.filter((write) => !lost.some((each) => equalityDeep(each, write)))]);
       const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
+      return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, isUndo: item.isUndo, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
     }
     return null;
   }
