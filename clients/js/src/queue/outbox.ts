@@ -100,12 +100,18 @@ export class Outbox {
     this.queue = edits.map(([{ number, setbacks, fixed, writer }, edit]) => ({ ...queued(edit, number), setbacks, fixed, writer, rebased: true }));
   }
 
-  /** Replaces the provisional edits that match by their originals, which the document lacks. */
-  restoreOriginals(matches: (item: Queued) => boolean): void {
-    this.queue = this.queue.map((item) => {
+  /** Replaces the provisional edits that match by their originals, which the document lacks. Returns the past edits that it has put before them. */
+  restoreOriginals(matches: (item: Queued) => boolean): Queued[] {
+    const past: Queued[] = [];
+    this.queue = this.queue.flatMap((item) => {
       const { original, number, keys, writer } = item;
-      return original && matches(item) ? { ...queued(original, number), keys, writer, fixed: true, unapplied: true, incarnation: incarnationOf(item) } : item;
+      if (!original || !matches(item)) return [item];
+      const unapplied = (edit: Edit): Queued => ({ ...queued(edit, number), fixed: true, unapplied: true, incarnation: incarnationOf(item) });
+      const before = original.past.map(unapplied);
+      for (const each of before) past.push(each);
+      return [...before, { ...unapplied(original), keys, writer }];
     });
+    return past;
   }
 
   /** Returns the items that are stored under some of `keys`, which another tab has read. They are not merged any more. */

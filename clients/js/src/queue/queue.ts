@@ -45,8 +45,12 @@ export interface Edit {
   original?: Original | undefined;
 }
 
-/** `incarnation` is given if the edit was made in another one than its provisional copy. */
-export type Original = Edit & { incarnation?: string | undefined };
+interface Original extends Edit {
+  /** Given if the edit was made in another incarnation than its provisional copy. */
+  incarnation?: string | undefined;
+  /** The earlier edits that gave way for good. It may refer to their units, which only they lead to the rivals. */
+  past: Edit[];
+}
 
 export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "isUndo" | "blind">;
 

@@ -199,7 +199,7 @@ export class Recovery {
     if (differs || views.now !== "") confirmed.drop();
     if (differs) return false;
     this.attempt = attempt;
-    this.outbox.restoreOriginals((item) => !this.outcomes.has(item));
+    for (const past of this.outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
     this.outbox.leaveOtherViews(views);
     // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
     if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
@@ -282,6 +282,8 @@ export class Recovery {
     const edits: [Queued, Edit][] = [];
     const writers = new Set<string | undefined>();
     let hasProvisional = false;
+    /** By incarnation: the edits before this index are in the past of a provisional one. */
+    const passed = new Map<string | undefined, number>();
     while (attempt.next < this.outbox.items.length) {
       const item = this.takeNext(attempt);
       let edit = this.reapply(attempt, item);
@@ -289,7 +291,11 @@ export class Recovery {
       // No later rebuild knows how the IDs of `initial` were paired.
       if (isInDoubt && edit?.update !== item.update && !this.outcomes.has(item) && !item.relayed && !origin.initial) {
         const incarnation = origin.maps.get(item.incarnation ?? "")?.from;
-        edit = { ...(edit ?? deletionOf([])), original: { ...item, madeIn: edit?.madeIn ?? item.madeIn, incarnation } };
+        const { mergedEdits } = attempt.reapplier(item.incarnation);
+        const earlier = this.outbox.items.slice(passed.get(item.incarnation), attempt.next - 1);
+        const past = earlier.filter((each) => each.incarnation === item.incarnation && (attempt.gaveWay.has(each) || mergedEdits.has(each)));
+        passed.set(item.incarnation, attempt.next);
+        edit = { ...(edit ?? deletionOf([])), original: { ...item, madeIn: edit?.madeIn ?? item.madeIn, incarnation, past } };
         this.lost.delete(item);
         hasProvisional = true;
       }

@@ -16,19 +16,20 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "whol
   blind?: boolean | undefined;
   marks?: Mark[];
   places?: StoredPlace[];
-  /** A record in turn. Its incarnation is empty if it is the same. */
-  original?: Uint8Array;
+  /** The records of the original and of its past edits. Their incarnation is empty if it is the same. */
+  original?: Uint8Array[];
 }
 
 export function encodeEdit({ update, relayed, viaView, restores, isUndo, blind, marks, wholes, members, madeIn, unaware, rebased, writer, original, places: known }: Edit, incarnation: string, view: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path }]): StoredPlace => [id, parent instanceof Y.ID ? [parent.client, parent.clock] : parent!, key, root, path]);
-  const rare = { ...(view && { view }), ...(isUndo && { isUndo }), ...(unaware && { unaware }), ...(rebased && { rebased }), ...(writer && { writer }), ...(original && { original: encodeEdit(original, original.incarnation ?? "", "") }) };
+  const inner = original && [original, ...original.past].map((edit) => encodeEdit(edit, original.incarnation ?? "", ""));
+  const rare = { ...(view && { view }), ...(isUndo && { isUndo }), ...(unaware && { unaware }), ...(rebased && { rebased }), ...(writer && { writer }), ...(inner && { original: inner }) };
   return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, members, madeIn, places, ...rare });
 }
 
 export function decodeEdit(bytes: Uint8Array): { edit: Edit; incarnation: string; view: string } {
   const { incarnation, view = "", restores = false, marks = [], places = [], original, ...rest } = decodeRecord<EditRecord>(bytes);
   const entries = places.map(([id, parent, key, root, path]) => [id, { parent: typeof parent === "string" ? parent : Y.createID(...parent), key, root, path }] as const);
-  const inner = original && decodeEdit(original);
-  return { edit: { ...rest, restores, marks, places: new Map(entries), original: inner && { ...inner.edit, incarnation: inner.incarnation || undefined } }, incarnation, view };
+  const [inner, ...past] = original?.map(decodeEdit) ?? [];
+  return { edit: { ...rest, restores, marks, places: new Map(entries), original: inner && { ...inner.edit, incarnation: inner.incarnation || undefined, past: past.map(({ edit }) => edit) } }, incarnation, view };
 }
