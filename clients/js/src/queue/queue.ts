@@ -121,7 +121,8 @@ export function lacking(
   const update = beyond(doc, roomStateVector, queue);
   const isAll = !hasMore(doc, roomStateVector, [{ update }, ...queue]);
   if (isAll && standsOn(update, Y.decodeStateVector(roomStateVector))) return { update, queue };
-  return { update: without(stateOf(doc, roomStateVector), new Map(), [impliedIn(doc)]), queue: [] };
+  // The document may lack some writes of a provisional edit.
+  return { update: without(stateOf(doc, roomStateVector), new Map(), [impliedIn(doc)]), queue: queue.filter(({ original }) => original) };
 }
 
 /** The content of `doc` between the hub's state and the queue, with the deletions that the queue does not make. */
