@@ -109,11 +109,10 @@ export class Reapplier {
     // In a turn without wholes, each write is an edit.
     if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
-    const own = structs.map(rangeOf);
-    let gaveWay = own.some((units) => this.ids.yieldsAny(units)) || !outside(unitsIn(ds), deletionsFrom(own)).every((units) => this.ids.isLive(units));
+    let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
     const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
-      gaveWay ||= !complete;
+      gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
@@ -188,6 +187,14 @@ export class Reapplier {
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
   };
+
+  /** Whether the new document already lacks something that `edit` removes. Overwriting a member has its effect in any case. */
+  private removesInVain(edit: Edit, structs: Y.Item[], deleted: Deletions): boolean {
+    // The hub has made the deletions of an edit that it has accepted.
+    if (structs.length > 0 && !structs.some((struct) => this.isUnsent(struct))) return false;
+    const overwritten = structs.flatMap((struct) => (struct.origin && typeof this.targetOf(struct, struct.id, edit)?.key === "string" ? [{ ...struct.origin, len: 1 }] : []));
+    return !outside(unitsIn(deleted), deletionsFrom([...structs.map(rangeOf), ...overwritten])).every((units) => this.ids.isLive(units));
+  }
 
   /** Whether these are the structs of a reapplied edit that the new document has as it was first made. */
   private hasOriginal(structs: Y.Item[]): boolean {
