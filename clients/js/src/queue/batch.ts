@@ -16,7 +16,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
     // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && mergeable(each));
+    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -32,7 +32,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
 export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
   if (run.length === 1) return run[0]!;
   const marks = run.flatMap((item) => item.marks);
-  const all = run.flatMap(({ members, update, viaView, wholes, blind }) => members ?? [{ update, viaView, wholes, blind }]);
+  const all = run.flatMap(({ members, update, viaView, wholes, isUndo, blind }) => members ?? [{ update, viaView, wholes, blind, ...(isUndo && { isUndo }) }]);
   const members = doc ? squashOverwritten(all, marks, doc) : all;
   const update = mergeUpdates((members.length < all.length ? members : run).map((each) => each.update));
   return {
@@ -40,6 +40,7 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
     update,
     members,
     wholes: undefined,
+    isUndo: undefined,
     marks: mergeMarks(update, marks),
     arrived: run.flatMap(({ arrived }) => arrived ?? []),
     places: new Map(run.flatMap(({ places }) => [...(places ?? [])])),

@@ -22,19 +22,37 @@ export interface Edit {
   members?: Member[] | undefined;
   /** It holds content that the hub has lost. */
   restores: boolean;
+  /** It is an undo or redo. The list elements that it restores replace others only where it has marks. */
+  isUndo?: boolean | undefined;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
   madeIn?: string | undefined;
+  /** Its author could not see some stored edits, so a rebuild reports the values that those take away. */
+  unaware?: boolean | undefined;
   /** It was in the queue at the last rebuild, so it precedes what a stale tab has stored since. */
   rebased?: boolean | undefined;
   /** It cannot be sent as it is; see `Part`. */
   hollow?: boolean;
   /** Recorded if it is stored or was reapplied. */
   places?: Places | undefined;
+  /** If it came from the storage: the other tab or earlier session that wrote it. */
+  writer?: string | undefined;
+  /**
+   * It is provisional: it was reapplied on top of another tab's edit, which the hub may still reject.
+   * Then it is shown but never sent, and the next rebuild starts from this edit again.
+   */
+  original?: Original | undefined;
 }
 
-export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "blind">;
+interface Original extends Edit {
+  /** Given if the edit was made in another incarnation than its provisional copy. */
+  incarnation?: string | undefined;
+  /** The earlier edits that gave way for good. It may refer to their units, which only they lead to the rivals. */
+  past: Edit[];
+}
+
+export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "isUndo" | "blind">;
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
@@ -45,14 +63,12 @@ export interface Queued extends Edit {
   fixed: boolean;
   /** It is a single write of an edit that was divided. */
   single?: boolean;
-  /** If it came from the storage: the other tab or earlier session that wrote it. */
-  writer?: string;
   /** The keys of its records in the storage. */
   keys: string[];
   /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
   unapplied?: boolean;
   /** The incarnation of an unapplied edit, if that is not the document's. */
-  incarnation?: string;
+  incarnation?: string | undefined;
   /** It is unapplied, and was made on a copy with another view than the stored one. */
   inOtherView?: boolean;
   /** In a partial copy: the units that arrived with content while this was the newest edit. */
@@ -63,6 +79,9 @@ export interface Queued extends Edit {
 
 /** The edit that deletes `units`. */
 export const deletionOf = (units: Units[]): Edit => ({ update: updateOf([], deletionsFrom(units)), marks: [], relayed: false, viaView: false, restores: false });
+
+/** The incarnation in which the next rebuild finds the IDs of `item`, if that is not the document's. */
+export const incarnationOf = ({ original, incarnation }: Queued): string | undefined => original?.incarnation ?? incarnation;
 
 /** Whether a document has structs that neither the room has nor the queue brings. */
 export function hasMore(doc: Y.Doc, roomStateVector: Uint8Array, queue: readonly Pick<Queued, "update">[]): boolean {
@@ -102,7 +121,8 @@ export function lacking(
   const update = beyond(doc, roomStateVector, queue);
   const isAll = !hasMore(doc, roomStateVector, [{ update }, ...queue]);
   if (isAll && standsOn(update, Y.decodeStateVector(roomStateVector))) return { update, queue };
-  return { update: without(stateOf(doc, roomStateVector), new Map(), [impliedIn(doc)]), queue: [] };
+  // The document may lack some writes of a provisional edit.
+  return { update: without(stateOf(doc, roomStateVector), new Map(), [impliedIn(doc)]), queue: queue.filter(({ original }) => original) };
 }
 
 /** The content of `doc` between the hub's state and the queue, with the deletions that the queue does not make. */

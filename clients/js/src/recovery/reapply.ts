@@ -26,6 +26,8 @@ export interface Reapplied {
   made: Pick<Edit, "update" | "marks" | "relayed" | "blind" | "madeIn"> | null;
   /** The writes that have no place in the new document. */
   lost: Write[];
+  /** It lacks a write or a deletion of the edit, because the new document has a concurrent change. */
+  gaveWay: boolean;
 }
 
 /** The units that one attempt has made under new IDs. */
@@ -88,7 +90,7 @@ export class Reapplier {
   reapply(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
     // The original has made its own deletions. The copy's may name values that won against it.
-    if (this.hasOriginal(structs)) return { made: null, lost: [] };
+    if (this.hasOriginal(structs)) return { made: null, lost: [], gaveWay: false };
     const make = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
@@ -98,23 +100,26 @@ export class Reapplier {
       });
     if (this.fits(edit, structs, ds)) {
       const { transaction, madeIn } = make(() => Y.applyUpdate(this.doc, edit.update));
-      return { made: transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed ? { ...edit, madeIn } : null, lost: [] };
+      const isNeeded = transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed;
+      return { made: isNeeded ? { ...edit, madeIn } : null, lost: [], gaveWay: !isNeeded };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
-    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs) };
-    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }) };
+    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs), gaveWay: false };
+    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }), gaveWay: false };
     // In a turn without wholes, each write is an edit.
-    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }) };
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
+    let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
     const { transaction, masked, madeIn } = make((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
+      gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
     for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade] };
+    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
   /** Whether an edit that the hub never had writes into a rejected container. */
@@ -170,9 +175,9 @@ export class Reapplier {
     return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
   }
 
-  /** The values of a reapplied edit that the old document shows and the new one does not. */
+  /** The values of a reapplied edit that the new document lacks, although no queued edit deletes them. */
   vanished(edit: Edit): Write[] {
-    return this.describe(edit, { inserted: (id) => isLive(this.before, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+    return this.describe(edit, { inserted: (id) => !Y.isDeleted(this.queue.deleted(), id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
   }
 
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
@@ -182,6 +187,14 @@ export class Reapplier {
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
   };
+
+  /** Whether the new document already lacks something that `edit` removes. Overwriting a member has its effect in any case. */
+  private removesInVain(edit: Edit, structs: Y.Item[], deleted: Deletions): boolean {
+    // The hub has made the deletions of an edit that it has accepted.
+    if (structs.length > 0 && !structs.some((struct) => this.isUnsent(struct))) return false;
+    const overwritten = structs.flatMap((struct) => (struct.origin && typeof this.targetOf(struct, struct.id, edit)?.key === "string" ? [{ ...struct.origin, len: 1 }] : []));
+    return !outside(unitsIn(deleted), deletionsFrom([...structs.map(rangeOf), ...overwritten])).every((units) => this.ids.isLive(units));
+  }
 
   /** Whether these are the structs of a reapplied edit that the new document has as it was first made. */
   private hasOriginal(structs: Y.Item[]): boolean {
@@ -418,10 +431,12 @@ export class Reapplier {
 
   /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
   private noteAbsent(edit: Edit): Units[] {
+    const marked = deletionsFrom(edit.marks);
     return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
       if (!head || !this.isAbsent(head)) return deletes;
       const { client, clock } = head.lastId;
       if (deletes.length === 0 || head.content instanceof Y.ContentString) return [];
+      if (edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id)) return [];
       if (!this.replaced.has(client)) this.replaced.set(client, new Map());
       this.replaced.get(client)!.set(clock, deletes.flatMap((each) => [each, ...this.originalsOf(each)]));
       return [];
