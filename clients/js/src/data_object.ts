@@ -264,7 +264,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   }
 
   private receivedPresence(channel: number, update: Uint8Array): void {
-    // A channel's first message has all states. Nobody has told of the clients that left between two channels.
+    // A channel's first message has all states. The hub does not report who left between two channels.
     if (channel !== this.presenceChannel) this.presence.keepOnly(update);
     this.presenceChannel = channel;
     applyAwarenessUpdate(this.presence, update, "remote");
