@@ -9,7 +9,7 @@ const WORDS_MAX = 70_000;
 const SOURCES = ["src", "apps", "clients/js/src", "clients/python/native"];
 
 /** Reasons that the storage, NATS and Scuttlebutt layers use internally. */
-const INTERNAL_REASONS = new Set(["corrupt", "hung_up", "unknown_method"]);
+const INTERNAL_REASONS = new Set(["corrupt", "hung_up", "invalid_certificate", "unknown_method"]);
 
 /** Matches a code and its reason. An error with only one further argument has a message and no reason. */
 const ERROR_FORMS = [

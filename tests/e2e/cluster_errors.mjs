@@ -152,6 +152,7 @@ describe("a hub in a cluster", { concurrency: true }, () => {
 
       // This server gives up on a silent client before the client does.
       const impatient = await server(t, { host: "127.0.0.1", port: -1, config: config.replace("verify", "timeout: 1, verify") });
+      await rejects(await member(t, `tls://localhost:${impatient.port}`, own), /cannot connect to NATS.*certificate/);
       await accepts(await member(t, `tls://localhost:${impatient.port}`, [...own, ...trust]));
     });
   }

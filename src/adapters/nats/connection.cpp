@@ -141,7 +141,7 @@ Result<Socket> connect_with_tls_first(const NatsOptions& options, const NatsServ
   auto tunnel = TlsTunnel::open(options, server, std::chrono::milliseconds(kConnectTimeoutMs));
   if (tunnel.ok()) return connect_to(options, server, *std::move(tunnel));
   const Error& error = tunnel.error();
-  return Error(error.code(),
+  return Error(error.code(), std::string(error.reason()),
                error.code() == Code::kUnavailable
                    ? "cannot reach NATS at " + server.address
                    : "cannot connect to NATS at " + server.address + ": " + error.message());
@@ -217,6 +217,7 @@ class NatsConnection::Dialer {
       return socket;
     }
     tls_first_.erase(server.address);
+    if (socket.error().reason() == kInvalidCertificate) return socket;
     return hung_up.value_or(socket.error());
   }
 

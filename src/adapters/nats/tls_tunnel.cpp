@@ -30,7 +30,7 @@ constexpr std::size_t kBufferBytes = std::size_t{64} << 10;
 Error tls_error(const SSL* ssl) {
   const long verified = ssl != nullptr ? SSL_get_verify_result(ssl) : X509_V_OK;
   if (verified != X509_V_OK)
-    return {Code::kDenied,
+    return {Code::kDenied, kInvalidCertificate,
             std::string("invalid certificate: ") + X509_verify_cert_error_string(verified)};
   const unsigned long cause = ERR_peek_last_error();
   if (ERR_GET_LIB(cause) == ERR_LIB_SSL || ssl == nullptr) {

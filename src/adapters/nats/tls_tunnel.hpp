@@ -12,6 +12,9 @@
 
 namespace syncline::adapters {
 
+/// The reason of an error for which the server has made the handshake, with an invalid certificate.
+inline constexpr const char* kInvalidCertificate = "invalid_certificate";
+
 /// Relays on a thread of its own. Identity. Thread: any.
 class TlsTunnel {
  public:
