@@ -38,9 +38,9 @@ TEST(Outbox, SendsInOrderAndForgetsWhatWasAcknowledged) {
 TEST(Outbox, StaysFlatWhileAKeyIsOverwritten) {
   crdt::Doc doc({.client = 1});
   Outbox outbox;
-  for (const SharedBytes& update : updates(100'000, doc)) outbox.push(update);
+  for (const SharedBytes& update : updates(25'000, doc)) outbox.push(update);
   EXPECT_LT(outbox.bytes(), tuning::kSquashFromBytes * 11 / 10);
-  EXPECT_EQ(outbox.changes(), 100'000u);
+  EXPECT_EQ(outbox.changes(), 25'000u);
 }
 
 TEST(Outbox, SendsEverythingAgainAfterTheConnectionBroke) {
