@@ -59,6 +59,14 @@ std::optional<UnitView> last_value(const Doc& doc, const Struct& first) {
   return value_at(doc, {.root = first.root().value_or(""), .holder = first.holder}, *key);
 }
 
+/// Whether one of the `tentative` units is a value of the same key as `value`.
+bool has_tentative_value(const Doc& doc, const UnitView& value, const IdSet& tentative) {
+  return !all_parts(doc, tentative, [&](const UnitView* unit, const IdRange&) {
+    return unit == nullptr || unit->key != value.key ||
+           unit->parent.holder != value.parent.holder || unit->parent.root != value.parent.root;
+  });
+}
+
 /// Returns the live item that `counts` and stands in the place of the deleted element `replaced`,
 /// or nullptr. `right_origin` is that of the element that wants this place.
 const Item* rival_element(const StructStore& store, Ref replaced,
@@ -197,10 +205,13 @@ bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tenta
       if (meets_tentative_text(doc, update, made, tentative)) return true;
       const Struct& first = ancestry.first_of(made, [](ID) { return true; });
       const std::optional<UnitView> rival = last_value(doc, first);
-      if (!rival || rival->deleted || rival->type != made.type || first.origin == rival->id)
-        continue;
-      if (tentative.contains(made.id)) return true;
-      if (tentative.contains(rival->id) && !update.deletes.contains(made.id)) return true;
+      if (!rival || rival->deleted || first.origin == rival->id) continue;
+      const bool is_alike = rival->type == made.type;
+      if (is_alike && tentative.contains(made.id)) return true;
+      if (update.deletes.contains(made.id)) continue;
+      // A value that has overwritten a tentative creation would be deleted in its place.
+      if (tentative.contains(rival->id) ? is_alike : has_tentative_value(doc, *rival, tentative))
+        return true;
     }
   }
   bool merges = false;
