@@ -46,6 +46,7 @@ struct LiveObject::Attempt {
   /// Whether any exception rolls it back. Otherwise one does only after a rejected write.
   bool is_strict = true;
   bool has_rejected_write = false;
+  std::uint64_t writes = 0;
 };
 
 LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<crdt::Doc> doc,
@@ -147,6 +148,17 @@ Result<void> LiveObject::ask_to_write() const {
 
 void LiveObject::transact(FunctionRef<void()> body) {
   const Executor::Guard guard = enter();
+  if (attempt_ != nullptr && in_transaction()) {
+    const std::uint64_t writes = attempt_->writes;
+    try {
+      return body();
+    } catch (const Error& error) {
+      // Its earlier writes cannot be undone alone, so the outer transaction fails too.
+      if (is_rejection(error) && attempt_->has_rejected_write && attempt_->writes != writes)
+        attempt_->failure = std::current_exception();
+      throw;
+    }
+  }
   if (in_transaction() || (events_ == nullptr && !url().empty())) return body();
   if (events_ != nullptr) return attempt(body, false);
   change([&] { doc_->transact([&](crdt::Transaction&) { body(); }); });
@@ -287,6 +299,7 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     if (!done.ok() && attempt_ != nullptr && is_rejection(done.error()))
       attempt_->has_rejected_write = true;
     done.or_throw();
+    if (attempt_ != nullptr) ++attempt_->writes;
   };
   if (in_transaction()) return make();
   change(make, false);  // An edit by itself is a transaction.

@@ -32,7 +32,7 @@ void Document::settle(FunctionRef<void()> finish) {
 }
 
 void Document::batch(FunctionRef<void()> body) {
-  if (depth_ > 0) return body();
+  if (depth_ > 0) return live().transact(body);
   depth_ = 1;
   settle([&] { live().transact_or_roll_back(body); });
 }

@@ -1,6 +1,7 @@
 """The calls of Syncer against a real hub: objects, access, data files, talking, history, peers."""
 
 import base64
+import contextlib
 import json
 import os
 import socket
@@ -179,6 +180,10 @@ def test_an_update_that_raises_has_changed_nothing(ann, url):
     ]
     item = ann.create(url, {"name": "pine", "price": 1}, access={"rules": rules})
     with pytest.raises(syncline.DeniedError):
+        item.update(name="oak", price=2)
+    assert item == {"name": "pine", "price": 1}
+    caught = contextlib.suppress(syncline.DeniedError)
+    with pytest.raises(syncline.DeniedError), item.transaction(), caught:
         item.update(name="oak", price=2)
     assert item == {"name": "pine", "price": 1}
 
