@@ -1,4 +1,4 @@
-// The library's log. Nothing is printed until the program installs a sink.
+// The library's log. Without a sink, only rejections that have no handler are printed.
 //
 //     syncline::set_log_sink([](const syncline::LogRecord& record) {
 //       std::clog << record.component << ": " << record.message << '\n';

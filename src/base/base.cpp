@@ -5,6 +5,7 @@
 #include <mutex>
 
 #include "base/check.hpp"
+#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "syncline/error.hpp"
 #include "syncline/log.hpp"
@@ -58,6 +59,7 @@ namespace {
 struct Installed {
   std::mutex mutex;
   Sink sink;
+  bool is_chosen = false;
 };
 
 /// Never destroyed, because a syncer's last thread may log while the process exits.
@@ -71,11 +73,19 @@ Installed& installed() {
 void install(Sink sink) {
   std::lock_guard lock(installed().mutex);
   installed().sink = std::move(sink);
+  installed().is_chosen = true;
 }
 
 void write(Level level, std::string_view part, std::string_view line) {
   std::lock_guard lock(installed().mutex);
   if (installed().sink) installed().sink(level, part, line);
+}
+
+void warn_anyway(std::string_view part, std::string_view line) {
+  warning(part, line);
+  std::lock_guard lock(installed().mutex);
+  if (!installed().is_chosen)
+    std::fprintf(stderr, "syncline: %.*s\n", static_cast<int>(line.size()), line.data());
 }
 
 }  // namespace log

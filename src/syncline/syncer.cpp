@@ -7,6 +7,7 @@
 
 #include "access/claims.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
+#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "host/loopback_connector.hpp"
 #include "storage/memory.hpp"
@@ -160,8 +161,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
   };
   hooks.on_refused = [this](const std::string& object, const Error& error) {
     if (refusals.empty())
-      log::warning("sync", "a write to " + object + " was rejected (" +
-                               std::string(error.reason()) + "): " + error.message());
+      log::warn_anyway("sync", "a write to " + object + " was rejected (" +
+                                   std::string(error.reason()) + "): " + error.message());
     refusals.call(object, error);
   };
   hooks.on_violation = [this](const std::string& object, const Error& error) {
