@@ -157,12 +157,15 @@ Result<void> Foresight::judge(const content::TreeTouch& touch, ID since, const A
   return {};
 }
 
-bool Foresight::denies(const crdt::Update& update, const crdt::Doc& doc,
+bool Foresight::denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
                        const Authors& known) const {
   const Touches touches = trace(update, doc, known);
   const Consulted authors(known);
   Denials denials(verdict_, doc, authors);
-  const auto is_denied = [&](const Touch& touch) { return denials.of(touch).has_value(); };
+  const auto is_denied = [&](const Touch& touch) {
+    const std::optional<Denial> denial = denials.of(touch);
+    return denial && verdict_.name_of(denial->ruling) == rule;
+  };
   return std::ranges::any_of(touches.touches, is_denied) && !authors.has_met_unknown();
 }
 

@@ -23,9 +23,10 @@ class Foresight {
   /// it. `known`: who made what, as far as that is known here.
   Result<void> judge(const content::TreeTouch& touch, crdt::ID since, const Authors& known,
                      const std::string& url) const;
-  /// Whether the rules forbid a part of `update`, whatever the author cannot know. REQUIRES: `doc`
-  /// has all that the update depends on.
-  bool denies(const crdt::Update& update, const crdt::Doc& doc, const Authors& known) const;
+  /// Whether the `rule` with this name forbids a part of `update`, whatever the author cannot know.
+  /// REQUIRES: `doc` has all that the update depends on.
+  bool denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
+              const Authors& known) const;
 
  private:
   Foresight(PathVerdict verdict, std::string identity)

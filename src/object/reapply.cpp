@@ -124,4 +124,21 @@ Result<void> reapply(const Change& change, content::Tree& tree) {
   return reapply_at_path(moved, tree);
 }
 
+Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree) {
+  if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
+  const Value::Array& removed = change.removed.items();
+  SYNCLINE_TRY_ASSIGN(path, path_now(change, tree));
+  SYNCLINE_TRY_ASSIGN(list, tree.get(path));
+  if (!list.is_array() || !std::ranges::search(list.items(), removed).empty()) return {};
+  const auto inserts_it = [&](const Change& other) {
+    return other.inserted.is_array() &&
+           std::ranges::find_first_of(other.inserted.items(), removed) !=
+               other.inserted.items().end();
+  };
+  if (std::ranges::none_of(edit, inserts_it)) return {};
+  return Error(Code::kConflict, "moved_meanwhile",
+               "the edit cannot be reapplied: it moves an element of " + to_pointer(path) +
+                   " that has since been changed, moved or removed");
+}
+
 }  // namespace syncline::object

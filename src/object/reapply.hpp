@@ -15,4 +15,8 @@ crdt::TypeKind root_kind_for(const Change& change);
 /// deleted.
 Result<void> reapply(const Change& change, content::Tree& tree);
 
+/// Checks that `change`, one of the changes of `edit`, does not double a moved list element.
+/// Error: kConflict "moved_meanwhile" if it would find nothing to remove.
+Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree);
+
 }  // namespace syncline::object

@@ -305,7 +305,8 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .is_empty = empty_,
                             .is_joining = creation_.is_joining(),
                             .was_missing = missing_,
-                            .rights = rights_};
+                            .rights = rights_,
+                            .only = selection_.asked};
   using enum Recovery::Step;
   const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_.tentative(), is_whole);
   if (step != kMerge && step != kRebase) {
@@ -463,7 +464,7 @@ void Replica::on_update_refused(const bus::UpdateRefused& refused) {
     const crdt::IdSet units =
         refused.deletes.empty() ? crdt::IdSet() : crdt::IdSet::read_v1(reader);
     const std::vector<Outbox::Entry*> entries = edits_.rejected(refused.sequence, units);
-    for (Outbox::Entry* entry : entries) recovery_.note_rejection(*entry, why, units);
+    for (Outbox::Entry* entry : entries) recovery_.note_rejection(*entry, refused, units);
     return !entries.empty();
   };
   if (phase_ == Phase::kSubscribing && recovery_.expects_rejections() && !is_passing(why) &&

@@ -148,7 +148,7 @@ class Replica final : public object::LiveObjectEvents,
   /// Asks again what is to become of what is held.
   void resume();
   /// Gives up what is held: the local edits, or the whole object where it was never created.
-  void drop(std::function<void(Result<void>)> done);
+  void drop();
   /// Makes changes anew that were parked, as one transaction, and forgets that they were. Errors:
   /// what keeps one of them from being made; then none was.
   Result<void> remake(const ParkedEdit& parked);

@@ -46,7 +46,10 @@ Result<void> remake_changes(object::LiveObject& live, const Changes& changes) tr
   live.transact_or_roll_back([&] {
     for (const Change& change : changes)
       live.write(change.root, object::root_kind_for(change),
-                 [&](content::Tree& tree) { return object::reapply(change, tree); });
+                 [&](content::Tree& tree) -> Result<void> {
+                   SYNCLINE_TRY(object::check_move(change, changes, tree));
+                   return object::reapply(change, tree);
+                 });
   });
   return {};
 } catch (const Error& error) {
@@ -301,24 +304,15 @@ void Replica::resume() {
   if (phase_ == Phase::kDown) seek();
 }
 
-void Replica::drop(std::function<void(Result<void>)> done) {
-  if (creation_.is_open()) {
-    forget({Code::kConflict, "dropped", url_ + " was never shared, and is dropped"});
-    return done({});
-  }
-  edits_.journal().recall([weak = weak_from_this(), done = std::move(done)](Result<Kept> kept) {
-    const auto self = weak.lock();
-    if (!self || !self->context_ || !self->resolver_.undecided())
-      return done(Error(Code::kNotFound, "it does not wait for a decision any more"));
-    if (!kept.ok()) return done(kept.error());
-    const Journal::Batch batch = self->edits_.batch();
-    auto base = base_document(*kept, object::draw_client_id(self->context_->random()));
-    self->edits_.reset({.position = kept->position, .state = state_of(*base)});
-    self->live_->replace(std::move(base), "dropped");
-    self->settle();
-    self->resume();
-    done({});
-  });
+void Replica::drop() {
+  if (creation_.is_open())
+    return forget({Code::kConflict, "dropped", url_ + " was never shared, and is dropped"});
+  const Journal::Batch batch = edits_.batch();
+  auto base = base_document(edits_.confirmed(), object::draw_client_id(context_->random()));
+  edits_.reset({.position = safe_position(), .state = state_of(*base)});
+  live_->replace(std::move(base), "dropped");
+  settle();
+  resume();
 }
 
 bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& room,
@@ -443,33 +437,26 @@ void Replica::end(const Error& why) {
   retry_.reset();
   ++attempt_;
   leave_channel();
-  const bool unsaved = edits_.is_durable() && (!edits_.empty() || creation_.is_open());
+  Queue unsent = edits_.outbox().edits();
+  if (creation_.is_open()) unsent.push_front({.update = creation_.first()});
+  for (Outbox::Entry& edit : unsent) edit.refused = true;
+  Changes changes;
+  if (!unsent.empty()) changes = describe_rejected(edits_.confirmed(), unsent, nullptr).changes;
   const std::uint64_t dropped = edits_.clear();
+  creation_ = {};
+  // On disk, the rejected edits replace the queue in one step.
+  const Journal::Batch batch = edits_.batch();
+  edits_.reset({});
   if (edits_.is_durable()) {
     for (ParkedEdit& edit : edits_.take_unplaced(why)) report(std::move(edit));
   } else if (dropped > 0) {
     context_->on_refused(*this, Error(why.code(), std::string(why.reason()),
-                                      why.message() + " (" + changes_text(dropped) + " lost)"));
+                                      why.message() + " (" + changes_text(dropped) + " lost)" +
+                                          list_paths(std::exchange(changes, {}))));
   }
-  creation_ = {};
   settle();
-  if (!unsaved) {
-    edits_.reset({});
-    if (context_) context_->on_ended(*this);
-    return;
-  }
-  // The program may create the object anew at once.
-  edits_.journal().recall_before_all_else([self, why](const Result<Kept>& kept) {
-    if (!self->context_) return;  // The next start comes to the same end.
-    if (!kept.ok())
-      return log::warning(
-          "sync", self->url_ + ": what is kept of it cannot be read: " + kept.error().message());
-    Changes changes = find_unsent(*kept);
-    // Unless somebody has subscribed anew meanwhile.
-    if (!self->context_->follows(self->url_)) self->edits_.reset({});
-    if (!changes.empty()) self->report({.why = why, .changes = std::move(changes)});
-  });
   if (context_) context_->on_ended(*this);
+  if (!changes.empty()) report({.why = why, .changes = std::move(changes)});
 }
 
 }  // namespace syncline::sync

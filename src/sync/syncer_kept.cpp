@@ -183,7 +183,8 @@ void Syncer::drop(const std::string& url, std::uint64_t id, Done<void> done) {
       const auto known = replica(*canonical);
       if (!known || !known->resolver().undecided())
         return done(Error(Code::kNotFound, url + " has no conflict to resolve"));
-      return known->drop(done);
+      known->drop();
+      return done({});
     }
     const auto edits = parked_.find(*canonical);
     if (edits == parked_.end() || edits->second.erase(id) == 0)

@@ -1,5 +1,7 @@
 #include "sync/write_rights.hpp"
 
+#include "access/sight.hpp"
+
 namespace syncline::sync {
 namespace {
 
@@ -19,6 +21,17 @@ class KnownAuthors final : public access::Authors {
   const std::string_view identity_;
 };
 
+access::Place place_of(const crdt::Doc& doc, crdt::UnitView unit) {
+  access::Place place;
+  for (;; unit = *crdt::unit_at(doc, *unit.parent.holder)) {
+    place.steps.insert(place.steps.begin(),
+                       {.key = std::string(unit.key.value_or("*")), .element = !unit.key});
+    if (!unit.parent.holder) break;
+  }
+  place.root = unit.parent.root;
+  return place;
+}
+
 }  // namespace
 
 void WriteRights::learn(const Value& access, const std::string& may_write, const std::string& owner,
@@ -26,12 +39,12 @@ void WriteRights::learn(const Value& access, const std::string& may_write, const
   is_read_only_ = may_write == "none";
   foresight_.reset();
   forbids_fine_edits_ = false;
-  if (may_write != "paths") return;
-  if (role == access::Role::kAdmin) return;
+  access_ = access;
   // As Head::subject has it: without tokens, what nobody owns is everybody's.
-  const bool owns = identity_ == owner || role == access::Role::kOwner ||
-                    (role == access::Role::kNone && access::is_anonymous(owner));
-  foresight_ = access::Foresight::of(access, identity_, owns);
+  owns_ = identity_ == owner || role == access::Role::kOwner ||
+          (role == access::Role::kNone && access::is_anonymous(owner));
+  if (may_write != "paths" || role == access::Role::kAdmin) return;
+  foresight_ = access::Foresight::of(access, identity_, owns_);
   forbids_fine_edits_ = !foresight_ && access::tells_change_from_removal(access);
 }
 
@@ -55,9 +68,25 @@ Result<void> WriteRights::check(const content::TreeTouch& touch, crdt::ID since,
   return foresight_->judge(touch, since, KnownAuthors(authors_, own, identity_), url);
 }
 
-bool WriteRights::denies(const crdt::Update& update, const crdt::Doc& doc,
+bool WriteRights::denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
                          const crdt::Doc& own) const {
-  return foresight_->denies(update, doc, KnownAuthors(authors_, own, identity_));
+  return foresight_->denies(rule, update, doc, KnownAuthors(authors_, own, identity_));
+}
+
+std::function<bool(const crdt::Doc&, const crdt::UnitView&)> WriteRights::shown_in(
+    access::ViewMark view, const Value& only) const {
+  const Result<access::Rules> rules = access::Rules::parse(access_);
+  const Result<access::Selection> selection = access::parse_selection(only);
+  access::Subject subject;
+  subject.identity = identity_;
+  subject.owner = owns_;
+  const auto sight =
+      rules.ok() && selection.ok() ? access::Sight::of(*rules, subject, {}, *selection) : nullptr;
+  // Another mark means that the hub has applied facts or rules that only it knows.
+  const bool is_known = sight && sight->mark() == view && !sight->asks_creators();
+  return [=, this](const crdt::Doc& doc, const crdt::UnitView& unit) {
+    return is_known && sight->way_to(place_of(doc, unit), authors_).shown() >= access::Shown::kSome;
+  };
 }
 
 }  // namespace syncline::sync

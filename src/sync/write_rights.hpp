@@ -1,6 +1,7 @@
 // WriteRights: what a client knows about its right to write one object. The hub has the last word.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,7 +9,9 @@
 
 #include "access/authorship.hpp"
 #include "access/foresight.hpp"
+#include "access/view_mark.hpp"
 #include "bus/message.hpp"
+#include "crdt/inspect.hpp"
 
 namespace syncline::sync {
 
@@ -33,10 +36,17 @@ class WriteRights {
   Result<void> check(const content::TreeTouch& touch, crdt::ID since, const crdt::Doc& own,
                      const std::string& url) const;
   /// As Foresight::denies(). REQUIRES: has_path_rules().
-  bool denies(const crdt::Update& update, const crdt::Doc& doc, const crdt::Doc& own) const;
+  bool denies(const std::string& rule, const crdt::Update& update, const crdt::Doc& doc,
+              const crdt::Doc& own) const;
+  /// Returns a test of whether the partial `view` certainly shows a unit of a document. A masked
+  /// unit looks like a deleted one, so only the rules and the selection `only` can tell.
+  std::function<bool(const crdt::Doc&, const crdt::UnitView&)> shown_in(access::ViewMark view,
+                                                                        const Value& only) const;
 
  private:
   const std::string identity_;
+  Value access_;
+  bool owns_ = false;
   bool is_read_only_ = false;
   bool forbids_fine_edits_ = false;
   std::optional<access::Foresight> foresight_;

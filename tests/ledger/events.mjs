@@ -49,7 +49,7 @@ async function resume(run, writer) {
   await run.sync(writer);
   const before = await run.read(writer);
   const writes = await writer.call("resume").catch((error) => {
-    if (![403, 404, 422].includes(error.code)) throw error;
+    if (![403, 404, 409, 422].includes(error.code)) throw error;
     return [];
   });
   await writer.settle();

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
 #include <utility>
 
 #include "base/log.hpp"
@@ -149,7 +148,6 @@ void Journal::try_again() {
 // ---- durability ----
 
 void Journal::saved(std::function<void(Result<void>)> done) {
-  if (recalls_before_all_ > 0) return saved_after_.push_back(std::move(done));
   waiting_.emplace_back(written_, std::move(done));
   ports_.executor.post([weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->finish_saved();
@@ -167,40 +165,23 @@ void Journal::finish_saved() {
 // ---- reading back, folding ----
 
 void Journal::recall(std::function<void(Result<Kept>)> done) {
-  recall(std::numeric_limits<std::uint64_t>::max(), std::move(done));
-}
-
-void Journal::recall_before_all_else(std::function<void(Result<Kept>)> done) {
-  ++batches_;
-  ++recalls_before_all_;
-  recall(seq_, [this, done = std::move(done)](Result<Kept> kept) {
-    done(std::move(kept));
-    --batches_;
-    --recalls_before_all_;
-    append();
-    for (auto& waiting : std::exchange(saved_after_, {})) saved(std::move(waiting));
-  });
-}
-
-void Journal::recall(std::uint64_t upto, std::function<void(Result<Kept>)> done) {
   ++recalls_;
-  ports_.storage.load(url_, [weak = weak_from_this(), upto, done = std::move(done)](
+  ports_.storage.load(url_, [weak = weak_from_this(), done = std::move(done)](
                                 Result<std::optional<storage::Stored>> stored) {
     const auto self = weak.lock();
     if (!self) return;
-    Result<Kept> kept = stored.ok() ? self->complete(*stored, upto) : stored.error();
+    Result<Kept> kept = stored.ok() ? self->complete(*stored) : stored.error();
     if (--self->recalls_ == 0) self->saved_meanwhile_.clear();
     done(std::move(kept));
   });
 }
 
 /// What was read, with what the storage took since, or did not take yet.
-Result<Kept> Journal::complete(const std::optional<storage::Stored>& stored,
-                               std::uint64_t upto) const {
+Result<Kept> Journal::complete(const std::optional<storage::Stored>& stored) const {
   Result<Kept> kept = stored ? read_kept(*stored) : Result<Kept>(Kept());
   for (const auto* records : {&saved_meanwhile_, &unsaved_}) {
     for (const storage::Record& record : *records) {
-      if (!kept.ok() || record.seq > upto) return kept;
+      if (!kept.ok()) return kept;
       if (Result<void> replayed = kept->replay(record); !replayed.ok()) return replayed.error();
     }
   }

@@ -69,19 +69,15 @@ class Journal : public std::enable_shared_from_this<Journal> {
   std::uint64_t next_parked() { return ++last_parked_; }
 
   /// Whether everything written so far would survive power loss.
-  bool is_saved() const { return durable_ == written_ && recalls_before_all_ == 0; }
+  bool is_saved() const { return durable_ == written_; }
   /// Calls `done` once everything written so far would survive power loss, or with the error when
   /// it could not be stored now (it is tried again all the same).
   void saved(std::function<void(Result<void>)> done);
 
   /// What is kept, as a restart would find it. `done` comes in a later turn.
   void recall(std::function<void(Result<Kept>)> done);
-  /// The same without anything that is written from here on. That waits for `done`, and reaches the
-  /// storage as one with what `done` writes; saved() waits for all of it.
-  void recall_before_all_else(std::function<void(Result<Kept>)> done);
 
  private:
-  void recall(std::uint64_t upto, std::function<void(Result<Kept>)> done);
   void stage(std::vector<JournalEntry> entries, Facts facts);
   void append();
   /// What is staged and not on its way, now counted as on its way.
@@ -89,7 +85,7 @@ class Journal : public std::enable_shared_from_this<Journal> {
   void appended(std::size_t records, const Result<storage::Ticket>& result);
   void try_again();
   void finish_saved();
-  Result<Kept> complete(const std::optional<storage::Stored>& stored, std::uint64_t upto) const;
+  Result<Kept> complete(const std::optional<storage::Stored>& stored) const;
   void fold_if_long();
   void fold(Result<Kept> kept, std::size_t covered);
 
@@ -108,9 +104,6 @@ class Journal : public std::enable_shared_from_this<Journal> {
   std::deque<storage::Record> saved_meanwhile_;
   int recalls_ = 0;
   int batches_ = 0;
-  /// Of recall_before_all_else, and who asked for saved() meanwhile.
-  int recalls_before_all_ = 0;
-  std::vector<std::function<void(Result<void>)>> saved_after_;
   bool failing_ = false;
   Backoff backoff_{tuning::kRetryFirst, tuning::kRetryMost};
   Handle retry_;

@@ -81,8 +81,6 @@ class PendingEdits {
   void note_arrival(ByteView update) { outbox_.note_arrival(update); }
 
   bool is_durable() const { return journal_ != nullptr; }
-  /// For reading back. REQUIRES: is_durable().
-  Journal& journal() { return *journal_; }
   Journal::Batch batch() { return Journal::Batch(journal_); }
   /// Stores the entries and the current metadata.
   void store(std::vector<JournalEntry> entries);

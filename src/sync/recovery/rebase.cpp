@@ -8,7 +8,6 @@
 #include "access/view_mark.hpp"
 #include "content/rival.hpp"
 #include "crdt/inspect.hpp"
-#include "crdt/pending_structs.hpp"
 #include "crdt/reapply.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
 #include "sync/trees.hpp"
@@ -31,31 +30,6 @@ bool stands_on(const crdt::Update& update, const crdt::IdSet& units) {
   });
 }
 
-/// Whether `update` deletes something that the hub had kept, and that `doc` may lack because it is
-/// hidden now. Reapplying such a deletion would do nothing.
-bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids, const crdt::Doc& doc) {
-  const auto is_shown = [&doc](const crdt::UnitView* unit, const crdt::IdRange&) {
-    if (unit == nullptr) return true;
-    return unit->key ? !crdt::value_at(doc, unit->parent, *unit->key)->deleted : !unit->is_gc();
-  };
-  for (const auto& [client, ranges] : update.deletes.ranges())
-    for (const crdt::IdSet::Range& range : ranges)
-      for (const crdt::IdMap::Run& run : ids.runs_in({client, range.clock, range.length}))
-        if (!crdt::all_parts(doc, crdt::IdRange{run.to.client, run.to.clock, run.length}, is_shown))
-          return true;
-  return false;
-}
-
-/// Returns the first clock of `structs` at which `doc` has a different unit, if there is one.
-std::optional<crdt::Clock> first_difference(const crdt::Doc& doc,
-                                            const std::vector<crdt::Struct>& structs) {
-  const crdt::Struct& last = structs.back();
-  const crdt::Clock end =
-      std::min(last.id.clock + last.length, crdt::clock_of(doc, last.id.client));
-  const crdt::Clock same = access::same_until(doc, structs, end);
-  return same < end ? std::optional(same) : std::nullopt;
-}
-
 /// Whether the `hub` shows a unit in another place under an ID of `update`, which `local` has
 /// applied. Contents prove nothing, since the hub may mask them.
 bool has_taken_id(const crdt::Update& update, const crdt::Doc& local, const crdt::Doc& hub) {
@@ -71,21 +45,14 @@ bool has_taken_id(const crdt::Update& update, const crdt::Doc& local, const crdt
       update.structs, [&](const auto& of) { return std::ranges::any_of(of.second, is_taken); });
 }
 
-/// If another client has taken IDs of `queue`, then `local` may have its units in place of ours.
-/// Returns a document that has ours, or null if `local` has them.
-std::unique_ptr<crdt::Doc> with_own_units(const crdt::Doc& local, const Queue& queue) {
-  const auto differs = [&local](const auto& of) {
-    return first_difference(local, of.second).has_value();
-  };
-  const auto is_displaced = [&](const Outbox::Entry& entry) {
-    return entry.needs_new_ids && std::ranges::any_of(decoded(*entry.update).structs, differs);
-  };
-  if (std::ranges::none_of(queue, is_displaced)) return nullptr;
-  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.cleanup = false});
-  for (crdt::Update& update : base_updates(without_queue(local, queue))) {
-    crdt::drop_pending(update, *doc);
-    doc->apply(std::move(update));
-  }
+/// If another client has taken IDs of `queue`, the replica's document may have its units in place
+/// of ours. Returns a document that has ours, or null if no ID is taken.
+std::unique_ptr<crdt::Doc> with_own_units(const Kept& confirmed, const Queue& queue) {
+  crdt::IdSet taken;
+  for (const Outbox::Entry& entry : queue)
+    if (entry.needs_new_ids) taken.add(units_of(decoded(*entry.update)));
+  if (taken.empty()) return nullptr;
+  std::unique_ptr<crdt::Doc> doc = base_before(confirmed, queue, taken);
   for (const Outbox::Entry& entry : queue) doc->apply(decoded(*entry.update));
   return doc;
 }
@@ -108,7 +75,7 @@ void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& option
 class Rebaser {
  public:
   Rebaser(crdt::Doc& before, crdt::Doc& doc, const Queue& queue, const RebaseOptions& options)
-      : own_(with_own_units(before, queue)),
+      : own_(with_own_units(options.confirmed, queue)),
         before_(own_ ? *own_ : before),
         doc_(doc),
         options_(options),
@@ -118,9 +85,12 @@ class Rebaser {
       arrived_.add(entry.arrived);
       if (!entry.needs_new_ids || !options.has_same_ids) continue;
       const crdt::Update update = decoded(*entry.update);
-      for (const auto& [client, structs] : update.structs)
-        if (const std::optional<crdt::Clock> taken = first_difference(doc, structs))
-          known_.set(client, std::min(*taken, known_.get(client)));
+      for (const auto& [client, structs] : update.structs) {
+        const crdt::Clock end =
+            std::min(structs.back().id.clock + structs.back().length, known_.get(client));
+        if (const crdt::Clock same = access::same_until(doc, structs, end); same < end)
+          known_.set(client, same);
+      }
     }
   }
 
@@ -150,7 +120,7 @@ class Rebaser {
         [this](crdt::ID ours, crdt::SharedType& rival) { return yield(ours, rival); });
     if (view_ != old_view_ && view_ != access::kWholeView)
       for (Outbox::Entry* entry : rest)
-        entry->refused = entry->refused || deletes_masked(decoded(*entry->update), ids, doc_);
+        entry->refused = entry->refused || deletes_masked(decoded(*entry->update), ids);
     // No client can restore acknowledged units that the hub lost before a compaction.
     crdt::IdSet written = options_.has_same_ids
                               ? crdt::IdSet()
@@ -197,12 +167,27 @@ class Rebaser {
     return aliases;
   }
 
+  /// Whether `update` deletes something that the hub had kept, and that the new view may hide.
+  /// Reapplying such a deletion would do nothing.
+  bool deletes_masked(const crdt::Update& update, const crdt::IdMap& ids) const {
+    const auto is_there = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
+      if (unit == nullptr) return true;
+      return unit->key ? !crdt::value_at(doc_, unit->parent, *unit->key)->deleted : !unit->is_gc();
+    };
+    return !crdt::all_parts(before_, update.deletes, [&](const auto* old, const auto& part) {
+      return old == nullptr || old->is_gc() || options_.is_shown(before_, *old) ||
+             std::ranges::all_of(ids.runs_in(part), [&](const crdt::IdMap::Run& run) {
+               return crdt::all_parts(doc_, {run.to.client, run.to.clock, run.length}, is_there);
+             });
+    });
+  }
+
   /// Returns whether `entry` is rejected. If so, marks it and notes its units.
   bool rejects(Outbox::Entry& entry, const crdt::Update& update) {
     if (!options_.has_same_ids && options_.ids == nullptr) return entry.refused = true;
     if (!has_reached(update, known_)) {
       if (options_.is_read_only && !update.structs.empty()) entry.refused = true;
-      if (note_contents(update)) entry.refused = true;
+      if (note_contents(update) || overlap(update.deletes, moved_)) entry.refused = true;
     } else if (!entry.refused && !entry.relayed && options_.has_same_ids &&
                stands_on(update, rejected_)) {
       // The hub's answer has not arrived, but its state shows what it has left out.
@@ -218,7 +203,19 @@ class Rebaser {
       });
     rejected_.add(minus(units_of(update), units_below(known_)));
     while (note_contents(update)) continue;
+    if (!elements_among(update.deletes).empty())
+      moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  crdt::IdSet elements_among(const crdt::IdSet& units) const {
+    crdt::IdSet elements;
+    crdt::all_parts(before_, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit != nullptr && !unit->is_gc() && unit->parent.kind == crdt::TypeKind::kArray)
+        elements.add(part.client, part.clock, part.length);
+      return true;
+    });
+    return elements;
   }
 
   /// Notes the items of `update` that belong to `contents_`. Returns whether any is new.
@@ -305,6 +302,9 @@ class Rebaser {
   /// The rejected units that leave no place for a later write: the content of containers, and the
   /// members that the hub has denied by their path.
   crdt::IdSet contents_;
+  /// The list elements of rejected edits that also removed some. Those are back, so an edit that
+  /// moves one of these again would double it.
+  crdt::IdSet moved_;
   bool has_misfit_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
@@ -329,8 +329,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
   if (std::ranges::any_of(queue, &Outbox::Entry::refused))
-    out.rejected = describe_rejected(*options.confirmed, queue,
-                                     options.has_same_ids ? out.doc.get() : nullptr);
+    out.rejected =
+        describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr);
   std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(out.rejected.changes));
   return out;
 }

@@ -10,6 +10,7 @@
 
 #include "content/tree.hpp"
 #include "crdt/id_map.hpp"
+#include "crdt/inspect.hpp"
 #include "object/anchor.hpp"
 #include "sync/recovery/rejected_edits.hpp"
 
@@ -27,12 +28,14 @@ struct RebaseOptions {
   std::uint32_t shift = kClientShift;
   /// Whether the hub would reject every edit that it lacks.
   bool is_read_only = false;
-  /// The hub's state before the queue. It describes rejected edits, and may be null without any.
-  const Kept* confirmed = nullptr;
+  /// The hub's state before the queue.
+  Kept confirmed = {};
   /// The client-side access check, if any.
   content::Tree::Gate may_edit = {};
   /// If set, tells whether the hub would deny an update of a document.
   std::function<bool(const crdt::Update&, const crdt::Doc&)> is_denied = {};
+  /// Tells whether a changed view certainly shows a unit of the old document.
+  std::function<bool(const crdt::Doc&, const crdt::UnitView&)> is_shown = {};
 };
 
 struct Rebased {

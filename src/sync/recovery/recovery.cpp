@@ -14,13 +14,17 @@ constexpr std::string_view kIdTaken = "client_id_taken";
 
 }  // namespace
 
-void Recovery::note_rejection(Outbox::Entry& entry, const Error& why, crdt::IdSet units) {
-  const bool is_about_ids = why.reason() == kIdTaken || why.reason() == "gap";
+void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why,
+                              crdt::IdSet units) {
+  const bool is_about_ids = why.reason == kIdTaken || why.reason == "gap";
   // Under new IDs, an import would be there twice once its authors deliver it.
   entry.needs_new_ids = is_about_ids && !remade_ && !entry.relayed;
   entry.refused = !entry.needs_new_ids;
   entry.refused_units = std::move(units);
-  if (!refused_) refused_ = why;
+  if (!refused_) {
+    refused_.emplace(why.code, why.reason, why.message);
+    refusing_rule_ = why.rule;
+  }
   rebuild_cause_ = "refused";
   if (!entry.missing) return;
   if (!not_taken_back_) not_taken_back_.emplace();
@@ -99,14 +103,16 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
       .has_same_ids = copy.position ? copy.position->incarnation == answer.position.incarnation
                                     : view_changed_ && copy.is_joining,
       .is_read_only = refused_ && answer.may_write == "none",
-      .confirmed = &confirmed,
-      .may_edit = [&copy](const content::TreeTouch& touch) {
-        return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
-      }};
-  // Each denial by the hub costs a rebuild, so after the first one the client applies the rules.
+      .confirmed = confirmed,
+      .may_edit =
+          [&copy](const content::TreeTouch& touch) {
+            return copy.rights.check(touch, {touch.type->doc().client(), 0}, copy.doc, copy.url);
+          },
+      .is_shown = copy.rights.shown_in(access::view_of_copy(hub->state_vector()), copy.only)};
+  // Each denial by the hub costs a rebuild, so the client applies that rule to the other edits.
   if (refused_ && refused_->reason() == "denied" && copy.rights.has_path_rules())
-    options.is_denied = [&copy](const crdt::Update& update, const crdt::Doc& doc) {
-      return copy.rights.denies(update, doc, copy.doc);
+    options.is_denied = [&](const crdt::Update& update, const crdt::Doc& doc) {
+      return copy.rights.denies(refusing_rule_, update, doc, copy.doc);
     };
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
@@ -133,9 +139,9 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
 
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
   out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
-  // Other clients restore what the hub has lost under their own IDs.
-  if (!(is_id_taken && not_taken_back_ && options.has_same_ids))
-    add_hub_losses(out, copy, queue, options.has_same_ids);
+  // A hub whose log goes on has lost nothing. Other clients restore losses under their own IDs.
+  if (!answer.complete && !(is_id_taken && not_taken_back_ && options.has_same_ids))
+    add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
   std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });
   const crdt::ClientId client = copy.doc.client();
   if (!compacted_ && !is_id_taken &&
@@ -150,12 +156,12 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
 }
 
 /// Adds the acknowledged content that a hub has lost because it was restored from a backup.
-void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Queue& queue,
-                              bool has_same_ids) const {
+void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confirmed,
+                              const Queue& queue, bool has_same_ids) const {
   crdt::Doc& hub = *out.rebased.doc;
   if (has_same_ids) {
     ParkedEdit& beyond = out.losses.emplace_back(
-        find_beyond(copy.doc, hub, queue, not_taken_back_.value_or(crdt::IdSet())));
+        find_beyond(confirmed, queue, copy.doc, hub, not_taken_back_.value_or(crdt::IdSet())));
     beyond.why = !beyond.lost ? out.why
                               : Error(out.why.code(), "lost",
                                       "the hub has lost part of " + copy.url +

@@ -26,6 +26,8 @@ class Recovery {
     /// The hub had lost the object.
     bool was_missing = false;
     const WriteRights& rights;
+    /// The selected paths of this subscription.
+    const Value& only;
   };
   /// What to do with the answer to a subscription.
   enum class Step { kMerge, kRebase, kAskAgain, kAskLater, kAskWhole };
@@ -49,7 +51,7 @@ class Recovery {
   /// An existing object takes the place of one that began here.
   void note_drop() { rebuild_cause_ = kDropped; }
   /// Marks `entry`, of which the hub has recorded the IDs of `units` without their content.
-  void note_rejection(Outbox::Entry& entry, const Error& why, crdt::IdSet units);
+  void note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why, crdt::IdSet units);
   /// Whether rejected edits are on their way again. They are not tried a third time.
   void set_remade(bool remade) { remade_ = remade; }
   /// Returns whether a creation among the `tentative` units of `doc` has a rival, in `parts` or
@@ -99,7 +101,8 @@ class Recovery {
 
   /// Explains the writes that are undone although the hub has not rejected them.
   Error why_undone(const std::string& url) const;
-  void add_hub_losses(Outcome& out, const Copy& copy, const Queue& queue, bool has_same_ids) const;
+  void add_hub_losses(Outcome& out, const Copy& copy, const Kept& confirmed, const Queue& queue,
+                      bool has_same_ids) const;
 
   bool compacted_ = false;
   bool has_rival_ = false;
@@ -108,6 +111,7 @@ class Recovery {
   bool needs_download_ = false;
   /// The first rejection since the last rebase.
   std::optional<Error> refused_;
+  std::string refusing_rule_;
   std::string rebuild_cause_;
   /// Set if the hub has rejected content that it had lost: the IDs that it has recorded of it.
   std::optional<crdt::IdSet> not_taken_back_;

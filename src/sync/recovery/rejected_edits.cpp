@@ -3,12 +3,10 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "access/same_units.hpp"
 #include "access/view_mark.hpp"
-#include "base/check.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
 #include "crdt/wire.hpp"
@@ -46,10 +44,24 @@ struct Untaken {
   }
 };
 
+/// The last value of the key that a unit is a value of; nullopt for other units, and for none.
+std::optional<crdt::UnitView> value_beside(const crdt::UnitView* unit, const crdt::Doc& doc) {
+  if (unit == nullptr || !unit->key) return std::nullopt;
+  return crdt::value_at(doc, unit->parent, *unit->key);
+}
+
 /// What is in `here` and not in `room`, as far as it is `untaken`. What stands in the place of
 /// something is an update.
 Changes changes_of(const Untaken& untaken, crdt::Doc& room, crdt::Doc& here) {
-  Changes removed = object::restorable_difference(room, *without(room, untaken.deletes));
+  // A key is not removed if another edit has written it since.
+  crdt::DeleteSet deletes;
+  crdt::all_parts(room, untaken.deletes, [&](const crdt::UnitView* unit, const auto& part) {
+    const auto now = value_beside(unit, here);
+    if (!now || now->deleted || untaken.units.contains(now->id))
+      deletes.add(part.client, part.clock, part.length);
+    return true;
+  });
+  Changes removed = object::restorable_difference(room, *without(room, deletes));
   Changes added = object::restorable_difference(*without(here, untaken.units), here);
   for (Change& change : added) {
     const auto before = std::ranges::find_if(removed, [&](const Change& removal) {
@@ -75,12 +87,6 @@ void close_gaps(crdt::Update& update, const crdt::Doc& doc) {
     if (known < next)
       structs.insert(structs.begin(), {.id = {client, known}, .length = next - known});
   }
-}
-
-/// The last value of the key that a unit is a value of; nullopt for other units, and for none.
-std::optional<crdt::UnitView> value_beside(const crdt::UnitView* unit, const crdt::Doc& doc) {
-  if (unit == nullptr || !unit->key) return std::nullopt;
-  return crdt::value_at(doc, unit->parent, *unit->key);
 }
 
 /// Of the keys at which something is deleted, the values that the document itself put on top.
@@ -145,57 +151,10 @@ crdt::IdSet put_on_top(crdt::Doc& doc, const Outbox::Entry& entry, const crdt::I
   return crdt::bring_back(doc, minus(std::move(hidden), undone));
 }
 
-/// What the room had before the queue came. By now it may have told us to delete refused parts of
-/// it, and what was never seen cannot be missed: such deletions are left out. So is what came under
-/// ids of what is `untaken`, or of what is nothing in the `room` by now: it would hide what was
-/// written here, and what stands on that.
-std::unique_ptr<crdt::Doc> base_before(const Kept& kept, const Queue& queue, const crdt::Doc& room,
-                                       crdt::IdSet untaken) {
-  crdt::IdSet queued;
-  for (const Outbox::Entry& entry : queue) {
-    const crdt::Update update = decoded(*entry.update);
-    untaken.add(emptied(update, room));
-    queued.add(units_of(update));
-  }
-  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0, .gc = false});
-  for (crdt::Update& update : base_updates(kept)) {
-    update.deletes = minus(std::move(update.deletes), queued);
-    drop_from(update, untaken);
-    doc->apply(std::move(update));
-  }
-  return doc;
-}
-
-/// Of values that are deleted in a document, drops those in whose place `written` units stand: that
-/// is what deleted them, and no deletion says so.
-void drop_replaced(crdt::DeleteSet& deletes, const crdt::IdSet& written, const crdt::Doc& doc) {
-  using Entry = std::tuple<std::string_view, std::optional<crdt::ID>, std::string_view>;
-  const auto each = [&doc](const crdt::IdSet& set, const auto& visit) {
-    crdt::all_parts(doc, set, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
-      if (unit != nullptr && unit->key)
-        visit(Entry{unit->parent.root, unit->parent.holder, *unit->key}, part);
-      return true;
-    });
-  };
-  std::set<Entry> replaced;
-  each(written, [&](const Entry& entry, const crdt::IdRange&) { replaced.insert(entry); });
-  if (replaced.empty()) return;
-  const crdt::DeleteSet all = deletes;
-  each(all, [&](const Entry& entry, const crdt::IdRange& range) {
-    if (replaced.contains(entry)) deletes.remove(range.client, range.clock, range.length);
-  });
-}
-
-/// Drops the units of `doc` that are inside one of `containers`, whose deletion took them along.
-void drop_contained(crdt::DeleteSet& deletes, const crdt::IdSet& containers, const crdt::Doc& doc) {
-  const crdt::DeleteSet all = deletes;
-  crdt::all_parts(doc, all, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
-    std::optional<crdt::ID> holder = unit != nullptr ? unit->parent.holder : std::nullopt;
-    while (holder && !containers.contains(*holder))
-      holder = crdt::unit_at(doc, *holder)->parent.holder;
-    if (holder) deletes.remove(part.client, part.clock, part.length);
-    return true;
-  });
+crdt::IdSet written_by(const Queue& queue) {
+  crdt::IdSet units;
+  for (const Outbox::Entry& entry : queue) units.add(units_of(decoded(*entry.update)));
+  return units;
 }
 
 bool has_place(const Change& change, crdt::Doc& room) {
@@ -210,24 +169,36 @@ bool has_place(const Change& change, crdt::Doc& room) {
 
 }  // namespace
 
+std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue,
+                                       const crdt::IdSet& taken) {
+  const crdt::IdSet queued = written_by(queue);
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 0, .gc = false});
+  for (crdt::Update& update : base_updates(confirmed)) {
+    update.deletes = minus(std::move(update.deletes), queued);
+    drop_from(update, taken);
+    doc->apply(std::move(update));
+  }
+  return doc;
+}
+
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub) {
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
   Untaken untaken;
-  crdt::IdSet surviving;
   for (const Outbox::Entry& entry : queue) {
     crdt::Update update = decoded(*entry.update);
     if (entry.refused) {
       // The hub deletes rejected units, and that may have arrived without its answer.
       untaken.add(update, base && !entry.relayed ? emptied(update, room) : entry.refused_units,
                   room);
-      continue;
+    } else if (base && base->unmet(update).empty()) {
+      base->apply(std::move(update));
     }
-    surviving.add(units_of(update));
-    if (base && base->unmet(update).empty()) base->apply(std::move(update));
   }
+  crdt::IdSet taken = untaken.units;
+  for (const Outbox::Entry& entry : queue) taken.add(emptied(decoded(*entry.update), room));
   RejectedEdits rejected;
-  const auto here = base_before(confirmed, queue, room, untaken.units);
+  const auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);
   for (const Outbox::Entry& entry : queue) {
     if (entry.refused && !rejected.before) rejected.before = value_of(*here);
@@ -236,28 +207,9 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
     rejected.count += entry.changes;
     untaken.units.add(put_on_top(*here, entry, untaken.units, undone));
   }
-  if (base) drop_replaced(untaken.deletes, minus(std::move(surviving), undone), *here);
   rejected.after = value_of(*here);
   rejected.changes = changes_of(untaken, room, *here);
   return rejected;
-}
-
-Kept without_queue(const crdt::Doc& local, const Queue& queue) {
-  crdt::IdSet queued;
-  for (const Outbox::Entry& entry : queue)
-    if (!entry.relayed) queued.add(units_of(decoded(*entry.update)));
-  crdt::Update state = base_updates({.base = {share(local.encode_state_as_update_v1())}}).front();
-  drop_from(state, queued);
-  state.deletes = minus(std::move(state.deletes), queued);
-  return {.base = {share(crdt::encode_update_v1(state))}};
-}
-
-Changes find_unsent(const Kept& kept) {
-  Queue queue;
-  if (kept.first) queue.push_back({.update = kept.first, .refused = true});
-  for (const Made& made : kept.queue)
-    queue.push_back({.update = made.update, .relayed = made.relayed, .refused = true});
-  return describe_rejected(kept, queue, nullptr).changes;
 }
 
 Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub) {
@@ -270,21 +222,16 @@ Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub) {
   return changes;
 }
 
-ParkedEdit find_beyond(crdt::Doc& local, crdt::Doc& hub, const Queue& queue,
+ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local, crdt::Doc& hub,
                        const crdt::IdSet& refused) {
   Untaken beyond{.units = refused, .deletes = {}};
   const crdt::StateVector clocks = hub.state_vector();
-  beyond.add(decoded(local.encode_state_as_update_v1(clocks)), {}, hub);
-  crdt::IdSet queued;
-  for (const Outbox::Entry& entry : queue) queued.add(units_of(decoded(*entry.update)));
+  beyond.add(decoded(base_document(confirmed, 0)->encode_state_as_update_v1(clocks)), {}, hub);
+  const crdt::IdSet queued = written_by(queue);
   beyond.units = minus(std::move(beyond.units), queued);
   // A deletion in another view may stand for hidden content.
   if (access::view_of_copy(clocks) != access::view_of_copy(local.state_vector()))
     beyond.deletes = {};
-  const crdt::DeleteSet all = beyond.deletes;
-  beyond.deletes = minus(all, deleted_by(queue));
-  drop_replaced(beyond.deletes, queued, local);
-  drop_contained(beyond.deletes, minus(all, beyond.deletes), hub);
   if (beyond.units.empty() && beyond.deletes.empty()) return {};
   ParkedEdit found{.changes = changes_of(beyond, hub, local)};
   if (!refused.empty()) return found;

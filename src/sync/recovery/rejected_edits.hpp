@@ -1,6 +1,7 @@
 // Describes the edits that the hub lacks as change records, which a program can read and resume.
 #pragma once
 
+#include <memory>
 #include <optional>
 
 #include "sync/queue/kept.hpp"
@@ -23,18 +24,17 @@ struct RejectedEdits {
 /// the queue was made. `hub` is the hub's newer state under the same IDs, or null.
 RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub);
 
-/// Returns a substitute for the confirmed state. It lacks the content that `queue` has deleted.
-Kept without_queue(const crdt::Doc& local, const Queue& queue);
-
-/// Returns the local edits that the hub lacks, as far as the journal knows.
-Changes find_unsent(const Kept& kept);
+/// Returns the state on which `queue` was made. It leaves out the deletions of queued units, and
+/// all that has arrived under the `taken` IDs, which would hide the queued writes.
+std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue,
+                                       const crdt::IdSet& taken);
 
 /// Returns the changes of `queue` that `hub`, the state in a new view, has no place for.
 Changes find_unplaced(const Kept& confirmed, Queue queue, crdt::Doc& hub);
 
-/// Returns the `changes` and `lost` of the acknowledged content in `local` that `hub` has lost.
+/// Returns the `changes` and `lost` of the `confirmed` content of `local` that `hub` has lost.
 /// `refused`: the part of it whose IDs the hub has recorded without their content.
-ParkedEdit find_beyond(crdt::Doc& local, crdt::Doc& hub, const Queue& queue,
+ParkedEdit find_beyond(const Kept& confirmed, const Queue& queue, crdt::Doc& local, crdt::Doc& hub,
                        const crdt::IdSet& refused);
 
 /// Returns the part of a ParkedEdit::lost that no other client has restored in `now`.

@@ -116,25 +116,6 @@ TEST_F(JournalTest, WhatBecomesDurableWhileItIsReadBackIsNotMissing) {
   EXPECT_EQ((*recalled)->facts.owner, kAlice);
 }
 
-TEST_F(JournalTest, SavedWaitsForWhatFollowsAReadBeforeAllElse) {
-  SlowReads storage(executor_);
-  const auto one = std::make_shared<Journal>(
-      JournalPorts{.executor = executor_, .clock = executor_, .storage = storage}, kUrl);
-  one->write({made(1)}, {.owner = kAlice});
-  executor_.run();
-  one->recall_before_all_else([&](const Result<Kept>&) { one->write({made(2)}); });
-  std::optional<std::size_t> saved;
-  one->saved([&](const Result<void>&) {
-    storage.MemoryStorage::load(kUrl, [&](const Result<std::optional<storage::Stored>>& stored) {
-      saved = (*stored)->tail.size();
-    });
-  });
-  executor_.run();
-  EXPECT_FALSE(saved);
-  executor_.advance(std::chrono::milliseconds(1));
-  EXPECT_EQ(saved, 2u);
-}
-
 TEST_F(JournalTest, AFieldsChangeWritesNoMoreThanItself) {
   const auto one = journal();
   crdt::Doc large({.client = 9});

@@ -30,12 +30,15 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
     start_bob();
   }
 
-  void deny(const Value& action, const Value& path) {
+  /// Denies `action` to Bob, with one rule for each of the paths.
+  void deny(const Value& action, const Value& path, const Value& other_path = {}) {
     Value access = Value::parse(R"({"rules": [{"effect": "allow", "who": "*",
         "actions": ["read", "subscribe", "presence", "write", "administer", "delete"]}]})");
     Value::Array rules = access["rules"].items();
-    rules.push_back(
-        Value::object({{"effect", "deny"}, {"actions", action}, {"who", kBob}, {"path", path}}));
+    for (const Value& each : {path, other_path})
+      if (each.is_string())
+        rules.push_back(Value::object(
+            {{"effect", "deny"}, {"actions", action}, {"who", kBob}, {"path", each}}));
     access.set("rules", std::move(rules));
     done([&](auto then) { alice_->syncer->set_access(kBoard, access, 0, then); }).or_throw();
   }
@@ -168,6 +171,54 @@ TEST_P(RecoveryTest, OtherExceptionsAndCaughtDenialsLeaveTheTransaction) {
   settle();
 
   EXPECT_EQ(hers_->get(), Value::object({{"wallet", 90}, {"pot", 0}, {"note", "kept"}}));
+}
+
+TEST_P(RecoveryTest, AnInnerTransactionThatIsRejectedHalfwayUndoesTheOuterOne) {
+  begin(accounts_);
+  deny("write", "/pot");
+
+  EXPECT_THROW(his_->transact([&] { EXPECT_THROW(transfer(), Error); }), Error);
+  his_->transact([&] {
+    (*his_)["note"] = "kept";
+    EXPECT_THROW(his_->transact([&] { (*his_)["pot"] = 30; }), Error);
+  });
+  settle();
+
+  EXPECT_EQ(hers_->get(), Value::object({{"wallet", 100}, {"pot", 0}, {"note", "kept"}}));
+}
+
+TEST_P(RecoveryTest, EachRuleThatDeniesQueuedEditsHasItsOwnReport) {
+  begin(accounts_);
+  go_offline();
+  for (int amount = 1; amount <= 3; ++amount) {
+    (*his_)["wallet"] = amount;
+    (*his_)["pot"] = amount;
+  }
+  deny("write", "/pot", "/wallet");
+  go_online();
+
+  EXPECT_EQ(hers_->get(), accounts_);
+  EXPECT_EQ(bob_->refused, (std::vector<std::string>{"denied", "denied"}));
+}
+
+TEST_P(RecoveryTest, AMoveIsNotResumedIfItsRecordHasChanged) {
+  if (GetParam() == Mode::kInMemory) return;
+  begin(Value::parse(R"({"todo": [{"id": "a"}], "done": []})"));
+  go_offline();
+  make(*his_, Value::parse(R"([["remove", "/todo/0"], ["push", "/done", {"id": "a"}]])"));
+  deny("add", "/done/*");
+  go_online();
+  deny("add", "/other/*");
+  hers_->at("/todo/0/title") = "Saw";
+  settle();
+
+  const std::uint64_t id = bob_->syncer->parked().front().id;
+  const Result<void> resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
+  settle();
+
+  ASSERT_FALSE(resumed.ok());
+  EXPECT_EQ(resumed.error().reason(), "moved_meanwhile");
+  EXPECT_EQ(hers_->get(), Value::parse(R"({"todo": [{"id": "a", "title": "Saw"}], "done": []})"));
 }
 
 TEST_P(RecoveryTest, AnEditStaysWholeIfItsRejectionIsLost) {
