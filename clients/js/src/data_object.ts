@@ -43,7 +43,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private reporting: boolean;
   private over: SynclineError | null = null;
   private readonly questions = new Questions(
-    () => this.replica.channel,
+    () => this.replica.channel.id,
     (message) => this.wire.send(message),
   );
 
@@ -206,7 +206,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
 
   /** @internal The number of the channel in use, or 0. */
   get channel(): number {
-    return this.replica.channel;
+    return this.replica.channel.id;
   }
 
   /** @internal Queues the view writes of this turn. */
@@ -296,7 +296,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {
-      const { channel } = this.replica;
+      const { channel } = this;
       if (channel !== 0) this.wire.send({ type: "presence", request: 0, channel, awareness });
     });
   }

@@ -5,6 +5,7 @@
 // still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
 import * as Y from "yjs";
 import type { Cause } from "./changes.js";
+import { Channel } from "./channel.js";
 import { CORRECTION } from "./codec.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
 import { isUnusedRoom } from "./creation.js";
@@ -30,27 +31,18 @@ import { Selection } from "./selection.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
 import { successorsOf } from "./successors.js";
-import { creationsIn, encodeMarks, Marks } from "./tentative/marks.js";
+import { creationsIn, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
 import type { Units } from "./updates.js";
-import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
+import { viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
-/** Milliseconds until an update that the hub could not process is sent again. */
-const RETRY_PAUSE = 1000;
-/** Retries of content that only other clients can restore. By then they are back at a restarted hub. */
-const RETRIES_FOR_OTHERS = 30;
-/** A `gap` counts as this many of those retries, because the hub waits 5 s before it answers. */
-const RETRIES_PER_GAP = 5;
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
 const SETBACKS_MAX = 8;
-/** The most that a message adds to the size of its update. */
-const MESSAGE_OVERHEAD = 64;
 
-const NO_MARKS = new Uint8Array();
 const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
 /** What a replica needs from its data object. */
@@ -70,8 +62,7 @@ export interface ReplicaHost {
 
 export class Replica {
   readonly rights: Rights;
-  /** The number of the channel in use, or 0. */
-  channel = 0;
+  readonly channel: Channel;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
   readonly compactions = new Compactions();
@@ -81,8 +72,6 @@ export class Replica {
   private readonly notices: Notices;
   private readonly recovery: Recovery;
   private cause: Cause = "refused";
-  /** A channel that was ended for a rebuild. The answers that were on their way still count. */
-  private draining = 0;
   private incarnation = "";
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
@@ -90,8 +79,6 @@ export class Replica {
   /** The stored base, from the last read until the next subscription. */
   private stored: (() => Uint8Array[]) | null = null;
   private applying = false;
-  private retries = 0;
-  private retry: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
     private readonly wire: Wire,
@@ -99,7 +86,8 @@ export class Replica {
     private readonly host: ReplicaHost,
     readonly journal: Journal | null,
   ) {
-    this.rights = new Rights(wire, url, () => this.channel !== 0);
+    this.channel = new Channel(wire, this);
+    this.rights = new Rights(wire, url, () => this.channel.isOpen);
     this.notices = new Notices(url, wire.rejected);
     this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
   }
@@ -209,7 +197,7 @@ export class Replica {
     const { channel, epoch, owner, access, position, durable, schema } = message;
     const { whole, creation, doc } = this;
     this.closeChannel();
-    this.setChannel(channel);
+    this.channel.open(channel);
     const from = this.incarnationAt(position.incarnation);
     if (this.needsIdMaps(from, position.incarnation)) return this.reopen();
     const clocks = Y.decodeStateVector(message.state_vector);
@@ -227,14 +215,14 @@ export class Replica {
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
-    const { outbox, recovery, notices, url, compactions, bytesMax } = this;
+    const { outbox, recovery, notices, url, compactions, channel: { bytesMax } } = this;
     const isNew = this.position === null && !this.journal;
     const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
     if (cause !== "refused") this.cause = cause;
     const hub = { updates: message.missing.map(({ update }) => unmarked(update)), incarnation: position.incarnation, clocks: message.complete ? clocks : undefined };
     if (!recovery.rebase(doc, hub, position, origin)) return this.reopen();
     this.position = position;
-    this.cancelRetry();
+    this.channel.cancelRetry();
     this.continueRebuild();
   }
 
@@ -254,7 +242,7 @@ export class Replica {
   /** Ends the subscription. Edits that can never reach the hub are kept as rejected. */
   stop(error: SynclineError): void {
     this.closeChannel();
-    clearTimeout(this.retry);
+    this.channel.cancelRetry();
     if (error.code === 410 || (!this.journal && (error.code === 403 || error.code === 404))) this.notices.add(error, [], this.recovery.abandon(this.doc));
     if (error.code === 410) this.journal?.clear();
     this.reportRefusals(({ edit }) => edit !== null);
@@ -302,7 +290,7 @@ export class Replica {
     if (deletions) outbox.take(({ relayed, keys, marks }) => relayed && keys.length === 0 && marks.length === 0);
     this.addLost(message);
     const more = hasMore(doc, message.state_vector, outbox.items);
-    if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.bytesMax });
+    if (mayWrite && !this.creation && (more || deletions)) outbox.addMissing(doc, message.state_vector, { own: first, bytesMax: this.channel.bytesMax });
     if (diverges) {
       this.recovery.begin({ wait: tainted });
       return false;
@@ -315,7 +303,7 @@ export class Replica {
   }
 
   private addLost({ state_vector }: MessageOf<"subscribed">): void {
-    if (this.stored && this.mayWrite && !this.creation) this.outbox.addLost(this.doc, this.stored, state_vector, this.bytesMax);
+    if (this.stored && this.mayWrite && !this.creation) this.outbox.addLost(this.doc, this.stored, state_vector, this.channel.bytesMax);
     this.stored = null;
   }
 
@@ -349,8 +337,8 @@ export class Replica {
   private enqueue(edit: Edit): void {
     const item = this.outbox.add(edit);
     this.journal?.queued(item, this.doc);
-    if (this.channel === 0 && !this.rebuilding) {
-      this.outbox.mergeBacklog(this.doc, this.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
+    if (!this.channel.isOpen && !this.rebuilding) {
+      this.outbox.mergeBacklog(this.doc, this.channel.bytesMax, this.rights.metadata.schema !== null, (merged) => this.journal?.merged(merged, this.doc));
     }
     this.host.emit("pending", this.pending);
     this.sendQueue();
@@ -364,36 +352,27 @@ export class Replica {
     return this.rights.metadata.mayWrite !== "none";
   }
 
-  /** The size of the largest update that a message can carry. */
-  private get bytesMax(): number {
-    return this.wire.messageBytesMax - MESSAGE_OVERHEAD;
-  }
-
   private sendQueue(): void {
-    if (this.channel === 0 || this.rebuilding) return;
+    if (!this.channel.isOpen || this.rebuilding) return;
     // The hub has answered what a provisional edit was waiting for.
     if (this.outbox.items[0]?.original) return this.rebuild({ wait: false });
     // A schema validates only the result of an update, so there each edit is sent by itself.
-    if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.bytesMax)) this.host.emit("pending", this.pending);
+    if (this.rights.metadata.schema === null && this.outbox.mergeUnsent(this.channel.bytesMax)) this.host.emit("pending", this.pending);
     // A listener's write may send the queue meanwhile.
     for (const item of this.outbox.unsent) if (item.sequence === 0 && (this.rebuilding || item.original || !this.post(item, item))) return;
   }
 
   /** Sends `edit` for `item`. Returns false if it could not. */
   private post(item: Queued, edit: Edit): boolean {
-    if (edit.update.length <= this.bytesMax) return this.outbox.send(item, edit);
+    if (edit.update.length <= this.channel.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
-    const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.bytesMax} bytes`;
+    const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.channel.bytesMax} bytes`;
     this.reject(item, new SynclineError(413, "too_large", message), [], true);
     return false;
   }
 
-  private transmit({ update, relayed, marks, madeIn }: Edit, sequence: number): boolean {
-    // The hub also rejects a tentative update that another tab has reapplied meanwhile.
-    const tentative = (marks.length > 0 || madeIn || this.journal) && this.wire.tentative ? encodeMarks(marks, unitsOfView(madeIn)) : null;
-    const fits = tentative && update.length + tentative.length <= this.bytesMax;
-    const type = this.wire.wholeUpdates ? "whole_update" : fits ? "tentative_update" : "update";
-    if (this.channel === 0 || !this.wire.send({ type, request: 0, channel: this.channel, sequence, relayed, update, tentative: fits ? tentative : NO_MARKS })) return false;
+  private transmit(edit: Edit, sequence: number): boolean {
+    if (!this.channel.transmit(edit, sequence, this.journal !== null)) return false;
     this.trace("syncer", "bus", "post report change");
     return true;
   }
@@ -419,12 +398,12 @@ export class Replica {
 
   received(message: Message): void {
     this.host.seal();
-    if ("channel" in message && message.channel !== this.channel && message.type !== "ack" && message.type !== "update_refused") return;
+    if ("channel" in message && message.channel !== this.channel.id && message.type !== "ack" && message.type !== "update_refused") return;
     switch (message.type) {
       case "updated":
         return this.updated(message);
       case "ack":
-        if (message.channel === this.channel) this.advance(message.seq);
+        if (message.channel === this.channel.id) this.advance(message.seq);
         return this.acknowledged(message.upto);
       case "update_refused":
         return this.updateRefused(message);
@@ -463,7 +442,7 @@ export class Replica {
 
   private advanceConfirmed(): void {
     this.host.seal();
-    if (this.position && this.channel !== 0 && !this.rebuilding && !this.selection.view) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
+    if (this.position && this.channel.isOpen && !this.rebuilding && !this.selection.view) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
   private collides(parts: Part[]): boolean {
@@ -543,7 +522,7 @@ export class Replica {
       this.compactions.want(this.incarnation);
       return this.reopen();
     }
-    if (code === 503) return reason === "view_changed" ? this.reopen() : this.retryLater();
+    if (code === 503) return reason === "view_changed" ? this.reopen() : this.channel.retryLater();
     // An explanation may follow the reason: "kicked: be kind".
     this.host.end(new SynclineError(code, reason.replace(/:.*/s, ""), `the hub ended the subscription to ${this.url} (${reason})`));
   }
@@ -573,10 +552,10 @@ export class Replica {
     const { code, reason, correction, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
-    const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel;
-    if (needsOthers ? (this.retries += reason === "gap" ? RETRIES_PER_GAP : 1) <= RETRIES_FOR_OTHERS : correction === CORRECTION.none) {
+    const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel.id;
+    if (needsOthers ? this.channel.waitForOthers(reason) : correction === CORRECTION.none) {
       // The update was not validated.
-      return message.channel === this.channel ? this.retryLater() : undefined;
+      return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
     }
     const error = new SynclineError(code, reason, message.message, message.rule);
     if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") {
@@ -637,12 +616,8 @@ export class Replica {
   /** Asks for the hub's state. The hub drops the updates that wait for a rejected one when their channel ends. */
   private rebuild(options: { wait: boolean }): void {
     this.recovery.begin(options);
-    const { channel } = this;
-    if (channel === 0) return;
-    this.wire.send({ type: "unsubscribe", request: 0, channel });
-    this.channel = 0;
-    this.draining = channel;
-    this.cancelRetry();
+    if (!this.channel.isOpen) return;
+    this.channel.unsubscribe();
     this.wire.resubscribe(this.url);
   }
 
@@ -685,15 +660,9 @@ export class Replica {
 
   // ---- The channel ----
 
-  private setChannel(channel: number): void {
-    this.wire.channels.delete(this.channel);
-    this.channel = channel;
-    if (channel !== 0) this.wire.channels.set(channel, this);
-  }
-
   private openChannel(channel: number): void {
-    this.cancelRetry();
-    this.setChannel(channel);
+    this.channel.cancelRetry();
+    this.channel.open(channel);
     this.outbox.rewind();
     this.host.channelOpened();
     this.sendQueue();
@@ -701,9 +670,7 @@ export class Replica {
   }
 
   private closeChannel(): void {
-    this.setChannel(0);
-    this.wire.channels.delete(this.draining);
-    this.draining = 0;
+    this.channel.close();
     this.outbox.rewind();
     this.recovery.interrupt();
   }
@@ -711,8 +678,7 @@ export class Replica {
   /** Ends the channel and subscribes on a new one. `whole`: ask for the hub's whole state. */
   reopen(whole = false): void {
     this.whole = whole;
-    this.cancelRetry();
-    if (this.channel !== 0) this.wire.send({ type: "unsubscribe", request: 0, channel: this.channel });
+    this.channel.unsubscribe();
     this.closeChannel();
     this.wire.resubscribe(this.url);
   }
@@ -722,19 +688,10 @@ export class Replica {
     if (!this.selection.isHeld && !this.outbox.items.some(({ original }) => original)) this.reopen();
   }
 
-  private cancelRetry(): void {
-    clearTimeout(this.retry);
-    this.retry = undefined;
-  }
-
-  private retryLater(): void {
-    this.retry ??= setTimeout(() => this.reopen(), RETRY_PAUSE);
-  }
-
   private reportSynced(): void {
     this.host.seal();
-    if (this.pending > 0 || this.channel === 0 || this.rebuilding) return;
-    this.retries = 0;
+    if (this.pending > 0 || !this.channel.isOpen || this.rebuilding) return;
+    this.channel.synced();
     this.host.emit("synced", null);
   }
 

@@ -222,8 +222,8 @@ export class Subscription {
   private async end(): Promise<void> {
     const { object, session } = this;
     if (object.ended) return;
-    const { url, pending } = object;
-    const { channel, journal } = object.replica;
+    const { url, pending, channel } = object;
+    const { journal } = object.replica;
     object.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
     if (channel !== 0 && session.state() === "connected") await session.requests.send({ type: "unsubscribe", channel });
     if (journal) await journal.save();
