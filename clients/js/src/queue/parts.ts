@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
-import { inOrder, itemAt, structsIn } from "../updates.js";
+import { deletionsFrom, inOrder, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Struct, Units } from "../updates.js";
 import { squash } from "./squash.js";
 
@@ -28,7 +28,7 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null)
   const places = new Map(insertionsOf(squashed, doc).map((insertion) => [idKey(insertion.struct.id), insertion]));
   const writes = valuesOf(structs, places);
   const parts = writes.flat();
-  const owners = new Owners(parts);
+  for (const part of parts) part.deletes = inside(part.structs.map(rangeOf), ds);
   const members = new Map<string, Part>();
   const elements = new Map<Y.Item, Part>();
   for (const run of writes) {
@@ -39,21 +39,15 @@ export function partsOf(update: Uint8Array, doc: Y.Doc, viaView: boolean | null)
   }
   claimNeighbours(elements);
 
-  const { from } = Y.parseUpdateMeta(squashed);
-  for (const [client, ranges] of ds.clients) {
-    for (const range of ranges) {
-      const end = range.clock + range.len;
-      const own = Math.max(range.clock, Math.min(end, from.get(client) ?? Infinity));
-      if (own < end) owners.addDeletion({ client, clock: own, len: end - own });
-      for (const item of structsIn(doc, { client, clock: range.clock, len: own - range.clock })) {
-        // The content of a deleted container goes with the container.
-        if (!(item instanceof Y.Item) || (item.parent as Y.AbstractType<unknown>)._item?.deleted) continue;
-        const clock = Math.max(item.id.clock, range.clock);
-        const units = { client, clock, len: Math.min(own, item.id.clock + item.length) - clock };
-        const part = item.parentSub === null ? elements.get(item) : members.get(placeKey(placeOf(item)));
-        if (part) part.deletes.push(units);
-        else parts.push({ head: null, structs: [], deletes: [units], hollow: false });
-      }
+  for (const range of outside(unitsIn(ds), deletionsFrom(structs.map(rangeOf)))) {
+    for (const item of structsIn(doc, range)) {
+      // The content of a deleted container goes with the container.
+      if (!(item instanceof Y.Item) || (item.parent as Y.AbstractType<unknown>)._item?.deleted) continue;
+      const clock = Math.max(item.id.clock, range.clock);
+      const units = { ...range, clock, len: Math.min(range.clock + range.len, item.id.clock + item.length) - clock };
+      const part = item.parentSub === null ? elements.get(item) : members.get(placeKey(placeOf(item)));
+      if (part) part.deletes.push(units);
+      else parts.push({ head: null, structs: [], deletes: [units], hollow: false });
     }
   }
   return parts;
@@ -103,33 +97,6 @@ function claimNeighbours(elements: Map<Y.Item, Part>): void {
   for (const side of ["left", "right"] as const) {
     for (const [item, part] of inserted) {
       for (let near = item[side]; near?.deleted && !elements.has(near); near = near[side]) elements.set(near, part);
-    }
-  }
-}
-
-/** Finds the parts that have the units of the update. */
-class Owners {
-  private readonly clients = new Map<number, { structs: Struct[]; parts: Part[] }>();
-
-  constructor(parts: Part[]) {
-    for (const part of parts) {
-      for (const struct of part.structs) {
-        const own = this.clients.get(struct.id.client) ?? { structs: [], parts: [] };
-        this.clients.set(struct.id.client, own);
-        own.structs.push(struct);
-        own.parts.push(part);
-      }
-    }
-  }
-
-  /** Gives each part the deletion of its own units. */
-  addDeletion({ client, clock, len }: Units): void {
-    const { structs, parts } = this.clients.get(client)!;
-    let at = clock >= structs.at(-1)!.id.clock ? structs.length - 1 : Y.findIndexSS(structs as Y.Item[], clock);
-    for (const end = clock + len; clock < end; ++at) {
-      const next = Math.min(end, structs[at + 1]?.id.clock ?? end);
-      parts[at]!.deletes.push({ client, clock, len: next - clock });
-      clock = next;
     }
   }
 }

@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { clocksOf, stateOf } from "../incarnation.js";
 import type { Places } from "../paths.js";
 import type { Mark } from "../tentative/marks.js";
-import { deletionsFrom, standsOn, updateOf, without } from "../updates.js";
+import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../updates.js";
 import type { Units } from "../updates.js";
 import { isViewMark } from "../view_mark.js";
 import type { Whole } from "./wholes.js";
@@ -100,12 +100,8 @@ export function deletedAlone(doc: Y.Doc, updates: Uint8Array[]): Uint8Array | nu
  * up by itself, also for somebody who only reads.
  */
 export function takesAway(deletions: Uint8Array, state: Uint8Array): boolean {
-  const { clients } = Y.decodeUpdate(deletions).ds;
-  return Y.decodeUpdate(state).structs.some((struct) => {
-    if (struct instanceof Y.Item && struct.content.constructor === Y.ContentFormat) return false;
-    const { client, clock: from } = struct.id;
-    return clients.get(client)?.some(({ clock, len }) => clock < from + struct.length && from < clock + len);
-  });
+  const content = Y.decodeUpdate(state).structs.filter((struct) => !(struct instanceof Y.Item && struct.content.constructor === Y.ContentFormat));
+  return inside(content.map(rangeOf), Y.decodeUpdate(deletions).ds).length > 0;
 }
 
 /**
@@ -146,7 +142,7 @@ function impliedIn(doc: Y.Doc): Uint8Array {
     !(struct instanceof Y.Item) || (struct.parentSub !== null && struct.right !== null) || (struct.parent as Y.AbstractType<unknown>)._item?.deleted === true;
   // A view mark stays, so that the hub knows which deletions stand for hidden values.
   const structs = [...doc.store.clients.values()].flatMap((all) => all.filter((struct) => struct.deleted && isImplied(struct) && !isViewMark(struct.id.client, struct.length)));
-  return updateOf([], deletionsFrom(structs.map(({ id, length }) => ({ ...id, len: length }))));
+  return updateOf([], deletionsFrom(structs.map(rangeOf)));
 }
 
 /** The room's clocks once it has taken of the queue what it can: where something is missing, no more. */

@@ -1,6 +1,6 @@
 // Merges updates that were never sent into one that does not grow with the number of overwrites.
 import * as Y from "yjs";
-import { firstEndingAfter, inOrder, mergeUpdates, updateOf } from "../updates.js";
+import { inOrder, mergeUpdates, outside, rangeOf, updateOf } from "../updates.js";
 import type { Struct } from "../updates.js";
 
 /** Merges `updates`. Values that the result itself deletes lose their content, and their runs merge. */
@@ -12,11 +12,6 @@ export function squash(updates: Uint8Array[]): Uint8Array {
     const own = kept.get(id.client);
     return own && own[0]!.id.clock <= id.clock && id.clock < endOf(own.at(-1)!) ? own[Y.findIndexSS(own as Y.Item[], id.clock)] : undefined;
   };
-  const isDeleted = ({ id, length }: Y.Item): boolean => {
-    const ranges = ds.clients.get(id.client) ?? [];
-    const range = ranges[firstEndingAfter(ranges, id.clock)];
-    return range !== undefined && range.clock <= id.clock && id.clock + length <= range.clock + range.len;
-  };
   const emptied = (item: Y.Item): Struct => {
     const parent = find(item.parent);
     const inDeletedType = parent instanceof Y.GC || isTombstone(parent) || [item.origin, item.rightOrigin].some((id) => find(id) instanceof Y.GC);
@@ -26,7 +21,7 @@ export function squash(updates: Uint8Array[]): Uint8Array {
   };
 
   for (const decoded of inOrder(structs)) {
-    const struct = decoded instanceof Y.Item && isDeleted(decoded) ? emptied(decoded) : decoded;
+    const struct = decoded instanceof Y.Item && outside([rangeOf(decoded)], ds).length === 0 ? emptied(decoded) : decoded;
     const own = kept.get(struct.id.client);
     if (!own) kept.set(struct.id.client, [struct]);
     else if (!extend(own.at(-1)!, struct)) own.push(struct);

@@ -2,7 +2,7 @@
 // would be half assigned, or a moved record would be removed but not inserted.
 import * as Y from "yjs";
 import { hasContent, insertionsOf } from "../insertions.js";
-import { deletionsFrom, firstEndingAfter, inside, outside, rangeOf, unitsIn } from "../updates.js";
+import { deletionsFrom, inside, outside, rangeOf, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
@@ -17,15 +17,21 @@ export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions
   const { structs, ds } = Y.decodeUpdate(update);
   const own = deletionsFrom(structs.map(rangeOf));
   const parts = partsOf(update, doc, null);
-  // A part cannot be cut, so it joins all wholes that it has units of.
-  const values = parts.filter(({ head }) => head).map((part) => [...outside(part.structs.map(rangeOf), ds), ...outside(part.deletes, own)]);
-  const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc), ...values]);
-  // The parts lack the deletions inside deleted containers. They stay out if the turn has also
-  // deleted the edit's new values, since alone they would leave their places empty.
-  const dropped = deletionsFrom(inside(unitsIn(ds), own));
-  const intact = wholes.filter((whole) => inside(whole, dropped).length === 0);
-  const deletes = inside(outside(unitsIn(ds), deletionsFrom(parts.flatMap((part) => part.deletes))), deletionsFrom(intact.flat()));
-  return joinWholes([...parts, { head: null, structs: [], deletes, hollow: false }], wholes);
+  const values = parts.filter((part) => part.structs.length > 0);
+  const removals = parts.flatMap((part) => (part.structs.length > 0 ? [] : part.deletes));
+  // A value cannot be cut, so it joins all wholes that it has units of.
+  const wholeOf = ({ head, structs, deletes }: Part): Whole => (head ? [{ ...head.id, len: 1 }, ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : []);
+  const wholes = [...values.map(wholeOf), ...recorded, ...overwritesIn(update, marked, doc)];
+  const [removed, dropped] = [deletionsFrom(removals), deletionsFrom(inside(unitsIn(ds), own))];
+  const unclaimed = deletionsFrom(outside(unitsIn(ds), deletionsFrom(values.flatMap(({ deletes }) => deletes))));
+  const edits = overlapping([...wholes.keys()], (at) => wholes[at]!).map((indexes) => {
+    const whole = union(indexes.map((at) => wholes[at]!));
+    // The removals lack the deletions inside deleted containers. Those stay out if the turn has also
+    // deleted the edit's new values, since alone they would leave their places empty.
+    return { indexes: indexes.filter((at) => at < values.length), deletes: inside(whole, inside(whole, dropped).length > 0 ? removed : unclaimed) };
+  });
+  const alone = outside(removals, deletionsFrom(wholes.flat())).map((units) => ({ indexes: [], deletes: [units] }));
+  return joined([...edits, ...alone].filter(({ indexes, deletes }) => indexes.length + deletes.length > 0), values);
 }
 
 /** Pairs each member and each `marked` element of `update` with the value that it overwrites. Views do not record these. */
@@ -40,107 +46,52 @@ export function overwritesIn(update: Uint8Array, marked: Deletions, doc: Y.Doc):
 }
 
 /** Joins each whole with those that delete its units, since an update has only their net change. */
-export function mergeWholes(wholes: Whole[]): Whole[] {
-  const labels = new Labels<number>();
-  for (const ranges of rangesOf(wholes).values()) {
-    let [end, current] = [0, 0];
-    for (const { clock, len, whole } of ranges) {
-      if (clock < end) labels.join(whole, current);
-      else current = whole;
-      end = Math.max(end, clock + len);
-    }
-  }
-  const groups = groupBy([...wholes.keys()], (at) => labels.resolve(at));
-  return [...groups.values()].map((indexes) => unitsIn(deletionsFrom(indexes.flatMap((at) => wholes[at]!))));
-}
+export const mergeWholes = (wholes: Whole[]): Whole[] => overlapping(wholes, (whole) => whole).map(union);
 
-/** Joins the parts that belong to the same one of `wholes`, which are disjoint. */
-function joinWholes(single: Part[], wholes: Whole[]): Part[] {
-  const ranges = rangesOf(wholes);
-  const labelled = single.flatMap((part) => label(part, ranges));
-  const [parts, labels] = [labelled.map(([part]) => part), labelled.map(([part, whole]): unknown => whole ?? part)];
-  const byClient = groupBy([...parts.keys()], (at) => parts[at]!.head?.id.client);
-  byClient.delete(undefined);
+const union = (wholes: Whole[]): Whole => unitsIn(deletionsFrom(wholes.flat()));
 
-  // The clocks of a part have no gap, so it also takes the writes that its client made in between.
-  const aliases = new Labels<unknown>();
-  const positions = new Map<unknown, number>();
-  for (const indexes of byClient.values()) {
-    const last = new Map(indexes.map((at) => [labels[at], at]));
-    let [end, current]: [number, unknown] = [-1, undefined];
-    for (const at of indexes) {
-      if (at > end) current = labels[at];
-      else aliases.join(labels[at], current);
-      end = Math.max(end, last.get(labels[at])!);
-    }
-  }
-  // A hot key has a client of its own and can go anywhere. The writes of other clients keep their order.
-  for (const indexes of [...byClient.values()].sort((a, b) => a.length - b.length)) for (const at of indexes) positions.set(aliases.resolve(labels[at]), at);
-
-  const groups = [...groupBy([...parts.keys()], (at) => aliases.resolve(labels[at]))];
-  const positionOf = ([name, indexes]: (typeof groups)[number]): number => positions.get(name) ?? indexes[0]!;
-  return groups.sort((a, b) => positionOf(a) - positionOf(b)).map(([, indexes]) => joined(indexes.map((at) => parts[at]!)));
-}
-
-function joined(parts: Part[]): Part {
-  return {
-    head: parts.find(({ head }) => head)?.head ?? null,
-    structs: parts.flatMap(({ structs }) => structs),
-    deletes: parts.flatMap(({ deletes }) => deletes),
-    hollow: parts.some(({ hollow }) => hollow),
-  };
-}
-
-/** Sorted, by client. */
-type Ranges = Map<number, { clock: number; len: number; whole: number }[]>;
-
-function rangesOf(wholes: Whole[]): Ranges {
-  const ranges: Ranges = new Map();
-  wholes.forEach((units, whole) => {
-    for (const { client, clock, len } of units) (ranges.get(client) ?? ranges.set(client, []).get(client)!).push({ clock, len, whole });
+/** Makes one part of each edit, which names its `values` by index. The parts are in the order in which they can be sent. */
+function joined(edits: { indexes: number[]; deletes: Units[] }[], values: Part[]): Part[] {
+  // The clocks of an update have no gap, so an edit also takes the writes that its client made in between.
+  const spansOf = ({ indexes }: (typeof edits)[number]): Units[] =>
+    [...deletionsFrom(indexes.flatMap((at) => values[at]!.structs.map(rangeOf))).clients].map(([client, ranges]) => {
+      const [{ clock }, last] = [ranges[0]!, ranges.at(-1)!];
+      return { client, clock, len: last.clock + last.len - clock };
+    });
+  // A hot key has a client of its own and can go anywhere. So an edit stands at its last write of the busiest client.
+  const counts = new Map<number | undefined, number>();
+  for (const { head } of values) if (head) counts.set(head.id.client, (counts.get(head.id.client) ?? 0) + 1);
+  const countAt = (at: number): number => counts.get(values[at]!.head?.id.client) ?? 0;
+  const all = overlapping(edits, spansOf).map((group) => {
+    const indexes = group.flatMap((edit) => edit.indexes).sort((a, b) => a - b);
+    const parts = indexes.map((at) => values[at]!);
+    return {
+      position: indexes.reduce((best, at) => (countAt(at) >= countAt(best) ? at : best), indexes[0] ?? values.length),
+      head: parts.find(({ head }) => head)?.head ?? null,
+      structs: parts.flatMap(({ structs }) => structs),
+      deletes: [...parts, ...group].flatMap(({ deletes }) => deletes),
+      hollow: parts.some(({ hollow }) => hollow),
+    };
   });
-  for (const own of ranges.values()) own.sort((a, b) => a.clock - b.clock);
-  return ranges;
+  return all.sort((a, b) => a.position - b.position);
 }
 
-/** Returns `part` with the index of its whole. A deletion is cut where its units belong to different writes. */
-function label(part: Part, ranges: Ranges): [Part, number | undefined][] {
-  const runAt = ({ client, clock }: Pick<Units, "client" | "clock">): { end: number; whole?: number } => {
-    const own = ranges.get(client) ?? [];
-    const next = own[firstEndingAfter(own, clock)];
-    return next && next.clock <= clock ? { end: next.clock + next.len, whole: next.whole } : { end: next?.clock ?? Infinity };
+/** Groups the things whose units overlap, directly or through others. Their order stays. */
+function overlapping<T>(things: T[], unitsOf: (thing: T) => Units[]): T[][] {
+  // A forest of indexes, with a tree for each group.
+  const parents = [...things.keys()];
+  const rootOf = (at: number): number => {
+    while (parents[at] !== at) at = parents[at] = parents[parents[at]!]!;
+    return at;
   };
-  if (part.structs.length > 0) return [[part, part.head ? runAt(part.head.id).whole : undefined]];
-  return part.deletes.flatMap(({ client, clock, len }) => {
-    const pieces: [Part, number | undefined][] = [];
-    for (const last = clock + len; clock < last; ) {
-      const { end, whole } = runAt({ client, clock });
-      pieces.push([{ ...part, deletes: [{ client, clock, len: Math.min(end, last) - clock }] }, whole]);
-      clock = end;
-    }
-    return pieces;
-  });
-}
-
-/** Disjoint sets of labels. */
-class Labels<T> {
-  private readonly parents = new Map<T, T>();
-
-  join(one: T, other: T): void {
-    const [from, to] = [this.resolve(one), this.resolve(other)];
-    if (from !== to) this.parents.set(from, to);
+  const ranges = things.flatMap((thing, at) => unitsOf(thing).map((units) => ({ ...units, at })));
+  let furthest: (typeof ranges)[number] | undefined;
+  for (const range of ranges.sort((a, b) => a.client - b.client || a.clock - b.clock)) {
+    const end = furthest?.client === range.client ? furthest.clock + furthest.len : 0;
+    if (range.clock < end) parents[rootOf(range.at)] = rootOf(furthest!.at);
+    if (range.clock + range.len > end) furthest = range;
   }
-
-  resolve(one: T): T {
-    let root = one;
-    while (this.parents.has(root)) root = this.parents.get(root)!;
-    if (root !== one) this.parents.set(one, root);
-    return root;
-  }
-}
-
-function groupBy<K>(indexes: number[], keyOf: (at: number) => K): Map<K, number[]> {
-  const groups = new Map<K, number[]>();
-  for (const at of indexes) (groups.get(keyOf(at)) ?? groups.set(keyOf(at), []).get(keyOf(at))!).push(at);
-  return groups;
+  const groups = new Map<number, T[]>();
+  things.forEach((thing, at) => (groups.get(rootOf(at)) ?? groups.set(rootOf(at), []).get(rootOf(at))!).push(thing));
+  return [...groups.values()];
 }
