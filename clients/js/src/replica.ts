@@ -18,12 +18,11 @@ import { Outbox } from "./queue/outbox.js";
 import { beyond, deletedAlone, deletionOf, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
 import type { Whole } from "./queue/wholes.js";
-import { Compactions } from "./recovery/compaction.js";
+import type { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
-import { originInStorage, originOf } from "./recovery/origin.js";
+import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
-import type { Rebuilt } from "./recovery/recovery.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
@@ -65,13 +64,11 @@ export class Replica {
   readonly channel: Channel;
   /** Set while the hub has not confirmed that the object exists. */
   creation: Creation | null = null;
-  readonly compactions = new Compactions();
   readonly selection = new Selection();
 
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
   private readonly notices: Notices;
   private readonly recovery: Recovery;
-  private cause: Cause = "refused";
   private incarnation = "";
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
@@ -94,6 +91,10 @@ export class Replica {
 
   get pending(): number {
     return this.outbox.items.length;
+  }
+
+  get compactions(): Compactions {
+    return this.recovery.compactions;
   }
 
   get rebuilding(): boolean {
@@ -156,15 +157,12 @@ export class Replica {
 
   /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
   rebaseStored(copy: StoredCopy): void {
-    const { url, doc, outbox, recovery, notices, compactions, incarnation } = this;
-    const isSame = copy.incarnation === incarnation && copy.view === viewOfDocument(doc);
-    const origin = isSame && originInStorage({ url, doc, outbox, recovery, notices, compactions }, incarnation);
-    recovery.hidesEdits = !origin;
-    if (!origin) return;
-    recovery.rebase(doc, { updates: this.creation ? [this.creation.state] : copy.confirmed(), incarnation }, null, origin);
-    const rebuilt = recovery.advance(null)!;
+    const { doc, recovery, incarnation, creation } = this;
+    recovery.hidesEdits = copy.incarnation !== incarnation || copy.view !== viewOfDocument(doc);
+    const rebuilt = !recovery.hidesEdits && recovery.rebaseOffline(doc, incarnation, creation ? () => [creation.state] : copy.confirmed);
+    if (!rebuilt) return;
     this.stored = () => [rebuilt.state];
-    this.install(rebuilt, incarnation);
+    this.install(rebuilt, incarnation, null);
   }
 
   /** The fields of the next `subscribe` request. */
@@ -215,22 +213,18 @@ export class Replica {
     if (!whole) return this.reopen();
 
     if (isKnown && !compaction) this.addLost(message);
-    const { outbox, recovery, notices, url, compactions, channel: { bytesMax } } = this;
     const isNew = this.position === null && !this.journal;
-    const { origin, cause } = originOf({ url, doc, outbox, recovery, notices, compactions, bytesMax, mayWrite: this.mayWrite, isNew }, message, isKnown ? null : creation, compaction);
-    if (cause !== "refused") this.cause = cause;
-    const hub = { updates: message.missing.map(({ update }) => unmarked(update)), incarnation: position.incarnation, clocks: message.complete ? clocks : undefined };
-    if (!recovery.rebase(doc, hub, position, origin)) return this.reopen();
+    const result = this.recovery.start({ doc, creation: isKnown ? null : creation, compaction, mayWrite: this.mayWrite, bytesMax: this.channel.bytesMax, isNew }, message);
+    if (!result) return this.reopen();
     this.position = position;
     this.channel.cancelRetry();
-    this.continueRebuild();
+    this.continueRebuild(result);
   }
 
   /** The hub would send another part of the object than the document has. */
   viewChanged(): void {
-    if (!this.rebuilding) this.cause = "view_changed";
     // The new document may lack the places of the queued edits, so they are sent first.
-    this.recovery.begin({ wait: true });
+    this.recovery.begin({ wait: true, cause: "view_changed" });
   }
 
   /** The connection is gone, and the channel with it. */
@@ -384,7 +378,7 @@ export class Replica {
     this.trace("bus", "syncer", "acknowledge");
     if (this.rebuilding) {
       for (const item of items) if (!this.recovery.outcomeOf(item)) this.recovery.settle(item, { kind: "accepted" });
-      return this.continueRebuild();
+      return this.continueRebuild(this.recovery.resume());
     }
     for (const { update } of items) this.recovery.confirmed.add(update);
     this.advanceConfirmed();
@@ -622,14 +616,14 @@ export class Replica {
   }
 
   /** Sends the next edits of the rebuild, or replaces the document. */
-  private continueRebuild(): void {
+  private continueRebuild(rebuilt: Rebased | Trial | null): void {
     const { host } = this;
-    const rebuilt = this.recovery.advance(this.position);
     if (!rebuilt) return;
+    if ("steps" in rebuilt) return this.recovery.send(rebuilt);
     this.creation = null;
     this.selection.hold(viewOfDocument(rebuilt.doc));
     this.journal?.select(this.selection.held, this.selection.view);
-    this.install(rebuilt, this.position!.incarnation);
+    this.install(rebuilt, this.position!.incarnation, this.position);
     host.seal();
     host.emit("pending", this.pending);
     host.channelOpened();
@@ -641,9 +635,10 @@ export class Replica {
   }
 
   /** Continues on a rebuilt document, in the storage and in the program. */
-  private install({ doc, state, merged, crossings, translate }: Rebuilt, incarnation: string): void {
-    const { cause, journal, compactions } = this;
-    this.cause = "refused";
+  private install(rebuilt: Rebased, incarnation: string, position: Position | null): void {
+    const { journal, compactions } = this;
+    const { doc, state, merged, crossings, translate } = rebuilt;
+    const cause = this.recovery.finish(rebuilt, position);
     if (incarnation) this.markIncarnation(doc, incarnation);
     journal?.keepPast(merged, crossings);
     journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state, maps: compactions.keep(incarnation) }, this.outbox.items, doc);

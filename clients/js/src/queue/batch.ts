@@ -1,13 +1,15 @@
 // Merges queued edits into batches, which are stored and sent as one update. A batch keeps its members,
 // so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
 import * as Y from "yjs";
-import { mergeMarks } from "../tentative/marks.js";
+import { idKey } from "../insertions.js";
+import { marksIn, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
-import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn } from "../updates.js";
+import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
+import { partsOf } from "./parts.js";
 import type { Member, Queued } from "./queue.js";
 import { squash } from "./squash.js";
-import { hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
+import { editsOf, hasSeveralUnits, mergeWholes, overwritesIn } from "./wholes.js";
 
 /** Groups `items` into runs of neighbours that are all `mergeable`, of at most `bytesMax` together. */
 export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queued) => boolean): Queued[][] {
@@ -48,6 +50,35 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
     madeIn: run.find(({ madeIn }) => madeIn)?.madeIn,
     keys: run.flatMap(({ keys }) => keys),
   };
+}
+
+/**
+ * The members of a batch, or the edits of a turn. Null if `item`, which `doc` has applied, is one edit.
+ * They share its records in the storage, until the rebuild replaces those.
+ */
+export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
+  const items = (edits: (Partial<Queued> & Pick<Queued, "update">)[], arrived: Units[]): Queued[] =>
+    edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, item.marks), ...edit }));
+  if (item.members) return items(item.members, item.arrived ?? []);
+  if (!item.viaView && !item.relayed) return null;
+  const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), doc) : partsOf(item.update, doc, item.viaView);
+  if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
+  // The elements of one struct have one recorded place.
+  const places = item.places && new Map(item.places);
+  for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
+    const place = origin && places?.get(idKey(origin));
+    if (place && !places!.has(idKey(id))) places!.set(idKey(id), place);
+  }
+  const edits = parts.map(({ structs, deletes, hollow }) => ({
+    update: updateOf(structs, deletionsFrom(deletes)),
+    wholes: [[...structs.map(rangeOf), ...deletes]],
+    hollow: hollow && !item.restores,
+    places,
+    fixed: true,
+    setbacks: 0,
+  }));
+  // The copy had all that the turn deleted, also what no part names.
+  return items(edits, [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(Y.decodeUpdate(item.update).ds))]);
 }
 
 /** A member, with the units that it leaves in the document and the earlier ones that it deletes. */

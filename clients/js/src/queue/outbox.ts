@@ -1,19 +1,15 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
-import { idKey } from "../insertions.js";
 import { isReapplied, successorsOf } from "../successors.js";
-import { marksIn } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
-import { deletionsFrom, documentOf, idsOf, pieces, rangeOf, unitsIn, updateOf } from "../updates.js";
+import { documentOf, idsOf, pieces, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
-import { batchOf, runsOf } from "./batch.js";
-import { partsOf } from "./parts.js";
-import { beyond, hasMore, incarnationOf, lacking } from "./queue.js";
+import { batchOf, divide, runsOf } from "./batch.js";
+import { beyond, hasMore, incarnationOf, lacking, queued } from "./queue.js";
 import type { Edit, Queued } from "./queue.js";
-import { editsOf } from "./wholes.js";
 
 /** Unsent updates are merged up to this size, far below the limit of a message. */
 const MERGE_BYTES = 1024 * 1024;
@@ -95,9 +91,8 @@ export class Outbox {
     return item;
   }
 
-  /** Replaces the queue by the edits that a rebuild has made for its items. */
-  reset(edits: [Queued, Edit][]): void {
-    this.queue = edits.map(([{ number, setbacks, fixed, writer }, edit]) => ({ ...queued(edit, number), setbacks, fixed, writer, rebased: true }));
+  replace(items: Queued[]): void {
+    this.queue = items;
   }
 
   /** Replaces the provisional edits that match by their originals, which the document lacks. Returns the past edits that it has put before them. */
@@ -155,37 +150,11 @@ export class Outbox {
     this.queue = [...restoring, ...updates.map((update) => queued({ update, marks: [], relayed: true, viaView: false, restores: !own }, 0)), ...this.queue];
   }
 
-  /** Replaces the batches that match by their members. */
-  unbatch(matches: (item: Queued) => boolean): void {
-    this.queue = this.queue.flatMap((item) => (item.members && matches(item) ? divided(item, item.members) : [item]));
-  }
-
   /** Replaces a batch by its members, or a turn by its edits. Returns false if `item`, which `doc` has applied, is one edit. */
   split(item: Queued, doc: Y.Doc): boolean {
-    if (item.members) {
-      this.unbatch((each) => each === item);
-      return true;
-    }
-    if (item.single || !(item.viaView || item.relayed)) return false;
-    const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), doc) : partsOf(item.update, doc, item.viaView);
-    if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return false;
-    // The elements of one struct have one recorded place.
-    for (const { id, origin } of parts.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item))) {
-      const place = origin && item.places?.get(idKey(origin));
-      if (place && !item.places!.has(idKey(id))) item.places!.set(idKey(id), place);
-    }
-    const edits = parts.map(({ structs, deletes, hollow }) => ({
-      update: updateOf(structs, deletionsFrom(deletes)),
-      wholes: [[...structs.map(rangeOf), ...deletes]],
-      hollow: hollow && !item.restores,
-      fixed: true,
-      single: true,
-      setbacks: 0,
-    }));
-    // The copy had all that the turn deleted, also what no part names.
-    const arrived = [...(item.arrived ?? []), ...(item.relayed ? [] : unitsIn(Y.decodeUpdate(item.update).ds))];
-    this.queue = this.queue.flatMap((each) => (each === item ? divided({ ...item, arrived }, edits) : [each]));
-    return true;
+    const edits = divide(item, doc);
+    if (edits) this.queue = this.queue.flatMap((each) => (each === item ? edits : [each]));
+    return edits !== null;
   }
 
   /** Removes and returns the items that match. */
@@ -260,14 +229,4 @@ export class Outbox {
     this.backlog = { added: 0, merged: 0 };
     for (const item of this.queue) item.sequence = 0;
   }
-}
-
-/** The items that take the place of `item`. They share its records in the storage, until the rebuild replaces those. */
-function divided(item: Queued, edits: (Partial<Queued> & Pick<Edit, "update">)[]): Queued[] {
-  const { marks, arrived = [] } = item;
-  return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, marks), ...edit }));
-}
-
-function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }

@@ -61,8 +61,6 @@ export interface Queued extends Edit {
   sequence: number;
   /** The hub or another tab may know it, so it is not merged with others. */
   fixed: boolean;
-  /** It is a single write of an edit that was divided. */
-  single?: boolean;
   /** The keys of its records in the storage. */
   keys: string[];
   /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
@@ -75,6 +73,10 @@ export interface Queued extends Edit {
   arrived?: Units[];
   /** How often the hub has rejected it for a cause that a rebuild removes. */
   setbacks: number;
+}
+
+export function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }
 
 /** The edit that deletes `units`. */

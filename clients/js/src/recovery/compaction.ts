@@ -61,6 +61,13 @@ export class Compactions {
     return this.stored.maps;
   }
 
+  /** The compactions that are known without the hub. */
+  inStorage(): Compactions {
+    const known = Object.assign(new Compactions(), { stored: this.stored });
+    for (const [from, answer] of this.stored.maps) known.answered(from, answer);
+    return known;
+  }
+
   clear(): void {
     this.all.clear();
     this.answers.clear();

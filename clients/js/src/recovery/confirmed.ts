@@ -4,7 +4,7 @@ import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import type { Position } from "../codec.js";
-import { isMark, unmarked } from "../incarnation.js";
+import { unmarked } from "../incarnation.js";
 import type { Outbox } from "../queue/outbox.js";
 import { outside, unitsIn } from "../updates.js";
 
@@ -68,12 +68,11 @@ export class ConfirmedState {
     if (this.count > 0) this.difference = { updates, count: this.count };
   }
 
-  /** Whether the hub, which has `clocks`, has lost nothing of the updates and has nothing more. `doc` has applied them. */
-  matches({ store }: Y.Doc, clocks: Map<number, number>): boolean {
+  /** Whether the hub has lost deletions that the updates have. Clocks do not show that. */
+  hasLostDeletions(): boolean {
     const deletedBy = (updates: Uint8Array[]) => Y.mergeDeleteSets(updates.map((update) => Y.decodeUpdate(update).ds));
-    const { updates = [], count = 0 } = this.difference ?? {};
-    const isEqual = (client: number): boolean => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0);
-    return [...clocks.keys(), ...store.clients.keys()].every(isEqual) && outside(unitsIn(deletedBy(count > 0 ? this.updates.slice(0, count) : [])), deletedBy(updates)).length === 0;
+    const { difference } = this;
+    return difference !== null && outside(unitsIn(deletedBy(this.updates.slice(0, difference.count))), deletedBy(difference.updates)).length > 0;
   }
 
   /** Starts again from the hub's whole state. */

@@ -11,26 +11,28 @@ import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
 import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
-import { deleteUnits, deletionsFrom, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
+import { deleteUnits, deletionsFrom, idsOf, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
-import type { Run } from "./id_map.js";
+import type { IdMap, Run } from "./id_map.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
-import type { Translation } from "./translation.js";
+import { Translation } from "./translation.js";
 import { writesOf } from "./writes.js";
 import type { Write, WriteFilter } from "./writes.js";
 
 export interface Reapplied {
   /** What the hub needs, or null if it has everything that could be made. */
-  made: Pick<Edit, "update" | "marks" | "relayed" | "blind" | "madeIn"> | null;
-  /** The writes that have no place in the new document. */
+  edit: Edit | null;
+  /** The writes that the new document lacks. */
   lost: Write[];
   /** It lacks a write or a deletion of the edit, because the new document has a concurrent change. */
-  gaveWay: boolean;
+  gaveWay?: boolean;
+  /** The edit was undone, and so are the transactions that overwrite its values. */
+  invalid?: boolean;
 }
 
-/** The units that one attempt has made under new IDs. */
+/** The units that one rebase has made under new IDs. */
 export class Made {
   /** The first clock, by client. */
   private readonly from = new Map<number, number>();
@@ -45,20 +47,31 @@ export class Made {
     if (!this.from.has(client)) this.from.set(client, clock);
   }
 
+  addEdit({ update, marks }: Edit): void {
+    for (const { client, from } of idsOf(update)) this.add(Y.createID(client, from));
+    for (const { client, clock, len } of marks) this.tentative.add(idKey(Y.createID(client, clock + len - 1)));
+  }
+
   has({ client, clock }: Y.ID): boolean {
     return clock >= (this.from.get(client) ?? Infinity);
   }
 }
 
-/** The units that all queued edits together have deleted, and marked as tentative. */
-export interface QueueUnits {
-  deleted(): Deletions;
-  tentative(): Deletions;
-  /** What has arrived with content since they were made. */
-  arrived(): Deletions;
+/** What the reappliers of one rebase share. */
+export interface Context {
+  url: string;
+  /** The new document. It begins with the hub's state. */
+  doc: Y.Doc;
+  made: Made;
+  views: Views;
+  rules: Pick<Foresight, "judges" | "forbids" | "rejection">;
+  /** The units that all queued edits together have deleted and marked, and what has arrived with content since they were made. */
+  queue: { deleted: Deletions; tentative: Deletions; arrived: Units[] };
 }
 
 export class Reapplier {
+  readonly ids: Translation;
+  private readonly doc: Y.Doc;
   private readonly targets: Targets;
   /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
@@ -73,44 +86,55 @@ export class Reapplier {
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
 
-  /** `doc` has the hub's state. `before` has applied the edits, as far as it can. */
+  /** `before` has applied the edits, as far as it can. `map` leads to the new IDs if the hub has compacted the object. */
   constructor(
     private readonly before: Y.Doc,
-    private readonly doc: Y.Doc,
-    readonly ids: Translation,
-    private readonly made: Made,
-    private readonly queue: QueueUnits,
-    private readonly views: Views,
-    private readonly foresight: Foresight,
+    map: IdMap | null,
+    private readonly context: Context,
   ) {
-    this.targets = new Targets(before, doc, ids);
+    this.doc = context.doc;
+    this.ids = new Translation(this.doc, map);
+    this.targets = new Targets(before, this.doc, this.ids);
   }
 
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
+    const result = this.make(edit);
+    if (!edit.unaware) return result;
+    // Stored edits that its author could not see may have taken its values away.
+    const vanished = this.describe(edit, { inserted: (id) => !Y.isDeleted(this.context.queue.deleted, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+    return { ...result, lost: [...result.lost, ...vanished.filter((write) => !result.lost.some((each) => equalityDeep(each, write)))] };
+  }
+
+  private make(edit: Queued): Reapplied {
     const { structs, ds } = this.read(edit);
     // The original has made its own deletions. The copy's may name values that won against it.
-    if (this.hasOriginal(structs)) return { made: null, lost: [], gaveWay: false };
-    const make = (change: (transaction: Y.Transaction) => void) =>
+    if (this.hasOriginal(structs)) return { edit: null, lost: [] };
+    const remade = (changes: Partial<Edit>): Edit => {
+      const { update, marks, relayed, viaView, restores, isUndo, blind } = edit;
+      const wholes = edit.wholes?.map((whole) => this.translated(whole));
+      return { update, marks, relayed, viaView, restores, isUndo, blind, wholes, ...changes };
+    };
+    const transact = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
         change(transaction);
         // Yjs collects the content of deleted containers when the transaction ends.
         const masked = this.maskedAmong(transaction.deleteSet, edit, structs, ds);
-        return { transaction, masked, madeIn: edit.madeIn ?? (masked.length > 0 ? this.views.before : undefined) };
+        return { transaction, masked, madeIn: edit.madeIn ?? (masked.length > 0 ? this.context.views.before : undefined) };
       });
     if (this.fits(edit, structs, ds)) {
-      const { transaction, madeIn } = make(() => Y.applyUpdate(this.doc, edit.update));
+      const { transaction, madeIn } = transact(() => Y.applyUpdate(this.doc, edit.update));
       const isNeeded = transaction.deleteSet.clients.size > 0 || structs.length > 0 || this.isNarrowed;
-      return { made: isNeeded ? { ...edit, madeIn } : null, lost: [], gaveWay: !isNeeded };
+      return { edit: isNeeded ? remade({ madeIn }) : null, lost: [], gaveWay: !isNeeded };
     }
     // Content that the hub has lost keeps its IDs, since other clients may restore it too.
-    if (edit.restores) return { made: null, lost: this.lostOf(edit, structs), gaveWay: false };
-    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return { made: null, lost: this.undo(edit, { invalid: true }), gaveWay: false };
+    if (edit.restores) return { edit: null, lost: this.lostOf(edit, structs) };
+    if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return this.undo(edit, { invalid: true });
     // In a turn without wholes, each write is an edit.
-    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { made: null, lost: this.undo(edit, { invalid: false }), gaveWay: true };
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { ...this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
-    const { transaction, masked, madeIn } = make((transaction) => {
+    const { transaction, masked, madeIn } = transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
       this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
@@ -118,8 +142,9 @@ export class Reapplier {
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
     const marks = edit.marks.flatMap((mark) => this.translate(mark, transaction.beforeState));
-    for (const { client, clock, len } of marks) this.made.tentative.add(idKey(Y.createID(client, clock + len - 1)));
-    return { made: update && { update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn }, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
+    const made = update && remade({ update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn });
+    if (made) this.context.made.addEdit(made);
+    return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
   /** Whether an edit that the hub never had writes into a rejected container. */
@@ -134,13 +159,13 @@ export class Reapplier {
       // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
       if (parent.clock < this.ids.end(parent.client) || this.ids.isDropped(parent) || this.ids.find(parent)) return false;
       // Nothing is missing if the author's copy has deleted the container too.
-      return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.queue.deleted(), parent) : isLive(this.before, parent));
+      return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.context.queue.deleted, parent) : isLive(this.before, parent));
     });
   }
 
   /** The hub's rejection of an edit that it never had, if the rules are known to forbid one of its values. */
-  foresee({ update, relayed }: Edit, url: string): ReturnType<Foresight["rejection"]> {
-    if (relayed || !this.foresight.judges || this.views.now !== "") return null;
+  foresee({ update, relayed }: Edit): ReturnType<Foresight["rejection"]> {
+    if (relayed || !this.context.rules.judges || this.context.views.now !== "") return null;
     const { structs, ds } = Y.decodeUpdate(update);
     for (const struct of structs) {
       const { parent: holder, key } = placeOf(itemAt(this.before, struct.id));
@@ -150,34 +175,28 @@ export class Reapplier {
       const changes = key === null ? parent instanceof Y.Text : parent._map.get(key)?.deleted === false;
       // A container may merge with the one that is there.
       if (changes && struct.content instanceof Y.ContentType) continue;
-      const rejection = this.foresight.rejection(parent, key, changes ? "change" : "add", url);
+      const rejection = this.context.rules.rejection(parent, key, changes ? "change" : "add", this.context.url);
       if (rejection) return rejection;
     }
     return null;
   }
 
-  /** Passes over an edit that the hub or another tab has dealt with. */
-  skip(edit: Edit): void {
+  /** Passes over an edit that was dealt with. `result`: what an earlier rebase on the same state has done with it. */
+  skip(edit: Edit, result: Partial<Reapplied> = {}): void {
     const { structs } = this.read(edit);
-    if (structs.some((struct) => this.isAbsent(struct))) this.noteAbsent(edit);
+    if (result.edit) Y.applyUpdate(this.doc, result.edit.update);
+    if (result.edit && result.edit.update !== edit.update) this.context.made.addEdit(result.edit);
+    const absent = structs.filter((struct) => this.isAbsent(struct));
+    if (result.invalid) for (const { lastId } of absent) this.undone.add(idKey(lastId));
+    if (absent.length > 0) this.noteAbsent(edit);
   }
 
-  /**
-   * Passes over a rejected edit. Returns its writes, without those that the hub has accepted.
-   * `invalid`: transactions that overwrite its values are undone too.
-   */
-  undo(edit: Edit, { invalid }: { invalid: boolean }): Write[] {
-    const { structs } = this.read(edit);
-    for (const struct of structs) if (invalid && this.isAbsent(struct)) this.undone.add(idKey(struct.lastId));
-    this.noteAbsent(edit);
+  /** Passes over a rejected edit. Its writes are lost, except those that the hub has accepted. */
+  undo(edit: Edit, { invalid }: { invalid: boolean }): Reapplied {
+    this.skip(edit, { invalid });
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
     const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
-    return writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
-  }
-
-  /** The values of a reapplied edit that the new document lacks, although no queued edit deletes them. */
-  vanished(edit: Edit): Write[] {
-    return this.describe(edit, { inserted: (id) => !Y.isDeleted(this.queue.deleted(), id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
+    return { edit: null, invalid, lost: writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true }) };
   }
 
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
@@ -204,18 +223,22 @@ export class Reapplier {
 
   /** Whether the new document may lack a part that the old one had. */
   private get isNarrowed(): boolean {
-    return this.views.now !== "" && this.views.now !== this.views.before;
+    return this.context.views.now !== "" && this.context.views.now !== this.context.views.before;
   }
 
   /** The units that an edit has `deleted` and not `named`, although the old document has their IDs. Its author had them masked. */
   private maskedAmong(deleted: Deletions, { madeIn }: Edit, structs: Y.Item[], named: Deletions): Units[] {
-    if (!madeIn && (this.views.before === "" || this.views.before === this.views.now)) return [];
-    const translated = (units: Units[]): Deletions => deletionsFrom(units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ ...to, len })));
+    if (!madeIn && (this.context.views.before === "" || this.context.views.before === this.context.views.now)) return [];
     const seen = [...structs.map(rangeOf), ...unitsIn(named).flatMap((each) => [each, ...this.originalsOf(each)])];
-    const unnamed = outside(unitsIn(deleted), translated(seen));
+    const unnamed = outside(unitsIn(deleted), deletionsFrom(this.translated(seen)));
     if (unnamed.length === 0) return [];
     const had = [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len }));
-    return inside(unnamed, translated(outside(had, this.queue.arrived())));
+    return inside(unnamed, deletionsFrom(this.translated(outside(had, deletionsFrom(this.context.queue.arrived)))));
+  }
+
+  /** The new IDs of those old units that the new document has. */
+  private translated(units: Units[]): Units[] {
+    return units.flatMap((each) => this.ids.runsIn(each)).map(({ to, len }) => ({ ...to, len }));
   }
 
   /** Whether the hub may have a unit, although the new document has it as deleted. */
@@ -259,8 +282,8 @@ export class Reapplier {
     const items = pairs.flatMap(([, theirs]) => (theirs ? [itemAt(this.doc, theirs)!] : []));
     // Where only the first writer of a member succeeds, the second must get the hub's rejection.
     const isFinal = ({ parent, parentSub, content }: Y.Item): boolean =>
-      parentSub !== null && !(content instanceof Y.ContentType) && this.foresight.forbids(parent as Type, parentSub, "change");
-    if (!merges || (this.foresight.judges && items.some(isFinal))) return void this.overwriting.add(edit);
+      parentSub !== null && !(content instanceof Y.ContentType) && this.context.rules.forbids(parent as Type, parentSub, "change");
+    if (!merges || (this.context.rules.judges && items.some(isFinal))) return void this.overwriting.add(edit);
     for (const pair of pairs) this.ids.give(...pair);
     for (const { content } of items) if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
     this.merged.push(creation);
@@ -278,7 +301,7 @@ export class Reapplier {
   private rivalOfElement(struct: Y.Item, list: Type, tombstones: Map<string, Y.Item>): unknown {
     const { ids, targets, before } = this;
     const { id, origin, rightOrigin } = struct;
-    const tentative = this.queue.tentative();
+    const { tentative } = this.context.queue;
     if (!itemAt(before, id)) {
       // Without the old document, the state of the first element that the edit replaced is the only sign.
       let first = origin;
@@ -322,7 +345,7 @@ export class Reapplier {
     // A value that was overwritten several times follows its own tombstones.
     let tombstone = origin;
     for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
-      const isInsertion = this.made.has(item.id) && !this.made.tentative.has(idKey(item.id));
+      const isInsertion = this.context.made.has(item.id) && !this.context.made.tentative.has(idKey(item.id));
       if (isInsertion || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
       if (!item.deleted) return valueAt(this.doc, item.id) ?? null;
       tombstone = item.lastId;
@@ -357,7 +380,7 @@ export class Reapplier {
     if (this.isOvertaken(edit)) return false;
     // The hub has GC structs in the place of what it rejected in part.
     // A partial copy also has them for what it does not get, where the hub may accept the edit.
-    const isIntact = (each: Units): boolean => (this.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
+    const isIntact = (each: Units): boolean => (this.context.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
@@ -365,9 +388,9 @@ export class Reapplier {
 
   /** Whether `edit` sets a member that an earlier edit has set again. As it is, it would be concurrent with that one. */
   private isOvertaken({ update }: Edit): boolean {
-    return !this.made.isEmpty && insertionsOf(update, this.doc).some(({ struct, parent, key }) => {
+    return !this.context.made.isEmpty && insertionsOf(update, this.doc).some(({ struct, parent, key }) => {
       const last = key === null ? undefined : this.targets.typeOf(parent)?._map.get(key);
-      return last !== undefined && this.made.has(last.lastId) && this.isAbsent(struct);
+      return last !== undefined && this.context.made.has(last.lastId) && this.isAbsent(struct);
     });
   }
 
@@ -394,7 +417,7 @@ export class Reapplier {
       const { parent, key, left } = target;
       const right = key !== null ? null : left ? this.targets.beside(left, "right") : (parent._start?.id ?? null);
       if (key !== null && left && !Y.compareIDs(left, struct.origin && ids.find(struct.origin))) this.blind.add(edit);
-      this.made.add(id);
+      this.context.made.add(id);
       const item = new Y.Item(id, null, left, null, right, parent, key, content);
       item.getMissing(transaction, doc.store); // finds the neighbours by their IDs
       item.integrate(transaction, 0);
@@ -423,9 +446,9 @@ export class Reapplier {
     if (isSet && this.hasSeen(struct.id, target)) return true;
     // A concurrent value that has won stays, unless it is another tab's and may still be rejected.
     const winner = this.ids.find(last.lastId);
-    if (winner ? !this.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
+    if (winner ? !this.context.made.has(winner) : this.ids.isDropped(last.lastId)) return false;
     // A value that a later edit deletes must not take another client's value along.
-    const isCreatedAgain = last !== old && struct.content instanceof Y.ContentType && Y.isDeleted(this.queue.tentative(), last.id);
+    const isCreatedAgain = last !== old && struct.content instanceof Y.ContentType && Y.isDeleted(this.context.queue.tentative, last.id);
     return !isSet || !(last.deleted || isCreatedAgain);
   }
 
@@ -522,9 +545,9 @@ export class Reapplier {
     const { before } = this;
     // The hub also deletes what it rejects in part, and a compaction makes it forget that.
     // A partial copy keeps an edit whose place it lacks in the queue, and cannot show it.
-    const isUnplaced = (units: Units): boolean => this.views.before !== "" && structsIn(before, units).some((struct) => struct instanceof Y.GC);
+    const isUnplaced = (units: Units): boolean => this.context.views.before !== "" && structsIn(before, units).some((struct) => struct instanceof Y.GC);
     const mayBeRejected = ({ client, clock, len }: Units): boolean =>
-      (this.ids.isDropped(Y.createID(client, clock)) || isUnplaced({ client, clock, len })) && !Y.isDeleted(this.queue.deleted(), Y.createID(client, clock));
+      (this.ids.isDropped(Y.createID(client, clock)) || isUnplaced({ client, clock, len })) && !Y.isDeleted(this.context.queue.deleted, Y.createID(client, clock));
     const isShown = (units: Units): boolean =>
       units.clock >= Y.getState(before.store, units.client) || structsIn(before, units).some(({ deleted }) => !deleted) || mayBeRejected(units);
     // A member that was undone is reported even if a later edit overwrote it, since that edit may be rejected too.

@@ -1,155 +1,78 @@
-// Rebuilds a document from the hub's state and the queued edits: after a rejection, a compaction, a
-// concurrent creation, or another tab's rebuild. docs/internals/decisions/0031-edits-after-a-rejection.md
-// has the reasons.
+// Collects the causes of a rebuild, passes them to `rebase`, and applies its result to the queue.
 //
 // Until the rebuild ends, the program keeps its document and the queue keeps the edits as they were
-// made. An attempt starts from the hub's state and reapplies them. A further rejection ends the attempt.
-import { equalityDeep } from "lib0/function";
+// made. An attempt starts from the hub's state and sends the awaited edits. A further rejection ends it.
 import * as Y from "yjs";
-import type { Position } from "../codec.js";
+import type { Cause } from "../changes.js";
+import type { MessageOf, Position } from "../codec.js";
+import type { Creation } from "../creation.js";
 import { SynclineError } from "../error.js";
-import type { Foresight } from "../foresight.js";
+import { baseOf, stateOf, unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
-import { placesOf } from "../paths.js";
 import type { Outbox } from "../queue/outbox.js";
-import { deletionOf } from "../queue/queue.js";
+import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
-import { mergeContent } from "../tentative/merge.js";
-import { deleteUnits, deletionsFrom, idsOf } from "../updates.js";
-import type { Deletions } from "../updates.js";
-import { viewOfDocument } from "../view_mark.js";
-import type { Views } from "../view_mark.js";
+import { documentOf, standsOn } from "../updates.js";
+import { viewOf, viewOfDocument } from "../view_mark.js";
+import { Compactions } from "./compaction.js";
+import type { Compaction } from "./compaction.js";
 import { ConfirmedState } from "./confirmed.js";
-import type { Crossing, IdMap } from "./id_map.js";
+import type { IdMap } from "./id_map.js";
 import type { Notices } from "./notices.js";
-import { Made, Reapplier } from "./reapply.js";
-import type { QueueUnits } from "./reapply.js";
-import { Translation } from "./translation.js";
-import { keptAgainst } from "./unnoticed.js";
+import { rebase } from "./rebase.js";
+import type { HubState, Origin, Outcome, Rebased, Step, Trial } from "./rebase.js";
 import { writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
-/** The edits that an attempt sends before it waits for the answers. It doubles each time. */
-const BATCH_FIRST = 16;
+/** The edits that an attempt sends before it first waits for the answers. A rejection wastes those that follow it. */
+const TRIAL_FIRST = 16;
+/** Each further trial is this many times as long, since each one builds the document. */
+const TRIAL_GROWTH = 16;
 
-/** The hub's state, as the hub has sent it or the storage has kept it. */
-export interface HubState {
-  updates: Uint8Array[];
-  incarnation: string;
-  /** The hub's clocks, if `updates` only continue the confirmed state. */
-  clocks?: Map<number, number> | undefined;
-}
-
-/** How the old document's IDs relate to the hub's. */
-export interface Origin {
-  /** The ID maps to the hub's incarnation, by old incarnation. "" is the document's own. */
-  maps: Map<string, IdMap>;
-  /** Content that the old document began with, and that the hub's object has under other IDs. */
-  initial?: Y.Doc;
-  /** Describes the writes that have no place in the hub's state. */
-  whyLost: SynclineError;
-}
-
-/** What became of an edit while its document is being rebuilt. */
-export type Outcome =
-  | { kind: "accepted" }
-  /** `partly`: the hub may have accepted some of its writes. */
-  | { kind: "rejected"; error: SynclineError; paths: string[]; partly: boolean }
-  /** Another tab has reapplied or rejected it. `into`: the incarnation of that tab's copy, if it is another. */
-  | { kind: "taken"; into?: string };
-
-export interface Rebuilt {
+/** What a replica knows about its document and the hub's object, besides the hub's message. */
+export interface Copy {
   doc: Y.Doc;
-  /** The hub's state. */
-  state: Uint8Array;
-  /** The old edits with a creation that was merged into its rival. */
-  merged: Queued[];
-  /** The compactions across which edits were reapplied. */
-  crossings: Crossing[];
-  /** The ID in the new document of what had `id` in the old one. */
-  translate(id: Y.ID): Y.ID;
+  /** Set if the document began as an object that the hub's is not. */
+  creation: Creation | null;
+  /** Leads from the document to the hub's state. */
+  compaction: Compaction | null;
+  mayWrite: boolean;
+  bytesMax: number;
+  /** The program persists the document itself, and this session has not subscribed before. */
+  isNew: boolean;
 }
 
-class Attempt {
-  readonly doc: Y.Doc;
-  readonly views: Views;
-  /** The index of the first queued edit that has not been reapplied. */
-  next = 0;
-  batch: Queued[] = [];
-  batchMax = BATCH_FIRST;
-  /** The edits that gave way to a concurrent change. */
-  readonly gaveWay = new Set<Queued>();
-  readonly rejected: { number: number; error: SynclineError; paths: Set<string>; writes: Write[] }[] = [];
-  private readonly reappliers = new Map<string, Reapplier>();
-  private readonly made = new Made();
-  private deleted: Deletions | undefined;
-  private arrived: Deletions | undefined;
-  private tentative: { last: number; units: Deletions } | undefined;
-  private readonly queue: QueueUnits = {
-    deleted: () => (this.deleted ??= Y.mergeDeleteSets(this.outbox.items.map(({ update }) => Y.decodeUpdate(update).ds))),
-    arrived: () => (this.arrived ??= deletionsFrom(this.outbox.items.flatMap((item) => item.arrived ?? []))),
-    tentative: () => {
-      // The program may write during an attempt.
-      const { last } = this.outbox;
-      if (this.tentative?.last !== last) this.tentative = { last, units: deletionsFrom(this.outbox.marks) };
-      return this.tentative.units;
-    },
-  };
-
-  constructor(
-    readonly before: Y.Doc,
-    base: readonly Uint8Array[],
-    readonly origin: Origin,
-    private readonly outbox: Outbox,
-    private readonly foresight: Foresight,
-  ) {
-    const { gc, gcFilter, guid, meta } = before;
-    this.doc = new Y.Doc({ gc, gcFilter, guid, meta });
-    this.doc.transact(() => base.forEach((update) => Y.applyUpdate(this.doc, update)));
-    this.views = { before: viewOfDocument(before), now: viewOfDocument(this.doc) };
-    if (origin.initial) mergeContent(origin.initial.getMap("data"), this.doc.getMap("data"), this.reapplier("").ids.give);
-  }
-
-  /** Notes a rejected edit. The edits of one batch or turn that the same rule denies share a notice. */
-  reject({ number }: Queued, { error, paths }: { error: SynclineError; paths: string[] }, writes: Write[]): void {
-    let notice = this.rejected.at(-1);
-    if (notice?.number !== number || error.rule === "" || notice.error.rule !== error.rule) this.rejected.push((notice = { number, error, paths: new Set(), writes: [] }));
-    for (const path of paths) notice.paths.add(path);
-    for (const write of writes) notice.writes.push(write);
-  }
-
-  /** `incarnation`: that of the edit, if it is not the old document's. */
-  reapplier(incarnation = ""): Reapplier {
-    let reapplier = this.reappliers.get(incarnation);
-    if (!reapplier) {
-      const ids = new Translation(this.doc, this.origin.maps.get(incarnation) ?? null);
-      this.reappliers.set(incarnation, (reapplier = new Reapplier(incarnation ? new Y.Doc() : this.before, this.doc, ids, this.made, this.queue, this.views, this.foresight)));
-    }
-    reapplier.ids.refresh();
-    return reapplier;
-  }
+interface Attempt {
+  before: Y.Doc;
+  hub: HubState & { later: Uint8Array[] };
+  origin: Origin;
+  /** The steps whose edits were sent. */
+  done: Step[];
+  trialMax: number;
 }
+
+const conflict = (reason: string, message: string): SynclineError => new SynclineError(409, reason, message);
 
 export class Recovery {
   /** Whether a rebuild is due or under way. */
   active = false;
-  readonly confirmed = new ConfirmedState();
   /** The program writes without seeing some stored edits. */
   hidesEdits = false;
+  readonly confirmed = new ConfirmedState();
+  readonly compactions = new Compactions();
 
+  private cause: Cause = "refused";
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
   private attempt: Attempt | null = null;
-  private readonly outcomes = new Map<Queued, Outcome>();
-  /** The update that was last sent for each edit. */
-  private readonly posted = new Map<Queued, Uint8Array>();
-  /** The writes of each edit that have no place any more. */
-  private readonly lost = new Map<Queued, Write[]>();
+  private outcomes = new Map<Queued, Outcome>();
+  /** The step that was last sent for each edit. */
+  private readonly sent = new Map<Queued, Step>();
 
   /** `post` sends an edit for a queued one. It returns false if it could not. */
   constructor(
     private readonly outbox: Outbox,
-    private readonly foresight: Foresight,
+    private readonly rules: HubState["rules"],
     private readonly notices: Notices,
     private readonly post: (item: Queued, edit: Edit) => boolean,
   ) {}
@@ -158,8 +81,9 @@ export class Recovery {
    * Makes a rebuild due, and ends the current attempt. With `wait`, the document is replaced only when
    * the hub has answered what is queued now, so that several rejections cost the program one rebuild.
    */
-  begin({ wait }: { wait: boolean }): void {
+  begin({ wait, cause }: { wait: boolean; cause?: Cause }): void {
     if (wait && this.awaited < 0) this.awaited = this.outbox.last;
+    if (cause && !this.active) this.cause = cause;
     this.active = true;
     this.attempt = null;
   }
@@ -169,7 +93,7 @@ export class Recovery {
   }
 
   settle(item: Queued, outcome: Outcome): void {
-    this.outcomes.set(item, outcome);
+    this.outcomes.set(item, { ...outcome, sent: this.sent.get(item) });
   }
 
   /** Removes edits from the queue. Returns the writes of those that neither the hub nor another tab has taken. */
@@ -183,162 +107,143 @@ export class Recovery {
     this.attempt = null;
   }
 
-  /**
-   * Starts to reapply the queue of `before` on the hub's state; `advance` returns the result. Every recovery
-   * begins here. Returns false if the confirmed state does not lead to the hub's, which must then be downloaded.
-   */
-  rebase(before: Y.Doc, { updates, incarnation, clocks }: HubState, position: Position | null, origin: Origin): boolean {
-    const { confirmed } = this;
-    if (clocks) confirmed.extend(updates, position);
-    else confirmed.reset(updates, position);
-    this.active = true;
-    const attempt = new Attempt(before, confirmed.updates, origin, this.outbox, this.foresight);
-    const { doc, views } = attempt;
-    const differs = clocks && !confirmed.matches(doc, clocks);
-    // The next attempt may get another view, which cannot continue this one.
-    if (differs || views.now !== "") confirmed.drop();
-    if (differs) return false;
-    this.attempt = attempt;
-    for (const past of this.outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
-    this.outbox.leaveOtherViews(views);
-    // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
-    if (origin.maps.size > 0 || origin.initial || this.outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
-    const hubHas = (update: Uint8Array): boolean => idsOf(update).every(({ client, to }) => to <= Y.getState(doc.store, client));
-    for (const item of origin.maps.has("") ? [] : this.outbox.items.filter(({ incarnation }) => !incarnation)) {
-      const outcome = this.outcomes.get(item);
-      // A hub that was restored from a backup may have lost what it accepted.
-      const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
-      if (wasStored && !hubHas(this.posted.get(item) ?? item.update)) this.outcomes.delete(item);
-      if (outcome?.kind === "taken" && (outcome.into ?? incarnation) !== incarnation) this.outcomes.delete(item);
-      if (!this.outcomes.has(item) && !item.restores && item.setbacks === 0 && keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) {
-        const error = new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection");
-        this.settle(item, { kind: "rejected", error, paths: [], partly: true });
-      }
-    }
-    this.outbox.unbatch((item) => !this.outcomes.has(item));
-    return true;
-  }
-
-  /** Applies another client's update to the current attempt. */
+  /** Notes another client's update, which arrives during the rebuild. */
   received(update: Uint8Array): void {
-    if (this.attempt) Y.applyUpdate(this.attempt.doc, update);
+    this.attempt?.hub.later.push(update);
   }
 
-  /** Sends the next edits that the rebuild waits for. If there are none, it ends the rebuild at `position`. */
-  advance(position: Position | null): Rebuilt | null {
-    const { attempt, outbox } = this;
-    if (!attempt || attempt.batch.some((item) => !this.outcomes.has(item))) return null;
-    if (attempt.batch.length > 0) attempt.batchMax *= 2;
-    attempt.batch = [];
-    while (attempt.batch.length < attempt.batchMax && (outbox.items[attempt.next]?.number ?? Infinity) <= this.awaited) {
-      const item = this.takeNext(attempt);
-      const edit = this.reapply(attempt, item);
-      if (!edit) continue;
-      this.posted.set(item, edit.update);
-      if (!this.post(item, edit)) return null;
-      attempt.batch.push(item);
-    }
-    return attempt.batch.length === 0 ? this.finish(attempt, position) : null;
+  /** Starts an attempt on the hub's state. Returns null if the confirmed state does not lead to that, so it must be downloaded. */
+  start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
+    const { confirmed } = this;
+    const { position, complete } = message;
+    const origin = this.originOf(copy, message);
+    const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
+    if (complete) confirmed.extend(missing, position);
+    else confirmed.reset(missing, position);
+    const hub = { incarnation: position.incarnation, updates: confirmed.updates, clocks: complete ? clocks : undefined };
+    this.active = true;
+    const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin);
+    // The next attempt may get another view, which cannot continue this one.
+    if (!result || viewOf(clocks) !== "") confirmed.drop();
+    return result;
   }
 
-  /** Puts the remaining edits into the new document and the queue, and reports what was undone. */
-  private finish(attempt: Attempt, position: Position | null): Rebuilt {
-    const { outbox, notices } = this;
-    const { doc, origin } = attempt;
-    const state = Y.encodeStateAsUpdate(doc);
-    if (attempt.views.now === "") this.confirmed.reset([state], position);
-    const edits = this.reapplyRest(attempt);
-    const { items } = outbox;
-    outbox.reset(edits);
-    const doubled = items.flatMap(({ update, incarnation }) => idsOf(update).flatMap(({ client, from, to }) => attempt.reapplier(incarnation).ids.doubled({ client, clock: from, len: to - from })));
-    if (doubled.length > 0) {
-      doc.transact((transaction) => deleteUnits(transaction, doubled));
-      outbox.add(deletionOf(doubled));
+  /** Rebases on the stored state, which has the incarnation and view of `doc`. Returns null if only the hub can place one of the edits. */
+  rebaseOffline(doc: Y.Doc, incarnation: string, stored: () => Uint8Array[]): Rebased | null {
+    const compactions = this.compactions.inStorage();
+    const clocks = clocksAfter(this.outbox.items, Y.encodeStateVector(doc));
+    this.hidesEdits = this.outbox.items.some((item) => {
+      if (this.outcomes.has(item)) return false;
+      const from = incarnationOf(item);
+      if (from) return (!incarnation || baseOf(from) === baseOf(incarnation)) && !compactions.get(from, incarnation);
+      // A tab with another view may have received more than the stored state has.
+      return item.inOtherView && !standsOn(item.update, clocks);
+    });
+    if (this.hidesEdits) return null;
+    this.confirmed.drop();
+    // Nothing is awaited, so there is no trial.
+    this.awaited = -1;
+    return this.attemptOn(doc, { incarnation, updates: stored() }, viewOfDocument(doc), this.originOfEdits(compactions, incarnation)) as Rebased;
+  }
+
+  /** Rebases again if the hub has accepted all edits of the last trial. */
+  resume(): Rebased | Trial | null {
+    const { attempt, outbox, outcomes, awaited } = this;
+    if (!attempt || attempt.done.some(({ item, edit }) => edit && !outcomes.has(item))) return null;
+    const { before, hub, origin, done, trialMax } = attempt;
+    return rebase(before, hub, { items: outbox.items, outcomes, done, awaited, trialMax }, origin);
+  }
+
+  /** Sends the new edits of a trial. */
+  send({ items, outcomes, steps }: Trial): void {
+    const attempt = this.attempt!;
+    const unsent = steps.slice(attempt.done.length).filter(({ edit }) => edit);
+    this.outbox.replace(items);
+    this.outcomes = outcomes;
+    attempt.done = steps;
+    attempt.trialMax *= TRIAL_GROWTH;
+    for (const step of unsent) {
+      this.sent.set(step.item, step);
+      if (!this.post(step.item, step.edit!)) return;
     }
-    if (items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
-    for (const { error, paths, writes } of attempt.rejected) notices.add(error, [...paths], writes);
-    const lost = (restores: boolean): Write[] => items.flatMap((item) => (item.restores === restores ? (this.lost.get(item) ?? []) : []));
-    notices.addLost(origin.whyLost, lost(false));
-    notices.addLost(new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back"), lost(true));
+  }
+
+  /** Ends the rebuild at `position`: replaces the queue, and reports what was undone. Returns the cause. */
+  finish({ doc, state, queue, rejected }: Rebased, position: Position | null): Cause {
+    const { notices, cause } = this;
+    if (viewOfDocument(doc) === "") this.confirmed.reset([state], position);
+    if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
+    for (const { error, paths, writes } of rejected) notices.add(error, paths, writes);
+    this.outbox.replace(queue);
     this.active = this.hidesEdits = false;
+    this.cause = "refused";
     this.awaited = -1;
     this.attempt = null;
-    const merged = items.filter((item) => this.outcomes.get(item)?.kind !== "taken" && attempt.reapplier(item.incarnation).mergedEdits.has(item));
-    const crossings = [...origin.maps].flatMap(([from, map]) => {
-      const edits = items.filter((item) => (item.incarnation ?? "") === from && !this.outcomes.has(item));
-      const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
-      return clients.size > 0 ? [map.crossingOf(clients)] : [];
+    this.outcomes.clear();
+    this.sent.clear();
+    return cause;
+  }
+
+  private attemptOn(before: Y.Doc, hub: Pick<HubState, "incarnation" | "updates" | "clocks">, view: string, origin: Origin): Rebased | Trial | null {
+    const { outbox } = this;
+    for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
+    outbox.leaveOtherViews({ before: viewOfDocument(before), now: view });
+    // An edit must first be in the document's own IDs, so that a rejection can be described and divided.
+    if (origin.maps.size > 0 || origin.initial || outbox.items.some(({ unapplied }) => unapplied)) this.awaited = -1;
+    this.attempt = { before, hub: { ...hub, later: [], rules: this.rules, url: this.notices.url }, origin, done: [], trialMax: TRIAL_FIRST };
+    return this.resume();
+  }
+
+  /** Finds how the document's IDs relate to the hub's. Rejects the edits that cannot be placed at all, and queues what the hub has lost. */
+  private originOf({ doc, creation, compaction, mayWrite, bytesMax, isNew }: Copy, message: MessageOf<"subscribed">): Origin {
+    const { outbox, notices } = this;
+    const { url } = notices;
+    const origin = this.originOfEdits(this.compactions, message.position.incarnation);
+    if (creation || notices.replacing || compaction) this.cause = creation || notices.replacing ? "recreated" : "compacted";
+    if (creation?.orOpen) {
+      const whyLost = conflict("depends_on_refused", "offline writes were undone because the object on the hub lacks the place that they changed");
+      return { ...origin, initial: documentOf([creation.state]), whyLost };
+    }
+    if (creation && !notices.replacing) {
+      outbox.replace([]);
+      notices.addUpdate(conflict("exists", `${url} already exists; the object that was created offline was replaced by it`), [], stateOf(doc), doc);
+    }
+    if (notices.replacing) {
+      // Writes made since the object was found to be replaced belong to the old one.
+      notices.addLost(new SynclineError(410, "recreated", `${url} was replaced during a write, which was undone`), this.abandon(doc));
+      return origin;
+    }
+    if (compaction && !compaction.ids) {
+      const writes = this.abandon(doc, ({ incarnation }) => !incarnation);
+      if (compaction.restored) notices.addUpdate(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), [], stateOf(doc), doc);
+      else notices.addLost(conflict("compacted", `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`), writes);
+      // Views stay attached to equal content.
+      return { ...origin, initial: doc };
+    }
+    const hubState = compaction ? Y.encodeStateVector(compaction.ids!.clocks) : message.state_vector;
+    const edits = outbox.items.filter(({ incarnation }) => !incarnation);
+    if (compaction && isNew && mayWrite) {
+      // A document from elsewhere does not say which of its edits the hub has acknowledged.
+      outbox.addMissing(doc, hubState, { own: true, bytesMax });
+    } else if ((compaction || mayWrite) && hasMore(doc, hubState, edits)) {
+      outbox.prepend(beyond(doc, hubState, edits), { own: false, bytesMax });
+    }
+    if (!compaction) return origin;
+    origin.maps.set("", compaction.ids!);
+    return { ...origin, whyLost: conflict("compacted", `writes were undone because their place was deleted before ${url} was compacted`) };
+  }
+
+  /** An origin with the maps for other tabs' edits of earlier incarnations. Rejects the edits for which there is none. */
+  private originOfEdits(compactions: Compactions, hubIncarnation: string): Origin {
+    const maps = new Map<string, IdMap>();
+    const unmapped = this.abandon(new Y.Doc(), (item) => {
+      const incarnation = this.outcomes.has(item) ? item.incarnation : incarnationOf(item);
+      if (!incarnation || incarnation === hubIncarnation) return false;
+      const ids = compactions.get(incarnation, hubIncarnation)?.ids;
+      if (ids) maps.set(incarnation, ids);
+      return !ids;
     });
-    for (const each of [this.outcomes, this.posted, this.lost]) each.clear();
-    return { doc, state, merged, crossings, translate: attempt.reapplier().shownAt };
-  }
-
-  /**
-   * Reapplies the edits that the rebuild does not wait for. One that gives way behind another tab's edit
-   * is provisional, since the hub may reject that edit. So are the later ones that had to change.
-   */
-  private reapplyRest(attempt: Attempt): [Queued, Edit][] {
-    const { doc, origin } = attempt;
-    const edits: [Queued, Edit][] = [];
-    const writers = new Set<string | undefined>();
-    let hasProvisional = false;
-    /** By incarnation: the edits before this index are in the past of a provisional one. */
-    const passed = new Map<string | undefined, number>();
-    while (attempt.next < this.outbox.items.length) {
-      const item = this.takeNext(attempt);
-      let edit = this.reapply(attempt, item);
-      const isInDoubt: boolean = hasProvisional || (attempt.gaveWay.has(item) && [...writers].some((writer) => writer !== item.writer));
-      // No later rebuild knows how the IDs of `initial` were paired.
-      if (isInDoubt && edit?.update !== item.update && !this.outcomes.has(item) && !item.relayed && !origin.initial) {
-        const incarnation = origin.maps.get(item.incarnation ?? "")?.from;
-        const { mergedEdits } = attempt.reapplier(item.incarnation);
-        const earlier = this.outbox.items.slice(passed.get(item.incarnation), attempt.next - 1);
-        const past = earlier.filter((each) => each.incarnation === item.incarnation && (attempt.gaveWay.has(each) || mergedEdits.has(each)));
-        passed.set(item.incarnation, attempt.next);
-        edit = { ...(edit ?? deletionOf([])), original: { ...item, madeIn: edit?.madeIn ?? item.madeIn, incarnation, past } };
-        this.lost.delete(item);
-        hasProvisional = true;
-      }
-      if (!edit) continue;
-      // A later edit may delete the places.
-      edits.push([item, { ...edit, places: placesOf(edit.update, doc, item.places) }]);
-      if (!item.relayed) writers.add(item.writer);
-    }
-    return edits;
-  }
-
-  /** Returns the next item to reapply. A turn is first divided if one of its edits cannot be made. */
-  private takeNext(attempt: Attempt): Queued {
-    const item = this.outbox.items[attempt.next]!;
-    if (!this.outcomes.has(item)) {
-      const reapplier = attempt.reapplier(item.incarnation);
-      // Each denial by the hub costs an attempt, so after the first one the client applies the rules itself.
-      const rejection = attempt.rejected.some(({ error }) => error.reason === "denied") && reapplier.foresee(item, this.notices.url);
-      const fails = rejection || (item.wholes?.length && reapplier.lacksPlace(item));
-      if (fails && this.outbox.split(item, attempt.before)) return this.takeNext(attempt);
-      if (rejection) this.settle(item, { kind: "rejected", ...rejection, partly: false });
-    }
-    ++attempt.next;
-    return item;
-  }
-
-  private reapply(attempt: Attempt, item: Queued): Edit | null {
-    const reapplier = attempt.reapplier(item.incarnation);
-    const outcome = this.outcomes.get(item);
-    if (outcome?.kind === "rejected") {
-      this.lost.delete(item);
-      // Some values of an edit that was denied whole may be allowed.
-      attempt.reject(item, outcome, reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 }));
-    } else if (outcome) {
-      reapplier.skip(item);
-    } else {
-      const { made, lost, gaveWay } = reapplier.reapply(item);
-      if (gaveWay) attempt.gaveWay.add(item);
-      const vanished = item.unaware ? reapplier.vanished(item) : [];
-      this.lost.set(item, [...lost, ...vanished.filter((write) => !lost.some((each) => equalityDeep(each, write)))]);
-      const wholes = item.wholes?.map((whole) => whole.flatMap((units) => reapplier.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
-      return made && { wholes, madeIn: made.madeIn, viaView: item.viaView, restores: item.restores, isUndo: item.isUndo, update: made.update, marks: made.marks, relayed: made.relayed, blind: made.blind };
-    }
-    return null;
+    this.notices.addLost(conflict("depends_on_refused", `stored edits belong to a copy of ${this.notices.url} that was replaced`), unmapped);
+    return { maps, whyLost: conflict("depends_on_refused", "writes were undone because they depended on a rejected, lost or deleted value") };
   }
 }

@@ -19,8 +19,8 @@ interface Lane {
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
-  private readonly lanes = new Map<number, Lane[]>();
-  private readonly sources = new Map<number, Lane[]>();
+  /** By old client. It holds while the new document has this many `clients`. */
+  private readonly known = new Map<number, { clients: number; sources: Lane[]; lanes: Lane[] }>();
 
   /** `map` leads to the IDs of `doc` if the hub has compacted the object. */
   constructor(
@@ -58,10 +58,10 @@ export class Translation {
   /** The parts of old units for which the new document has items, in order. */
   runsIn(units: Units): Run[] {
     const { client, clock, len } = units;
-    const candidates = this.sourcesOf(client).flatMap(({ client: source, from }) =>
+    const candidates = this.clientsFor(client).sources.flatMap(({ client: source, from }) =>
       this.map!.runsIn(source, Math.max(0, clock - from), clock + len - from).map((run) => ({ ...run, clock: run.clock + from })),
     );
-    for (const lane of this.lanesOf(client)) {
+    for (const lane of this.clientsFor(client).lanes) {
       const first = Math.max(clock, lane.from);
       if (first < clock + len) candidates.push({ clock: first, len: clock + len - first, to: Y.createID(lane.client, first - lane.from) });
     }
@@ -85,7 +85,7 @@ export class Translation {
 
   /** Whether these units may keep their IDs: none of them yields or has an original, and their client has no successor. */
   keeps(units: Units): boolean {
-    return !this.map && this.lanesOf(units.client).length === 1 && !this.yieldsAny(units) && this.originalsOf(units).length === 0;
+    return !this.map && this.clientsFor(units.client).lanes.length === 1 && !this.yieldsAny(units) && this.originalsOf(units).length === 0;
   }
 
   /** The parts of reapplied units that the new document has under an earlier ID. */
@@ -116,43 +116,34 @@ export class Translation {
 
   /** Whether a compaction has dropped the unit, which the hub had. */
   isDropped({ client, clock }: Y.ID): boolean {
-    return this.sourcesOf(client).some(({ client: source, from }) => clock >= from && clock < from + this.map!.end(source));
+    return this.clientsFor(client).sources.some(({ client: source, from }) => clock >= from && clock < from + this.map!.end(source));
   }
 
   /** The ID under which an absent unit is made again. Its client may lack the clocks before it. */
   allocate({ client, clock }: Y.ID): Y.ID {
-    const lanes = this.lanesOf(client);
-    const { client: first, from } = lanes[0]!;
+    const { client: first, from } = this.clientsFor(client).lanes[0]!;
     let target = successorsOf(first, this.isUsed).at(-1) ?? first;
     if ((!this.map && target === client) || Y.getState(this.doc.store, target) > clock - from) target = successorOf(target);
-    if (!this.isUsed(target)) this.refresh();
     return Y.createID(target, clock - from);
-  }
-
-  /** Must be called when the document has gained clients in another way than by `allocate`. */
-  refresh(): void {
-    this.lanes.clear();
-    this.sources.clear();
   }
 
   private readonly isUsed = (client: number): boolean => this.doc.store.clients.has(client);
 
-  private lanesOf(client: number): Lane[] {
-    let lanes = this.lanes.get(client);
-    if (lanes) return lanes;
+  /** `sources`: the clients under which the hub's map may have the units of `client`. `lanes`: those under which the new document may have the others. */
+  private clientsFor(client: number): { sources: Lane[]; lanes: Lane[] } {
     const { map } = this;
-    const firsts = map ? this.sourcesOf(client).map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
-    lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
-    this.lanes.set(client, lanes);
-    return lanes;
+    const clients = this.doc.store.clients.size;
+    if (this.known.get(client)?.clients !== clients) {
+      const sources = map ? this.sourcesOf(client, map) : [];
+      const firsts = map ? sources.map((source) => ({ client: map.shifted(source.client), from: source.from + map.end(source.client) })) : [{ client, from: 0 }];
+      const lanes = firsts.flatMap((first) => [first, ...successorsOf(first.client, this.isUsed).map((each) => ({ ...first, client: each }))]);
+      this.known.set(client, { clients, sources, lanes });
+    }
+    return this.known.get(client)!;
   }
 
-  /** The clients under which the hub's map may have the units of `client`, beginning with that one. Empty without a map. */
-  private sourcesOf(client: number): Lane[] {
-    const { map } = this;
-    if (!map) return [];
-    let sources = this.sources.get(client);
-    if (sources) return sources;
+  /** The first source is `client` itself. */
+  private sourcesOf(client: number, map: IdMap): Lane[] {
     const isKnown = (each: number): boolean => map.end(each) > 0 || this.isUsed(map.shifted(each));
     const olds = [client, ...successorsOf(client, (each) => isKnown(each) || map.earlier.some(({ ends }) => ends.has(each)))];
     // A map across several compactions lists each client of an incarnation between them without its shift.
@@ -162,9 +153,7 @@ export class Translation {
         successorsOf((old + shift) % 2 ** 32, (each) => isKnown(listed(each))).map((each) => ({ client: listed(each), from: ends.get(old)! })),
       );
     });
-    sources = [...olds.map((old) => ({ client: old, from: 0 })), ...between];
-    this.sources.set(client, sources);
-    return sources;
+    return [...olds.map((old) => ({ client: old, from: 0 })), ...between];
   }
 
   private itemsOf({ clock, len, to }: Run): Run[] {

@@ -1,0 +1,70 @@
+// Rebasing a queue on the hub's state, without a replica or a hub.
+import assert from "node:assert/strict";
+import test from "node:test";
+import * as Y from "yjs";
+import { SynclineError } from "../dist/error.js";
+import { queued } from "../dist/queue/queue.js";
+import { rebase } from "../dist/recovery/rebase.js";
+import { documentOf } from "../dist/updates.js";
+
+const invalid = { kind: "rejected", error: new SynclineError(422, "schema", "n is no number"), paths: ["/n"], partly: false };
+const origin = { maps: new Map(), whyLost: new SynclineError(409, "depends_on_refused", "lost") };
+const contentOf = (doc) => doc.getMap("data").toJSON();
+
+/** A copy of `{ n: 1 }` whose first edit the hub has rejected. The hub's state has `theirs` too. */
+function scene(theirs = () => {}) {
+  const room = new Y.Doc();
+  room.getMap("data").set("n", 1);
+  const before = documentOf([Y.encodeStateAsUpdate(room)]);
+  theirs(room.getMap("data"));
+  const items = [];
+  before.on("update", (update) => items.push(queued({ update, marks: [], relayed: false, viaView: false, restores: false }, items.length + 1)));
+  const data = before.getMap("data");
+  data.set("n", "one");
+  const hub = { url: "comm://example.org/board", rules: { judges: false }, incarnation: "a", updates: [Y.encodeStateAsUpdate(room)], later: [] };
+  return { before, data, hub, queue: { items, outcomes: new Map([[items[0], invalid]]), done: [], awaited: -1, trialMax: 16 } };
+}
+
+test("a rebase returns the document, the queue, the new IDs and the rejected edits", () => {
+  const { before, data, hub, queue } = scene();
+  const list = data.set("list", Y.Array.from(["a"]));
+  const result = rebase(before, hub, queue, origin);
+  assert.deepEqual(contentOf(result.doc), { n: 1, list: ["a"] });
+  assert.deepEqual(contentOf(documentOf([result.state, ...result.queue.map(({ update }) => update)])), { n: 1, list: ["a"] });
+  assert.deepEqual(result.translate(list._item.id), result.doc.getMap("data").get("list")._item.id);
+  assert.deepEqual(result.rejected, [{ error: invalid.error, paths: ["/n"], writes: [{ type: "set", root: "data", path: ["n"], value: "one" }] }]);
+});
+
+test("a rebase changes no argument, and gives the same result again", () => {
+  const { before, data, hub, queue } = scene();
+  for (const key of ["a", "b"]) data.set(key, key);
+  const members = queue.items.splice(1);
+  queue.items.push({ ...members[0], update: Y.mergeUpdates(members.map(({ update }) => update)), members });
+  const inputs = () => structuredClone([Y.encodeStateAsUpdate(before), hub, queue.items, queue.outcomes.size]);
+  const given = inputs();
+  const [first, second] = [1, 2].map(() => rebase(before, hub, queue, origin));
+  assert.deepEqual(inputs(), given);
+  assert.equal(first.queue.length, 2);
+  assert.deepEqual([second.queue, second.rejected], [first.queue, first.rejected]);
+});
+
+test("a rebase has no result if the hub's updates do not lead to its clocks", () => {
+  const { before, hub, queue } = scene();
+  assert.equal(rebase(before, { ...hub, clocks: new Map([[7, 1]]) }, queue, origin), null);
+});
+
+test("an edit that is made during a trial finds the rival as the trial did", () => {
+  const { before, data, hub, queue } = scene((theirs) => theirs.set("memo", new Y.Text("ab")));
+  const memo = data.set("memo", new Y.Text("ab"));
+  queue.items[1].marks = [{ kind: "creation", ...memo._item.id, len: 1, content: { ...memo._start.id, len: 2 } }];
+  memo.insert(1, "-");
+  const { items, outcomes, steps } = rebase(before, hub, { ...queue, awaited: 3 }, origin);
+  assert.deepEqual(steps.map(({ edit }) => edit !== null), [false, false, true]);
+
+  // The hub's text no longer contains "ab".
+  outcomes.set(items[2], { kind: "accepted", sent: steps[2] });
+  memo.delete(0, 1);
+  const result = rebase(before, hub, { ...queue, items: [...items, queue.items[3]], outcomes, done: steps, awaited: 3 }, origin);
+  assert.deepEqual(contentOf(result.doc), { n: 1, memo: "-b" });
+  assert.equal(result.queue.length, 1);
+});
