@@ -226,19 +226,17 @@ export interface UnknownMessage {
 }
 
 type AnyLayout = readonly [number, Record<string, Kind<unknown>>];
-const byNumber = new Map<number, [MessageName, AnyLayout]>(
-  Object.entries(layouts).map(([name, layout]) => [
-    layout[0],
-    [name as MessageName, layout as unknown as AnyLayout],
-  ]),
-);
+/** The fields are listed once, since each write is encoded and its `ack` decoded. */
+const formats = (Object.entries(layouts) as unknown as [MessageName, AnyLayout][]).map(([name, [number, fields]]) => ({ name, number, fields: Object.entries(fields) }));
+const byName = new Map(formats.map((format) => [format.name, format]));
+const byNumber = new Map(formats.map((format) => [format.number, format]));
 
 export function encode(message: Message): Uint8Array {
-  const [number, fields] = layouts[message.type] as unknown as AnyLayout;
+  const { number, fields } = byName.get(message.type)!;
   const encoder = encoding.createEncoder();
   encoding.writeVarUint(encoder, number);
   encoding.writeVarUint(encoder, message.request);
-  for (const [name, kind] of Object.entries(fields)) {
+  for (const [name, kind] of fields) {
     kind.write(encoder, (message as unknown as Record<string, unknown>)[name]);
   }
   return encoding.toUint8Array(encoder);
@@ -253,9 +251,9 @@ export function decode(frame: Uint8Array): Message | UnknownMessage {
     const request = decoding.readVarUint(decoder);
     const known = byNumber.get(number);
     if (!known) return { type: "unknown", number, request };
-    name = known[0];
+    name = known.name;
     const message: Record<string, unknown> = { type: name, request };
-    for (const [field, kind] of Object.entries(known[1][1])) message[field] = kind.read(decoder);
+    for (const [field, kind] of known.fields) message[field] = kind.read(decoder);
     if (decoder.pos !== frame.length) {
       throw new MalformedFrame(`${Math.abs(frame.length - decoder.pos)} bytes too many or too few`);
     }

@@ -507,7 +507,7 @@ export class Replica {
   }
 
   private advance(seq: number): void {
-    if (this.position && seq > this.position.seq) this.position = { ...this.position, seq };
+    if (this.position && seq > this.position.seq) this.position = { incarnation: this.position.incarnation, seq };
   }
 
   private unsubscribed({ code, reason }: MessageOf<"unsubscribed">): void {
