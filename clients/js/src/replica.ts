@@ -158,8 +158,7 @@ export class Replica {
   /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */
   rebaseStored(copy: StoredCopy): void {
     const { doc, recovery, incarnation, creation } = this;
-    recovery.hidesEdits = copy.incarnation !== incarnation || copy.view !== viewOfDocument(doc);
-    const rebuilt = !recovery.hidesEdits && recovery.rebaseOffline(doc, incarnation, creation ? () => [creation.state] : copy.confirmed);
+    const rebuilt = recovery.rebaseOffline(doc, incarnation, creation ? { ...copy, confirmed: () => [creation.state] } : copy);
     if (!rebuilt) return;
     this.stored = () => [rebuilt.state];
     this.install(rebuilt, incarnation, null);

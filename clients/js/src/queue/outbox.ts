@@ -24,7 +24,7 @@ const BACKLOG_BYTES_WITH_SCHEMA = 256 * 1024;
 const NEVER_ACKNOWLEDGED = Infinity;
 
 /** What an item may begin with, besides its edit. */
-type ItemState = Partial<Pick<Queued, "number" | "fixed" | "setbacks" | "unapplied" | "incarnation" | "inOtherView">>;
+type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
 
 export class Outbox {
   /** The number of the last update that was added. */

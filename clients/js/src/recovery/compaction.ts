@@ -6,6 +6,7 @@ import type { Crossing } from "./id_map.js";
 export interface MapAnswer {
   incarnation: string;
   map: Uint8Array | null;
+  /** The hub never knew the old incarnation: it was restored from a backup, and may lack any of the content. */
   restored?: boolean;
 }
 
@@ -16,18 +17,14 @@ export type MapAnswers = [from: string, answer: MapAnswer][];
 const STORED_MAX = 16;
 
 export interface Compaction {
-  /** The hub's incarnation. */
-  to: string;
+  answer: MapAnswer;
   /** Null if the hub does not know the old incarnation. */
   ids: IdMap | null;
-  /** The hub never knew it: it was restored from a backup, and may lack any of the content. */
-  restored: boolean;
 }
 
 export class Compactions {
   /** By old incarnation. Null until the hub has answered. */
   private readonly all = new Map<string, Compaction | null>();
-  private readonly answers = new Map<string, MapAnswer>();
   /** What the storage had at its last read. Other tabs may still write to copies of these incarnations. */
   stored: { incarnation: string; maps: MapAnswers; crossings: Crossing[] } = { incarnation: "", maps: [], crossings: [] };
 
@@ -42,21 +39,20 @@ export class Compactions {
   }
 
   answered(from: string, answer: MapAnswer): void {
-    const { incarnation, map, restored = false } = answer;
-    this.answers.set(from, answer);
-    this.all.set(from, { to: incarnation, ids: map && new IdMap(map, from, incarnation), restored });
+    this.all.set(from, { answer, ids: answer.map && new IdMap(answer.map, from, answer.incarnation) });
   }
 
   /** The compaction that leads from `from` to `to`, if the hub has answered for these two. */
   get(from: string, to: string): Compaction | null {
     const compaction = this.all.get(from);
     compaction?.ids?.learn(this.stored.crossings);
-    return compaction?.to === to ? compaction : null;
+    return compaction?.answer.incarnation === to ? compaction : null;
   }
 
   /** Returns the maps that the storage is to keep with a copy of the incarnation `to`. */
   keep(to: string): MapAnswers {
-    const maps = [...this.answers, ...this.stored.maps.filter(([from]) => !this.answers.has(from))];
+    const answers = [...this.all].flatMap(([from, compaction]): MapAnswers => (compaction ? [[from, compaction.answer]] : []));
+    const maps = [...answers, ...this.stored.maps.filter(([from]) => !this.all.get(from))];
     this.stored = { ...this.stored, incarnation: to, maps: maps.filter(([from, { incarnation }]) => from !== to && incarnation === to).slice(0, STORED_MAX) };
     return this.stored.maps;
   }
@@ -70,6 +66,5 @@ export class Compactions {
 
   clear(): void {
     this.all.clear();
-    this.answers.clear();
   }
 }

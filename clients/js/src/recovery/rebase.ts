@@ -7,7 +7,7 @@ import { isMark } from "../incarnation.js";
 import { placesOf } from "../paths.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
-import type { Edit, Queued } from "../queue/queue.js";
+import type { Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deleteUnits, deletionsFrom, idsOf } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";

@@ -12,6 +12,7 @@ import { idKey } from "../insertions.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
+import type { StoredCopy } from "../storage/journal.js";
 import { documentOf, standsOn } from "../updates.js";
 import { viewOf, viewOfDocument } from "../view_mark.js";
 import { Compactions } from "./compaction.js";
@@ -128,22 +129,23 @@ export class Recovery {
     return result;
   }
 
-  /** Rebases on the stored state, which has the incarnation and view of `doc`. Returns null if only the hub can place one of the edits. */
-  rebaseOffline(doc: Y.Doc, incarnation: string, stored: () => Uint8Array[]): Rebased | null {
+  /** Rebases `doc`, which is of `incarnation`, on the stored state. Returns null if only the hub can place one of the edits. */
+  rebaseOffline(doc: Y.Doc, incarnation: string, stored: Pick<StoredCopy, "incarnation" | "view" | "confirmed">): Rebased | null {
     const compactions = this.compactions.inStorage();
     const clocks = clocksAfter(this.outbox.items, Y.encodeStateVector(doc));
-    this.hidesEdits = this.outbox.items.some((item) => {
+    const needsHub = this.outbox.items.some((item) => {
       if (this.outcomes.has(item)) return false;
       const from = incarnationOf(item);
       if (from) return (!incarnation || baseOf(from) === baseOf(incarnation)) && !compactions.get(from, incarnation);
       // A tab with another view may have received more than the stored state has.
       return item.inOtherView && !standsOn(item.update, clocks);
     });
+    this.hidesEdits = needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
     if (this.hidesEdits) return null;
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
-    return this.attemptOn(doc, { incarnation, updates: stored() }, viewOfDocument(doc), this.originOfEdits(compactions, incarnation)) as Rebased;
+    return this.attemptOn(doc, { incarnation, updates: stored.confirmed() }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
   }
 
   /** Rebases again if the hub has accepted all edits of the last trial. */
@@ -215,7 +217,7 @@ export class Recovery {
     }
     if (compaction && !compaction.ids) {
       const writes = this.abandon(doc, ({ incarnation }) => !incarnation);
-      if (compaction.restored) notices.addUpdate(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), [], stateOf(doc), doc);
+      if (compaction.answer.restored) notices.addUpdate(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), [], stateOf(doc), doc);
       else notices.addLost(conflict("compacted", `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`), writes);
       // Views stay attached to equal content.
       return { ...origin, initial: doc };
