@@ -7,6 +7,7 @@ import { changesOf } from "./changes.js";
 import type { Cause } from "./changes.js";
 import type { Json, Message } from "./codec.js";
 import { difference } from "./difference.js";
+import { Draft } from "./draft.js";
 import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
@@ -164,7 +165,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   /**
    * Makes the writes of `body`, through `data` or `value`, as one edit: one message, one `changed`,
    * and accepted or rejected as a whole. Throws 403 if the rules are known to forbid any
-   * of them. Then none is made, and the shared types that `body` inserted are empty.
+   * of them. Then none is made, and the shared types that `body` inserted are empty. The same holds
+   * if the SynclineError of an invalid write ends `body`. Other exceptions keep the earlier writes.
    */
   transact<R>(body: (data: Y.Map<any>) => R): R {
     this.requireWriter();
@@ -172,7 +174,13 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     // Inside another transaction or its observers, the hub receives more at once than `body` writes.
     const alone = this.document._transactionCleanups.length === 0;
     return this.document.transact((transaction) => {
-      const result = body(this.data);
+      let result: R;
+      try {
+        result = body(this.data);
+      } catch (error) {
+        if (alone && transaction.local && error instanceof SynclineError) this.takeBack(transaction);
+        throw error;
+      }
       this.tree?.settle();
       if (alone && transaction.local) this.check(transaction);
       return result;
@@ -238,23 +246,31 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.replica.rights.requireWriter();
   }
 
-  private write(change: () => void, commit: (transaction: Y.Transaction) => void, checked: boolean): void {
+  private write(change: () => void, commit: (transaction: Y.Transaction) => void, mayThrow: (draft: Draft) => boolean): void {
     this.requireWriter();
     const separate = this.document._transaction === null;
     this.updates.write((transaction) => {
       change();
-      if (separate && checked) this.check(transaction);
+      if (separate) this.check(transaction, mayThrow);
       this.viewed = transaction;
       commit(transaction);
     });
   }
 
   /** Takes the open transaction back and throws, if the rules forbid part of it. */
-  private check(transaction: Y.Transaction): void {
-    const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction);
+  private check(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): void {
+    const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction, mayThrow);
     if (!denial) return;
     if (this.viewed === transaction) this.tree!.reload(this.document);
     throw denial;
+  }
+
+  private takeBack(transaction: Y.Transaction): void {
+    this.tree?.settle();
+    const draft = new Draft(transaction);
+    if (!draft.reversible) return;
+    draft.takeBack();
+    if (this.viewed === transaction) this.tree!.reload(this.document);
   }
 
   private received(message: Message): void {

@@ -58,12 +58,12 @@ export class Rights {
     if (this.metadata.mayWrite === "none" && this.current) throw this.denied();
   }
 
-  /** Takes an open transaction back and returns the error, if the hub would reject part of it. */
-  veto(transaction: Y.Transaction): SynclineError | null {
+  /** Takes an open transaction back and returns the error, if the hub would reject part of it and it `mayThrow`. */
+  veto(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): SynclineError | null {
     if (!this.foresight.judges) return null;
     const draft = new Draft(transaction);
     const denial = this.foresight.denial(draft, this.url);
-    if (!denial || !this.current || !draft.reversible) return null;
+    if (!denial || !this.current || !draft.reversible || mayThrow?.(draft) === false) return null;
     draft.takeBack();
     return denial;
   }

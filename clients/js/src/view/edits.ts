@@ -52,6 +52,11 @@ export class Edits {
     else this.join(source.removedBy);
   }
 
+  /** Whether this turn has made one half of a move of `node`: its removal, or a copy while it is attached. */
+  isMoving(node: ViewNode): boolean {
+    return (node.attached ? node.copiedBy : node.removedBy)?.turn === this.turn;
+  }
+
   /** Ends the turn, and returns its wholes. */
   take(): Whole[] {
     const { wholes } = this;

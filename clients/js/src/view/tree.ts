@@ -6,6 +6,7 @@ import { Kinds } from "../assign/kinds.js";
 import { editText, Plan } from "../assign/plan.js";
 import { isTyped } from "../assign/typed.js";
 import { isText, units } from "../difference.js";
+import type { Draft } from "../draft.js";
 import { logError, SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
@@ -30,8 +31,8 @@ export interface Writer {
   /** Whether `changed` events are computed. */
   reporting(): boolean;
   requireWriter(): void;
-  /** Runs `change` in a transaction and then `commit` in the same one, unless it is `checked` and the rules forbid it. */
-  write(change: () => void, commit: (transaction: Y.Transaction) => void, checked: boolean): void;
+  /** Runs `change` in a transaction and then `commit` in the same one, unless the rules forbid it and it `mayThrow`. */
+  write(change: () => void, commit: (transaction: Y.Transaction) => void, mayThrow: (draft: Draft) => boolean): void;
   /** The fast path for a change of `type` alone. Returns false, without writing, if it does not apply. */
   writeQuietly(type: Container, change: () => void): boolean;
 }
@@ -81,6 +82,8 @@ export class ViewTree {
   /** Whether the changes that are being brought in are another client's. */
   remote = false;
 
+  /** The values that the current write inserts. */
+  private given: unknown[] = [];
   /** Whether a write is being made. */
   private busy = false;
   /** Whether the line that caused the current write has already returned. */
@@ -108,7 +111,7 @@ export class ViewTree {
       this.finish(alone && extent !== "scalar" ? () => this.edits.record(unitsOf(transaction), extent === "value", commit) : commit);
       if (!alone) this.caughtUp = progressOf(transaction);
     };
-    this.writer.write(change, finish, !this.late);
+    this.writer.write(change, finish, this.mayThrow);
   }
 
   /** As `write`, for a change that replaces values in `type`, or in unobserved maps below it. */
@@ -178,7 +181,9 @@ export class ViewTree {
     const { busy } = this;
     this.busy = true;
     try {
-      return convert(new Kinds(node), "");
+      const result = convert(new Kinds(node), "");
+      this.given = given;
+      return result;
     } catch (error) {
       // Finding the path takes a search in each ancestor, so it is done only now.
       if (error instanceof SynclineError && node.parent) convert(new Kinds(node), node.pointer);
@@ -267,8 +272,8 @@ export class ViewTree {
       original.parent = parent;
       return original.object;
     }
-    const source = original ?? (given ? readings.sourceOf(given) : undefined);
-    if (source) this.edits.inserted((source.lastType && nodes.get(source.lastType)) ?? source);
+    const source = sourceOf(given);
+    if (source) this.edits.inserted(source);
     const list = shared instanceof Y.Array || Array.isArray(shared);
     // A Yjs type or a typed form is no guide to the content.
     const guide = isContainer(given) && Array.isArray(given) === list && (original || !isTyped(given)) ? (original?.target ?? given) : undefined;
@@ -307,6 +312,19 @@ export class ViewTree {
     return (removed && this.preserved.get(value)) || value;
   }
 
+  /** The first half of a move cannot be taken back, so the hub must get the second and reject both. */
+  private readonly mayThrow = ({ deleted }: Draft): boolean => {
+    const { edits, given } = this;
+    this.given = [];
+    const insertsMoved = (value: unknown): boolean => {
+      if (!isContainer(value)) return false;
+      const source = sourceOf(value);
+      return source ? !source.attached && edits.isMoving(source) : Object.values(value).some(insertsMoved);
+    };
+    const removed = [...deleted].flatMap(({ content }) => (content instanceof Y.ContentType ? (nodes.get(content.type) ?? []) : []));
+    return !this.late && !given.some(insertsMoved) && !removed.some((node) => edits.isMoving(node));
+  };
+
   private following(plan: Plan, body: () => void): void {
     this.plan = plan;
     try {
@@ -319,6 +337,7 @@ export class ViewTree {
   private finish(commit: () => void): void {
     const { busy } = this;
     this.busy = true;
+    if (this.given.length > 0) this.given = [];
     try {
       commit();
       if (copies.size > 0) this.completeMoves();
@@ -353,6 +372,12 @@ export class ViewTree {
       copy.forwardTo(original);
     }
   }
+}
+
+/** The node of the record that a view or a snapshot shows. */
+function sourceOf(value: unknown): ViewNode | undefined {
+  const source = nodeOf(value) ?? (value ? readings.sourceOf(value) : undefined);
+  return (source?.lastType && nodes.get(source.lastType)) ?? source;
 }
 
 /** Whether no part of a detached node has been inserted elsewhere. */
