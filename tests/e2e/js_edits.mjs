@@ -74,6 +74,30 @@ for (const [name, [denial, edit]] of Object.entries(EDITS)) {
   }
 }
 
+for (const name of ["a pop and a push", "a push and a splice", "a move out of a map"]) {
+  test(`${name} is rejected whole by a rule that the client knows`, async (t) => {
+    const { url } = await owner.create(unique(), BOARD, { access: "open" });
+    const [denial, edit] = name === "a move out of a map" ? [["remove", "/slots/left"], EDITS[name][1]] : EDITS[name];
+    await owner.setAccess(url, denying("*", ...denial));
+    const { object } = await subscriber(t, url);
+    edit(object.value);
+    await object.flush();
+    assert.deepEqual([object.toJSON(), await owner.read(url)], [BOARD, BOARD]);
+    assert.deepEqual(object.rejected.map(({ error }) => error.reason), ["denied"]);
+  });
+}
+
+test("an invalid value undoes its transaction, and the program's own exception does not", async (t) => {
+  const { url } = await owner.create(unique(), BOARD, { access: "open" });
+  const { object } = await subscriber(t, url);
+  const { point } = object.value;
+  assert.throws(() => object.transact(() => ((point.x = 1), (point.y = new Date()))), { code: 400 });
+  assert.deepEqual(object.toJSON(), BOARD);
+  assert.throws(() => object.transact(() => ((point.y = 2), assert.fail())), assert.AssertionError);
+  await object.flush();
+  assert.deepEqual((await owner.read(url)).point, { x: 0, y: 2 });
+});
+
 test("a move of plain JSON is rejected whole", async (t) => {
   const object = await denied(t, { todo: [], done: [] }, NO_DONE, ({ todo, done }, { data }) => {
     data.get("todo").push([{ id: "a" }]);
@@ -226,6 +250,19 @@ test("rejections and rivals do not download the object, and the confirmed state 
   await writer.goOnline();
   assert.deepEqual([object.value.n, object.value.votes], [60, { ann: true, ben: true }]);
   assert.ok(bytesReceived(writer) < 10_000);
+});
+
+test("rejections in a partial copy do not download it", async (t) => {
+  const initial = { shown: { n: 1, picture: picture(300_000) }, other: 1 };
+  const { url } = await owner.create(unique(), initial, { access: "open", schema: { properties: { shown: POSITIVE } } });
+  const { writer, object } = await subscriber(t, url, { only: ["/shown"] });
+  const before = bytesReceived(writer);
+  for (const n of [-1, 2, -2]) {
+    object.value.shown.n = n;
+    await object.flush();
+  }
+  assert.deepEqual([object.value.shown.n, object.value.other, object.rejected.length], [2, undefined, 2]);
+  assert.ok(bytesReceived(writer) - before < 10_000);
 });
 
 test("the rejection of a stored edit does not download the object", async (t) => {

@@ -35,14 +35,12 @@ import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
 import type { Units } from "./updates.js";
-import { viewOf, viewOfDocument } from "./view_mark.js";
+import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
 
 /** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
 const SETBACKS_MAX = 8;
-
-const EMPTY_STATE_VECTOR = new Uint8Array([0]);
 
 /** What a replica needs from its data object. */
 export interface ReplicaHost {
@@ -168,8 +166,10 @@ export class Replica {
   request(): Pick<MessageOf<"subscribe">, "url" | "since" | "state_vector" | "live"> {
     const whole = (this.whole ||= this.rebuilding || this.creation !== null || this.compacted);
     this.selection.ask(this.compacted && this.outbox.items.length > 0);
-    const state_vector = whole ? EMPTY_STATE_VECTOR : Y.encodeStateVector(clocksOf(this.doc));
-    return { url: this.url, since: this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position, state_vector, live: true };
+    const since = this.rebuilding ? this.recovery.confirmed.position : whole ? null : this.position;
+    // The hub continues a partial copy only if it gets the mark of its view.
+    const marks = unitsOfView(since && whole ? viewOfDocument(this.doc) : "").map(({ client, len }) => [client, len] as const);
+    return { url: this.url, since, state_vector: Y.encodeStateVector(whole ? new Map(marks) : clocksOf(this.doc)), live: true };
   }
 
   /** `earlier`: a previous request may have created the object, so the replica must still subscribe. */
@@ -222,6 +222,7 @@ export class Replica {
 
   /** The hub would send another part of the object than the document has. */
   viewChanged(): void {
+    this.recovery.confirmed.drop();
     // The new document may lack the places of the queued edits, so they are sent first.
     this.recovery.begin({ wait: true, cause: "view_changed" });
   }
@@ -271,7 +272,7 @@ export class Replica {
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
     // A hub that was restored from a backup may have lost a part of the confirmed state.
-    if (tainted || viewOf(clocks) !== "" || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
+    if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
     if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
     confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
     if (!diverges) {
@@ -435,7 +436,7 @@ export class Replica {
 
   private advanceConfirmed(): void {
     this.host.seal();
-    if (this.position && this.channel.isOpen && !this.rebuilding && !this.selection.view) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
+    if (this.position && this.channel.isOpen && !this.rebuilding) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
   private collides(parts: Part[]): boolean {

@@ -77,6 +77,8 @@ export class Reapplier {
   private readonly undone = new Set<string>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
   private readonly replaced = new Map<number, Map<number, Units[]>>();
+  /** The list elements of absent edits that also removed some. Those are back, so moving one of these again would double it. */
+  private moved: Deletions = deletionsFrom([]);
   /** The creations that were merged into a rival. */
   private readonly merged: Creation[] = [];
   /** The edits that have those creations. */
@@ -131,7 +133,7 @@ export class Reapplier {
     if (edit.restores) return { edit: null, lost: this.lostOf(edit, structs) };
     if (!edit.relayed && structs.some((struct) => this.overwritesUndone(struct, edit))) return this.undo(edit, { invalid: true });
     // In a turn without wholes, each write is an edit.
-    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit, structs)) return { ...this.undo(edit, { invalid: false }), gaveWay: true };
+    if ((!edit.viaView || edit.wholes?.length) && this.lacksPlace(edit)) return { ...this.undo(edit, { invalid: false }), gaveWay: true };
     const unmade = this.isNarrowed ? this.describe(edit, { inserted: () => false, deleted: this.mayBeMasked }) : [];
     let gaveWay = structs.some((struct) => this.ids.yieldsAny(rangeOf(struct))) || this.removesInVain(edit, structs, ds);
     const { transaction, masked, madeIn } = transact((transaction) => {
@@ -147,10 +149,12 @@ export class Reapplier {
     return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
-  /** Whether an edit that the hub never had writes into a rejected container. */
-  lacksPlace(edit: Queued, structs: Struct[] = Y.decodeUpdate(edit.update).structs): boolean {
+  /** Whether an edit that the hub never had writes into a rejected container, or removes an element of a rejected move. */
+  lacksPlace(edit: Queued): boolean {
     // Another tab's turn cannot be divided without its document.
     if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
+    const { structs, ds } = Y.decodeUpdate(edit.update);
+    if (inside(unitsIn(ds), this.moved).length > 0) return true;
     const own = deletionsFrom(structs.map(rangeOf));
     return structs.some((struct) => {
       const { id } = struct;
@@ -183,12 +187,24 @@ export class Reapplier {
 
   /** Passes over an edit that was dealt with. `result`: what an earlier rebase on the same state has done with it. */
   skip(edit: Edit, result: Partial<Reapplied> = {}): void {
-    const { structs } = this.read(edit);
+    const { structs, ds } = this.read(edit);
     if (result.edit) Y.applyUpdate(this.doc, result.edit.update);
     if (result.edit && result.edit.update !== edit.update) this.context.made.addEdit(result.edit);
     const absent = structs.filter((struct) => this.isAbsent(struct));
     if (result.invalid) for (const { lastId } of absent) this.undone.add(idKey(lastId));
-    if (absent.length > 0) this.noteAbsent(edit);
+    if (absent.length === 0) return;
+    this.noteAbsent(edit);
+    this.noteMoved(edit, absent, ds);
+  }
+
+  private noteMoved(edit: Edit, absent: Y.Item[], deleted: Deletions): void {
+    const isElement = (struct: unknown): boolean => struct instanceof Y.Item && struct.parent instanceof Y.Array;
+    const runs = this.translated(unitsIn(deleted));
+    const isBack = runs.some((units) => structsIn(this.doc, units).some((struct) => isElement(struct) && !struct.deleted));
+    if (!isBack && inside(unitsIn(deleted), this.moved).length === 0) return;
+    const elements = absent.filter((struct) => isElement(itemAt(this.before, struct.id)) && this.targetOf(struct, struct.id, edit)).map(rangeOf);
+    // Deleting a replacement deletes its original instead.
+    this.moved = deletionsFrom([...unitsIn(this.moved), ...elements.filter((units) => this.originalsOf(units).length === 0)]);
   }
 
   /** Passes over a rejected edit. Its writes are lost, except those that the hub has accepted. */

@@ -125,7 +125,7 @@ export class Recovery {
     this.active = true;
     const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin);
     // The next attempt may get another view, which cannot continue this one.
-    if (!result || viewOf(clocks) !== "") confirmed.drop();
+    if (!result || viewOf(clocks) !== viewOfDocument(copy.doc)) confirmed.drop();
     return result;
   }
 
@@ -171,9 +171,9 @@ export class Recovery {
   }
 
   /** Ends the rebuild at `position`: replaces the queue, and reports what was undone. Returns the cause. */
-  finish({ doc, state, queue, rejected }: Rebased, position: Position | null): Cause {
+  finish({ state, queue, rejected }: Rebased, position: Position | null): Cause {
     const { notices, cause } = this;
-    if (viewOfDocument(doc) === "") this.confirmed.reset([state], position);
+    this.confirmed.reset([state], position);
     if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
     for (const { error, paths, writes } of rejected) notices.add(error, paths, writes);
     this.outbox.replace(queue);
