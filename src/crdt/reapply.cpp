@@ -352,7 +352,7 @@ std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id,
   }
   if (!target || !target->key) return target;
   const std::optional<ID> value = Map(*target->parent).entry_id(*target->key);
-  if (value && deleted.contains(*value)) return target;
+  if (!value || deleted.contains(*value)) return target;
   const Engine& engine = engine_of(before_);
   const TypeState& old_parent = engine.type(old->parent);
   // This displaces a value that the writer had not seen, so its final one must be still to come.

@@ -51,7 +51,9 @@ void PendingEdits::add_missing(const crdt::Doc& doc, const crdt::StateVector& ro
     const crdt::Clock from = brought.get(client);
     return clock > room.get(client) && (from == 0 || from - 1 > room.get(client));
   });
-  if (lacks || deletions) outbox_.push_missing(share(doc.encode_state_as_update_v1(room)));
+  // The hub accepts such an update in part, so it must not carry the queued edits.
+  if (lacks || deletions)
+    outbox_.push_missing(share(base_document(confirmed(), 0)->encode_state_as_update_v1(room)));
 }
 
 void PendingEdits::prepend(SharedBytes first) {
