@@ -248,7 +248,8 @@ export class Reapplier {
     const seen = [...structs.map(rangeOf), ...unitsIn(named).flatMap((each) => [each, ...this.originalsOf(each)])];
     const unnamed = outside(unitsIn(deleted), deletionsFrom(this.translated(seen)));
     if (unnamed.length === 0) return [];
-    const had = [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len }));
+    // The old document shows what its own view does not mask.
+    const had = madeIn && madeIn !== this.context.views.before ? [...clocksOf(this.before)].map(([client, len]) => ({ client, clock: 0, len })) : unitsIn(Y.createDeleteSetFromStructStore(this.before.store));
     return inside(unnamed, deletionsFrom(this.translated(outside(had, deletionsFrom(this.context.queue.arrived)))));
   }
 
@@ -279,7 +280,7 @@ export class Reapplier {
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
-      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.rivalOfMember(id, target, decoded.ds);
+      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.rivalOfMember(target, decoded.ds);
       if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
@@ -306,10 +307,10 @@ export class Reapplier {
     this.mergedEdits.add(edit);
   }
 
-  /** The value that another client has given the member which `id` creates, or undefined. The edit has `deleted` what it had seen. */
-  private rivalOfMember(id: Y.ID, target: Target, deleted: Deletions): unknown {
+  /** The value of a member that the edit takes for new, or undefined. The edit has `deleted` what it had seen. */
+  private rivalOfMember(target: Target, deleted: Deletions): unknown {
     const isLeft = ({ to, len }: Run): boolean => to.client === target.left?.client && to.clock <= target.left.clock && target.left.clock < to.clock + len;
-    const isSeen = itemAt(this.before, id) ? this.hasSeen(id, target) : unitsIn(deleted).some((units) => this.ids.runsIn(units).some(isLeft));
+    const isSeen = unitsIn(deleted).some((units) => this.ids.runsIn(units).some(isLeft));
     return isSeen ? undefined : memberOf(target.parent, target.key!);
   }
 
