@@ -139,7 +139,7 @@ export class Reapplier {
     const { transaction, masked, madeIn } = transact((transaction) => {
       const complete = structs.map((struct) => this.insert(struct, edit, transaction)).every(Boolean);
       gaveWay ||= !complete && structs.some((struct) => this.isUnsent(struct) && !this.targetOf(struct, struct.id, edit));
-      this.delete(complete ? unitsIn(ds) : [...this.noteAbsent(edit), ...this.outlivedDeletions(edit.update, ds), ...this.foreignDeletions(edit, structs, ds)], edit, transaction);
+      this.delete(complete ? unitsIn(ds) : this.standingDeletions(edit, structs, ds), edit, transaction);
     });
     // The hub takes a named deletion as one that its author has seen.
     const update = updateSince(this.doc, transaction.beforeState, deletionsFrom(outside(unitsIn(transaction.deleteSet), deletionsFrom(masked))));
@@ -469,48 +469,35 @@ export class Reapplier {
     return !isSet || !(last.deleted || isCreatedAgain);
   }
 
-  /** Notes the values of `edit` that the new document lacks. Returns the deletions of its other writes. */
+  /** Notes the values of `edit` that the new document lacks. Returns the units that they would have replaced. */
   private noteAbsent(edit: Edit): Units[] {
     const marked = deletionsFrom(edit.marks);
     return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
-      if (!head || !this.isAbsent(head)) return deletes;
+      if (!head || !this.isAbsent(head) || deletes.length === 0) return [];
       const { client, clock } = head.lastId;
-      if (deletes.length === 0 || head.content instanceof Y.ContentString) return [];
-      if (edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id)) return [];
+      const isElementOfUndo = edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id);
+      if (head.content instanceof Y.ContentString || isElementOfUndo) return deletes;
       if (!this.replaced.has(client)) this.replaced.set(client, new Map());
       this.replaced.get(client)!.set(clock, deletes.flatMap((each) => [each, ...this.originalsOf(each)]));
-      return [];
+      return deletes;
     });
   }
 
-  /** The deletions that stand even if a value is not made: of the update's own units, and in containers that later edits delete. */
-  private outlivedDeletions(update: Uint8Array, deleted: Deletions): Units[] {
-    const { from } = Y.parseUpdateMeta(update);
-    const isInDeleted = (struct: Y.Item | Y.GC): boolean => {
-      const holder = struct instanceof Y.Item ? (struct.parent as Type)._item : null;
-      return holder !== null && holder.deleted && !Y.isDeleted(deleted, holder.id);
-    };
-    return unitsIn(deleted).flatMap((units) => {
-      const [end, first] = [units.clock + units.len, Math.max(units.clock, from.get(units.client) ?? Infinity)];
-      const structs = structsIn(this.before, units);
-      if (structs.length > 0 && structs.every(isInDeleted)) return [units];
-      return first < end ? [{ ...units, clock: first, len: end - first }] : [];
-    });
-  }
-
-  /** The deletions of units that the old document lacks, except of those that an absent value would have replaced. */
-  private foreignDeletions(edit: Edit, structs: Y.Item[], deleted: Deletions): Units[] {
+  /** The deletions of an edit that lacks some values: all, except of what those would have replaced, and of its content. */
+  private standingDeletions(edit: Edit, structs: Y.Item[], deleted: Deletions): Units[] {
+    const own = deletionsFrom(structs.map(rangeOf));
     const absent = structs.filter((struct) => this.isAbsent(struct)).map((struct) => ({ origin: struct.origin, target: this.targetOf(struct, struct.id, edit) }));
-    const isReplaced = (client: number, { clock, len, to }: Run): boolean => {
-      const { parent, parentSub } = itemAt(this.doc, to)!;
-      if (parentSub !== null) return absent.some(({ target }) => target?.parent === parent && target.key === parentSub);
-      return absent.some(({ origin }) => origin?.client === client && clock <= origin.clock && origin.clock < clock + len);
-    };
-    return unitsIn(deleted).flatMap((units) => {
-      const { client } = units;
-      const runs = this.ids.runsIn(units).filter((run) => !itemAt(this.before, Y.createID(client, run.clock)) && !isReplaced(client, run));
-      return runs.map(({ clock, len }) => ({ client, clock, len }));
-    });
+    // The old document may lack what another tab's edit replaces.
+    const foreign = absent.flatMap(({ origin }) => (origin && !itemAt(this.before, origin) ? [{ ...origin, len: 1 }] : []));
+    const replaced = outside([...this.noteAbsent(edit), ...foreign], own);
+    const holders = deletionsFrom(this.translated(replaced.flatMap((each) => [each, ...this.originalsOf(each)])));
+    const stays = (item: Y.Item | null): boolean =>
+      item !== null && (Y.isDeleted(holders, item.id) || absent.some(({ target }) => item.parentSub !== null && target?.parent === item.parent && target.key === item.parentSub) || stays((item.parent as Type)._item));
+    const kept = unitsIn(deleted).flatMap((units) =>
+      this.ids.runsIn(units).flatMap(({ clock, len, to }) =>
+        inside(structsIn(this.doc, { ...to, len }).filter((struct) => struct instanceof Y.Item && stays(struct)).map(rangeOf), deletionsFrom([{ ...to, len }]))
+          .map((each) => ({ ...each, client: units.client, clock: each.clock - to.clock + clock }))));
+    return outside(unitsIn(deleted), deletionsFrom([...replaced, ...outside(kept, own)]));
   }
 
   private originalsOf({ client, clock, len }: Units): Units[] {

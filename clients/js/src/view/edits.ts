@@ -1,6 +1,5 @@
 // Records which units the view writes of a turn have changed together, since all of them leave as one update.
 // The removal of a record and its insertion elsewhere are one edit.
-import { hasSeveralUnits } from "../queue/wholes.js";
 import type { Whole } from "../queue/wholes.js";
 import type { ViewNode } from "./node.js";
 
@@ -66,7 +65,8 @@ export class Edits {
   }
 
   private note(write: ViewWrite): void {
-    if (!write.noted && hasSeveralUnits(write.units)) this.wholes.push(write.units);
+    // A single removal is noted too: once its container is deleted, it looks like a part of that deletion.
+    if (!write.noted && write.units.length > 0) this.wholes.push(write.units);
     write.noted = true;
   }
 

@@ -53,7 +53,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
       this.foreign?.delete(key);
       this.type!.delete(key);
     };
-    this.tree.write(change, () => this.drop(key), "value");
+    this.tree.write(change, () => this.drop(key), "several");
     return true;
   }
 
