@@ -115,6 +115,16 @@ test("a move into a rejected list is undone, and the rest of its turn stays", as
   assert.deepEqual(object.toJSON(), { ...BOARD, after: 2 });
 });
 
+test("a denied write between two writes of a new record leaves the record", async (t) => {
+  const object = await denied(t, BOARD, NO_DONE, (board) => {
+    board.card = { title: "a" };
+    board.done.push(1);
+    board.card.title = "b";
+    board.card.tags = [];
+  });
+  assert.deepEqual(object.toJSON(), { ...BOARD, card: { title: "b", tags: [] } });
+});
+
 test("a long offline queue keeps the boundaries of its edits", async (t) => {
   const object = await denied(t, { wallet: 1000, pot: 0, cards: [], point: { x: 0, y: 0 } }, ["write", "/pot"], async (board, object) => {
     for (let n = 1; n <= 300; ++n) {

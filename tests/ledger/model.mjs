@@ -27,6 +27,10 @@ const isInside = (place, edit) =>
   edit.puts.some((put) => place.startsWith(`${put.place}/`)) ||
   (isWithin(place, "summary") && editsSummary(edit));
 
+/** Whether an edit writes, and removes an element that `other` may have moved. If that is rejected, the original is back. */
+const movesOn = ({ puts, takes }, other) =>
+  puts.length > 0 && other.takes.some(({ register }) => !register) && takes.some(({ token, register }) => !register && has(other.puts, token));
+
 /** Whether the records around a token are there. A missing record is judged by its own token. */
 function hasRecords({ token, place }, present) {
   const records = place.split("/").filter((step) => step.startsWith("#")).map((step) => step.slice(1));
@@ -101,7 +105,7 @@ export class Ledger {
     // The hub also rejects the other insertions into that list which it gets with a move.
     const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
     const unanswered = this.edits.filter((other) => other.mayBeRejected && other.delivered === Infinity && userOf(other.writer) === userOf(writer));
-    const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other)));
+    const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other))) || unanswered.some((other) => movesOn(effects, other));
     const mayBeRejected =
       invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
     const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };

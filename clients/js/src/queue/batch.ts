@@ -71,7 +71,7 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   }
   const edits = parts.map(({ structs, deletes, hollow }) => ({
     update: updateOf(structs, deletionsFrom(deletes)),
-    wholes: [[...structs.map(rangeOf), ...deletes]],
+    wholes: [[...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]],
     hollow: hollow && !item.restores,
     places,
     fixed: true,

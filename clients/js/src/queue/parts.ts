@@ -13,7 +13,7 @@ export interface Part {
   /** Also the tombstones that precede the value, so that the parts leave no gap in the clocks. */
   structs: Struct[];
   deletes: Units[];
-  /** It has the tombstone of a member, which would delete that member's value if it were sent. */
+  /** It cannot be sent as it is: it has a member's tombstone, which would delete that member's value, or a gap. */
   hollow: boolean;
 }
 

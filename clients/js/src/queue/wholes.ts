@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { hasContent, insertionsOf } from "../insertions.js";
 import { deletionsFrom, inside, outside, rangeOf, unitsIn } from "../updates.js";
-import type { Deletions, Units } from "../updates.js";
+import type { Deletions, Struct, Units } from "../updates.js";
 import { partsOf } from "./parts.js";
 import type { Part } from "./parts.js";
 
@@ -21,7 +21,8 @@ export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions
   const removals = parts.flatMap((part) => (part.structs.length > 0 ? [] : part.deletes));
   // A value cannot be cut, so it joins all wholes that it has units of.
   const wholeOf = ({ head, structs, deletes }: Part): Whole => (head ? [{ ...head.id, len: 1 }, ...outside(structs.map(rangeOf), ds), ...outside(deletes, own)] : []);
-  const wholes = [...values.map(wholeOf), ...recorded, ...overwritesIn(update, marked, doc)];
+  const contents = insertionsOf(update, doc).flatMap(({ parent, struct }) => (parent instanceof Y.ID && Y.isDeleted(own, parent) ? [[{ ...parent, len: 1 }, ...outside([rangeOf(struct)], ds)]] : []));
+  const wholes = [...values.map(wholeOf), ...recorded, ...contents, ...overwritesIn(update, marked, doc)];
   const [removed, dropped] = [deletionsFrom(removals), deletionsFrom(inside(unitsIn(ds), own))];
   const unclaimed = deletionsFrom(outside(unitsIn(ds), deletionsFrom(values.flatMap(({ deletes }) => deletes))));
   const edits = overlapping([...wholes.keys()], (at) => wholes[at]!).map((indexes) => {
@@ -52,28 +53,34 @@ const union = (wholes: Whole[]): Whole => unitsIn(deletionsFrom(wholes.flat()));
 
 /** Makes one part of each edit, which names its `values` by index. The parts are in the order in which they can be sent. */
 function joined(edits: { indexes: number[]; deletes: Units[] }[], values: Part[]): Part[] {
-  // The clocks of an update have no gap, so an edit also takes the writes that its client made in between.
-  const spansOf = ({ indexes }: (typeof edits)[number]): Units[] =>
-    [...deletionsFrom(indexes.flatMap((at) => values[at]!.structs.map(rangeOf))).clients].map(([client, ranges]) => {
-      const [{ clock }, last] = [ranges[0]!, ranges.at(-1)!];
-      return { client, clock, len: last.clock + last.len - clock };
-    });
   // A hot key has a client of its own and can go anywhere. So an edit stands at its last write of the busiest client.
   const counts = new Map<number | undefined, number>();
   for (const { head } of values) if (head) counts.set(head.id.client, (counts.get(head.id.client) ?? 0) + 1);
   const countAt = (at: number): number => counts.get(values[at]!.head?.id.client) ?? 0;
-  const all = overlapping(edits, spansOf).map((group) => {
-    const indexes = group.flatMap((edit) => edit.indexes).sort((a, b) => a - b);
+  const all = edits.map(({ indexes, deletes }) => {
     const parts = indexes.map((at) => values[at]!);
+    const structs = parts.flatMap((part) => part.structs);
+    const filled = withGaps(structs);
     return {
       position: indexes.reduce((best, at) => (countAt(at) >= countAt(best) ? at : best), indexes[0] ?? values.length),
       head: parts.find(({ head }) => head)?.head ?? null,
-      structs: parts.flatMap(({ structs }) => structs),
-      deletes: [...parts, ...group].flatMap(({ deletes }) => deletes),
-      hollow: parts.some(({ hollow }) => hollow),
+      structs: filled,
+      deletes: [...parts.flatMap((part) => part.deletes), ...deletes],
+      hollow: filled.length > structs.length || parts.some(({ hollow }) => hollow),
     };
   });
   return all.sort((a, b) => a.position - b.position);
+}
+
+/** Puts GC structs in the place of other edits' writes, since the clocks of an update have no gap. */
+function withGaps(structs: Struct[]): Struct[] {
+  const ends = new Map<number, number>();
+  return structs.flatMap((struct) => {
+    const { client, clock } = struct.id;
+    const end = ends.get(client) ?? clock;
+    ends.set(client, clock + struct.length);
+    return end < clock ? [new Y.GC(Y.createID(client, end), clock - end), struct] : [struct];
+  });
 }
 
 /** Groups the things whose units overlap, directly or through others. Their order stays. */

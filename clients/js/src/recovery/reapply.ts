@@ -149,12 +149,13 @@ export class Reapplier {
     return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
   }
 
-  /** Whether an edit that the hub never had writes into a rejected container, or removes an element of a rejected move. */
+  /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */
   lacksPlace(edit: Queued): boolean {
     // Another tab's turn cannot be divided without its document.
     if (edit.relayed || (edit.unapplied && edit.viaView)) return false;
     const { structs, ds } = Y.decodeUpdate(edit.update);
-    if (inside(unitsIn(ds), this.moved).length > 0) return true;
+    const isRemovedAlone = (element: Struct): boolean => element instanceof Y.Item && !isInside(element, ds);
+    if (structs.length > 0 && inside(unitsIn(ds), this.moved).some((units) => structsIn(this.before, units).some(isRemovedAlone))) return true;
     const own = deletionsFrom(structs.map(rangeOf));
     return structs.some((struct) => {
       const { id } = struct;
@@ -575,6 +576,11 @@ export class Reapplier {
   private targetOf(struct: Y.Item, id: Y.ID, { places }: Edit): Target | null {
     return this.targets.of(struct, id, places?.get(idKey(struct.id)));
   }
+}
+
+function isInside({ parent }: Y.Item, containers: Deletions): boolean {
+  const holder = (parent as Type)._item;
+  return holder !== null && Y.isDeleted(containers, holder.id);
 }
 
 function valueAt(doc: Y.Doc, id: Y.ID): unknown {
