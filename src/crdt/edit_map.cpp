@@ -138,6 +138,8 @@ bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, 
     *old = store.value(now, 0);
     if (*old == value) return false;
   }
+  if (overwritten != nullptr && !is_new(now.first()))
+    overwritten->emplace_back(store.id_of(now), old != nullptr ? *old : store.value(now, 0));
   change([&](RunningTransaction& transaction) {
     typing.forget_caret();
     const ClientIndex own = again ? now.client() : store.intern(client);

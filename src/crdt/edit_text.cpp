@@ -77,7 +77,8 @@ void Engine::text_remove(TypeState& of, std::size_t index, std::size_t length) {
     if (of.has_formats) return remove_rich(transaction, of, index, length);
     if (index >= of.length) return;
     std::uint64_t left_over = std::min<std::uint64_t>(length, of.length - index);
-    if (may_change_in_place(of)) left_over = typing.erase(transaction, of, index, left_over);
+    if (may_change_in_place(of) && overwritten == nullptr)
+      left_over = typing.erase(transaction, of, index, left_over);
     if (left_over > 0) remove_by_struct(transaction, of, index, left_over);
   });
 }

@@ -182,6 +182,9 @@ class Engine {
   std::uint64_t searched = 0;
   /// Undo managers that want to know what transactions change.
   int undo_managers = 0;
+  /// Set while a Rollback is open. It gets the map values that are overwritten in place, and no
+  /// text is erased in place.
+  std::vector<std::pair<ID, Value>>* overwritten = nullptr;
 
   // integrate.cpp
   /// The item that begins with a unit; splits the one that holds it.

@@ -1,6 +1,7 @@
 #include "crdt/rollback.hpp"
 
 #include "crdt/engine.hpp"
+#include "crdt/wire.hpp"
 
 namespace syncline::crdt {
 namespace {
@@ -28,21 +29,37 @@ void copy_undo_marks(const Engine& from, Engine& to) {
   });
 }
 
+/// Gives back its `value` to the unit `id`, which ends a run of tombstones and its client's units.
+void restore(Update& update, ID id, const Value& value) {
+  std::vector<Struct>& structs = update.structs.at(id.client);
+  if (const std::uint64_t earlier = structs.back().length - 1; earlier > 0) {
+    Struct unit = structs.back();
+    wire::drop_front(unit, earlier);
+    wire::drop_back(structs.back(), 1);
+    structs.push_back(std::move(unit));
+  }
+  structs.back().kind = StructKind::kAny;
+  structs.back().set_values({value});
+}
+
 }  // namespace
 
-// As an undo manager does, this turns off the edits in place, which drop content at once.
 Rollback::Rollback(Doc& doc) : doc_(doc) {
   Engine& engine = engine_of(doc);
-  ++engine.undo_managers;
+  engine.overwritten = &overwritten_;
+  // The caret would go on erasing in place.
   engine.typing.forget_caret();
   open_ = &engine.open();
 }
 
-Rollback::~Rollback() { --engine_of(doc_).undo_managers; }
-
-void Rollback::close() { engine_of(doc_).close(); }
+void Rollback::close() {
+  Engine& engine = engine_of(doc_);
+  engine.overwritten = nullptr;
+  engine.close();
+}
 
 std::unique_ptr<Doc> Rollback::earlier_copy() const {
+  engine_of(doc_).settle();
   const Transaction& open = *open_;
   if (open.deletes().empty() && open.before() == doc_.state_vector()) return nullptr;
   Snapshot before = doc_.snapshot();
@@ -56,7 +73,9 @@ std::unique_ptr<Doc> Rollback::earlier_copy() const {
   // What is deleted and still has content is kept for undo.
   engine.options.gc = false;
   engine.options.cleanup = false;
-  engine.apply(engine_of(doc_).extract(before), {}, Relay::kNo);
+  Update state = engine_of(doc_).extract(before);
+  for (const auto& [id, value] : overwritten_) restore(state, id, value);
+  engine.apply(std::move(state), {}, Relay::kNo);
   copy_undo_marks(engine_of(doc_), engine);
   engine.options = doc_.options();
   engine.set_client(doc_.client());

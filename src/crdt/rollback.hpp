@@ -5,6 +5,8 @@
 #pragma once
 
 #include <memory>
+#include <utility>
+#include <vector>
 
 #include "crdt/doc.hpp"
 
@@ -15,7 +17,6 @@ class Rollback {
  public:
   /// Opens the transaction. REQUIRES: none is open; `doc` outlives this; close() is called.
   explicit Rollback(Doc& doc);
-  ~Rollback();
   Rollback(const Rollback&) = delete;
   Rollback& operator=(const Rollback&) = delete;
 
@@ -28,6 +29,8 @@ class Rollback {
  private:
   Doc& doc_;
   Transaction* open_ = nullptr;
+  /// The earlier values that the document has dropped already.
+  std::vector<std::pair<ID, Value>> overwritten_;
 };
 
 }  // namespace syncline::crdt

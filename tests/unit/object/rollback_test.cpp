@@ -50,6 +50,26 @@ TEST_F(RollingBack, NothingStaysIsSentOrIsObserved) {
   EXPECT_TRUE(ann.take().empty());
 }
 
+TEST_F(RollingBack, ValuesThatWereOverwrittenInPlaceComeBack) {
+  for (int n = 2; n <= 20; ++n) board["n"] = n;
+  const LiveText notes = board["notes"].text();
+  notes.erase(4, 1);
+
+  fail_after(board, [&] {
+    board["n"] = 21;
+    board["n"] = 22;
+    notes.erase(3, 1);
+    notes.insert(3, "p");
+    notes.insert(4, "!");
+  });
+
+  EXPECT_EQ(board["n"], 20);
+  EXPECT_EQ(board["notes"], "hell");
+  board["n"] = 23;
+  ship(ann, bob);
+  EXPECT_EQ(bob.object.get(), board.get());
+}
+
 TEST_F(RollingBack, WithoutAnExceptionItIsOneChange) {
   test::Transcript heard(board);
   board.transact_or_roll_back([&] {
