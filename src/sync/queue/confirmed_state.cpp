@@ -26,7 +26,8 @@ void ConfirmedState::restore(const Kept& kept) {
 
 void ConfirmedState::add(ByteView update) {
   std::array<std::uint8_t, encoding::kVarUintMax> length{};
-  tail_.insert(tail_.end(), length.data(), encoding::put_var_uint(length.data(), update.size()));
+  const std::uint8_t* const end = encoding::put_var_uint(length.data(), update.size());
+  for (const std::uint8_t* byte = length.data(); byte != end; ++byte) tail_.push_back(*byte);
   tail_.insert(tail_.end(), update.begin(), update.end());
 }
 

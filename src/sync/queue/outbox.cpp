@@ -104,15 +104,18 @@ Queue squashed(const Queue& edits) {
 
 }  // namespace
 
-void Outbox::push(SharedBytes update, std::uint64_t changes, crdt::Tentative tentative) {
+void Outbox::push(SharedBytes update, std::uint64_t changes, const crdt::Tentative& tentative) {
   may_have_marks_ = may_have_marks_ || !tentative.empty();
   bytes_ += update->size();
   changes_ += changes;
   const std::size_t bytes = update->size();
   unmerged_bytes_ = (unmerged_ > 0 ? unmerged_bytes_ : 0) + bytes;
   unmerged_ = bytes < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
-  entries_.push_back(
-      {.update = std::move(update), .changes = changes, .tentative = std::move(tentative)});
+  // Most edits have no marks, and moving an entry's empty sets would cost more than all the rest.
+  Entry& entry = entries_.emplace_back();
+  entry.update = std::move(update);
+  entry.changes = changes;
+  if (!tentative.empty() || !tentative.totals.empty()) entry.tentative = tentative;
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
     merge_unsent();

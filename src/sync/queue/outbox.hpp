@@ -42,7 +42,7 @@ class Outbox {
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
   /// loses the values that it overwrites itself.
   /// `changes`: how many local transactions are in it.
-  void push(SharedBytes update, std::uint64_t changes = 1, crdt::Tentative tentative = {});
+  void push(SharedBytes update, std::uint64_t changes = 1, const crdt::Tentative& tentative = {});
   /// Appends an entry that edits() has returned.
   void push(const Entry& edit);
   /// Appends what came from elsewhere (an imported document), however large.
