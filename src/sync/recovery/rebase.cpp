@@ -187,7 +187,7 @@ class Rebaser {
     if (!options_.has_same_ids && options_.ids == nullptr) return entry.refused = true;
     if (!has_reached(update, known_)) {
       if (options_.is_read_only && !update.structs.empty()) entry.refused = true;
-      if (note_contents(update) || overlap(update.deletes, moved_)) entry.refused = true;
+      if (note_contents(update) || moves_on(update)) entry.refused = true;
     } else if (!entry.refused && !entry.relayed && options_.has_same_ids &&
                stands_on(update, rejected_)) {
       // The hub's answer has not arrived, but its state shows what it has left out.
@@ -206,6 +206,14 @@ class Rebaser {
     if (!elements_among(update.deletes).empty())
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  /// Whether `update` writes something, and removes one of `moved_` from a list that stays.
+  bool moves_on(const crdt::Update& update) const {
+    return !update.structs.empty() && overlap(update.deletes, moved_) &&
+           !crdt::all_parts(before_, update.deletes, [&](const auto* unit, const auto& part) {
+             return !moved_.intersects(part) || is_among(unit->parent.holder, update.deletes);
+           });
   }
 
   crdt::IdSet elements_among(const crdt::IdSet& units) const {
