@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "content/content_node.hpp"
 #include "content/record_match.hpp"
@@ -138,13 +139,33 @@ class ListPlanner {
           kind == StepKind::kReplace && now[i].kind == Pairing::Kind::kReplaces;
       if (now[i].is_same() || both_replace) {
         const bool is_other_record = kind == StepKind::kMove && !changes[j].is_same();
-        take(j, {kind, now[i].from, is_other_record ? Seen() : seen_at(i)});
-        unread[now[i].from] = false;
+        const std::size_t from =
+            both_replace ? written_behind(read[i].id, unread).value_or(now[i].from) : now[i].from;
+        if (both_replace && !unread[from]) continue;
+        take(j, {kind, from, is_other_record ? Seen() : seen_at(i)});
+        unread[from] = false;
       } else if (changes[j].is_same() && !writer_.has_removed(seen_at(i).id())) {
+        plan_.steps[j].kind = StepKind::kSkip;
+      } else if (kind == StepKind::kReplace && !writer_.has_removed(read[i].id) &&
+                 written_behind(read[i].id, unread)) {
+        // It yields to the element in its place, as it would if that arrived later.
         plan_.steps[j].kind = StepKind::kSkip;
       }
     }
     match_unread(unread);
+  }
+
+  /// Returns the `unread` element that was inserted directly behind `old`, as a replacement is.
+  std::optional<std::size_t> written_behind(const std::optional<ID>& old,
+                                            const std::vector<bool>& unread) {
+    for (; indexed_ < stored_.size() && stored_[indexed_].id; ++indexed_) {
+      const ID id = *stored_[indexed_].id;
+      const crdt::Origins run = crdt::origins_at(given_.list.doc(), id);
+      const std::optional<ID> origin = run.first == id ? run.origin : ID{id.client, id.clock - 1};
+      if (origin && unread[indexed_]) by_origin_.emplace(*origin, indexed_);
+    }
+    const auto found = old ? by_origin_.find(*old) : by_origin_.end();
+    return found != by_origin_.end() ? std::optional(found->second) : std::nullopt;
   }
 
   /// The writer may know the elements that came after the baseline from an observer.
@@ -183,6 +204,9 @@ class ListPlanner {
   /// The JSON of the stored elements, which `stored_` lists.
   std::vector<Value> values_;
   std::vector<Listed> stored_;
+  /// Of the first `indexed_` stored elements.
+  std::map<ID, std::size_t> by_origin_;
+  std::size_t indexed_ = 0;
 };
 
 }  // namespace
