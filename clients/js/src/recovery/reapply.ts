@@ -157,12 +157,13 @@ export class Reapplier {
     const isRemovedAlone = (element: Struct): boolean => element instanceof Y.Item && !isInside(element, ds);
     if (structs.length > 0 && inside(unitsIn(ds), this.moved).some((units) => structsIn(this.before, units).some(isRemovedAlone))) return true;
     const own = deletionsFrom(structs.map(rangeOf));
+    const holderOf = (id: Y.ID): unknown => (edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent);
+    // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
+    const isDeletedByOther = (holder: unknown): boolean =>
+      holder instanceof Y.ID && !this.targets.typeOf(holder) && (holder.clock < this.ids.end(holder.client) || this.ids.isDropped(holder) || !!this.ids.find(holder) || isDeletedByOther(holderOf(holder)));
     return structs.some((struct) => {
-      const { id } = struct;
-      const parent = edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent;
-      if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent)) return false;
-      // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
-      if (parent.clock < this.ids.end(parent.client) || this.ids.isDropped(parent) || this.ids.find(parent)) return false;
+      const parent = holderOf(struct.id);
+      if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent) || isDeletedByOther(parent)) return false;
       // Nothing is missing if the author's copy has deleted the container too.
       return this.isUnsent(struct) && (edit.unapplied ? !Y.isDeleted(this.context.queue.deleted, parent) : isLive(this.before, parent));
     });
