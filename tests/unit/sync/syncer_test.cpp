@@ -291,6 +291,8 @@ TEST_F(SyncerTest, KeepsAChangeThatTheRoomCouldNotStore) {
   const auto subscribe = host_.take<bus::Subscribe>();
   ASSERT_TRUE(subscribe);
   host_.say(subscribed(*subscribe, 1));
+  // The room did not resume from the position, so the confirmed deletions go first.
+  ASSERT_TRUE(accept_update());
   ASSERT_TRUE(accept_update());
   EXPECT_EQ(room_value(), Value::object({{"a", 1}}));
   EXPECT_TRUE(refused_.empty());

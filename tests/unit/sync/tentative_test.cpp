@@ -119,8 +119,7 @@ TEST_P(TentativeTest, AnErasedCharacterGoesFromAWordThatTheOtherTypedIn) {
         board["code"].text().insert(4, "y");
       },
       [](auto& board) { board["code"].text().erase(1, 1); });
-  // After a compaction, nothing shows which characters of the word are the old ones.
-  EXPECT_EQ(merged["code"], GetParam() == Delay::kCompacted ? "x456y" : "x46y");
+  EXPECT_EQ(merged["code"], "x46y");
 }
 
 TEST_P(TentativeTest, BothEditAStringInAList) {
