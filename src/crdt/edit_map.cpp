@@ -106,6 +106,7 @@ TypeState* Engine::insert_type(RunningTransaction& transaction, const Spot& spot
 // before. Where it is plain that it would end so, that is made at once and nothing is left to tidy
 // up, as with keystrokes (typing.cpp): the document is the same to the byte.
 bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, Value* old) {
+  constexpr std::size_t kOverwrittenFirst = 8;
   // A document with hot keys has no observer that begins inside a transaction.
   if ((open_ != nullptr && hot_keys == nullptr) || value.kind() == Value::Kind::kBinary)
     return false;
@@ -138,8 +139,10 @@ bool Engine::overwrite(TypeState& of, std::string_view key, const Value& value, 
     *old = store.value(now, 0);
     if (*old == value) return false;
   }
-  if (overwritten != nullptr && !is_new(now.first()))
+  if (overwritten != nullptr && !is_new(now.first())) {
+    if (overwritten->empty()) overwritten->reserve(kOverwrittenFirst);
     overwritten->emplace_back(store.id_of(now), old != nullptr ? *old : store.value(now, 0));
+  }
   change([&](RunningTransaction& transaction) {
     typing.forget_caret();
     const ClientIndex own = again ? now.client() : store.intern(client);

@@ -141,6 +141,12 @@ async function expectCopy(run, writer, expected, kind) {
   throw new Fault(kind, `${writer.name} has ${differences.join("; ")}`);
 }
 
+/** A copy's replacement of an element that has gone since may overwrite the plain value that now has its index. */
+function overwrittenAtIndex(current, { place, index, replaces }) {
+  const list = nodesOf(current).find((node) => node.place === place)?.value ?? [];
+  return typeof list[index] === "string" && !list.includes(replaces) ? [{ token: list[index], place: `${place}/#${list[index]}`, all: false }] : [];
+}
+
 export async function performEdit(run, writer, step) {
   const idiom = step.both ? writer.idioms.both[step.both] : idiomsFor(writer.idioms, step.change)[step.idiom];
   if (idiom.atOnce || !writer.link) await run.sync(writer);
@@ -150,6 +156,7 @@ export async function performEdit(run, writer, step) {
   run.copies.delete(writer);
   const { after, halves = [{ step, edit, idiom }] } = edit;
   const { turn } = writer;
+  const current = idiom.fromCopy && edit.replaces && writer.link && (await run.read(writer));
   try {
     await writer.write(idiom, withOwnValues(edit), step);
   } catch (error) {
@@ -162,6 +169,7 @@ export async function performEdit(run, writer, step) {
   const [replaces] = halves.filter(({ edit }) => edit.replaces).map(({ step, edit, idiom }) =>
     ({ token: edit.replaces, by: `t${step.number}`, inPlace: idiom?.byIndex || !edit.layout.of.name }));
   const effects = effectsOf(before, after, { moved, destroyed: overwrote });
+  if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
   const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn });
   Object.assign(recorded, { moved, overwrote });
 

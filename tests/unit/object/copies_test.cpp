@@ -21,6 +21,11 @@ struct Kanban {
 };
 BOOST_DESCRIBE_STRUCT(Kanban, (), (name, cards))
 
+struct Labels {
+  std::vector<std::string> tags;
+};
+BOOST_DESCRIBE_STRUCT(Labels, (), (tags))
+
 class ViewCopies : public ::testing::Test {
  protected:
   ViewCopies() {
@@ -54,6 +59,21 @@ TEST_F(ViewCopies, ChangesThatArriveAfterTheCopyStay) {
   copy.cards[2].cost = 7;
   ours_ = copy;
   EXPECT_EQ(merged(), "Gate: saw5 paint7 rest0");
+}
+
+TEST_F(ViewCopies, AReplacementFindsItsRivalAtAnotherIndex) {
+  const View<Labels> labels{alice_.object["labels"]};
+  labels = Labels{{"a", "b", "c"}};
+  ship(alice_, bob_);
+  Labels copy = labels;
+  const Node tags = bob_.object["labels"]["tags"];
+  tags[2] = "theirs";
+  tags.push_back("added");
+  tags.erase(1);
+  ship(bob_, alice_);
+  copy.tags[2] = "ours";
+  labels = copy;
+  EXPECT_EQ(alice_.object["labels"]["tags"].get(), Value::array({"a", "ours", "added"}));
 }
 
 TEST_F(ViewCopies, ACopyKeepsItsBaseThroughLaterReads) {
