@@ -28,8 +28,11 @@ const isInside = (place, edit) =>
   (isWithin(place, "summary") && editsSummary(edit));
 
 /** Whether an edit writes, and removes an element that `other` may have moved. If that is rejected, the original is back. */
-const movesOn = ({ puts, takes }, other) =>
-  puts.length > 0 && other.takes.some(({ register }) => !register) && takes.some(({ token, register }) => !register && has(other.puts, token));
+function movesOn({ puts, takes }, other) {
+  // A change of a counter or of a plain value takes its tokens too, but puts no copy of them.
+  const isElement = ({ token, register }) => !register && !puts.some((put) => put.token === token && !put.copy);
+  return puts.length > 0 && other.takes.some(({ register }) => !register) && takes.some((taken) => isElement(taken) && has(other.puts, taken.token));
+}
 
 /** Whether the records around a token are there. A missing record is judged by its own token. */
 function hasRecords({ token, place }, present) {
