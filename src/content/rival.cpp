@@ -144,7 +144,8 @@ class Yielding {
     if (const std::optional<ID> first = start_of_copy(rival, conversion.string))
       return aliases_.push_back({.from = conversion.first, .length = length, .to = first});
     const std::vector<ID> theirs = element_ids(rival);
-    std::vector<TextDifference> edits = character_differences(conversion.string, with_embeds(rival));
+    std::vector<TextDifference> edits =
+        character_differences(conversion.string, with_embeds(rival));
     edits.push_back({length, {}, {}});
     std::size_t ours = 0;
     std::size_t there = 0;
