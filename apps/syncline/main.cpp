@@ -5,6 +5,7 @@
 #include "adapters/cmark/markdown_parser.hpp"
 #include "adapters/os/system.hpp"
 #include "adapters/os/terminal.hpp"
+#include "base/log.hpp"
 #include "commands.hpp"
 #include "syncline/error.hpp"
 #include "terminal.hpp"
@@ -31,6 +32,8 @@ int carry_out(const command::Command& command) {
 int main(int count, char** arguments) {
   adapters::os::prepare_standard_streams();
   adapters::os::survive_file_size_limit();
+  // Each subcommand reports its own rejections.
+  log::install({});
   syncline::editors::install_markdown_parser(syncline::adapters::parse_markdown);
   try {
     return carry_out(command::read_command_line(count, arguments));
