@@ -1,6 +1,6 @@
 # Shortens the build of the tests, in which a unit spends almost half of its time on headers: the targets share two
-# precompiled headers. A Debug build uses them for the product too, and gives it larger units. A Release build compiles
-# the product exactly as it does without the tests, and so finds a missing #include.
+# precompiled headers, and get larger units. A Debug build does the same for the product. A Release build compiles the
+# product exactly as it does without the tests, and so finds a missing #include.
 option(SYNCLINE_PRECOMPILED "Share precompiled headers between the tests" OFF)
 
 # Defines the precompiled headers, with the compile options of the calling directory.
@@ -33,8 +33,9 @@ function(syncline_use_precompiled directory)
       target_precompile_headers(${target} REUSE_FROM precompiled_tests)
     else()
       target_precompile_headers(${target} REUSE_FROM precompiled_product)
-      set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 18)
     endif()
+    # Each unit instantiates thousands of the standard library's functions again.
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 18)
   endforeach()
   get_directory_property(children DIRECTORY ${directory} SUBDIRECTORIES)
   foreach(child IN LISTS children)

@@ -8,14 +8,11 @@
 #include "crdt/doc.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/event.hpp"
+#include "random_replica.hpp"
 #include "support/document_check.hpp"
 
 namespace syncline::crdt {
 namespace {
-
-SharedType& open(Doc& doc, std::string_view name, TypeKind kind) {
-  return *doc.root(name, kind).value();
-}
 
 /// Writes the structs of an update one after the other.
 class Forged {

@@ -100,8 +100,8 @@ TEST(Text, FormattingPastTheEndFillsUpWithLineEnds) {
   a.text.insert(0, "ab");
   ASSERT_TRUE(a.text.format(1, 3, kBold).ok());
   EXPECT_EQ(shown(a.text), R"([{"insert":"a"},{"insert":"b\n\n","attributes":{"bold":true}}])");
-  constexpr std::size_t kHuge = std::size_t{1} << (sizeof(std::size_t) == 8 ? 40 : 31);
-  EXPECT_EQ(a.text.format(0, kHuge, kBold).error().code(), Code::kTooLarge);
+  constexpr std::size_t kTooLong = std::size_t{1} << (sizeof(std::size_t) == 8 ? 40 : 31);
+  EXPECT_EQ(a.text.format(0, kTooLong, kBold).error().code(), Code::kTooLarge);
 }
 
 TEST(Text, FormattingAnEmptyTextDoesNothing) {

@@ -12,7 +12,7 @@ namespace {
 using std::chrono::seconds;
 using namespace std::chrono_literals;
 
-constexpr std::array<std::uint8_t, 4> kMask{1, 2, 3, 4};
+constexpr std::array<std::uint8_t, 4> kMaskKey{1, 2, 3, 4};
 
 class WebSocketConnectionTest : public testing::Test {
  protected:
@@ -39,11 +39,11 @@ class WebSocketConnectionTest : public testing::Test {
     return *raw_;
   }
   void raw_send(Opcode opcode, std::string_view payload) {
-    raw_->stream->write(encode_client_frame(opcode, view_of(payload), kMask));
+    raw_->stream->write(encode_client_frame(opcode, view_of(payload), kMaskKey));
   }
   /// A part of a message that goes on.
   void raw_send_part(std::string_view payload, Opcode opcode = Opcode::kContinuation) {
-    Bytes frame = encode_client_frame(opcode, view_of(payload), kMask);
+    Bytes frame = encode_client_frame(opcode, view_of(payload), kMaskKey);
     frame[0] &= 0x7F;
     raw_->stream->write(frame);
   }
@@ -70,7 +70,7 @@ class WebSocketConnectionTest : public testing::Test {
     Bytes flood;
     for (int i = 0; i < 3 * tuning::kMessagesPerTurn; ++i) {
       sent.push_back(std::to_string(i));
-      const Bytes frame = encode_client_frame(Opcode::kBinary, view_of(sent.back()), kMask);
+      const Bytes frame = encode_client_frame(Opcode::kBinary, view_of(sent.back()), kMaskKey);
       flood.insert(flood.end(), frame.begin(), frame.end());
     }
     raw_->stream->write(flood);
@@ -333,7 +333,7 @@ TEST_F(WebSocketConnectionTest, GarbageIsAnsweredWith1002) {
 }
 
 TEST_F(WebSocketConnectionTest, EarlyBytesAreDecodedOnceTheEventsAreSet) {
-  const Bytes early = encode_client_frame(Opcode::kBinary, view_of("early"), kMask);
+  const Bytes early = encode_client_frame(Opcode::kBinary, view_of("early"), kMaskKey);
   connect_raw(early);
   raw_send(Opcode::kBinary, "later");
   EXPECT_TRUE(server_.messages.empty());
@@ -391,7 +391,7 @@ TEST_F(WebSocketConnectionTest, LargeMessagesThatAllBeginAndNeverEndTakeNoMoreMe
   connect_raw();
   other.connection->let_in();
   server_.connection->let_in();
-  const Bytes whole = encode_client_frame(Opcode::kBinary, Bytes(2 * kPart), kMask);
+  const Bytes whole = encode_client_frame(Opcode::kBinary, Bytes(2 * kPart), kMaskKey);
   const ByteView half = ByteView(whole).first(kPart + 16);
   first.stream->write(half);
   raw_->stream->write(half);
@@ -428,7 +428,7 @@ TEST_F(WebSocketConnectionTest, AMessageOnASlowLineIsWaitedFor) {
     raw_send_part(second);
     wait_and_answer(seconds(i == 40 ? 30 : 1));  // once it breaks off for a while
   }
-  raw_->stream->write(encode_client_frame(Opcode::kContinuation, {}, kMask));
+  raw_->stream->write(encode_client_frame(Opcode::kContinuation, {}, kMaskKey));
   executor_.run();
   ASSERT_EQ(server_.messages.size(), 1U);
   EXPECT_EQ(server_.messages[0].size(), 63 * second.size());
@@ -440,7 +440,7 @@ TEST_F(WebSocketConnectionTest, SmallMessagesOneAfterTheOtherMayEachTakeLong) {
   for (int i = 0; i < 20; ++i) {
     begin_message("half");
     wait_and_answer(seconds(30));
-    raw_->stream->write(encode_client_frame(Opcode::kContinuation, view_of("half"), kMask));
+    raw_->stream->write(encode_client_frame(Opcode::kContinuation, view_of("half"), kMaskKey));
   }
   executor_.run();
   EXPECT_EQ(server_.messages.size(), 20U);
