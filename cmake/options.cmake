@@ -53,7 +53,9 @@ if(SYNCLINE_SANITIZE)
   target_compile_options(syncline_flags INTERFACE -fsanitize=${SYNCLINE_SANITIZE} -fno-omit-frame-pointer
     -fno-sanitize-recover=all
     -fno-sanitize=vptr)  # it opens descriptors, also where a test has left none
-  target_link_options(syncline_flags INTERFACE -fsanitize=${SYNCLINE_SANITIZE})
+  target_link_options(syncline_flags INTERFACE -fsanitize=${SYNCLINE_SANITIZE}
+    # A position-independent test program would relocate a million of the sanitizers' pointers at each start.
+    $<$<AND:$<PLATFORM_ID:Linux>,$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>>:-no-pie>)
 endif()
 
 # A parent project chooses the build type, linker and compiler cache, and its targets do not see src/.
