@@ -534,7 +534,7 @@ Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) 
 }
 
 void Replica::on_local_update(SharedBytes update) {
-  edits_.add(std::move(update), live_->tentative());
+  edits_.add(resolver_.with_originals(std::move(update), live_->doc()), live_->tentative());
   pump();
 }
 

@@ -324,10 +324,11 @@ bool Replica::weigh(const bus::Subscribed& subscribed, const crdt::StateVector& 
   const Kept kept = base_of_unsent(edits_, room);
   const auto base = base_document(kept, 0);
   // After a compaction the hub has sent its whole state, under other IDs.
-  const auto remote = base_document(is_whole ? Kept() : kept, 0);
+  auto remote = base_document(is_whole ? Kept() : kept, 0);
   for (const bus::Part& part : subscribed.missing)
     if (!remote->apply_update_v1(*part.update).ok()) return true;  // apply() will say so.
-  const std::optional<Error> undecided = resolver_.weigh(url_, *base, live_->doc(), *remote);
+  const std::optional<Error> undecided =
+      resolver_.weigh(url_, *base, live_->doc(), std::move(remote));
   if (!undecided) return true;
   hold(*undecided);
   context_->request(bus::Unsubscribe{.channel = subscribed.channel}, Repeat::kNo,

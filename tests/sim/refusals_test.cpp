@@ -95,6 +95,32 @@ TEST_F(RefusedPlaceTest, AlsoWhatWasWrittenOfflineByAProcessThatEnded) {
   EXPECT_EQ(parked_paths(*alice_), (std::set<Path>{{"c"}, {"locked"}}));
 }
 
+TEST_F(RefusedPlaceTest, TakingTheRemoteValueDoublesNothingThatARejectedEditRemoved) {
+  meet([](const Conflict& conflict) {
+    return conflict.cause == Conflict::Cause::kRefused ? Resolution::keep() : Resolution::drop();
+  });
+  const DataObject& ours = *(*alice_)->board;
+  const DataObject& theirs = *(*bob_)->board;
+  theirs["list"] = Value::array({"a", "b", "c"});
+  theirs["note"].text().insert(0, "one two");
+  ASSERT_TRUE(until([&] { return in_step(); }));
+  network_.part({alice_->node}, simulation::Partition::kBreak);
+  ASSERT_TRUE(until([&] { return !(*alice_)->syncer->connected(); }));
+  ours.transact([&] {
+    ours["list"].erase(1);
+    ours["note"].text().erase(0, 4);
+    ours["locked"] = 1;
+  });
+  ours["list"].erase(0);
+  theirs["list"].push_back("d");
+  theirs["note"].text().insert(7, " three");
+  ASSERT_TRUE(until([&] { return settled(*bob_); }));
+  const Value remote = theirs.get();
+  network_.heal();
+  ASSERT_TRUE(until([&] { return !(*alice_)->refused.empty() && in_step(); }));
+  EXPECT_EQ(theirs.get(), remote);
+}
+
 TEST_F(RefusedPlaceTest, WhatIsRefusedTwiceBringsNothingElseBackAndRepeatsNothing) {
   meet([](const Conflict&) { return Resolution::merge(); });
   const DataObject& board = *(*alice_)->board;

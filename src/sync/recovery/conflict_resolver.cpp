@@ -1,10 +1,26 @@
 #include "sync/recovery/conflict_resolver.hpp"
 
+#include <set>
+
 #include "base/log.hpp"
 #include "object/conflicts.hpp"
 #include "sync/trees.hpp"
+#include "sync/units.hpp"
 
 namespace syncline::sync {
+namespace {
+
+/// Returns the elements or characters of the type that `holder` holds, in order.
+std::vector<crdt::ID> sequence_of(const crdt::Doc& doc, crdt::ID holder) {
+  std::vector<crdt::ID> units;
+  crdt::each_value(doc, {.holder = holder}, [&](const crdt::UnitView& run) {
+    if (run.key || run.kind == crdt::StructKind::kFormat) return;
+    for (crdt::Clock at = run.id.clock; at < run.end(); ++at) units.push_back({run.id.client, at});
+  });
+  return units;
+}
+
+}  // namespace
 
 Resolution ConflictResolver::ask(const Conflict& conflict) {
   Resolution resolution = Resolution::undecided();
@@ -45,15 +61,15 @@ ConflictResolver::Decision ConflictResolver::decide_rejected(const std::string& 
 }
 
 std::optional<Error> ConflictResolver::weigh(const std::string& url, crdt::Doc& base,
-                                             crdt::Doc& local, crdt::Doc& remote) {
+                                             crdt::Doc& local, std::unique_ptr<crdt::Doc> remote) {
   const std::vector<Path> places =
-      object::common_places(difference(base, local), difference(base, remote));
+      object::common_places(difference(base, local), difference(base, *remote));
   wanted_.clear();
   for (const Path& place : places) {
     Conflict conflict{.url = url, .path = place};
     conflict.base = object::value_at(*tree_of(base), place);
     conflict.local = object::value_at(*tree_of(local), place);
-    conflict.remote = object::value_at(*tree_of(remote), place);
+    conflict.remote = object::value_at(*tree_of(*remote), place);
     if (conflict.local == conflict.remote) continue;
     const Resolution resolution = ask(conflict);
     const bool decided = std::visit(Cases{[](const Resolution::Merge&) { return true; },
@@ -78,6 +94,7 @@ std::optional<Error> ConflictResolver::weigh(const std::string& url, crdt::Doc& 
                        (place.empty() ? "the top" : to_pointer(place)) + " waits for a decision");
   }
   decided_ = true;
+  remote_ = wanted_.empty() ? nullptr : std::move(remote);
   return std::nullopt;
 }
 
@@ -99,12 +116,39 @@ bool ConflictResolver::write_wanted(object::LiveObject& live) {
   } catch (const Error& error) {
     log::warning("sync", live.url() + ": a decision could not be carried out: " + error.message());
   }
+  remote_.reset();
   return true;
+}
+
+SharedBytes ConflictResolver::with_originals(SharedBytes update, const crdt::Doc& doc) const {
+  if (!remote_) return update;
+  crdt::Update parts = decoded(*update);
+  const crdt::IdSet written = units_of(parts);
+  std::set<crdt::ID> holders;
+  crdt::all_parts(doc, written, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
+    if (unit != nullptr && !unit->deleted && !unit->key && unit->parent.holder)
+      holders.insert(*unit->parent.holder);
+    return true;
+  });
+  for (const crdt::ID holder : holders) {
+    const crdt::SharedType* const remote = crdt::live_type_at(*remote_, holder);
+    if (remote == nullptr || remote->to_json() != crdt::live_type_at(doc, holder)->to_json())
+      continue;
+    const std::vector<crdt::ID> ours = sequence_of(doc, holder);
+    const std::vector<crdt::ID> theirs = sequence_of(*remote_, holder);
+    for (std::size_t i = 0; i < ours.size() && ours.size() == theirs.size(); ++i) {
+      const std::optional<crdt::UnitView> original = crdt::unit_at(doc, theirs[i]);
+      if (written.contains(ours[i]) && original && original->deleted)
+        parts.deletes.add(theirs[i].client, theirs[i].clock, 1);
+    }
+  }
+  return share(crdt::encode_update_v1(parts));
 }
 
 void ConflictResolver::hold(const Error& why) {
   held_ = undecided_ = why;
   wanted_.clear();
+  remote_.reset();
 }
 
 bool ConflictResolver::release() {

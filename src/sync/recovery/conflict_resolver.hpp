@@ -2,6 +2,7 @@
 // until the replica has carried them out.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -40,7 +41,7 @@ class ConflictResolver {
   /// Asks about each path that both `local` and `remote` have changed since `base`. Returns why the
   /// object must stop syncing, if one stays undecided.
   std::optional<Error> weigh(const std::string& url, crdt::Doc& base, crdt::Doc& local,
-                             crdt::Doc& remote);
+                             std::unique_ptr<crdt::Doc> remote);
 
   /// Whether the coming subscription needs no further question.
   bool decided() const { return decided_; }
@@ -53,6 +54,9 @@ class ConflictResolver {
   Wanted take_wanted();
   /// Carries out the decisions as one edit, and forgets them. Returns whether there were any.
   bool write_wanted(object::LiveObject& live);
+  /// Returns the local `update` of `doc`. If it restores the remote content of a list or text, it
+  /// also deletes the originals again, since the hub may reject the edits that removed them.
+  SharedBytes with_originals(SharedBytes update, const crdt::Doc& doc) const;
 
   /// Why the object has stopped syncing in this run.
   const std::optional<Error>& held() const { return held_; }
@@ -68,6 +72,8 @@ class ConflictResolver {
   std::optional<Error> held_;
   std::optional<Error> undecided_;
   Wanted wanted_;
+  /// The hub's state that `wanted_` was decided against, or null.
+  std::unique_ptr<crdt::Doc> remote_;
   bool asking_ = false;
   bool decided_ = false;
   bool keeps_all_ = false;
