@@ -47,10 +47,14 @@ test_sources() {
   programs want git jq pkg-config
 }
 
+browser() {
+  want Chromium 'chromium-headless-shell | chromium' program chromium-headless-shell chromium chromium-browser google-chrome
+}
+
 tests() {
   test_sources
   programs want ccache curl doxygen mold nginx openssl valgrind
-  want Chromium chromium program chromium chromium-browser google-chrome
+  browser
   want dpkg-shlibdeps dpkg-dev program dpkg-shlibdeps
   want ip iproute2 program ip
   want ps procps program ps
@@ -92,7 +96,8 @@ target() {
     bench)
       product
       python_development
-      programs want chromium redis-server ;;
+      browser
+      programs want redis-server ;;
     ports-windows)
       mingw
       programs need lld-19

@@ -4,7 +4,8 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
 
-const NAMES = ["chromium", "chromium-browser", "google-chrome"];
+// The headless shell is Playwright's default. The full browser also renders its own interface for each context.
+const NAMES = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
 /** `more`: further arguments of the browser. */
 export async function launchChromium(more = []) {
