@@ -5,6 +5,7 @@ import * as Y from "yjs";
 import { SynclineError } from "../dist/error.js";
 import { queued } from "../dist/queue/queue.js";
 import { rebase } from "../dist/recovery/rebase.js";
+import { Translation } from "../dist/recovery/translation.js";
 import { documentOf } from "../dist/updates.js";
 
 const invalid = { kind: "rejected", error: new SynclineError(422, "schema", "n is no number"), paths: ["/n"], partly: false };
@@ -46,6 +47,19 @@ test("a rebase changes no argument, and gives the same result again", () => {
   assert.deepEqual(inputs(), given);
   assert.equal(first.queue.length, 2);
   assert.deepEqual([second.queue, second.rejected], [first.queue, first.rejected]);
+});
+
+test("reapplying ten times as many appended records looks up about ten times as many IDs", (t) => {
+  const lookups = t.mock.method(Translation.prototype, "runsIn");
+  const [few, many] = [20, 200].map((count) => {
+    const { before, data, hub, queue } = scene();
+    const list = data.set("list", Y.Array.from(["a"]));
+    before.transact(() => Array.from({ length: count }, () => list.push([new Y.Map()])));
+    lookups.mock.resetCalls();
+    assert.equal(contentOf(rebase(before, hub, queue, origin).doc).list.length, count + 1);
+    return lookups.mock.callCount();
+  });
+  assert.ok(many <= 12 * few, `${few} and ${many} lookups`);
 });
 
 test("a rebase has no result if the hub's updates do not lead to its clocks", () => {

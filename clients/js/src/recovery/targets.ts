@@ -38,16 +38,22 @@ export class Targets {
     const parent = this.typeOf(holder);
     if (!parent) return null;
     if (key !== null) return entry(parent, key);
+    // Most callers need only the container, and the search may pass all units that are still absent.
+    const find = (): Y.ID | null => this.leftOf(struct, id, parent);
+    return { parent, key, get left() { return find(); } };
+  }
+
+  private leftOf(struct: Y.Item, id: Y.ID, parent: Type): Y.ID | null {
     // Both searches advance together, so that a long run of absent units on one side costs nothing.
     const [lefts, rights] = [this.search(id, "left", parent), this.search(id, "right", parent)];
     for (let left = lefts.next(); !left.done; left = lefts.next()) {
       // What was appended to the initial content follows all that the rival has.
       if (left.value && this.rivals.has(parent) && !struct.rightOrigin && struct.origin && this.ids.yields(struct.origin.client, struct.origin.clock)) break;
-      if (left.value) return { parent, key, left: left.value };
+      if (left.value) return left.value;
       const right = rights.next().value;
-      if (right) return { parent, key, left: this.beside(right, "left") };
+      if (right) return this.beside(right, "left");
     }
-    return { parent, key, left: struct.rightOrigin ? null : lastOf(parent) };
+    return struct.rightOrigin ? null : lastOf(parent);
   }
 
   /** The new ID of the nearest unit on one side of the old unit `id` that `parent` has. */
