@@ -53,6 +53,11 @@ TEST(Simulation, WhatAQueuedUpdateLeavesOutIsParkedWhereAnOldBackupLostIt) {
   Scenario(280087103, {}).run();
 }
 
+// A restored hub rejects a client's removals along with content whose author has lost it too.
+TEST(Simulation, RemovalsThatARestoredHubDoesNotTakeBackAreReported) {
+  Scenario(1062574479, {}).run();
+}
+
 // A room was never unloaded: a session that had ended was refused a subscription, and kept the one
 // from before. Found by this seed.
 TEST(Simulation, ASessionThatEndedLeavesARoomThatRefusesItsLastRequest) {

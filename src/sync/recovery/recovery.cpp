@@ -139,9 +139,8 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
 
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
   out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
-  // A hub whose log goes on has lost nothing. Other clients restore losses under their own IDs.
-  if (!answer.complete && !(is_id_taken && not_taken_back_ && options.has_same_ids))
-    add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
+  // A hub whose log goes on has lost nothing.
+  if (!answer.complete) add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
   std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });
   const crdt::ClientId client = copy.doc.client();
   if (!compacted_ && !is_id_taken &&
