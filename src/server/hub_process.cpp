@@ -1,5 +1,6 @@
 #include "server/hub_process.hpp"
 
+#include <mutex>
 #include <utility>
 
 #include "adapters/openssl/hmac.hpp"
@@ -15,10 +16,18 @@ namespace {
 /// Longer than host and server need for an orderly end.
 constexpr Duration kEndTimeout = std::chrono::seconds(20);
 
+/// A lock for the layers that may not use a mutex.
+std::function<Handle()> make_lock() {
+  return [mutex = std::make_shared<std::mutex>()] {
+    mutex->lock();
+    return Handle([locked = mutex.get()] { locked->unlock(); });
+  };
+}
+
 }  // namespace
 
 HubProcess::HubProcess(HubProcessOptions options)
-    : threads_(options.threads), keys_(options.http_client) {
+    : quotas_(make_lock()), threads_(options.threads), keys_(options.http_client) {
   SYNCLINE_CHECK(options.threads == 1 || (options.threads > 1 && (options.data || options.cluster)),
                  "only a store on disk serves several threads");
   try {
@@ -29,6 +38,7 @@ HubProcess::HubProcess(HubProcessOptions options)
       signals_ = std::make_unique<adapters::SignalWatch>(first().executor(), options.on_signal);
     }
     options.hub.limits = options.settings.limits;
+    options.hub.totals = std::make_shared<transport::WebSocketTotals>(make_lock());
     if (options.settings.certificate)
       options.hub.certificate_end_ms = [this] { return tls_->certificate().end_ms(); };
     if (options.data) open_data(*options.data);

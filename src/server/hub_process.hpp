@@ -4,7 +4,6 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -87,11 +86,7 @@ class HubProcess {
   void open(const HubProcessOptions& options);
   void tear_down();
 
-  std::mutex quotas_mutex_;
-  host::Quotas quotas_{[this] {
-    quotas_mutex_.lock();
-    return Handle([this] { quotas_mutex_.unlock(); });
-  }};
+  host::Quotas quotas_;
   std::deque<Thread> threads_;
   HubKeys keys_;
   /// Confined to the first thread.

@@ -1,6 +1,7 @@
 find_package(ZLIB REQUIRED)
 syncline_layer(transport LINK ZLIB::ZLIB SOURCES
   connector.cpp
+  compressed_parts.cpp
   deflate.cpp
   deflate_cache.cpp
   deflate_handshake.cpp

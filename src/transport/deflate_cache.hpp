@@ -1,44 +1,29 @@
-// DeflateCache: the compressed parts of shared buffers, so that a state or a fan-out is compressed
-// once for all connections of a thread.
+// DeflateCache: compresses for the connections of one thread, and keeps the results for all.
 #pragma once
 
-#include <map>
-#include <memory>
-#include <utility>
-
 #include "base/executor.hpp"
+#include "transport/compressed_parts.hpp"
 #include "transport/deflate.hpp"
-#include "transport/slice.hpp"
 
 namespace syncline::transport {
 
-/// An entry lasts about as long as its buffer, which it does not keep alive. Thread: the executor.
+/// An entry lasts about as long as its buffer. Thread: the executor.
 class DeflateCache {
  public:
-  explicit DeflateCache(Executor& executor) : executor_(executor) {}
+  /// The references must outlive it.
+  DeflateCache(Executor& executor, CompressedParts& parts) : executor_(executor), parts_(parts) {}
 
-  /// Returns what compress() returned for the same part of the same buffer, or null.
-  SharedBytes find(const Slice& part) const;
+  /// Returns what any thread's compress() returned for the same part of the same buffer, or null.
+  SharedBytes find(const Slice& part) const { return parts_.find(part); }
   /// Returns Deflater::compress() of `part`, and keeps that for find().
   SharedBytes compress(const Slice& part);
-  /// Of all entries.
-  std::size_t bytes() const { return bytes_; }
 
  private:
-  using Key = std::pair<const std::uint8_t*, std::size_t>;
-  struct Entry {
-    std::weak_ptr<const Bytes> source;
-    SharedBytes blocks;
-  };
-
-  /// Removes the entries whose buffers are gone.
-  void sweep();
+  void sweep_later();
 
   Executor& executor_;
+  CompressedParts& parts_;
   Deflater deflater_;
-  std::map<Key, Entry> entries_;
-  std::size_t bytes_ = 0;
-  std::size_t sweep_at_bytes_ = 0;
   Handle sweep_timer_;
 };
 

@@ -37,7 +37,7 @@ class WebSocketGroup {
         timing_(timing),
         begun_bytes_max_(begun_bytes_max),
         totals_(std::move(totals)),
-        deflate_cache_(executor) {}
+        deflate_cache_(executor, totals_->compressed) {}
   WebSocketGroup(const WebSocketGroup&) = delete;
   WebSocketGroup& operator=(const WebSocketGroup&) = delete;
 

@@ -114,26 +114,29 @@ TEST(DeflateHandshake, AClientNeedsAServerWithoutContext) {
 
 TEST(DeflateCache, AnEntryLastsAsLongAsItsBuffer) {
   FakeExecutor executor;
-  DeflateCache cache(executor);
+  CompressedParts parts;
+  DeflateCache cache(executor, parts);
   Slice state(shared_text(rows(10'000)));
   EXPECT_EQ(cache.find(state), nullptr);
   const SharedBytes blocks = cache.compress(state);
   executor.advance(3 * tuning::kDeflateSweep);
   EXPECT_EQ(cache.find(state), blocks);
+  EXPECT_EQ(DeflateCache(executor, parts).find(state), blocks) << "for another thread";
   EXPECT_EQ(cache.find({shared_text("another owner"), state.bytes}), nullptr);
   state = {};
   executor.advance(tuning::kDeflateSweep);
-  EXPECT_EQ(cache.bytes(), 0U);
+  EXPECT_EQ(parts.bytes(), 0U);
   EXPECT_EQ(executor.timer_count(), 0U);
 }
 
 TEST(DeflateCache, BuffersThatComeAndGoDoNotPileUp) {
   FakeExecutor executor;
   FakeRandom random;
-  DeflateCache cache(executor);
+  CompressedParts parts;
+  DeflateCache cache(executor, parts);
   for (std::size_t i = 0; i < 100; ++i) {
     cache.compress(Slice(shared_text(noise(random, 50'000 + i))));
-    ASSERT_LT(cache.bytes(), 2 * tuning::kDeflateSweepBytes);
+    ASSERT_LT(parts.bytes(), 2 * tuning::kDeflateSweepBytes);
   }
 }
 
