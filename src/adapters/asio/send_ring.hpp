@@ -21,7 +21,8 @@ class SendRing {
     std::size_t sent = 0;
   };
 
-  /// Null where the system has no such call, or forbids it, as most containers do.
+  /// Null where the system has no such call, or forbids it, as most containers do, and if
+  /// SYNCLINE_NO_IO_URING is set.
   static std::unique_ptr<SendRing> open();
 
   virtual ~SendRing() = default;

@@ -13,6 +13,7 @@
 
 #include "adapters/asio/send_ring.hpp"
 #include "adapters/asio/tuning.hpp"
+#include "adapters/os/system.hpp"
 #include "base/check.hpp"
 
 namespace syncline::adapters {
@@ -125,6 +126,8 @@ class IoUring final : public SendRing {
 }  // namespace
 
 std::unique_ptr<SendRing> SendRing::open() {
+  // Some sandboxes end a process that asks, so the system cannot be probed.
+  if (!os::trusted_environment("SYNCLINE_NO_IO_URING").value_or("").empty()) return nullptr;
   io_uring_params layout{};
   const auto descriptor =
       static_cast<int>(::syscall(SYS_io_uring_setup, tuning::kRingSendsMax, &layout));

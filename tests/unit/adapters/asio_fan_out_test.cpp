@@ -76,10 +76,10 @@ void check_fan_out() {
 }
 
 /// Makes one system call fail on this thread, as a container's filter does.
-bool forbid_system_call(unsigned number) {
+bool forbid_system_call(unsigned number, unsigned action = SECCOMP_RET_ERRNO | EPERM) {
   std::array<sock_filter, 4> rules{{{BPF_LD | BPF_W | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
                                     {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, number},
-                                    {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | EPERM},
+                                    {BPF_RET | BPF_K, 0, 0, action},
                                     {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW}}};
   const sock_fprog filter{.len = rules.size(), .filter = rules.data()};
   return ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
@@ -96,6 +96,16 @@ TEST(AsioFanOut, TheSameWhereIoUringIsForbidden) {
       check_fan_out();
     }).join();
   }
+}
+
+TEST(AsioFanOut, AVariableKeepsItFromAskingForIoUring) {
+  ::setenv("SYNCLINE_NO_IO_URING", "1", 1);
+  std::thread([] {
+    if (!forbid_system_call(SYS_io_uring_setup, SECCOMP_RET_KILL_PROCESS))
+      GTEST_SKIP() << "no seccomp filters";
+    check_fan_out();
+  }).join();
+  ::unsetenv("SYNCLINE_NO_IO_URING");
 }
 
 }  // namespace
