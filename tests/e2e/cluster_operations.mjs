@@ -124,6 +124,12 @@ describe("a cluster", { concurrency: true }, () => {
 
   it("does the same in a full account", async (t) => survivesFullStorage(t, (await server(t, account("max_file: 2MB"))).url));
 
+  it("warns if the account has no stream left for measuring the free space", async (t) => {
+    const hub = await member(t, (await server(t, account("max_streams: 10"))).url);
+    await hub.until(({ stderr }) => /warning.*raise max_streams by one/.test(stderr), "the warning");
+    await ready(hub);
+  });
+
   it("does the same in an account that requires max_bytes", async (t) =>
     survivesFullStorage(t, (await server(t, account("max_file: 20MB, max_bytes_required: true"))).url));
 

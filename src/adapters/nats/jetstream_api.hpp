@@ -14,6 +14,7 @@ namespace syncline::adapters::jetstream {
 
 /// Values of `err_code`.
 inline constexpr std::uint64_t kNoPeers = 10005;
+inline constexpr std::uint64_t kTooManyStreams = 10027;
 inline constexpr std::uint64_t kNoMessage = 10037;
 inline constexpr std::uint64_t kNoStorage = 10047;
 inline constexpr std::uint64_t kNameInUse = 10058;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "adapters/nats/free_space.hpp"
+#include "base/log.hpp"
 #include "cluster/tuning.hpp"
 #include "encoding/base64.hpp"
 #include "encoding/json.hpp"
@@ -214,7 +215,14 @@ void NatsBroker::check(const cluster::StreamSpec& stream, Done<cluster::StreamUs
 
 void NatsBroker::measure_free_space(Done<std::optional<std::uint64_t>> done) {
   const ProbeCall probe = [this](const std::string& operation, const Value& body, OnReply next) {
-    call(operation, kProbeStream, body, std::move(next));
+    call(operation, kProbeStream, body, [this, next = std::move(next)](const Reply& reply) {
+      if (reply.error_code() == jetstream::kTooManyStreams &&
+          !std::exchange(warned_of_stream_limit_, true))
+        log::warning("cluster",
+                     "the NATS account allows no further stream, so the hub cannot measure the "
+                     "servers' free space and keeps no reserve on them: raise max_streams by one");
+      next(reply);
+    });
   };
   request("$JS.API.INFO", {}, {},
           [this, probe, done = std::move(done)](const Result<NatsMessage>& message) {

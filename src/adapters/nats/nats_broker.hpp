@@ -85,6 +85,7 @@ class NatsBroker final : public cluster::Broker {
   std::optional<jetstream::Reply> account_;
   /// Of the stream that was inspected last.
   std::uint64_t replicas_ = 1;
+  bool warned_of_stream_limit_ = false;
   std::map<std::uint64_t, Pending> pending_;
   std::uint64_t last_request_ = 0;
   Handle deadline_timer_;
