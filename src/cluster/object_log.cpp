@@ -13,7 +13,7 @@ namespace {
 using NewestEntry = Result<std::optional<StreamEntry>>;
 
 Error unknown_outcome(const Error& cause) {
-  return fault(cause.message() + "; the change may still have been stored");
+  return storage::with_unknown_outcome(fault(cause.message()));
 }
 
 Error taken_over(const std::string& url) {

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "room/room.hpp"
+#include "storage/contents.hpp"
 
 namespace syncline::room {
 
@@ -151,9 +152,12 @@ void Room::fail(const Error& error) {
   const Error told =
       error.reason() == storage::kClusterFault
           ? error
-          : Error(Code::kInternal, "storage",
-                  "the change could not be stored and was discarded: see the hub's log, and try "
-                  "again");
+          : storage::storage_error(
+                storage::has_unknown_outcome(error)
+                    ? "the hub's disk failed, and the change may or may not be stored: see the "
+                      "hub's log, and read the object after the hub's restart"
+                    : "the change could not be stored and was discarded: see the hub's log, and "
+                      "try again");
   while (!log_.outputs().empty()) {
     Output output = log_.outputs().pop();
     bus::UpdateRefused refusal{.code = told.code(),

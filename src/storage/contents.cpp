@@ -63,6 +63,14 @@ Error storage_error(std::string message) {
   return Error(Code::kInternal, "storage", std::move(message));
 }
 
+constexpr const char* kUnknownOutcome = "; the change may still have been stored";
+
+Error with_unknown_outcome(const Error& error) {
+  return {error.code(), std::string(error.reason()), error.message() + kUnknownOutcome};
+}
+
+bool has_unknown_outcome(const Error& error) { return error.message().ends_with(kUnknownOutcome); }
+
 Error damage_error(std::string message) {
   return {Code::kInternal, std::string(kDamaged), std::move(message)};
 }

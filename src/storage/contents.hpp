@@ -44,6 +44,10 @@ Error fold_after_failure(const std::string& object);
 /// The error of whatever the disk refused.
 Error storage_error(std::string message);
 
+/// `error`, for a write that may be stored all the same. It keeps its code and reason.
+Error with_unknown_outcome(const Error& error);
+bool has_unknown_outcome(const Error& error);
+
 /// The error of a load that found the object damaged, and its `reason`.
 Error damage_error(std::string message);
 inline constexpr std::string_view kDamaged = "damaged";

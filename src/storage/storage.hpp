@@ -77,6 +77,7 @@ class Storage {
 
   /// Adds the records, all or none, in order. `on_durable` gets the ticket once they would survive
   /// power loss, or the error {kInternal, "storage"} (disk full, I/O) when none of them was stored.
+  /// After a failed fsync that is not known, and the error has_unknown_outcome() (contents.hpp).
   ///
   /// A failed append takes with it every append made before its failure is reported, so that a log
   /// never has a hole: all of them are reported failed, one right after the other. An append made

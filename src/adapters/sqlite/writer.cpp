@@ -217,7 +217,9 @@ void Writer::finish_appends(Result<void> outcome) {
   }
   open_.clear();
   if (!outcome.ok()) {
-    const Error error = give_up(outcome.error(), open_bytes_);
+    Error error = give_up(outcome.error(), open_bytes_);
+    // The transaction may be whole in the write-ahead log, which the next start reads.
+    if (distrusted_) error = storage::with_unknown_outcome(error);
     for (const AppendCall* last : lasts) fail_appends(*last, error);
     return;
   }

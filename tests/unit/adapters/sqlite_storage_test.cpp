@@ -394,11 +394,12 @@ TEST_F(SqliteStorageTest, AfterAFailedSyncNothingIsAcknowledgedUntilReopened) {
     const auto storage = must_open({.pages_max = 0, .vfs = vfs.name()});
     ASSERT_TRUE(append(*storage, {update("comm://a/x", 1)}).ok());
     vfs.sync_fails = true;
-    EXPECT_FALSE(append(*storage, {update("comm://a/x", 2)}).ok());
+    EXPECT_TRUE(storage::has_unknown_outcome(append(*storage, {update("comm://a/x", 2)}).error()));
     vfs.sync_fails = false;
     const auto later = append(*storage, {update("comm://a/x", 2)});
     ASSERT_FALSE(later.ok());
     EXPECT_NE(later.error().message().find("until the database is reopened"), std::string::npos);
+    EXPECT_FALSE(storage::has_unknown_outcome(later.error()));
     EXPECT_FALSE(fold(*storage, "comm://a/x", 1).ok());
   }
   const auto storage = must_open({.pages_max = 0, .vfs = vfs.name()});
