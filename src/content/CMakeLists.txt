@@ -3,6 +3,7 @@ syncline_layer(content SOURCES
   assign.cpp
   assignment_records.cpp
   baseline.cpp
+  budget.cpp
   content_node.cpp
   cursor.cpp
   diff.cpp

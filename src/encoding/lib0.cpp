@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "base/check.hpp"
+#include "encoding/any_count.hpp"
 #include "encoding/members.hpp"
 #include "encoding/utf16.hpp"
 
@@ -414,6 +415,30 @@ Value Reader::any_object(int depth) {
   }
   if (!own_) unite_members(members);
   return members;
+}
+
+namespace {
+
+std::uint64_t count_any_at(Reader& reader, FunctionRef<void(ByteView, bool)> on_bytes, int depth) {
+  const std::uint8_t tag = reader.u8();
+  if (tag == kInteger) reader.var_int();
+  if (tag == kFloat32) reader.raw(sizeof(float));
+  if (tag == kFloat64 || tag == kBigInt) reader.raw(sizeof(double));
+  if (tag == kString || tag == kBinary) on_bytes(reader.var_bytes(), tag == kString);
+  std::uint64_t count = 1;
+  if (tag != kArray && tag != kObject) return count;
+  if (depth > 2 * kMaxDepth) reader.fail("a value nests too deeply");
+  for (std::uint64_t left = reader.var_uint(); left > 0 && !reader.failed(); --left) {
+    if (tag == kObject) on_bytes(reader.var_bytes(), true);
+    count += count_any_at(reader, on_bytes, depth + 1);
+  }
+  return count;
+}
+
+}  // namespace
+
+std::uint64_t count_any(Reader& reader, FunctionRef<void(ByteView bytes, bool is_text)> on_bytes) {
+  return count_any_at(reader, on_bytes, 0);
 }
 
 void Reader::fail(const char* why) {
