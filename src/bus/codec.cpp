@@ -6,6 +6,7 @@
 
 #include "bus/layout.hpp"
 #include "bus/tuning.hpp"
+#include "encoding/any_count.hpp"
 #include "encoding/lib0.hpp"
 
 namespace syncline::bus {
@@ -66,7 +67,10 @@ class Encoder {
 /// Reads one field after the other; after a failure the rest stays empty.
 class Decoder {
  public:
-  explicit Decoder(Reader& reader) : reader_(reader) {}
+  Decoder(Reader& reader, std::uint64_t values_max)
+      : reader_(reader), values_max_(values_max), counts_values_(reader.left() > values_max) {}
+
+  bool has_too_many_values() const { return values_ > values_max_; }
 
   template <typename T>
   void operator()(const char*, T& field) {
@@ -90,7 +94,12 @@ class Decoder {
     get(copy);
     bytes = share(std::move(copy));
   }
-  void get(Value& value) { value = reader_.any(); }
+  void get(Value& value) {
+    if (Reader ahead = reader_; counts_values_)
+      values_ += encoding::count_any(ahead, [](ByteView, bool) {});
+    if (has_too_many_values()) reader_.fail("too many values");
+    value = reader_.any();
+  }
   void get(Code& code) {
     const std::uint64_t number = reader_.var_uint();
     code = number < 1000 ? code_from(static_cast<int>(number)) : Code::kInternal;
@@ -134,10 +143,18 @@ class Decoder {
   }
 
   Reader& reader_;
+  const std::uint64_t values_max_;
+  const bool counts_values_;
+  std::uint64_t values_ = 0;
 };
 
 Error malformed(const char* message, const Error& reason) {
   return {Code::kMalformed, std::string(message) + " message: " + reason.message()};
+}
+
+Error too_many_values() {
+  return {Code::kTooLarge, "the message has more than " + std::to_string(kValuesMax) +
+                               " values: send them in parts"};
 }
 
 template <typename M, typename Wire = Layout<M>>
@@ -145,8 +162,9 @@ Result<Body> decode_as(Reader& reader, RequestId request) {
   M message;
   if constexpr (std::is_same_v<Wire, Layout<WholeUpdate>>) message.whole = true;
   if constexpr (requires { message.request; }) message.request = request;
-  Decoder decoder(reader);
+  Decoder decoder(reader, std::is_same_v<M, ValueReply> ? reader.left() : kValuesMax);
   Wire::fields(decoder, message);
+  if (decoder.has_too_many_values()) return too_many_values();
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed()) return malformed(Wire::kName, reader.error());
   return Body(std::move(message));
@@ -209,6 +227,12 @@ Result<Body> decode(ByteView frame) {
   if (type == Layout<WholeUpdate>::kType)
     return decode_as<Update, Layout<WholeUpdate>>(reader, request);
   return decode_body(type, reader, request);
+}
+
+RequestId request_in(ByteView frame) {
+  Reader reader(frame);
+  reader.var_uint();
+  return reader.var_uint();
 }
 
 std::string_view name_of(const Body& body) {

@@ -25,8 +25,10 @@ Bytes encode(const Body& body);
 /// longer.
 std::vector<SharedBytes> cut_frame(SharedBytes frame, std::size_t piece_bytes);
 
-/// Reads one frame completely. kMalformed names the message and the offset. A type that is not
-/// known becomes Unknown.
+/// Reads one frame completely. kMalformed names the message and the offset; kTooLarge is for too
+/// many values. A type that is not known becomes Unknown.
 Result<Body> decode(ByteView frame);
+/// The request ID of a frame, even of one that decode() rejects.
+RequestId request_in(ByteView frame);
 
 }  // namespace syncline::bus

@@ -302,12 +302,14 @@ SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
 /// An Update with `whole` set.
 struct WholeUpdate;
 SYNCLINE_LAYOUT(WholeUpdate, 54, "whole_update") { Layout<Extended<Update>>::fields(io, m); }
+SYNCLINE_LAYOUT(Extended<Done>, 55, "done_with_warnings") { io("warnings", m.warnings); }
 
 inline bool is_extended(const Update& m) { return m.tentative != nullptr; }
 inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }
 inline bool is_extended(const Asked& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Pong& m) { return m.time_ms != 0; }
+inline bool is_extended(const Done& m) { return !m.warnings.empty(); }
 
 template <typename M>
 concept Extensible = requires(const M& message) { is_extended(message); };

@@ -57,6 +57,8 @@ struct EditOp {
 inline constexpr std::string_view kPieces = "pieces";
 /// The feature of a client that accepts the deadline in Asked and the time in Pong.
 inline constexpr std::string_view kDeadlines = "deadlines";
+/// The feature of a client that accepts warnings in Done.
+inline constexpr std::string_view kWarnings = "warnings";
 /// The feature of a client that accepts partial copies, and of a host that accepts `only`.
 inline constexpr std::string_view kPartial = "partial";
 /// The reason why a subscription ends or fails when its copy has another part than it would get
@@ -422,6 +424,8 @@ struct Entries {
 struct Done {
   RequestId request = 0;
   std::string version = {};  ///< bus only: the object's version after an edit by a reader
+  /// What the write of an editor's document could not keep as it was given.
+  std::vector<std::string> warnings = {};
 };
 /// The reason of an UpdateRefused for a Yjs client's edit whose dependency did not arrive in time.
 inline constexpr const char* kMissingDependency = "missing_dependency";

@@ -10,6 +10,10 @@ namespace syncline::bus {
 /// 50 bytes of memory for as little as one byte of frame. Past it: the frame is malformed.
 inline constexpr std::uint64_t kListElementsMax = 100'000;
 
+/// JSON values in one message other than a reply to a read. A value costs 40 bytes of memory for as
+/// little as one byte of frame. Past it: kTooLarge.
+inline constexpr std::uint64_t kValuesMax = 4'000'000;
+
 /// Bytes of an object's URL or an identity in canonical form. Past it: malformed.
 inline constexpr std::size_t kUrlBytesMax = 4096;
 

@@ -209,9 +209,8 @@ class FieldReader {
 
 /// What takes the place of a frame that cannot be decoded, such as one with too deep a value.
 bus::Body substitute_for(ByteView frame, const bus::Address& to, const Error& error) {
-  encoding::Reader reader(frame);
-  const std::uint64_t type = reader.var_uint();
-  const bus::RequestId request = reader.var_uint();
+  const std::uint64_t type = encoding::Reader(frame).var_uint();
+  const bus::RequestId request = bus::request_in(frame);
   if (bus::is_object(to)) return bus::Unknown{.type = type, .request = request};
   return bus::Refused{.request = request,
                       .code = Code::kInternal,
@@ -238,6 +237,7 @@ void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* edit = std::get_if<bus::Edit>(&body)) edit->import = share(in.next<Bytes>());
   if (auto* event = std::get_if<bus::Event>(&body)) in(event->standalone);
   if (auto* subscribe = std::get_if<bus::Subscribe>(&body)) in(subscribe->takes_partial);
+  if (auto* done = std::get_if<bus::Done>(&body)) in(done->warnings);
 }
 
 bus::Body read_body(FieldReader& in, const bus::Address& to) {
@@ -289,6 +289,9 @@ Bytes encode_envelope(const bus::Message& message) {
     plain.whole = false;
     out(BodyKind::kFrame, bus::encode(plain), update->tentative ? *update->tentative : Bytes(),
         update->whole);
+  } else if (const auto* done = std::get_if<bus::Done>(&body); done && !done->warnings.empty()) {
+    out(BodyKind::kFrame, bus::encode(bus::Done{.request = done->request}), done->version,
+        done->warnings);
   } else {
     out(BodyKind::kFrame, bus::encode(body));
     bus_only_fields(out, body);

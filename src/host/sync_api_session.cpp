@@ -117,6 +117,8 @@ void SyncApiSession::release_messages() {
 void SyncApiSession::on_message(ByteView message) {
   if (closed_ || outlet_.stalled()) return;
   Result<bus::Body> body = bus::decode(message);
+  if (!body.ok() && body.error().code() == Code::kTooLarge)
+    return refuse(bus::request_in(message), body.error());
   if (!body.ok()) return fail(body.error().message());
   if (const auto* hello = std::get_if<bus::Hello>(&*body); hello && wait_for_key(*hello)) return;
   if (!greeted_) return greet(std::move(*body));
@@ -183,6 +185,7 @@ void SyncApiSession::greet(bus::Body body) {
   takes_pieces_ = std::ranges::find(hello->features, bus::kPieces) != hello->features.end();
   takes_deadlines_ = std::ranges::find(hello->features, bus::kDeadlines) != hello->features.end();
   takes_partial_ = std::ranges::find(hello->features, bus::kPartial) != hello->features.end();
+  takes_warnings_ = std::ranges::find(hello->features, bus::kWarnings) != hello->features.end();
   connection_->let_in();
   expiry_.watch(who_.until_ms);
   welcome(hello->request);
@@ -482,6 +485,8 @@ void SyncApiSession::deliver_answer(bus::Message message) {
     // Refused; a subscription from before would go on without a channel.
     leave(asked.url);
   }
+  if (auto* done = std::get_if<bus::Done>(&message.body); done != nullptr && !takes_warnings_)
+    done->warnings.clear();
   send(message.body);
 }
 
@@ -502,7 +507,11 @@ void SyncApiSession::deliver_news(bus::Message message) {
     asked->deadline_ms = 0;
   const bool ends = std::holds_alternative<bus::Unsubscribed>(message.body) ||
                     std::holds_alternative<bus::Deleted>(message.body);
-  if (ends) end_channel(message.from);
+  if (ends) {
+    end_channel(message.from);
+    // The room knows, but an Authorizer on the way would go on checking the subscription.
+    leave(message.from);
+  }
   send(message.body);
 }
 

@@ -123,6 +123,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   bool takes_pieces_ = false;
   bool takes_deadlines_ = false;
   bool takes_partial_ = false;
+  bool takes_warnings_ = false;
   bool closed_ = false;
   /// When it was told last that its message is coming.
   Duration told_{0};

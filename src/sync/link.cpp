@@ -120,14 +120,14 @@ void Link::connected(Result<std::unique_ptr<transport::Connection>> connection) 
 
 void Link::greet(const std::string& token) {
   if (!up()) grants_ = access::grants_of(token);
-  connection_->send(share(
-      bus::encode(bus::Hello{.request = kHello,
-                             .version = bus::kProtocolVersion,
-                             .token = token,
-                             .identity = options_.identity,
-                             .session = session_,
-                             .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
-                                          std::string(bus::kPartial)}})));
+  connection_->send(share(bus::encode(
+      bus::Hello{.request = kHello,
+                 .version = bus::kProtocolVersion,
+                 .token = token,
+                 .identity = options_.identity,
+                 .session = session_,
+                 .features = {std::string(bus::kPieces), std::string(bus::kDeadlines),
+                              std::string(bus::kPartial), std::string(bus::kWarnings)}})));
 }
 
 void Link::on_message(ByteView message) {

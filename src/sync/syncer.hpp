@@ -191,8 +191,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void describe(const std::string& url, Done<Value> done);
   void list(const std::string& glob, const std::string& after, std::uint64_t limit,
             Done<std::vector<bus::Entry>> done);
+  /// Returns the hub's warnings.
   void edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
-            Done<void> done);
+            Done<std::vector<std::string>> done);
   /// The whole object as update v1.
   void fetch(const std::string& url, Done<Bytes> done);
 

@@ -328,12 +328,15 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
 }
 
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
-                  Done<void> done) {
-  request_done(bus::Edit{.url = url,
-                         .root = std::move(place.root),
-                         .kind = std::move(place.kind),
-                         .ops = std::move(ops)},
-               Repeat::kNo, std::move(done));
+                  Done<std::vector<std::string>> done) {
+  request_for_caller(bus::Edit{.url = url,
+                               .root = std::move(place.root),
+                               .kind = std::move(place.kind),
+                               .ops = std::move(ops)},
+                     Repeat::kNo, [done = std::move(done)](Result<Answer> answer) {
+                       Result<bus::Done> reply = expect<bus::Done>(std::move(answer));
+                       reply.ok() ? done(std::move(reply->warnings)) : done(reply.error());
+                     });
 }
 
 void Syncer::subscribe_existing(const std::string& url, const Error& why, Done<Object> done) {

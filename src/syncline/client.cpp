@@ -175,10 +175,10 @@ std::vector<bus::Entry> Client::list(const std::string& glob) {
   }
 }
 
-void Client::edit(const std::string& url, const bus::Place& place, std::vector<bus::EditOp> ops) {
-  ask<Unit>(runtime_, [&](auto done) {
-    syncer_->edit(url, place, std::move(ops), unit(std::move(done)));
-  }).get(kAnyTime);
+std::vector<std::string> Client::edit(const std::string& url, const bus::Place& place,
+                                      std::vector<bus::EditOp> ops) {
+  const auto start = [&](auto done) { syncer_->edit(url, place, std::move(ops), std::move(done)); };
+  return ask<std::vector<std::string>>(runtime_, start).get(kAnyTime);
 }
 
 Bytes Client::fetch(const std::string& url) {

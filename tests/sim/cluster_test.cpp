@@ -371,7 +371,7 @@ class Writer final : private transport::Connector {
     (*board)["list"].push_back(key);
     // Some are large, so that the ledger is folded.
     const Value value = node_.random().chance(0.03) ? Value(std::string(100'000, 'x')) : Value(1);
-    syncer.edit(kLedger, {}, {{"set", "/" + key, value}}, [this, key](const Result<void>& stored) {
+    syncer.edit(kLedger, {}, {{"set", "/" + key, value}}, [this, key](const auto& stored) {
       if (stored.ok()) acknowledged.push_back(key);
     });
   }

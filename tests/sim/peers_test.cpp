@@ -244,7 +244,7 @@ class PeerScenario {
     const std::string text = kPlaintext + member;
     note(actor.peer.node.name() + " writes " + member);
     actor.peer.client().edit(url_, {}, {{"set", "/" + member, text}},
-                             [&actor, member](const Result<void>& written) {
+                             [&actor, member](const auto& written) {
                                if (written.ok()) actor.acknowledged.insert(member);
                              });
     actor.peer.client().send_event(url_, "wrote", text, [](const Result<void>&) {});

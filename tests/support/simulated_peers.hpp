@@ -160,7 +160,9 @@ class SimulatedPeer {
   }
   Result<void> set(const std::string& url, const std::string& member, const Value& value) {
     return request<void>([&](sync::Syncer& syncer, auto done) {
-      syncer.edit(url, {}, {{"set", "/" + member, value}}, done);
+      syncer.edit(url, {}, {{"set", "/" + member, value}}, [done](const auto& edited) {
+        done(edited.ok() ? Result<void>() : edited.error());
+      });
     });
   }
   DataObject subscribe(const std::string& url) {

@@ -50,6 +50,12 @@ TEST(SyncApiCodec, WritesEveryGoldenVectorByteForByte) {
   }
 }
 
+TEST(SyncApiCodec, DoneWithWarningsHasATypeOfItsOwn) {
+  const Bytes frame = encode(Done{.request = 10, .warnings = {"a"}});
+  EXPECT_EQ(to_hex(frame), "370a010161");
+  EXPECT_EQ(std::get<Done>(decode(frame).value()).warnings, std::vector<std::string>{"a"});
+}
+
 TEST(SyncApiCodec, HasAGoldenVectorForEveryMessageOfTheWire) {
   std::vector<bool> seen(64);
   for (const Vector& vector : golden()) seen[decode(vector.frame)->index()] = true;

@@ -201,7 +201,9 @@ TEST_F(AssignUnderRules, AValueIsReplacedWhereOnlyThatIsAllowed) {
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["a","b"])");
 
   const bus::EditOp set{"set", "/tags", Value::array({"c"})};
-  EXPECT_TRUE(done([&](auto then) { bob->syncer->edit(kBoard, {}, {set}, then); }).ok());
+  EXPECT_TRUE(ask<std::vector<std::string>>([&](auto then) {
+                bob->syncer->edit(kBoard, {}, {set}, then);
+              }).ok());
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["c"])");
 }
 
