@@ -1,4 +1,4 @@
-// Exponential back-off. Callers add their own jitter.
+// Exponential back-off.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,13 @@ namespace syncline {
 constexpr Duration backoff_delay(unsigned failures, Duration first, Duration most) {
   for (; failures > 0 && first < most; --failures) first *= 2;
   return std::min(first, most);
+}
+
+/// Returns a random delay from half of `delay` up to all of it.
+inline Duration with_jitter(Duration delay, Random& random) {
+  const Duration half = delay / 2;
+  const std::uint64_t jitter = random.next() % static_cast<std::uint64_t>(half.count());
+  return half + Duration(static_cast<Duration::rep>(jitter));
 }
 
 /// Counts consecutive failures. Value type.

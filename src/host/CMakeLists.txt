@@ -1,5 +1,6 @@
 syncline_layer(host SOURCES
   authorization_backend.cpp
+  authorization_requests.cpp
   authorizer.cpp
   frame_cache.cpp
   hocuspocus.cpp

@@ -1,57 +1,46 @@
-// AuthorizationBackend: asks `auth.authorize_url` which role an identity has on an object, and
-// caches the answers (docs/guides/login.md).
+// AuthorizationBackend: one thread's cache of the roles that `auth.authorize_url` gives identities
+// on objects (docs/guides/login.md).
+//
+// Only the first thread of a hub sends requests. The others ask that one, so that equal questions
+// of all threads share a request, and one limit holds for the hub.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 
-#include "access/identity.hpp"
 #include "base/callback_scope.hpp"
-#include "base/log_throttle.hpp"
-#include "host/tuning.hpp"
-#include "webhook/request.hpp"
+#include "host/authorization_requests.hpp"
 
 namespace syncline::host {
-
-/// Value type. `url` and `secrets` must not reach a log.
-struct AuthorizationSettings {
-  std::string url;
-  std::vector<Bytes> secrets = {};
-  /// How long a permission holds.
-  Duration cache = tuning::kPermissionCache;
-  /// The domain of the identity provider's users.
-  std::string domain = {};
-};
 
 /// Identity; destroying it cancels its requests. Thread: its executor.
 class AuthorizationBackend {
  public:
-  struct Question {
-    std::string identity;
-    std::string url;
-
-    friend auto operator<=>(const Question&, const Question&) = default;
-  };
+  using Question = AuthorizationQuestion;
   struct Answer {
     /// At most kWriter. Error: {kUnavailable, "authorization_unavailable"}.
     Result<access::Role> role;
     Duration expires;
   };
   using Done = std::function<void(const Answer&)>;
+  /// Calls ask() of the first thread's backend, and the callback on this thread.
+  using AskFirstThread = std::function<void(const Question&, Done)>;
 
-  /// The references must outlive it.
-  AuthorizationBackend(Executor& executor, const Clock& clock, Random& random)
-      : executor_(executor), clock_(clock), random_(random), log_(executor, "auth") {}
+  /// The references must outlive it. `ask_first` is null on the first thread.
+  AuthorizationBackend(Executor& executor, const Clock& clock, Random& random,
+                       AskFirstThread ask_first)
+      : executor_(executor),
+        clock_(clock),
+        ask_first_(std::move(ask_first)),
+        requests_(executor, clock, random) {}
 
-  /// Forgets the cached answers. Without settings, every answer is kNone. `http` must outlive the
-  /// backend; it may be null without settings.
+  /// Forgets the cached answers. See AuthorizationRequests::configure().
   void configure(std::optional<AuthorizationSettings> settings, transport::HttpClient* http,
                  webhook::HmacSha256 hmac);
-  bool enabled() const { return settings_.has_value(); }
+  bool enabled() const { return requests_.settings().has_value(); }
 
   /// Returns null unless a current answer is cached.
   const Answer* find(const Question& question) const;
@@ -59,27 +48,16 @@ class AuthorizationBackend {
   void ask(const Question& question, Done done);
 
  private:
-  struct Request {
-    std::vector<Done> callers;
-    Handle running;
-  };
-
-  Handle send(const Question& question);
-  Result<access::Role> read(const Result<transport::Response>& response);
-  void finish(const Question& question, Result<access::Role> role);
+  Duration lifetime_of(const Result<access::Role>& role) const;
+  void finish(const Question& question, const Answer& answer);
   void sweep();
 
   Executor& executor_;
   const Clock& clock_;
-  Random& random_;
-  log::Throttle log_;
-  std::optional<AuthorizationSettings> settings_;
-  transport::HttpClient* http_ = nullptr;
-  webhook::HmacSha256 hmac_ = nullptr;
+  const AskFirstThread ask_first_;
+  AuthorizationRequests requests_;
   std::map<Question, Answer> answers_;
-  std::map<Question, Request> requests_;
-  /// The number of `requests_` of each identity that has some.
-  std::map<std::string, std::size_t> open_;
+  std::map<Question, std::vector<Done>> callers_;
   Handle sweep_timer_;
   CallbackScope scope_;
 };

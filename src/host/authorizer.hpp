@@ -21,8 +21,12 @@ namespace syncline::host {
 class Authorizer final : private bus::Interceptor {
  public:
   /// The references must outlive it.
-  Authorizer(Executor& executor, const Clock& clock, Random& random, bus::Bus& bus)
-      : executor_(executor), clock_(clock), bus_(bus), backend_(executor, clock, random) {}
+  Authorizer(Executor& executor, const Clock& clock, Random& random, bus::Bus& bus,
+             AuthorizationBackend::AskFirstThread ask_first)
+      : executor_(executor),
+        clock_(clock),
+        bus_(bus),
+        backend_(executor, clock, random, std::move(ask_first)) {}
   ~Authorizer() override;
   Authorizer(const Authorizer&) = delete;
   Authorizer& operator=(const Authorizer&) = delete;
@@ -32,6 +36,7 @@ class Authorizer final : private bus::Interceptor {
   void configure(std::optional<AuthorizationSettings> settings, transport::HttpClient* http,
                  webhook::HmacSha256 hmac);
   bool enabled() const { return backend_.enabled(); }
+  AuthorizationBackend& backend() { return backend_; }
 
  private:
   using SharedToken = std::shared_ptr<const access::Token>;

@@ -14,6 +14,20 @@
 #include "host/y_session.hpp"
 
 namespace syncline::host {
+namespace {
+
+AuthorizationBackend::AskFirstThread first_thread_of(Host& host, std::size_t shard) {
+  if (shard == 0) return nullptr;
+  return [&host, shard](const AuthorizationQuestion& question, AuthorizationBackend::Done done) {
+    host.post(0, [question, done = std::move(done), shard](Host& first) {
+      first.authorizer().backend().ask(question, [&first, done, shard](const auto& answer) {
+        first.post(shard, [done, answer](Host&) { done(answer); });
+      });
+    });
+  };
+}
+
+}  // namespace
 
 Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& storage,
            HostOptions options)
@@ -23,7 +37,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       brake_(executor, clock),
       logins_(executor, options.verifier ? *options.verifier : local_),
       bus_(options.shard, options.group ? options.group->size() : 1),
-      authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_)),
+      authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_,
+                                               first_thread_of(*this, options.shard))),
       shard_(executor, *this, bus_, *backlog_,
              options.group ? options.group : std::make_shared<ShardGroup>(std::vector{&executor})),
       webhooks_(std::make_unique<Webhooks>(executor, clock, random, *this)),

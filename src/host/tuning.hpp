@@ -145,11 +145,21 @@ inline constexpr Duration kPermissionCache = seconds(60);
 /// A denial holds only briefly, since a user who was just given access tries at once.
 inline constexpr Duration kDenialCache = seconds(3);
 inline constexpr Duration kAuthorizationFailureCache = seconds(1);
-/// Well below a client's request timeout. Past it: 503.
+/// For one request, and for a question that waits while the backend answers no other. Past it: 503.
 inline constexpr Duration kAuthorizationTimeout = seconds(5);
-/// Requests in flight for one identity on one thread: as many as one session may have open. Past
-/// it: 503.
-inline constexpr std::size_t kQuestionsPerIdentity = kRequestsMax;
+/// How long a question waits behind others that are answered. Past it: 503.
+inline constexpr Duration kAuthorizationWaitMost = seconds(30);
+/// How often the waiting questions are compared with those two limits.
+inline constexpr Duration kAuthorizationQueueLook = milliseconds(500);
+/// The default of `authorize_concurrency`: with answers in 50 ms, enough for 75,000 subscriptions.
+/// Past it: questions wait.
+inline constexpr std::size_t kAuthorizationConcurrency = 64;
+/// Each answer within this time allows one more request in flight. Past it: a fraction of one.
+inline constexpr Duration kAuthorizationQuickAnswer = seconds(1);
+/// The pause between two requests to a backend that is down doubles from the first to the most,
+/// less up to half of it as jitter. A waiting question sees at least one attempt.
+inline constexpr Duration kAuthorizationPauseFirst = milliseconds(250);
+inline constexpr Duration kAuthorizationPauseMost = seconds(4);
 /// How often expired answers are removed.
 inline constexpr Duration kAuthorizationSweep = seconds(10);
 

@@ -69,7 +69,9 @@ std::optional<host::AuthorizationSettings> read_authorization(const Value& secti
   const Value* const url = section.find("authorize_url");
   const Value* const secret = section.find("authorize_secret");
   const Value* const cache = section.find("authorize_cache");
-  if (url == nullptr && secret == nullptr && cache == nullptr) return std::nullopt;
+  const Value* const concurrency = section.find("authorize_concurrency");
+  if (url == nullptr && secret == nullptr && cache == nullptr && concurrency == nullptr)
+    return std::nullopt;
   if (url == nullptr) throw Error(Code::kMalformed, "auth: missing field \"authorize_url\"");
   if (secret == nullptr)
     throw Error(Code::kMalformed,
@@ -82,13 +84,17 @@ std::optional<host::AuthorizationSettings> read_authorization(const Value& secti
                                        *std::move(secrets)};
   if (cache != nullptr)
     settings.cache = std::chrono::seconds(read_seconds(*cache, "authorize_cache"));
+  if (concurrency != nullptr)
+    settings.concurrency =
+        encoding::read_whole_number(*concurrency, "auth.authorize_concurrency", 1, 10'000)
+            .take_or_throw();
   return settings;
 }
 
 /// The fields that apply to the hub's own tokens too.
 bool is_general(std::string_view field) {
   return field == "max_token_age" || field == "authorize_url" || field == "authorize_secret" ||
-         field == "authorize_cache";
+         field == "authorize_cache" || field == "authorize_concurrency";
 }
 
 }  // namespace
@@ -129,7 +135,8 @@ void read_auth_section(const Value& section, const std::string& config_path,
   }
   provider.login = access::Login::parse(claims,
                                         "jwks_url, key_files, secret, max_token_age, "
-                                        "authorize_url, authorize_secret, authorize_cache, ")
+                                        "authorize_url, authorize_secret, authorize_cache, "
+                                        "authorize_concurrency, ")
                        .take_or_throw();
   for (std::string& warning : provider.login.warnings()) warnings.push_back(std::move(warning));
   if (out.authorization)

@@ -59,4 +59,10 @@ std::optional<Duration> retry_after(const transport::Headers& headers, std::int6
   return milliseconds(std::clamp<std::int64_t>(*until - from, 0, kMostMs));
 }
 
+std::optional<Duration> requested_pause(const transport::Response& response, std::int64_t now_ms) {
+  if (response.status != 429 && response.status != 503) return std::nullopt;
+  const std::optional<Duration> wait = retry_after(response.headers, now_ms);
+  return !wait && response.status == 429 ? kRetryFirst : wait;
+}
+
 }  // namespace syncline::webhook

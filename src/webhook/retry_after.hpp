@@ -13,4 +13,7 @@ namespace syncline::webhook {
 /// invalid. A date counts from the response's own Date, or else from `now_ms`.
 std::optional<Duration> retry_after(const transport::Headers& headers, std::int64_t now_ms);
 
+/// The pause that a 429 or a 503 asks for. Without the header, only a 429 asks for one.
+std::optional<Duration> requested_pause(const transport::Response& response, std::int64_t now_ms);
+
 }  // namespace syncline::webhook

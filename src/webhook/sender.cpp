@@ -153,18 +153,15 @@ void Sender::slow_down(const std::string& url, const Result<transport::Response>
   // Attempts that fail together count as one pause.
   if (failed_objects_ >= kFailuresBeforePause && now >= retries_from_)
     retries_from_ = now + back_off(pauses_++, kPauseMost);
-  if (!response.ok() || (response->status != 429 && response->status != 503)) return;
-  std::optional<Duration> wait = retry_after(response->headers, ports_.clock.wall_ms());
-  if (!wait && response->status == 429) wait = kRetryFirst;
+  const std::optional<Duration> wait =
+      response.ok() ? requested_pause(*response, ports_.clock.wall_ms()) : std::nullopt;
   if (!wait) return;
   pause(now + *wait);
   if (ports_.share_pause) ports_.share_pause(receiver_.id, now + *wait);
 }
 
 Duration Sender::back_off(unsigned failures, Duration most) {
-  const Duration half = backoff_delay(failures, kRetryFirst, most) / 2;
-  const std::uint64_t jitter = ports_.random.next() % static_cast<std::uint64_t>(half.count());
-  return half + Duration(static_cast<Duration::rep>(jitter));
+  return with_jitter(backoff_delay(failures, kRetryFirst, most), ports_.random);
 }
 
 }  // namespace syncline::webhook

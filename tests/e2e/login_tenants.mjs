@@ -65,11 +65,25 @@ test("the backend decides for objects that no grant covers, once for many reques
   assert.deepEqual(backend.questions, [{ url, path: `/api/v1/objects/${encodeURIComponent(url)}`, room: "my plan", identity, subject: "auth0|alice" }]);
   const reads = await Promise.all(Array.from({ length: 20 }, () => read(hub, bob, "my plan")));
   assert.deepEqual(new Set(reads.map(({ status }) => status)), new Set([200]));
-  assert.equal(backend.questions.length, 2);
+  assert.equal(backend.questions.length, 2, "the threads share one request");
   assert.equal((await rest(hub, bob, "PUT", "/my%20plan/data/a", 1)).status, 403);
   assert.equal((await rest(hub, alice, "PUT", "/my%20plan/data/a", 1)).status, 204);
   assert.equal(await create(hub, bob, "other"), 403);
   for (const sub of ["eve", "unknown"]) assert.equal((await read(hub, await tokenOf({ sub }), "my plan")).status, 404);
+});
+
+test("the backend is no longer asked about a deleted object", async (t) => {
+  const backend = await startBackend(t, { "auth0|alice": "writer" });
+  const hub = await startLoginHub(t, { ...backend.auth, authorize_cache: 1, authorize_concurrency: 1 });
+  const syncer = new Syncer({ url: hub.url, token: alice, WebSocket });
+  t.after(() => syncer.close());
+  for (const name of ["deleted", "kept"]) await syncer.create(name, {});
+  await syncer.delete("deleted");
+  const asked = (room) => backend.questions.filter((question) => question.room === room).length;
+  await until(() => asked("kept") >= 2, "a second question");
+  const before = asked("deleted");
+  await until(() => asked("kept") >= 4, "more questions");
+  assert.equal(asked("deleted"), before);
 });
 
 test("any failure of the backend denies", async (t) => {
@@ -153,6 +167,7 @@ test("incomplete or unsafe settings are named", async () => {
   for (const [auth, why] of [
     [{ secret, authorize_url: url }, /missing field "authorize_secret"/],
     [{ secret, authorize_url: "http://app.example.org/", authorize_secret: newSecret() }, /authorize_url: http:\/\/ is allowed only/],
+    [{ secret, authorize_url: url, authorize_secret: newSecret(), authorize_concurrency: 0 }, /auth\.authorize_concurrency/],
     [{ secret, max_token_age: "soon" }, /auth\.max_token_age/],
     [{ authorize_url: url, authorize_secret: newSecret() }, /no keys/],
   ]) {

@@ -1,6 +1,7 @@
 # Unit tests of host. They share the fixtures of tests/unit/sync.
 syncline_test(unit_host LABEL unit
   SOURCES
+    authorization_requests_test.cpp
     back_pressure_test.cpp
     hocuspocus_test.cpp
     host_test.cpp
