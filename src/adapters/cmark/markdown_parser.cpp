@@ -5,10 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
-#include <mutex>
+#include <span>
 #include <vector>
 
+#include "adapters/cmark/bounded_parse.hpp"
+#include "adapters/cmark/foreign_syntax.hpp"
 #include "editors/standard_nodes.hpp"
 #include "editors/tuning.hpp"
 
@@ -37,15 +38,55 @@ Error too_deep() {
               " levels"};
 }
 
+/// The lines of the Markdown, without copying them.
+class SourceLines {
+ public:
+  explicit SourceLines(std::string_view text) : rest_(text) {}
+
+  bool at_end() const { return rest_.empty(); }
+  /// The number of lines that next() has returned.
+  std::size_t count() const { return count_; }
+  std::string_view last() const { return last_; }
+
+  std::string_view next() {
+    const std::size_t end = std::min(rest_.find_first_of("\r\n"), rest_.size());
+    last_ = rest_.substr(0, end);
+    rest_.remove_prefix(std::min(rest_.size(), end + (rest_.substr(end, 2) == "\r\n" ? 2 : 1)));
+    ++count_;
+    return last_;
+  }
+
+ private:
+  std::string_view rest_;
+  std::string_view last_;
+  std::size_t count_ = 0;
+};
+
+constexpr const char* kHtmlStaysText = "HTML is not supported, and became text";
+
 class TreeBuilder {
  public:
-  explicit TreeBuilder(std::vector<std::string_view> lines) : lines_(std::move(lines)) {}
+  TreeBuilder(std::string_view markdown, const BoundedParse& parse, content::Budget budget,
+              editors::Warnings& warnings)
+      : lines_(markdown), parse_(parse), budget_(budget), warnings_(warnings) {}
 
+  Result<EditorNode> run(cmark_node* document) && {
+    EditorNode tree;
+    SYNCLINE_TRY(add_blocks(document, tree, 0));
+    while (!lines_.at_end()) warn_of_foreign_syntax(lines_.next(), warnings_);
+    return tree;
+  }
+
+ private:
   Result<void> add_blocks(cmark_node* from, EditorNode& parent, std::size_t depth) {
     if (depth > editors::tuning::kMarkdownDepthMax) return too_deep();
     for (cmark_node* node = cmark_node_first_child(from); node != nullptr;
          node = cmark_node_next(node)) {
       EditorNode block = block_for(node);
+      check_source(node, block);
+      const bool has_checkbox = cmark_node_get_type(node) == CMARK_NODE_ITEM && has_box(node);
+      budget_.spend(editors::size_of(block));
+      SYNCLINE_TRY(budget_.status());
       if (editors::kind_of(block) == NodeKind::kTableCell) {
         SYNCLINE_TRY(
             add_inlines(node, block.children.emplace_back(make_node(NodeKind::kParagraph)), depth));
@@ -54,17 +95,12 @@ class TreeBuilder {
                                                         : add_blocks(node, block, depth + 1));
       }
       marks_.clear();
-      if (cmark_node_get_type(node) == CMARK_NODE_ITEM) read_checkbox(node, block);
-      if (std::ranges::any_of(block.children, [](const EditorNode& item) {
-            return editors::kind_of(item) == NodeKind::kTaskItem;
-          }))
-        block.text = editors::name_of(NodeKind::kTaskList).tiptap;
+      if (has_checkbox) read_checkbox(block);
       parent.append(std::move(block));
     }
     return {};
   }
 
- private:
   static EditorNode block_for(cmark_node* node) {
     const std::string_view type = cmark_node_get_type_string(node);
     if (type == "block_quote") return make_node(NodeKind::kBlockquote);
@@ -91,26 +127,80 @@ class TreeBuilder {
     return block;
   }
 
+  /// Returns a line that is not before the last one that was asked for. Checks the lines up to it
+  /// for syntax that CommonMark lacks.
+  std::string_view line_at(int number) {
+    while (lines_.count() <= parse_.line_index(number) && !lines_.at_end())
+      warn_of_foreign_syntax(lines_.next(), warnings_);
+    return lines_.last();
+  }
+
+  /// Warns of what `block` does not keep of `node`.
+  void check_source(cmark_node* node, const EditorNode& block) {
+    const NodeKind kind = editors::kind_of(block);
+    if (cmark_node_get_type(node) == CMARK_NODE_HTML_BLOCK)
+      warnings_.add(kHtmlStaysText, or_empty(cmark_node_get_literal(node)));
+    if (kind == NodeKind::kCodeBlock) {
+      const std::string_view info = editors::string_in(block.value, "language");
+      if (info != editors::language_of(block))
+        warnings_.add("a code block keeps only the name of its language", info);
+      const std::size_t first = parse_.line_index(cmark_node_get_start_line(node));
+      while (lines_.count() < first && !lines_.at_end())
+        warn_of_foreign_syntax(lines_.next(), warnings_);
+      while (lines_.count() <= parse_.line_index(cmark_node_get_end_line(node)) && !lines_.at_end())
+        lines_.next();
+    } else if (kind == NodeKind::kTable) {
+      const std::span sides(cmark_gfm_extensions_get_table_alignments(node),
+                            cmark_gfm_extensions_get_table_columns(node));
+      if (std::ranges::count(sides, 'c') + std::ranges::count(sides, 'r') > 0)
+        warnings_.add("the alignment of a table's columns was left out");
+    } else if (kind == NodeKind::kTableRow && cmark_node_previous(node) != nullptr) {
+      const std::string_view row = line_at(cmark_node_get_start_line(node));
+      if (cells_in_row(row) > cmark_gfm_extensions_get_table_columns(cmark_node_parent(node)))
+        warnings_.add("the cells that a row has beyond its header were left out", row);
+    }
+  }
+
+  /// Whether an item starts with a checkbox. Only the source shows whether the bracket was escaped.
   /// The library's own extension misses tasks inside quotes, and finds "[x]" anywhere in the line.
-  void read_checkbox(cmark_node* from, EditorNode& item) const {
-    cmark_node* const first = cmark_node_first_child(from);
-    if (first == nullptr || cmark_node_get_type(first) != CMARK_NODE_PARAGRAPH ||
-        item.children[0].children.empty())
-      return;
-    EditorNode& text = item.children[0].children[0];
-    const std::string_view box = std::string_view(text.text).substr(0, 3);
-    if ((box != "[ ]" && box != "[x]" && box != "[X]") ||
-        (text.text.size() > 3 && text.text[3] != ' '))
-      return;
-    // Only the source shows whether the bracket was escaped, or is part of a link's text.
-    const auto line = static_cast<std::size_t>(cmark_node_get_start_line(first) - 1);
+  bool has_box(cmark_node* item) {
+    cmark_node* const first = cmark_node_first_child(item);
+    if (first == nullptr || cmark_node_get_type(first) != CMARK_NODE_PARAGRAPH) return false;
+    const std::string_view line = line_at(cmark_node_get_start_line(first));
     const auto column = static_cast<std::size_t>(cmark_node_get_start_column(first) - 1);
-    if (line >= lines_.size() || column >= lines_[line].size() ||
-        lines_[line].substr(column, box.size()) != box)
-      return;
+    return column < line.size() && is_box(line.substr(column, 3));
+  }
+
+  static bool is_box(std::string_view text) {
+    return text == "[ ]" || text == "[x]" || text == "[X]";
+  }
+
+  static void read_checkbox(EditorNode& item) {
+    if (item.children[0].children.empty()) return;
+    std::string& text = item.children[0].children[0].text;
+    if (!is_box(text.substr(0, 3)) || (text.size() > 3 && text[3] != ' ')) return;
     item.text = editors::name_of(NodeKind::kTaskItem).tiptap;
-    item.value.set("checked", box != "[ ]");
-    text.text.erase(0, 4);
+    item.value.set("checked", text[1] != ' ');
+    text.erase(0, 4);
+  }
+
+  void add_inline(EditorNode node, EditorNode& block) {
+    const content::Size size = editors::size_of(node);
+    const std::size_t count = block.children.size();
+    block.append(std::move(node));
+    budget_.spend(block.children.size() > count
+                      ? size
+                      : content::Size{.bytes = size.bytes, .words = size.words});
+  }
+
+  /// CommonMark finds emphasis inside a bare address, which GitHub links letter for letter.
+  void check_emphasis(const EditorNode& block) {
+    if (block.children.empty() || editors::kind_of(block.children.back()) != NodeKind::kText)
+      return;
+    std::string_view word = block.children.back().text;
+    word.remove_prefix(word.find_last_of(' ') + 1);
+    if (word.find("://") != std::string_view::npos || word.starts_with("www."))
+      warnings_.add("a bare address has emphasis in it; write it between < and >", word);
   }
 
   Result<void> add_inlines(cmark_node* from, EditorNode& block, std::size_t depth) {
@@ -122,22 +212,29 @@ class TreeBuilder {
       if (type == "image") {
         EditorNode description = make_node(NodeKind::kParagraph);
         SYNCLINE_TRY(add_inlines(node, description, depth + 1));
-        block.append(make_node(NodeKind::kImage,
-                               Value::object({{"src", or_empty(cmark_node_get_url(node))},
-                                              {"alt", editors::text_in(description)},
-                                              {"title", or_empty(cmark_node_get_title(node))}})));
+        EditorNode image = make_node(
+            NodeKind::kImage, Value::object({{"src", or_empty(cmark_node_get_url(node))},
+                                             {"alt", editors::text_in(description)},
+                                             {"title", or_empty(cmark_node_get_title(node))}}));
+        image.marks = marks_;
+        add_inline(std::move(image), block);
       } else if (type == "linebreak" ||
                  (type == "html_inline" &&
                   (literal == "<br>" || literal == "<br/>" || literal == "<br />"))) {
-        block.append(make_node(NodeKind::kHardBreak));
+        add_inline(make_node(NodeKind::kHardBreak), block);
       } else if (std::optional<Mark> mark = mark_for(node, type)) {
+        if (type == "emph" || type == "strong") check_emphasis(block);
+        if (type == "link" && cmark_node_first_child(node) == nullptr)
+          warnings_.add("a link without text was left out", editors::target_of(*mark));
         marks_.push_back(*mark);
-        if (type == "code") block.append(editors::make_text(literal, marks_));
+        if (type == "code") add_inline(editors::make_text(literal, marks_), block);
         SYNCLINE_TRY(add_inlines(node, block, depth + 1));
         end_mark(editors::kind_of(*mark));
       } else if (type != "html_inline" || !read_tag(literal)) {
-        block.append(editors::make_text(type == "softbreak" ? " " : literal, marks_));
+        if (type == "html_inline") warnings_.add(kHtmlStaysText, literal);
+        add_inline(editors::make_text(type == "softbreak" ? " " : literal, marks_), block);
       }
+      SYNCLINE_TRY(budget_.status());
     }
     return {};
   }
@@ -182,26 +279,20 @@ class TreeBuilder {
     return true;
   }
 
-  const std::vector<std::string_view> lines_;
+  SourceLines lines_;
+  const BoundedParse& parse_;
+  content::Budget budget_;
+  editors::Warnings& warnings_;
   std::vector<Mark> marks_;
 };
 
-std::vector<std::string_view> lines_of(std::string_view text) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-    lines.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(text.size(), end + (text.substr(end, 2) == "\r\n" ? 2 : 1)));
-  }
-  return lines;
-}
-
 /// At least the number of cells in all tables: each line counts as a row of the widest line of
 /// dashes before it, up to an empty line.
-std::size_t table_cells_bound(const std::vector<std::string_view>& lines) {
+std::size_t table_cells_bound(SourceLines lines) {
   std::size_t cells = 0;
   std::size_t columns = 0;
-  for (const std::string_view line : lines) {
+  while (!lines.at_end()) {
+    const std::string_view line = lines.next();
     if (line.find_first_not_of(" \t") == std::string_view::npos) columns = 0;
     if (line.find_first_not_of(" \t\v\f>|:-") == std::string_view::npos)
       columns = std::max(columns, static_cast<std::size_t>(std::ranges::count(line, '|')));
@@ -212,27 +303,16 @@ std::size_t table_cells_bound(const std::vector<std::string_view>& lines) {
 
 }  // namespace
 
-Result<EditorNode> parse_markdown(std::string_view markdown) {
-  std::vector<std::string_view> lines = lines_of(markdown);
-  if (table_cells_bound(lines) > markdown.size() + editors::tuning::kMarkdownSpareCellsMax)
+Result<EditorNode> parse_markdown(std::string_view markdown, content::Budget budget,
+                                  editors::Warnings& warnings) {
+  if (markdown.starts_with("\xef\xbb\xbf")) markdown.remove_prefix(3);
+  if (table_cells_bound(SourceLines(markdown)) >
+      markdown.size() + editors::tuning::kMarkdownSpareCellsMax)
     return Error(Code::kTooLarge,
                  "a Markdown table has too many rows with fewer cells than its header");
-  // The extensions register their special characters in a global table for each parse.
-  static std::mutex mutex;
-  std::unique_lock lock(mutex);
-  cmark_gfm_core_extensions_ensure_registered();
-  const std::unique_ptr<cmark_parser, void (*)(cmark_parser*)> parser(
-      cmark_parser_new(CMARK_OPT_VALIDATE_UTF8 | CMARK_OPT_STRIKETHROUGH_DOUBLE_TILDE),
-      cmark_parser_free);
-  for (const char* name : {"table", "strikethrough"})
-    cmark_parser_attach_syntax_extension(parser.get(), cmark_find_syntax_extension(name));
-  cmark_parser_feed(parser.get(), markdown.data(), markdown.size());
-  const std::unique_ptr<cmark_node, void (*)(cmark_node*)> document(
-      cmark_parser_finish(parser.get()), cmark_node_free);
-  lock.unlock();
-  EditorNode tree;
-  SYNCLINE_TRY(TreeBuilder(std::move(lines)).add_blocks(document.get(), tree, 0));
-  return tree;
+  BoundedParse parse(budget.memory_max() / 2);
+  SYNCLINE_TRY_ASSIGN(document, parse.run(markdown));
+  return TreeBuilder(markdown, parse, budget, warnings).run(document);
 }
 
 }  // namespace syncline::adapters
