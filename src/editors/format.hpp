@@ -30,11 +30,20 @@ inline std::optional<Format> format_named(std::string_view name) {
   return std::nullopt;
 }
 
-/// The `kind` with which a read or edit message asks for a format, as in "as:delta".
-inline std::string kind_of(Format format) { return "as:" + std::string(name_of(format)); }
+/// The `kind` with which a read or edit message asks for a format, as in "as:delta" or, with the
+/// editor's schema, "as:markdown;milkdown".
+inline std::string kind_of(Format format, std::string_view editor = {}) {
+  return "as:" + std::string(name_of(format)) + (editor.empty() ? "" : ";") + std::string(editor);
+}
 
 inline std::optional<Format> format_of_kind(std::string_view kind) {
-  return kind.starts_with("as:") ? format_named(kind.substr(3)) : std::nullopt;
+  if (!kind.starts_with("as:")) return std::nullopt;
+  return format_named(kind.substr(0, kind.find(';')).substr(3));
+}
+
+inline std::string_view editor_of_kind(std::string_view kind) {
+  const std::size_t separator = kind.find(';');
+  return separator == std::string_view::npos ? "" : kind.substr(separator + 1);
 }
 
 }  // namespace syncline::editors

@@ -116,7 +116,7 @@ class HtmlWriter {
       attribute("style", "text-align: " + std::string(align));
     out_ += '>';
     if (kind == NodeKind::kRule) return;
-    if (kind == NodeKind::kTaskItem)
+    if (is_task(node))
       out_ += is_checked(node) ? R"(<input type="checkbox" disabled checked>)"
                                : R"(<input type="checkbox" disabled>)";
     write_children(node, has_inline_content(node));

@@ -15,6 +15,8 @@ struct DocumentPlace {
   std::string root = {};
   /// The steps of a JSON pointer to a text or XML inside the root's maps and lists.
   std::vector<std::string> path = {};
+  /// For Markdown and HTML: the text of an EditorSchema. Empty: it is not known.
+  std::string editor = {};
 };
 
 struct FoundDocument {

@@ -8,40 +8,41 @@ namespace syncline::editors {
 namespace {
 
 constexpr std::array<StandardName, 16> kNodeNames{{
-    {"paragraph", "paragraph"},
-    {"heading", "heading"},
-    {"codeBlock", "code_block"},
-    {"blockquote", "blockquote"},
-    {"bulletList", "bullet_list"},
-    {"orderedList", "ordered_list"},
-    {"taskList", ""},
-    {"listItem", "list_item"},
-    {"taskItem", ""},
-    {"horizontalRule", "horizontal_rule"},
-    {"table", "table"},
-    {"tableRow", "table_row"},
-    {"tableCell", "table_cell"},
-    {"tableHeader", "table_header"},
-    {"image", "image"},
-    {"hardBreak", "hard_break"},
+    {"paragraph", "paragraph", "paragraph"},
+    {"heading", "heading", "heading"},
+    {"codeBlock", "code_block", "code_block"},
+    {"blockquote", "blockquote", "blockquote"},
+    {"bulletList", "bullet_list", "bullet_list"},
+    {"orderedList", "ordered_list", "ordered_list"},
+    {"taskList", "", ""},
+    {"listItem", "list_item", "list_item"},
+    {"taskItem", "", ""},
+    {"horizontalRule", "horizontal_rule", "hr"},
+    {"table", "table", "table"},
+    {"tableRow", "table_row", "table_row"},
+    {"tableCell", "table_cell", "table_cell"},
+    {"tableHeader", "table_header", "table_header"},
+    {"image", "image", "image"},
+    {"hardBreak", "hard_break", "hardbreak"},
 }};
 
 constexpr std::array<StandardName, 9> kMarkNames{{
-    {"link", "link"},
-    {"bold", "strong"},
-    {"italic", "em"},
-    {"strike", ""},
-    {"code", "code"},
-    {"underline", ""},
-    {"subscript", ""},
-    {"superscript", ""},
-    {"highlight", ""},
+    {"link", "link", "link"},
+    {"bold", "strong", "strong"},
+    {"italic", "em", "emphasis"},
+    {"strike", "", "strike_through"},
+    {"code", "code", "inlineCode"},
+    {"underline", "", ""},
+    {"subscript", "", ""},
+    {"superscript", "", ""},
+    {"highlight", "", ""},
 }};
 
 template <typename Kind, std::size_t Size>
-Kind kind_named(const std::array<StandardName, Size>& names, std::string_view name) {
+Kind find_kind(const std::array<StandardName, Size>& names, std::string_view name) {
   for (std::size_t i = 0; i < Size && !name.empty(); ++i)
-    if (names[i].tiptap == name || names[i].prosemirror == name) return static_cast<Kind>(i);
+    if (names[i].tiptap == name || names[i].prosemirror == name || names[i].milkdown == name)
+      return static_cast<Kind>(i);
   return Kind::kUnknown;
 }
 
@@ -58,10 +59,20 @@ std::string label_of(const EditorNode& node) {
 const StandardName& name_of(NodeKind kind) { return kNodeNames.at(static_cast<std::size_t>(kind)); }
 const StandardName& name_of(MarkKind kind) { return kMarkNames.at(static_cast<std::size_t>(kind)); }
 
+template <>
+NodeKind kind_named(std::string_view name) {
+  return name == kHeaderRow ? NodeKind::kTableRow : find_kind<NodeKind>(kNodeNames, name);
+}
+
+template <>
+MarkKind kind_named(std::string_view name) {
+  return find_kind<MarkKind>(kMarkNames, name);
+}
+
 NodeKind kind_of(const EditorNode& node) {
   if (node.kind == EditorNode::Kind::kText) return NodeKind::kText;
   if (node.kind == EditorNode::Kind::kEmbed) return NodeKind::kUnknown;
-  return kind_named<NodeKind>(kNodeNames, node.text);
+  return kind_named<NodeKind>(node.text);
 }
 
 MarkKind kind_of(const Mark& mark) {
@@ -69,7 +80,7 @@ MarkKind kind_of(const Mark& mark) {
   // Quill has one format for both.
   if (mark.first == "script" && mark.second == "sub") return MarkKind::kSubscript;
   if (mark.first == "script" && mark.second == "super") return MarkKind::kSuperscript;
-  return kind_named<MarkKind>(kMarkNames, mark.first);
+  return kind_named<MarkKind>(mark.first);
 }
 
 EditorNode make_node(NodeKind kind, Value attributes) {
@@ -84,6 +95,12 @@ bool is_list(NodeKind kind) { return kind >= NodeKind::kBulletList && kind <= No
 bool is_item(NodeKind kind) { return kind == NodeKind::kListItem || kind == NodeKind::kTaskItem; }
 bool is_cell(NodeKind kind) {
   return kind == NodeKind::kTableCell || kind == NodeKind::kTableHeader;
+}
+
+bool is_task(const EditorNode& node) {
+  const Value* const checked = node.value.find("checked");
+  return kind_of(node) == NodeKind::kTaskItem ||
+         (node.text == name_of(NodeKind::kListItem).milkdown && checked && checked->is_bool());
 }
 
 bool has_inline_content(const EditorNode& node) {
@@ -144,6 +161,21 @@ std::string text_in(const EditorNode& node) {
     text += text_in(child);
   }
   return text;
+}
+
+content::Size size_of(const std::vector<Mark>& marks) {
+  content::Size size;
+  for (const auto& [name, value] : marks)
+    size += content::size_of_string(name) + content::size_of(value);
+  return size;
+}
+
+content::Size size_of(const EditorNode& node) {
+  content::Size size = size_of(node.marks) + content::Size{.nodes = 1};
+  if (node.kind == EditorNode::Kind::kText) return size + content::size_of_text(node.text);
+  size += content::size_of_string(node.text) + content::size_of(node.value);
+  --size.values;  // The attributes count, but not the object that holds them.
+  return size;
 }
 
 std::optional<std::string> safe_url(std::string_view url, UrlUse use) {

@@ -1,11 +1,13 @@
-// The nodes and marks that ProseMirror's basic schema and Tiptap have in common with Markdown and
-// HTML. The two editors name them differently; Tiptap's names are the standard ones here.
+// The nodes and marks that Tiptap, ProseMirror's basic schema and Milkdown have in common with
+// Markdown and HTML. The editors name them differently; Tiptap's names are the standard ones here.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "content/budget.hpp"
 #include "editors/editor_tree.hpp"
 
 namespace syncline::editors {
@@ -45,14 +47,37 @@ enum class MarkKind {
   kUnknown,
 };
 
+/// In the order that they have in a markdown_view().
+inline constexpr std::array kMarkdownMarks = {MarkKind::kLink, MarkKind::kBold, MarkKind::kItalic,
+                                              MarkKind::kStrike, MarkKind::kCode};
+
+enum class Editor { kTiptap, kProseMirror, kMilkdown };
+
+/// A name is empty if that editor's own packages lack it.
 struct StandardName {
   std::string_view tiptap;
-  /// Empty if ProseMirror's own schemas lack it.
   std::string_view prosemirror;
+  std::string_view milkdown;
+
+  std::string_view in(Editor editor) const {
+    return editor == Editor::kTiptap     ? tiptap
+           : editor == Editor::kMilkdown ? milkdown
+                                         : prosemirror;
+  }
 };
+/// Milkdown's second name for a kTableRow.
+inline constexpr std::string_view kHeaderRow = "table_header_row";
+
 const StandardName& name_of(NodeKind kind);
 const StandardName& name_of(MarkKind kind);
 
+/// `Kind` is NodeKind or MarkKind.
+template <typename Kind>
+Kind kind_named(std::string_view name);
+template <>
+NodeKind kind_named(std::string_view name);
+template <>
+MarkKind kind_named(std::string_view name);
 NodeKind kind_of(const EditorNode& node);
 MarkKind kind_of(const Mark& mark);
 
@@ -63,6 +88,8 @@ EditorNode make_text(std::string_view text, std::vector<Mark> marks = {});
 bool is_list(NodeKind kind);
 bool is_item(NodeKind kind);
 bool is_cell(NodeKind kind);
+/// Whether `node` is Tiptap's task, or Milkdown's list item with a checkbox.
+bool is_task(const EditorNode& node);
 /// Whether the children of `node` are text and inline nodes.
 bool has_inline_content(const EditorNode& node);
 
@@ -81,6 +108,11 @@ std::string_view target_of(const Mark& link);
 
 /// All text in `node`. For an unknown node without any, such as a mention, that is its label.
 std::string text_in(const EditorNode& node);
+
+/// What a copy of `marks` takes.
+content::Size size_of(const std::vector<Mark>& marks);
+/// The same for `node` without its children.
+content::Size size_of(const EditorNode& node);
 
 enum class UrlUse { kLink, kImage };
 /// Returns `url` as a browser reads it; nullopt if it is empty, or could run a script.
