@@ -8,8 +8,8 @@
 #include "content/typed_form.hpp"
 #include "editors/html.hpp"
 #include "editors/markdown.hpp"
-#include "editors/markdown_merge.hpp"
 #include "editors/markdown_view.hpp"
+#include "editors/markdown_write.hpp"
 #include "editors/prosemirror.hpp"
 #include "editors/quill.hpp"
 #include "editors/slate.hpp"
@@ -20,6 +20,7 @@
 namespace syncline::editors {
 namespace {
 
+using content::Budget;
 using content::ContentNode;
 
 bool is_json(const Value& value) {
@@ -62,27 +63,42 @@ void convert_to_json(ContentNode& node) {
 
 /// The children of a document. No format shows the attributes of the type that holds them, so a
 /// write leaves those alone.
-Result<ContentNode> stored_content(const FoundDocument& found) {
+Result<ContentNode> stored_content(const FoundDocument& found, Budget budget) {
   if (found.type == nullptr) return ContentNode();
+  if (!budget.spend(*found.type)) return budget.status().error();
   SYNCLINE_TRY_ASSIGN(content, content::read_content(*found.type));
   content.entries.clear();
   return std::move(content);
 }
 
-bool is_prose(Format format) { return format == Format::kMarkdown || format == Format::kHtml; }
-
-Result<EditorNode> tree_of(const ContentNode& content, const FoundDocument& found) {
-  return found.is_text ? tree_of_quill(content) : to_editor_tree(content);
+bool is_prose(std::optional<Format> format) {
+  return format == Format::kMarkdown || format == Format::kHtml;
 }
 
-Result<Value> render(ContentNode content, const FoundDocument& found, Format format) {
+Result<std::optional<EditorSchema>> schema_of(std::optional<Format> format,
+                                              std::string_view editor) {
+  if (editor.empty()) return std::optional<EditorSchema>();
+  if (!is_prose(format))
+    return Error(Code::kMalformed, "the option editor applies only to markdown and html");
+  SYNCLINE_TRY_ASSIGN(schema, EditorSchema::parse(editor));
+  return std::optional(std::move(schema));
+}
+
+Result<Value> render(ContentNode content, const FoundDocument& found, Format format,
+                     const std::optional<EditorSchema>& schema, const Budget& budget) {
   convert_to_json(content);
   if (format == Format::kDelta) return content::to_delta(content);
   if (format == Format::kSlate) return to_slate(content);
-  SYNCLINE_TRY_ASSIGN(tree, is_prose(format) ? tree_of(content, found) : to_editor_tree(content));
+  SYNCLINE_TRY_ASSIGN(tree, is_prose(format) && found.is_text ? tree_of_quill(content, budget)
+                                                              : to_editor_tree(content));
+  content = {};
+  if (schema) schema->to_known_names(tree);
   if (format == Format::kProseMirror) return to_prosemirror(tree);
-  if (format == Format::kMarkdown) return Value(write_markdown(markdown_view(tree)));
   if (format == Format::kHtml) return Value(write_html(tree));
+  if (format == Format::kMarkdown) {
+    SYNCLINE_TRY(check_view_size(tree, budget));
+    return Value(write_markdown(markdown_view(tree)));
+  }
   SYNCLINE_TRY_ASSIGN(xml, write_xml(tree));
   return Value(std::move(xml));
 }
@@ -93,34 +109,30 @@ bool is_stored_as_text(const FoundDocument& found, Format format) {
          (is_prose(format) && found.is_text);
 }
 
-/// Returns what `current` becomes by the Markdown in `content`.
-Result<ContentNode> apply_markdown(const Value& content, const ContentNode& current,
-                                   const FoundDocument& found, TextStorage storage) {
+Result<ContentNode> parse_markdown(const Value& content, const MarkdownTarget& target,
+                                   std::uint64_t memory_max, Warnings& warnings) {
   if (!content.is_string() || !encoding::is_utf8(content.string()))
     return Error(Code::kSchema, "expected a string of Markdown in UTF-8");
-  SYNCLINE_TRY_ASSIGN(parsed, read_markdown(content.string()));
-  SYNCLINE_TRY_ASSIGN(stored, tree_of(current, found));
-  using Editor = Vocabulary::Editor;
-  const Editor by_root = found.root == "prosemirror" ? Editor::kProseMirror : Editor::kTiptap;
-  SYNCLINE_TRY_ASSIGN(merged, merge_markdown(std::move(stored), markdown_view(parsed),
-                                             found.is_text ? Editor::kQuill : by_root));
-  return found.is_text ? quill_of_tree(merged) : to_stored(std::move(merged), storage);
+  if (target.found.is_text && target.schema != nullptr)
+    return Error(Code::kSchema, "wrong_editor", "it is Quill's text: omit the option editor");
+  return apply_markdown(content.string(), target, memory_max, warnings);
 }
 
-Result<EditorNode> parse_tree(const Value& content, Format format) {
+Result<EditorNode> parse_tree(const Value& content, Format format, const Budget& budget) {
   if (format == Format::kProseMirror) return from_prosemirror(content);
   if (!content.is_string()) return Error(Code::kSchema, "expected a string of XML");
-  return read_xml(content.string());
+  return read_xml(content.string(), budget);
 }
 
-Result<ContentNode> parse_content(const Value& content, Format format, TextStorage storage) {
+Result<ContentNode> parse_content(const Value& content, Format format, TextStorage storage,
+                                  const Budget& budget) {
   Result<ContentNode> parsed = ContentNode();
   if (format == Format::kDelta) {
     parsed = content::from_delta(content);
   } else if (format == Format::kSlate) {
     parsed = from_slate(content);
   } else {
-    SYNCLINE_TRY_ASSIGN(tree, parse_tree(content, format));
+    SYNCLINE_TRY_ASSIGN(tree, parse_tree(content, format, budget));
     parsed = to_stored(std::move(tree), storage);
   }
   Path path;
@@ -164,24 +176,35 @@ std::string cannot(const char* verb, const FoundDocument& found, Format format) 
 
 }  // namespace
 
-Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place) {
+Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place,
+                            std::uint64_t memory_max) {
+  SYNCLINE_TRY_ASSIGN(schema, schema_of(place.format, place.editor));
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kRead));
   const std::string context = cannot("read", found, place.format);
-  SYNCLINE_TRY_ASSIGN(content, in_context(stored_content(found), context));
-  return in_context(render(std::move(content), found, place.format), context);
+  const Budget budget(memory_max, content::kReadCosts);
+  SYNCLINE_TRY_ASSIGN(content, in_context(stored_content(found, budget), context));
+  return in_context(render(std::move(content), found, place.format, schema, budget), context);
 }
 
-Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Value& content) {
+Result<std::vector<std::string>> write_document(crdt::Doc& doc, const DocumentPlace& place,
+                                                const Value& content, std::uint64_t memory_max) {
+  SYNCLINE_TRY_ASSIGN(schema, schema_of(place.format, place.editor));
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kWrite));
   const std::string context = cannot("write", found, place.format);
-  SYNCLINE_TRY_ASSIGN(current, in_context(stored_content(found), context));
+  Budget budget(memory_max, content::kWriteCosts);
+  SYNCLINE_TRY_ASSIGN(current, in_context(stored_content(found, budget), context));
   SYNCLINE_TRY_ASSIGN(storage, in_context(storage_to_write(current, found, place.format), context));
+  Warnings warnings;
+  const MarkdownTarget target{current, storage, found, schema ? &*schema : nullptr};
   SYNCLINE_TRY_ASSIGN(
       wanted, place.format == Format::kMarkdown
-                  ? in_context(apply_markdown(content, current, found, storage), context)
-                  : in_context(parse_content(content, place.format, storage),
+                  ? in_context(parse_markdown(content, target, memory_max, warnings), context)
+                  : in_context(parse_content(content, place.format, storage, budget),
                                "invalid " + std::string(name_of(place.format)) + " document"));
-  if (found.type == nullptr && place.path.empty() && wanted.children.empty()) return {};
+  budget.spend(content::size_of(wanted));
+  SYNCLINE_TRY(in_context(budget.status(), context));
+  if (found.type == nullptr && place.path.empty() && wanted.children.empty())
+    return warnings.messages();
   const bool is_text = is_stored_as_text(found, place.format);
   Result<void> done;
   doc.transact([&](crdt::Transaction&) {
@@ -190,7 +213,13 @@ Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Va
         std::move(current), std::move(wanted),
         is_text ? content::Likeness::kJson : content::Likeness::kEditorTree);
   });
-  return done;
+  if (!done.ok()) return done.error();
+  return warnings.messages();
+}
+
+Result<void> check_editor(std::optional<Format> format, std::string_view editor) {
+  SYNCLINE_TRY(schema_of(format, editor));
+  return {};
 }
 
 Result<std::string> text_of_input(std::string_view bytes, Format format) {

@@ -3,17 +3,26 @@
 
 #include "crdt/doc.hpp"
 #include "editors/roots.hpp"
+#include "editors/tuning.hpp"
 
 namespace syncline::editors {
 
 /// Returns JSON, or a string for a textual format. Opens no root. Errors: those of find_document();
-/// kSchema, with the path, for content that the format cannot express; kTooLarge.
-Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place);
+/// kSchema, with the path, for content that the format cannot express; kTooLarge if it would take
+/// more than `memory_max` bytes; those of check_editor().
+Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place,
+                            std::uint64_t memory_max = tuning::kLocalConversionBytes);
 
 /// Makes the document equal to `content`, in one transaction that changes only what differs.
-/// Creates it if it is missing. Errors change nothing: those of read_document(), and kSchema or
-/// kMalformed, with the path, for invalid content.
-Result<void> write_document(crdt::Doc& doc, const DocumentPlace& place, const Value& content);
+/// Creates it if it is missing. Returns a warning for each kind of content that it could not keep
+/// as given. Errors change nothing: those of read_document(), and kSchema or kMalformed, with the
+/// path, for invalid content.
+Result<std::vector<std::string>> write_document(
+    crdt::Doc& doc, const DocumentPlace& place, const Value& content,
+    std::uint64_t memory_max = tuning::kLocalConversionBytes);
+
+/// Errors: kMalformed unless `editor` is empty, or a valid schema for a format that takes one.
+Result<void> check_editor(std::optional<Format> format, std::string_view editor);
 
 /// The document in a file or a request body, which may be UTF-16. REQUIRES: is_textual(format).
 /// Errors: kMalformed.

@@ -6,13 +6,10 @@
 #include <utility>
 
 #include "editors/inline_merge.hpp"
-#include "editors/markdown_view.hpp"
+#include "editors/tuning.hpp"
 
 namespace syncline::editors {
 namespace {
-
-/// A shorter match with a part of a run may be chance.
-constexpr std::size_t kMatchBytesMin = 8;
 
 bool is_text(const EditorNode& node) { return node.kind == EditorNode::Kind::kText; }
 
@@ -35,7 +32,7 @@ bool takes_marks(const EditorNode& text, const EditorNode& block) {
 /// Walks a tree as HiddenMarks::add() does, and adds the marks of the runs to its text.
 class HiddenMarks::Marker {
  public:
-  explicit Marker(std::span<const Run> runs) : runs_(runs) {}
+  Marker(std::span<const Run> runs, content::Budget& budget) : runs_(runs), budget_(budget) {}
 
   void mark(EditorNode& node) {
     for (EditorNode& child : std::exchange(node.children, {})) {
@@ -57,8 +54,9 @@ class HiddenMarks::Marker {
       const std::size_t bytes =
           runs_.empty() ? rest.size()
                         : std::min(rest.size(), (inside ? runs_[0].end : runs_[0].begin) - offset_);
+      if (bytes < text.text.size() && !budget_.spend(size_of(text.marks))) return;
       EditorNode part = make_text(rest.substr(0, bytes), text.marks);
-      if (inside && takes_marks(text, block))
+      if (inside && takes_marks(text, block) && budget_.spend(size_of(runs_[0].marks)))
         part.marks.insert(part.marks.end(), runs_[0].marks.begin(), runs_[0].marks.end());
       block.append(std::move(part));
       rest.remove_prefix(bytes);
@@ -67,6 +65,7 @@ class HiddenMarks::Marker {
   }
 
   std::span<const Run> runs_;
+  content::Budget& budget_;
   std::size_t offset_ = 0;
 };
 
@@ -98,23 +97,23 @@ std::vector<HiddenMarks::Run> HiddenMarks::runs_missing_in(const HiddenMarks& la
   return missing;
 }
 
-void HiddenMarks::restore(EditorNode& tree) const {
+void HiddenMarks::restore(EditorNode& tree, content::Budget& budget) const {
   if (runs_.empty()) return;
   const HiddenMarks later(tree);
   const std::vector<Run> missing = runs_missing_in(later);
   if (missing.empty()) return;
   std::vector<Run> found;
-  for (const content::CommonSpan& span :
-       align_views({.children = {make_text(text_)}}, {.children = {make_text(later.text_)}})) {
+  for (const content::CommonSpan& span : align_texts(text_, later.text_)) {
     for (auto run = std::ranges::upper_bound(missing, span.from, {}, &Run::end);
          run != missing.end() && run->begin < span.from + span.bytes; ++run) {
       const std::size_t begin = std::max(run->begin, span.from);
       const std::size_t end = std::min(run->end, span.from + span.bytes);
-      if (end - begin == run->end - run->begin || span.bytes >= kMatchBytesMin)
+      if ((end - begin == run->end - run->begin || span.bytes >= tuning::kMatchBytesMin) &&
+          budget.spend(size_of(run->marks)))
         found.push_back({begin - span.from + span.to, end - span.from + span.to, run->marks});
     }
   }
-  Marker(found).mark(tree);
+  Marker(found, budget).mark(tree);
 }
 
 }  // namespace syncline::editors

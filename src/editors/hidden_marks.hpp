@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "content/budget.hpp"
 #include "editors/editor_tree.hpp"
 
 namespace syncline::editors {
@@ -15,8 +16,8 @@ class HiddenMarks {
   explicit HiddenMarks(const EditorNode& tree);
 
   /// Adds them to the text in `tree` that has lost them. The text is found by comparing the two
-  /// documents without their blocks.
-  void restore(EditorNode& tree) const;
+  /// documents without their blocks. If `budget` runs out, `tree` is incomplete.
+  void restore(EditorNode& tree, content::Budget& budget) const;
 
  private:
   /// A range of `text_`.

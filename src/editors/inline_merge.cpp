@@ -23,10 +23,12 @@ const Mark* mark_of_kind(const std::vector<Mark>& marks, MarkKind kind) {
 /// Walks the stored parts and the wanted nodes together, by their offsets in the two views.
 class InlineMerge {
  public:
-  InlineMerge(const EditorNode& stored, const EditorNode& wanted, const Vocabulary& vocabulary)
+  InlineMerge(const EditorNode& stored, const EditorNode& wanted, const Vocabulary& vocabulary,
+              content::Budget& budget)
       : parts_(inline_parts(stored)),
         wanted_(wanted.children),
         vocabulary_(vocabulary),
+        budget_(budget),
         is_code_block_(kind_of(stored) == NodeKind::kCodeBlock) {
     EditorNode view;
     for (const InlinePart& part : parts_) view.append(part.view);
@@ -95,7 +97,7 @@ class InlineMerge {
         bytes = std::min(
             {rest.size(), spans_[0].from + spans_[0].bytes - from_, left_in_wanted_node()});
         SYNCLINE_TRY_ASSIGN(marks, change_marks(part.source->marks, shown, wanted_node().marks));
-        out_.append(make_text(rest.substr(0, bytes), std::move(marks)));
+        SYNCLINE_TRY(add_text(rest.substr(0, bytes), std::move(marks)));
         to_ += bytes;
         kept_ = &part;
       } else if (replaced_ == nullptr) {
@@ -140,7 +142,7 @@ class InlineMerge {
       const std::size_t bytes = std::min(end - to_, left_in_wanted_node());
       if (node.kind == EditorNode::Kind::kText) {
         SYNCLINE_TRY_ASSIGN(changed, change_marks(marks, view, node.marks));
-        out_.append(make_text(std::string_view(node.text).substr(to_ - wanted_start_, bytes),
+        SYNCLINE_TRY(add_text(std::string_view(node.text).substr(to_ - wanted_start_, bytes),
                               std::move(changed)));
       } else {
         SYNCLINE_TRY_ASSIGN(name, vocabulary_.name(kind_of(node)));
@@ -151,6 +153,12 @@ class InlineMerge {
       to_ += bytes;
     }
     return {};
+  }
+
+  Result<void> add_text(std::string_view text, std::vector<Mark> marks) {
+    budget_.spend({.bytes = size_of(marks).bytes});
+    out_.append(make_text(text, std::move(marks)));
+    return budget_.status();
   }
 
   /// Applies the difference between the views `from` and `to` to `marks`.
@@ -179,6 +187,7 @@ class InlineMerge {
   const std::vector<InlinePart> parts_;
   const std::vector<EditorNode>& wanted_;
   const Vocabulary& vocabulary_;
+  content::Budget& budget_;
   const bool is_code_block_;
   std::vector<content::CommonSpan> all_spans_;
   /// Those that end after `from_`.
@@ -197,17 +206,20 @@ class InlineMerge {
 }  // namespace
 
 Result<std::vector<EditorNode>> merge_inline(const EditorNode& stored, const EditorNode& wanted,
-                                             const Vocabulary& vocabulary) {
-  return InlineMerge(stored, wanted, vocabulary).run();
+                                             const Vocabulary& vocabulary,
+                                             content::Budget& budget) {
+  return InlineMerge(stored, wanted, vocabulary, budget).run();
 }
 
 std::vector<content::CommonSpan> align_views(EditorNode from, EditorNode to) {
   const auto prepared = [](EditorNode view) {
-    // A paragraph that becomes a heading, or a list that gets numbers, keeps its content.
+    // A paragraph that becomes a heading, a list that gets numbers, or an item that gets a
+    // checkbox keeps its content.
     for (EditorNode& node : view.children) {
       if (kind_of(node) == NodeKind::kHeading) node.text = name_of(NodeKind::kParagraph).tiptap;
       if (kind_of(node) == NodeKind::kOrderedList)
         node.text = name_of(NodeKind::kBulletList).tiptap;
+      if (kind_of(node) == NodeKind::kTaskItem) node.text = name_of(NodeKind::kListItem).tiptap;
     }
     content::ContentNode content = to_stored(std::move(view), TextStorage::kInline);
     content::prepare_comparison(content, content::Likeness::kExact);
@@ -219,6 +231,10 @@ std::vector<content::CommonSpan> align_views(EditorNode from, EditorNode to) {
       content::FlatSequence(before), content::FlatSequence(after), content::Likeness::kExact);
   std::erase_if(spans, [](const content::CommonSpan& span) { return span.bytes == 0; });
   return spans;
+}
+
+std::vector<content::CommonSpan> align_texts(std::string_view from, std::string_view to) {
+  return align_views({.children = {make_text(from)}}, {.children = {make_text(to)}});
 }
 
 Error not_in_markdown(const EditorNode& node) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "editors/front_matter.hpp"
 #include "editors/markdown_inline.hpp"
 #include "editors/standard_nodes.hpp"
 
@@ -96,6 +97,10 @@ std::string markdown_of_blocks(const EditorNode& parent) {
     const NodeKind kind = kind_of(block);
     const bool is_tight = is_item(kind_of(parent)) && last == NodeKind::kParagraph &&
                           is_list(kind) && interrupts_paragraph(block);
+    if (out.empty() && parent.text.empty() && kind == NodeKind::kCodeBlock) {
+      out = write_front_matter(language_of(block), text_in(block)).value_or("");
+      if (!out.empty()) continue;
+    }
     if (!out.empty()) out += is_tight ? "\n" : "\n\n";
     alternate = is_list(last) &&
                 (last == NodeKind::kOrderedList) == (kind == NodeKind::kOrderedList) && !alternate;
@@ -114,15 +119,25 @@ std::string write_markdown(const EditorNode& view) {
 
 void install_markdown_parser(MarkdownParser parser) { installed_parser = parser; }
 
-Result<EditorNode> read_markdown(std::string_view markdown) {
+Result<EditorNode> read_markdown(std::string_view markdown, content::Budget budget,
+                                 Warnings& warnings) {
   // These are the high bytes of most alphabets in UTF-16.
   if (std::ranges::any_of(markdown, [](unsigned char c) { return c < '\t'; }))
     return Error(Code::kMalformed,
                  "the Markdown has control characters: if it is UTF-16, save it as UTF-8 or with a "
                  "byte order mark");
-  if (installed_parser != nullptr) return installed_parser(markdown);
-  return Error(Code::kMalformed, "unsupported",
-               "only a hub that the syncline command runs can parse Markdown");
+  if (installed_parser == nullptr)
+    return Error(Code::kMalformed, "unsupported",
+                 "only a hub that the syncline command runs can parse Markdown");
+  const std::optional<FrontMatter> front = find_front_matter(markdown);
+  if (!front) return installed_parser(markdown, budget, warnings);
+  budget.spend(content::size_of_text(front->content));
+  SYNCLINE_TRY_ASSIGN(tree, installed_parser(markdown.substr(front->bytes), budget, warnings));
+  EditorNode block =
+      make_node(NodeKind::kCodeBlock, Value::object({{"language", front->language}}));
+  block.append(make_text(front->content));
+  tree.children.insert(tree.children.begin(), std::move(block));
+  return std::move(tree);
 }
 
 }  // namespace syncline::editors

@@ -30,28 +30,35 @@ char32_t last_code_point(std::string_view text) {
   return encoding::decode_at(text, at).value;
 }
 
-bool is_ascii_letter(char c) {
-  return static_cast<unsigned char>(c) < 0x80 &&
-         classify(static_cast<char32_t>(c)) == Neighbour::kLetter;
+bool is_alphanumeric(std::string_view text, std::size_t at) {
+  return at < text.size() && static_cast<unsigned char>(text[at]) < 0x80 &&
+         classify(static_cast<char32_t>(text[at])) == Neighbour::kLetter;
 }
 
 /// Whether the "&" that starts `text` could begin a character reference.
 bool begins_reference(std::string_view text) {
-  return text.size() > 1 && (text[1] == '#' || is_ascii_letter(text[1]));
+  std::size_t end = text.starts_with("&#") ? 2 : 1;
+  while (is_alphanumeric(text, end)) ++end;
+  return end > 1 && end < text.size() && text[end] == ';';
 }
 
-/// Escapes the characters in `special`, and those that would be read as HTML.
+/// Escapes the characters in `special`, and those that would be read as HTML. GitHub links a bare
+/// address letter for letter, so what cannot end an emphasis stays as it is there.
 std::string escape_markdown(std::string_view text, std::string_view special) {
   std::string out;
+  bool in_address = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
-    const bool in_word = i > 0 && i + 1 < text.size() && is_ascii_letter(text[i - 1]) &&
-                         is_ascii_letter(text[i + 1]);
-    if (c == '<' || (c == '&' && begins_reference(text.substr(i)))) {
+    const std::string_view rest = text.substr(i);
+    in_address = c != ' ' && (in_address || rest.starts_with("://") || rest.starts_with("www."));
+    if (c == '<' || (c == '&' && begins_reference(rest))) {
       out += c == '<' ? "&lt;" : "&amp;";
       continue;
     }
-    if (special.find(c) != std::string_view::npos && !(c == '_' && in_word)) out += '\\';
+    const bool is_inert = is_alphanumeric(text, i + 1) &&
+                          ((c == '_' && (in_address || is_alphanumeric(text, i - 1))) ||
+                           (c == '~' && in_address && text[i - 1] == '/'));
+    if (special.find(c) != std::string_view::npos && !is_inert) out += '\\';
     out += c;
   }
   return out;

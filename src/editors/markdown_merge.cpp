@@ -1,6 +1,7 @@
 #include "editors/markdown_merge.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <span>
@@ -31,6 +32,35 @@ bool is_wrapper(const EditorNode& node, NodeKind place) {
   return among_blocks && !node.children.empty() && !has_inline_content(node) &&
          (kind == NodeKind::kUnknown || is_item(kind) || is_cell(kind) ||
           kind == NodeKind::kTableRow);
+}
+
+/// Makes one paragraph of the blocks in a simple table's cell, as its view does.
+void join_cell(EditorNode& cell) {
+  EditorNode line = make_node(NodeKind::kParagraph);
+  for (EditorNode& block : std::exchange(cell.children, {})) {
+    if (!line.children.empty()) line.append(make_node(NodeKind::kHardBreak));
+    if (kind_of(block) == NodeKind::kImage) {
+      line.append(std::move(block));
+      continue;
+    }
+    line.value = std::move(block.value);
+    for (EditorNode& node : block.children) line.append(std::move(node));
+  }
+  cell.children.push_back(std::move(line));
+}
+
+/// Removes what belongs to the kind that `node` had. Milkdown would restore a list's old kind from
+/// the attributes of its items.
+void remove_attributes_of_kind(EditorNode& node) {
+  const auto remove = [](EditorNode& from, std::initializer_list<std::string_view> names) {
+    std::erase_if(from.value.members(), [names](const Value::Member& member) {
+      return std::ranges::count(names, member.first) > 0;
+    });
+  };
+  remove(node, {"level", "start", "order", "checked"});
+  for (EditorNode& child : node.children)
+    if (child.text == name_of(NodeKind::kListItem).milkdown && is_list(kind_of(node)))
+      remove(child, {"listType", "label"});
 }
 
 /// Which nodes of the view of some children stay, and as which wanted nodes.
@@ -66,22 +96,28 @@ struct Pairing {
 
 class BlockMerge {
  public:
-  explicit BlockMerge(const Vocabulary& vocabulary) : vocabulary_(vocabulary) {}
+  BlockMerge(const Vocabulary& vocabulary, content::Budget& budget)
+      : vocabulary_(vocabulary), budget_(budget) {}
 
-  /// Makes the children of `stored` show as those of `wanted`. `fixed` is the unknown node around
-  /// them, if any: its schema may allow nothing else, so only their content can change.
-  Result<void> merge_children(EditorNode& stored, const EditorNode& wanted,
-                              const EditorNode* fixed) const {
-    const Pairing pairing(stored.children, wanted);
+  /// Makes the children of `stored` show as those of `wanted`. Inside an unknown node, whose
+  /// schema may allow nothing else, only their content can change: `fixed` is the error for
+  /// anything more. Views are consumed, so that the levels of a deep tree hold no copies.
+  Result<void> merge_children(EditorNode& stored, EditorNode wanted, const Error* fixed) const {
+    Pairing pairing(stored.children, wanted);
     if (pairing.view.children == wanted.children) return {};
     const bool adds = std::ranges::count(pairing.is_new, true) > 0;
     if (fixed != nullptr && (adds || pairing.view.children.size() != wanted.children.size()))
-      return not_in_markdown(*fixed);
+      return *fixed;
     // The empty paragraph of an empty document, item or cell makes way for the new content.
-    if (pairing.view.children.empty() && stored.children.size() == 1 &&
-        kind_of(stored.children[0]) == NodeKind::kParagraph &&
-        kind_of(wanted.children[0]) == NodeKind::kParagraph &&
-        !find_inexpressible(stored.children[0])) {
+    const bool is_empty = pairing.view.children.empty() && stored.children.size() == 1 &&
+                          kind_of(stored.children[0]) == NodeKind::kParagraph &&
+                          !find_inexpressible(stored.children[0]);
+    const bool takes_paragraph = is_empty && kind_of(wanted.children[0]) == NodeKind::kParagraph;
+    if (is_empty && !takes_paragraph && is_item(kind_of(stored))) {
+      stored.children.clear();
+      return append_new(stored, wanted.children);
+    }
+    if (takes_paragraph) {
       SYNCLINE_TRY(merge_block(stored.children[0], make_node(NodeKind::kParagraph),
                                wanted.children[0], nullptr));
       vocabulary_.complete(stored);
@@ -144,25 +180,29 @@ class BlockMerge {
     return moved;
   }
 
-  Result<void> merge_child(EditorNode& node, const Pairing& pairing, std::size_t index,
-                           const EditorNode& wanted, const EditorNode* fixed) const {
+  Result<void> merge_child(EditorNode& node, Pairing& pairing, std::size_t index,
+                           EditorNode& wanted, const Error* fixed) const {
     const auto partners = pairing.partners_of(index);
     const auto nodes = std::span(wanted.children).subspan(*partners[0], partners.size());
     const auto views =
         std::span(pairing.view.children).subspan(pairing.begin_of(index), partners.size());
     if (std::ranges::equal(views, nodes)) return {};
-    if (!is_wrapper(node, kind_of(wanted))) return merge_block(node, views[0], nodes[0], fixed);
-    const EditorNode wrapper = node;
-    return merge_children(node, {.children = {nodes.begin(), nodes.end()}}, &wrapper);
+    if (!is_wrapper(node, kind_of(wanted)))
+      return merge_block(node, std::move(views[0]), std::move(nodes[0]), fixed);
+    for (EditorNode& view : views) view.children.clear();
+    const Error in_wrapper = not_in_markdown(node);
+    EditorNode inside;
+    std::ranges::move(nodes, std::back_inserter(inside.children));
+    return merge_children(node, std::move(inside), &in_wrapper);
   }
 
-  Result<void> merge_block(EditorNode& node, const EditorNode& view, const EditorNode& wanted,
-                           const EditorNode* fixed) const {
+  Result<void> merge_block(EditorNode& node, EditorNode view, EditorNode wanted,
+                           const Error* fixed) const {
     const NodeKind kind = kind_of(node);
     if (kind == NodeKind::kImage && kind_of(view) == NodeKind::kParagraph) {
       node = {.text = view.text, .children = {std::move(node)}};
-      if (fixed != nullptr) return not_in_markdown(*fixed);
-      return merge_block(node, view, wanted, nullptr);
+      if (fixed != nullptr) return *fixed;
+      return merge_block(node, std::move(view), std::move(wanted), nullptr);
     }
     const NodeKind shown = kind_of(view);
     const bool is_itself =
@@ -171,17 +211,17 @@ class BlockMerge {
     if ((!is_itself && !is_text_block) || (kind == NodeKind::kTable && !is_simple_table(node)))
       return not_in_markdown(node);
     if (shown != kind_of(wanted)) {
-      if (fixed != nullptr || !is_itself) return not_in_markdown(fixed != nullptr ? *fixed : node);
+      if (fixed != nullptr || !is_itself) return fixed != nullptr ? *fixed : not_in_markdown(node);
       SYNCLINE_TRY_ASSIGN(name, vocabulary_.name(kind_of(wanted)));
       node.text = std::move(name);
-      std::erase_if(node.value.members(), [](const Value::Member& member) {
-        return member.first == "level" || member.first == "start" || member.first == "order";
-      });
+      remove_attributes_of_kind(node);
     }
     vocabulary_.set_attributes(node, wanted, view.value);
     if (view.children == wanted.children) return {};
-    if (!has_inline_content(node)) return merge_children(node, wanted, nullptr);
-    SYNCLINE_TRY_ASSIGN(children, merge_inline(node, wanted, vocabulary_));
+    view.children.clear();
+    if (is_cell(kind) && node.children.size() > 1) join_cell(node);
+    if (!has_inline_content(node)) return merge_children(node, std::move(wanted), nullptr);
+    SYNCLINE_TRY_ASSIGN(children, merge_inline(node, wanted, vocabulary_, budget_));
     node.children = std::move(children);
     return {};
   }
@@ -200,7 +240,7 @@ class BlockMerge {
     EditorNode node{.text = std::move(name)};
     vocabulary_.set_attributes(node, view, {});
     if (has_inline_content(view)) {
-      SYNCLINE_TRY_ASSIGN(children, merge_inline(node, view, vocabulary_));
+      SYNCLINE_TRY_ASSIGN(children, merge_inline(node, view, vocabulary_, budget_));
       node.children = std::move(children);
       return node;
     }
@@ -213,20 +253,22 @@ class BlockMerge {
   }
 
   const Vocabulary& vocabulary_;
+  content::Budget& budget_;
 };
 
 }  // namespace
 
-Result<EditorNode> merge_markdown(EditorNode stored, const EditorNode& wanted,
-                                  Vocabulary::Editor guess) {
-  const Vocabulary vocabulary(stored, guess);
+Result<EditorNode> merge_markdown(EditorNode stored, EditorNode wanted,
+                                  const Vocabulary& vocabulary, content::Budget budget) {
   const HiddenMarks hidden(stored);
   // A schema such as BlockNote's puts all blocks into one node, and allows nothing beside it.
-  std::optional<EditorNode> fixed;
+  std::optional<Error> fixed;
   if (stored.children.size() == 1 && is_wrapper(stored.children[0], NodeKind::kUnknown))
-    fixed = stored.children[0];
-  SYNCLINE_TRY(BlockMerge(vocabulary).merge_children(stored, wanted, fixed ? &*fixed : nullptr));
-  hidden.restore(stored);
+    fixed = not_in_markdown(stored.children[0]);
+  SYNCLINE_TRY(BlockMerge(vocabulary, budget)
+                   .merge_children(stored, std::move(wanted), fixed ? &*fixed : nullptr));
+  hidden.restore(stored, budget);
+  SYNCLINE_TRY(budget.status());
   return stored;
 }
 

@@ -7,8 +7,8 @@ namespace syncline::editors {
 
 /// Returns `stored` with the differences between its view and `wanted`, which is a markdown_view().
 /// Errors: kSchema if that would remove or restructure a node that Markdown cannot express, or add
-/// one that the editor lacks.
-Result<EditorNode> merge_markdown(EditorNode stored, const EditorNode& wanted,
-                                  Vocabulary::Editor guess);
+/// one that the editor lacks; kTooLarge if the copies of marks exceed `budget`.
+Result<EditorNode> merge_markdown(EditorNode stored, EditorNode wanted,
+                                  const Vocabulary& vocabulary, content::Budget budget);
 
 }  // namespace syncline::editors

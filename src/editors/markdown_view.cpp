@@ -141,36 +141,72 @@ EditorNode view_of_row(const EditorNode& row) {
   return view;
 }
 
-/// Puts each cell into its column. A merged cell is followed by empty ones.
-EditorNode view_of_table(const EditorNode& table) {
-  constexpr int kSpanMax = 20;
-  EditorNode view = make_node(NodeKind::kTable);
-  std::vector<int> covered;  // by column: how many more rows a cell from above takes
-  for (const EditorNode& row : table.children) {
-    EditorNode line = make_node(NodeKind::kTableRow);
-    std::vector<EditorNode> cells = view_of_row(row).children;
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-      while (line.children.size() < covered.size() && covered[line.children.size()] > 0)
-        line.children.push_back(make_node(NodeKind::kTableCell));
-      const Value& attributes = (row.children.empty() ? row : row.children[i]).value;
-      for (int n = number_in(attributes, "colspan", 1, kSpanMax, 1); n > 0; --n) {
-        line.children.push_back(std::exchange(cells[i], make_node(NodeKind::kTableCell)));
-        if (covered.size() < line.children.size()) covered.push_back(0);
-        covered[line.children.size() - 1] = number_in(attributes, "rowspan", 1, kSpanMax, 1);
+/// The column of each cell of a table. A merged cell leaves out those that it covers.
+struct TableLayout {
+  explicit TableLayout(const EditorNode& table) {
+    constexpr int kSpanMax = 20;
+    std::vector<std::size_t> free_from;  // by column: the first row that no cell from above covers
+    for (const EditorNode& row : table.children) {
+      const std::size_t index = columns.size();
+      std::vector<std::size_t>& starts = columns.emplace_back();
+      for (std::size_t i = 0, column = 0; i < std::max<std::size_t>(row.children.size(), 1); ++i) {
+        while (column < free_from.size() && free_from[column] > index) ++column;
+        starts.push_back(column);
+        const Value& attributes = (row.children.empty() ? row : row.children[i]).value;
+        const int rows = number_in(attributes, "rowspan", 1, kSpanMax, 1);
+        for (int n = number_in(attributes, "colspan", 1, kSpanMax, 1); n > 0; --n, ++column) {
+          if (column == free_from.size()) free_from.emplace_back();
+          free_from[column] = index + static_cast<std::size_t>(rows);
+        }
       }
     }
-    for (int& rows : covered) rows = std::max(rows - 1, 0);
-    view.children.push_back(std::move(line));
+    width = free_from.size();
   }
-  // A reader cuts all rows to the width of the first, and fills the shorter ones.
-  for (EditorNode& line : view.children)
-    line.children.resize(covered.size(), make_node(NodeKind::kTableCell));
+
+  /// By row and cell.
+  std::vector<std::vector<std::size_t>> columns;
+  std::size_t width = 0;
+};
+
+/// All rows get the same width, since a reader cuts or fills them to that of the first.
+EditorNode view_of_table(const EditorNode& table) {
+  const TableLayout layout(table);
+  EditorNode view = make_node(NodeKind::kTable);
+  for (const EditorNode& row : table.children) {
+    const std::vector<std::size_t>& columns = layout.columns[view.children.size()];
+    std::vector<EditorNode> cells = view_of_row(row).children;
+    EditorNode& line = view.children.emplace_back(make_node(NodeKind::kTableRow));
+    line.children.resize(layout.width, make_node(NodeKind::kTableCell));
+    for (std::size_t i = 0; i < cells.size(); ++i) line.children[columns[i]] = std::move(cells[i]);
+  }
   return view;
+}
+
+/// Spends what the view and the Markdown of `node` take, if each line has `indent` bytes before it.
+bool spend_on_view(const EditorNode& node, bool in_code_block, std::uint64_t indent,
+                   content::Budget& budget) {
+  const NodeKind kind = kind_of(node);
+  content::Size size = size_of(node) + content::Size{.bytes = 2 * indent};
+  if (kind == NodeKind::kTable) {
+    const TableLayout layout(node);
+    for (const auto& row : layout.columns) size.nodes += layout.width - row.size();
+  } else if (kind == NodeKind::kText) {
+    const content::Size part = size_of(node.marks) + content::Size{.nodes = 1};
+    for (const char c : node.text) {
+      if (c == '\n') size.bytes += indent;
+      if (is_control(c) && !(in_code_block && c == '\n')) size += part;
+    }
+  }
+  if (kind == NodeKind::kBlockquote || is_list(kind))
+    indent += kind == NodeKind::kOrderedList ? std::to_string(start_of(node)).size() + 4 : 2;
+  return budget.spend(size) && std::ranges::all_of(node.children, [&](const EditorNode& child) {
+           return spend_on_view(child, kind == NodeKind::kCodeBlock, indent, budget);
+         });
 }
 
 EditorNode view_of_item(const EditorNode& node, NodeKind list) {
   EditorNode item =
-      list == NodeKind::kTaskList
+      list == NodeKind::kTaskList || is_task(node)
           ? make_node(NodeKind::kTaskItem, Value::object({{"checked", is_checked(node)}}))
           : make_node(NodeKind::kListItem);
   if (is_item(kind_of(node))) return with_block_view(std::move(item), node);
@@ -251,15 +287,25 @@ void add_view(const EditorNode& node, EditorNode& parent) {
 
 bool is_simple_table(const EditorNode& table) {
   const auto is_simple_cell = [](const EditorNode& cell) {
+    NodeKind last = NodeKind::kImage;
+    const auto continues_line = [&last](const EditorNode& block) {
+      const NodeKind before = std::exchange(last, kind_of(block));
+      return last == NodeKind::kImage || (last == NodeKind::kParagraph && before != last);
+    };
     return is_cell(kind_of(cell)) && number_in(cell.value, "colspan", 2, 1000, 1) == 1 &&
-           number_in(cell.value, "rowspan", 2, 1000, 1) == 1 && cell.children.size() <= 1 &&
-           (cell.children.empty() || kind_of(cell.children[0]) == NodeKind::kParagraph);
+           number_in(cell.value, "rowspan", 2, 1000, 1) == 1 &&
+           std::ranges::all_of(cell.children, continues_line);
   };
   return std::ranges::all_of(table.children, [&](const EditorNode& row) {
     return kind_of(row) == NodeKind::kTableRow && !row.children.empty() &&
            row.children.size() == table.children[0].children.size() &&
            std::ranges::all_of(row.children, is_simple_cell);
   });
+}
+
+Result<void> check_view_size(const EditorNode& tree, content::Budget budget) {
+  spend_on_view(tree, false, 0, budget);
+  return budget.status();
 }
 
 EditorNode markdown_view(const EditorNode& tree) { return with_block_view({}, tree); }

@@ -5,17 +5,12 @@
 // the ends of lines and marks.
 #pragma once
 
-#include <array>
 #include <string_view>
 #include <vector>
 
 #include "editors/standard_nodes.hpp"
 
 namespace syncline::editors {
-
-/// In the order that they have in a view.
-inline constexpr std::array kMarkdownMarks = {MarkKind::kLink, MarkKind::kBold, MarkKind::kItalic,
-                                              MarkKind::kStrike, MarkKind::kCode};
 
 std::vector<Mark> view_of_marks(const std::vector<Mark>& marks);
 
@@ -35,8 +30,12 @@ std::vector<InlinePart> inline_parts(const EditorNode& block);
 /// node, none, or all that an unknown node contains.
 void add_view(const EditorNode& node, EditorNode& parent);
 
-/// Whether a table has no merged cells, and at most one paragraph in each cell.
+/// Whether a table has no merged cells, and each cell holds one paragraph, which images may split.
 bool is_simple_table(const EditorNode& table);
+
+/// Errors: kTooLarge if the view of `tree` and its Markdown exceed `budget`. They can be much
+/// larger than the tree: short rows are filled, and each line is indented.
+Result<void> check_view_size(const EditorNode& tree, content::Budget budget);
 
 EditorNode markdown_view(const EditorNode& tree);
 

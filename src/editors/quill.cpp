@@ -113,6 +113,8 @@ void add_line(EditorNode& tree, EditorNode line, const Value& formats) {
 
 class QuillWriter {
  public:
+  explicit QuillWriter(content::Budget budget) : budget_(budget) {}
+
   Result<ContentNode> run(const EditorNode& tree) && {
     SYNCLINE_TRY(write_blocks(tree, {}));
     if (unterminated_ && out_.children.back().formats.is_null()) {
@@ -141,7 +143,7 @@ class QuillWriter {
       else
         SYNCLINE_TRY(write_blocks(node, place));
     }
-    return {};
+    return budget_.status();
   }
 
   void enter(const EditorNode& node, Place& place) const {
@@ -191,6 +193,7 @@ class QuillWriter {
     const Value formats = line_formats(block, place);
     const auto end_line = [&] {
       ++lines_;
+      if (!budget_.spend(content::size_of(formats) + content::Size{.nodes = 1})) return;
       out_.append({.kind = ContentNode::Kind::kCharacters, .text = "\n", .formats = formats});
     };
     for (const EditorNode& node : block.children) {
@@ -215,6 +218,7 @@ class QuillWriter {
   }
 
   void write_text(std::string_view text, const std::vector<Mark>& marks) {
+    if (!budget_.spend(size_of(marks))) return;
     out_.append({.kind = ContentNode::Kind::kCharacters,
                  .text = std::string(text),
                  .formats = marks.empty() ? Value() : Value(marks)});
@@ -234,6 +238,7 @@ class QuillWriter {
     out_.append(std::move(embed));
   }
 
+  content::Budget budget_;
   ContentNode out_;
   std::size_t lines_ = 0;
   bool unterminated_ = false;
@@ -241,7 +246,7 @@ class QuillWriter {
 
 }  // namespace
 
-Result<EditorNode> tree_of_quill(const ContentNode& text) {
+Result<EditorNode> tree_of_quill(const ContentNode& text, content::Budget budget) {
   EditorNode tree;
   EditorNode line = make_node(NodeKind::kParagraph);
   for (const ContentNode& child : text.children) {
@@ -254,9 +259,11 @@ Result<EditorNode> tree_of_quill(const ContentNode& text) {
                    "the text embeds shared types, which Quill's does not: read it as delta");
     const std::vector<Mark> marks =
         child.formats.is_object() ? child.formats.members() : std::vector<Mark>();
+    const content::Size line_size = size_of(marks) + content::Size{.nodes = 1, .values = 1};
     std::string_view rest = child.text;
     for (std::size_t end = 0; (end = rest.find('\n')) != std::string_view::npos;
          rest.remove_prefix(end + 1)) {
+      if (!budget.spend(line_size)) return budget.status().error();
       line.append(make_text(rest.substr(0, end), marks));
       add_line(tree, std::exchange(line, make_node(NodeKind::kParagraph)), child.formats);
     }
@@ -269,6 +276,8 @@ Result<EditorNode> tree_of_quill(const ContentNode& text) {
   return tree;
 }
 
-Result<ContentNode> quill_of_tree(const EditorNode& tree) { return QuillWriter().run(tree); }
+Result<ContentNode> quill_of_tree(const EditorNode& tree, content::Budget budget) {
+  return QuillWriter(budget).run(tree);
+}
 
 }  // namespace syncline::editors

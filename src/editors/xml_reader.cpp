@@ -1,10 +1,10 @@
+#include <algorithm>
 #include <charconv>
 #include <map>
 #include <set>
 
 #include "content/errors.hpp"
 #include "content/tuning.hpp"
-#include "editors/tuning.hpp"
 #include "editors/xml.hpp"
 #include "editors/xml_syntax.hpp"
 #include "encoding/text_input.hpp"
@@ -23,8 +23,16 @@ struct StartTag {
 /// The marks around the current position, inside the innermost element.
 struct OpenMarks {
   std::vector<Mark> marks;
-  std::size_t tag_bytes = 0;
+  /// Of all of them; each run of text inside gets a copy.
+  content::Size size;
 };
+
+/// At least the number of values that an attribute has if it is read as JSON.
+std::uint64_t values_in_attribute(std::string_view text) {
+  if (text.find_first_of("[{") != text.find_first_not_of(kXmlSpace)) return 1;
+  const auto starts_value = [](char c) { return c == ',' || c == '[' || c == '{'; };
+  return 1 + static_cast<std::uint64_t>(std::ranges::count_if(text, starts_value));
+}
 
 Value typed_attributes(StartTag& tag) {
   std::set<std::string_view> strings;
@@ -45,8 +53,8 @@ Value typed_attributes(StartTag& tag) {
 class XmlReader {
  public:
   // A file's last line break is not content.
-  explicit XmlReader(std::string_view xml)
-      : xml_(xml.substr(0, xml.find_last_not_of("\r\n") + 1)) {}
+  XmlReader(std::string_view xml, content::Budget budget)
+      : xml_(xml.substr(0, xml.find_last_not_of("\r\n") + 1)), budget_(budget) {}
 
   Result<EditorNode> run() && {
     while (at_ < xml_.size()) {
@@ -181,8 +189,9 @@ class XmlReader {
       if (!separated || xml_name_bytes(rest()) == 0) return error("expected an attribute or >");
       SYNCLINE_TRY_ASSIGN(name, read_name());
       if (!seen.insert(name).second) return error("the attribute is repeated");
-      SYNCLINE_TRY(count_node({}));
       SYNCLINE_TRY_ASSIGN(value, read_attribute_value());
+      budget_.spend({.values = values_in_attribute(value)});
+      SYNCLINE_TRY(budget_.status());
       if (name == kKindAttribute || name == kStringsAttribute || name == kValueAttribute) {
         tag.reserved.emplace(name, std::move(value));
       } else {
@@ -222,14 +231,13 @@ class XmlReader {
     // The text in the deepest element takes one more level.
     if (open_.size() + 1 >= content::tuning::kNodeDepthMax)
       return content::nested_too_deep(to_pointer(open_));
-    const std::size_t start = at_;
     SYNCLINE_TRY_ASSIGN(tag, read_start_tag());
     const auto given = tag.reserved.find(kKindAttribute);
     const bool stated = given != tag.reserved.end();
     if (stated && given->second != "mark" && given->second != "element")
       return error("y-kind must be \"mark\" or \"element\"");
     if (stated ? given->second == "mark" : is_usual_mark(tag.name))
-      return read_mark(tag, at_ - start, parent, marks);
+      return read_mark(tag, parent, marks);
     SYNCLINE_TRY(count_node(marks));
     const bool embed = !stated && tag.name == kEmbedElement;
     if (embed != tag.reserved.contains(kValueAttribute))
@@ -247,15 +255,15 @@ class XmlReader {
     return {};
   }
 
-  Result<void> read_mark(StartTag& tag, std::size_t tag_bytes, EditorNode& parent,
-                         OpenMarks& marks) {
+  Result<void> read_mark(StartTag& tag, EditorNode& parent, OpenMarks& marks) {
     SYNCLINE_TRY_ASSIGN(value, value_of(tag));
     const std::size_t nodes_before = nodes_;
+    const content::Size size = content::size_of_string(tag.name) + content::size_of(value);
     marks.marks.emplace_back(tag.name, std::move(value));
-    marks.tag_bytes += tag_bytes;
+    marks.size += size;
     SYNCLINE_TRY(read_inside(tag, parent, marks));
     marks.marks.pop_back();
-    marks.tag_bytes -= tag_bytes;
+    marks.size -= size;
     if (nodes_ > nodes_before) return {};
     return error("the mark <" + std::string(tag.name.substr(0, 40)) +
                  "> is empty: remove it, or add y-kind=\"element\"");
@@ -277,35 +285,32 @@ class XmlReader {
   }
 
   Result<void> count_node(const OpenMarks& marks) {
-    mark_bytes_ += marks.tag_bytes;
-    if (++nodes_ > tuning::kXmlNodesMax)
-      return error("there are more than " + std::to_string(tuning::kXmlNodesMax) + " nodes",
-                   Code::kTooLarge);
-    if (mark_bytes_ <= tuning::kXmlMarkBytesMax) return {};
-    return error("the marks of all runs of text exceed " +
-                     std::to_string(tuning::kXmlMarkBytesMax) + " bytes",
-                 Code::kTooLarge);
+    ++nodes_;
+    budget_.spend(marks.size + content::Size{.nodes = 1});
+    return budget_.status();
   }
 
-  Error error(const std::string& why, Code code = Code::kMalformed) const {
+  Error error(const std::string& why) const {
     const std::string_view before = xml_.substr(0, at_);
     const std::size_t column = encoding::utf16_length(before.substr(before.rfind('\n') + 1)) + 1;
-    return {code, content::invalid_at(open_, why).message() + " (line " +
-                      std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
-                      std::to_string(column) + ")"};
+    return {Code::kMalformed, content::invalid_at(open_, why).message() + " (line " +
+                                  std::to_string(std::ranges::count(before, '\n') + 1) +
+                                  ", column " + std::to_string(column) + ")"};
   }
 
   std::string_view xml_;
+  content::Budget budget_;
   std::size_t at_ = 0;
   /// The names of the open tags.
   Path open_;
   std::size_t nodes_ = 0;
-  std::size_t mark_bytes_ = 0;
 };
 
 }  // namespace
 
-Result<EditorNode> read_xml(std::string_view xml) { return XmlReader(xml).run(); }
+Result<EditorNode> read_xml(std::string_view xml, content::Budget budget) {
+  return XmlReader(xml, budget).run();
+}
 
 Result<std::string> xml_of_input(std::string_view bytes) {
   SYNCLINE_TRY_ASSIGN(text, encoding::decode_text(bytes));
