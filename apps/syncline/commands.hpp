@@ -33,12 +33,13 @@ struct Caller {
 };
 
 /// What a command that reads or writes in an object is told. `pointer` is a JSON pointer; `root` is
-/// NAME or NAME:KIND; `as` is the format of an editor's document, if any.
+/// NAME or NAME:KIND; `as` is the format of an editor's document, if any, and `editor` its schema.
 struct Location {
   std::string object;
   std::string pointer;
   std::string root;
   std::string as = {};
+  std::string editor = {};
 };
 
 /// The `--cluster` options. The last four are paths.

@@ -36,6 +36,17 @@ std::string object_url(const std::string& text) {
   return must_mean([&] { return bus::named_object(text).take_or_throw(); });
 }
 
+namespace {
+
+/// A preset or a description as it is, and the description in a file.
+std::string editor_of(const std::string& text) {
+  if (text.starts_with('{') || text.find_first_of("./") == std::string::npos) return text;
+  Warnings repeated;
+  return read_json_file(text, repeated, [](const Value& source) { return source.to_json(); });
+}
+
+}  // namespace
+
 bus::Place place_of(const Location& location) {
   bus::Place place =
       must_mean([&] { return bus::read_place(location.root, location.pointer).take_or_throw(); });
@@ -44,7 +55,9 @@ bus::Place place_of(const Location& location) {
   if (!format)
     throw Usage{"invalid --as \"" + location.as + "\": expected " + editors::kFormatList};
   if (location.root.empty()) place.root.clear();
-  place.kind = editors::kind_of(*format);
+  const std::string editor = editor_of(location.editor);
+  must_mean([&] { editors::check_editor(format, editor).or_throw(); });
+  place.kind = editors::kind_of(*format, editor);
   return place;
 }
 

@@ -59,7 +59,8 @@ void edit(const Caller& caller, const Location& location, const char* op, Value 
   if (place.kind == "xml")
     throw Usage{"editing XML is not supported without --as prosemirror, delta or xml"};
   ask_hub(caller, [&](Client& hub) {
-    hub.edit(url, place, {{.op = op, .pointer = place.pointer, .value = std::move(value)}});
+    warn(url,
+         hub.edit(url, place, {{.op = op, .pointer = place.pointer, .value = std::move(value)}}));
   });
 }
 

@@ -4,6 +4,7 @@
 
 #include "connection.hpp"
 #include "crdt/doc.hpp"
+#include "editors/tuning.hpp"
 #include "forms.hpp"
 #include "room/write/edits.hpp"
 #include "terminal.hpp"
@@ -42,7 +43,8 @@ std::optional<Bytes> copy_after_removal(Client& hub, const std::string& url) {
 Value read_copy(const Bytes& copy, const bus::Place& place) {
   crdt::Doc doc({});
   doc.apply(crdt::decode_update_v1(copy).take_or_throw(), {}, crdt::Relay::kNo);
-  return room::read_reply(doc, {.root = place.root, .kind = place.kind, .pointer = place.pointer})
+  return room::read_reply(doc, {.root = place.root, .kind = place.kind, .pointer = place.pointer},
+                          editors::tuning::kLocalConversionBytes)
       .take_or_throw();
 }
 

@@ -51,6 +51,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
               .policy = options.policy,
               .history = options.history,
               .object_bytes = options.object_bytes,
+              .conversion_bytes = options.conversion_bytes,
               .backlog = backlog_,
               .workers = options.workers,
               .replicator = options.replicator,

@@ -46,6 +46,8 @@ struct HostOptions {
   Duration stalled = tuning::kStalledTimeout;
   /// What an object may take in memory. Past it: 413 "object_full".
   std::size_t object_bytes = room::kObjectBytesMost;
+  /// What one conversion may take in memory. Past it: 413.
+  std::uint64_t conversion_bytes = room::kConversionBytes;
   /// Null outside a cluster. The host's storage must be that of the member.
   ClusterMember* cluster = nullptr;
   /// Runs long jobs of rooms; null: they run as tasks of the executor.

@@ -13,7 +13,7 @@ struct Field {
   void (*set)(Limits& limits, std::size_t value);
 };
 
-constexpr std::array<Field, 5> kFields{{
+constexpr std::array<Field, 6> kFields{{
     {"connections", 1'000'000,
      [](Limits& limits, std::size_t value) { limits.connections = value; }},
     {"yjs_message_bytes", 1 << 30,
@@ -24,6 +24,8 @@ constexpr std::array<Field, 5> kFields{{
      [](Limits& limits, std::size_t value) { limits.stalled = std::chrono::seconds(value); }},
     {"object_bytes", room::kObjectBytesMost,
      [](Limits& limits, std::size_t value) { limits.object_bytes = value; }},
+    {"conversion_bytes", std::uint64_t{1} << 40,
+     [](Limits& limits, std::size_t value) { limits.conversion_bytes = value; }},
 }};
 
 }  // namespace

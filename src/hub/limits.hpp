@@ -19,10 +19,11 @@ struct Limits {
   Duration handshake = host::tuning::kHelloTimeout;
   Duration stalled = host::tuning::kStalledTimeout;
   std::size_t object_bytes = room::kObjectBytesMost;
+  std::uint64_t conversion_bytes = room::kConversionBytes;
 
   /// `{"connections": 20000, "yjs_message_bytes": 104857600, "handshake_seconds": 10,
-  /// "stalled_seconds": 60, "object_bytes": 402653184}`, or some of it. kMalformed names what is
-  /// wrong.
+  /// "stalled_seconds": 60, "object_bytes": 402653184, "conversion_bytes": 536870912}`, or some of
+  /// it. kMalformed names what is wrong.
   static Result<Limits> parse(const Value& value);
 
   friend bool operator==(const Limits&, const Limits&) = default;

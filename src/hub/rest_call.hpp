@@ -56,6 +56,7 @@ class RestCall {
   bool may_have_writer_role() const;
   /// Sets the warnings that a successful answer will carry.
   void warn(RestWarnings warnings) { warnings_ = std::move(warnings); }
+  RestWarnings& warnings() { return warnings_; }
 
   /// Only the first answer or failure counts.
   void answer(transport::Response response);

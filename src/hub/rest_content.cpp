@@ -19,9 +19,11 @@ Result<bus::Place> place_of(const RestRequest& request) {
   const std::string root = request.query("root");
   const std::string as = request.query("as", "set");
   SYNCLINE_TRY_ASSIGN(place, bus::read_place(root, request.suffix));
+  const std::string editor = request.query("editor");
+  SYNCLINE_TRY(editors::check_editor(editors::format_named(as), editor));
   if (const auto format = editors::format_named(as)) {
     if (root.empty()) place.root.clear();
-    place.kind = editors::kind_of(*format);
+    place.kind = editors::kind_of(*format, editor);
   } else if (as != "set" && as != "text" && as != "replace") {
     return Error(Code::kMalformed,
                  "invalid ?as= " + quote(as) +

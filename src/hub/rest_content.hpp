@@ -1,4 +1,4 @@
-// What the parameters `root` and `as` mean for a request to OBJECT/data.
+// What the parameters `root`, `as` and `editor` mean for a request to OBJECT/data.
 #pragma once
 
 #include "bus/requests.hpp"

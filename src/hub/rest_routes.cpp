@@ -45,6 +45,7 @@ Response json_response(const Value& value) {
 Result<void> write(RestCall& call, const RestRequest& request, bus::Body message) {
   call.send(std::move(message), request.precondition,
             call.on<bus::Done>([&call](const bus::Done& done) {
+              call.warnings().add_from_room(done.warnings);
               call.answer(with_etag(no_content(), done.version));
             }));
   return {};

@@ -28,7 +28,7 @@ void RestWarnings::check_rules(const Value& rules, std::string_view body, std::s
   if (!rules.is_object()) return;
   const Result<access::Rules> parsed = access::Rules::parse(rules);
   if (!parsed.ok()) return;
-  logged_by_room_ = access::warnings_of(*parsed, policy);
+  from_room_ = access::warnings_of(*parsed, policy);
   for (std::string& warning : encoding::repeated_key_warnings(body, member))
     others_.push_back(std::move(warning));
 }
@@ -40,9 +40,9 @@ void RestWarnings::check_schema(const Value& source) {
 }
 
 void RestWarnings::report(transport::Response& response) const {
-  if (response.status >= 300 || (logged_by_room_.empty() && others_.empty())) return;
+  if (response.status >= 300 || (from_room_.empty() && others_.empty())) return;
   for (const std::string& warning : others_) log::warning("rest", url_ + ": " + warning);
-  Value::Array all(logged_by_room_.begin(), logged_by_room_.end());
+  Value::Array all(from_room_.begin(), from_room_.end());
   all.insert(all.end(), others_.begin(), others_.end());
   std::size_t bytes = 0;
   for (const Value& warning : all) {

@@ -1,4 +1,5 @@
-// Warnings about the rules and the schema in a REST request, and their form in the response.
+// Warnings about the rules, the schema or the Markdown in a REST request, and their form in the
+// response.
 #pragma once
 
 #include <string>
@@ -22,6 +23,10 @@ class RestWarnings {
   void check_rules(const Value& rules, std::string_view body, std::string_view member,
                    const access::Policy* policy);
   void check_schema(const Value& source);
+  /// Adds warnings that concern only the caller, and are not logged.
+  void add_from_room(const std::vector<std::string>& warnings) {
+    from_room_.insert(from_room_.end(), warnings.begin(), warnings.end());
+  }
   void add(std::string warning) { others_.push_back(std::move(warning)); }
 
   /// If `response` is a success, adds the warnings to its headers and to the JSON body of a 201.
@@ -30,7 +35,7 @@ class RestWarnings {
 
  private:
   std::string url_;
-  access::Warnings logged_by_room_;
+  access::Warnings from_room_;
   access::Warnings others_;
 };
 

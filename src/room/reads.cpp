@@ -5,6 +5,7 @@
 
 #include "access/mask.hpp"
 #include "access/warnings.hpp"
+#include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
 #include "room/inspection.hpp"
 #include "room/write/edits.hpp"
@@ -70,16 +71,23 @@ void Reads::reply(const bus::Message& request, Result<Value> value, std::string 
 }
 
 void Reads::read(const bus::Message& message) {
-  room_.jobs.run(
-      room_.jobs.is_large(), message,
-      [this, sight = sight_of(message)](const bus::Message& request) {
-        return read_visible(room_.state, sight.get(), [&](crdt::Doc& doc) {
-          return read_reply(doc, std::get<bus::Read>(request.body));
-        });
-      },
-      [this](const bus::Message& request, Result<Value> value) {
-        reply(request, std::move(value), version_of(room_.state));
+  const auto read_within = [this, sight = sight_of(message)](std::uint64_t memory_max) {
+    return [this, sight, memory_max](const bus::Message& request) {
+      return read_visible(room_.state, sight.get(), [&](crdt::Doc& doc) {
+        return read_reply(doc, std::get<bus::Read>(request.body), memory_max);
       });
+    };
+  };
+  const auto answer = [this](const bus::Message& request, Result<Value> value) {
+    reply(request, std::move(value), version_of(room_.state));
+  };
+  const std::uint64_t memory_max = room_.ports.conversion_bytes;
+  if (!room_.jobs.is_large()) {
+    Result<Value> quick = read_within(std::min(kQuickReadBytes, memory_max))(message);
+    if (quick.ok() || quick.error().reason() != content::kConversionTooLarge)
+      return answer(message, std::move(quick));
+  }
+  room_.jobs.run(true, message, read_within(memory_max), answer);
 }
 
 void Reads::describe(const bus::Message& message, bool has_history) {

@@ -128,6 +128,11 @@ inline constexpr std::size_t kAppendOverheadBytes = 512;
 /// 10^9 bytes that SQLite stores in one value, also where the same text stands in it twice and
 /// nothing of it can be compressed.
 inline constexpr std::size_t kObjectBytesMost = std::size_t{384} << 20;
+/// The memory that one read or write of JSON or of an editor's document may take, by the estimate
+/// of content::Budget. It leaves a hub with 1 GiB enough for the object itself. Past it: 413.
+inline constexpr std::uint64_t kConversionBytes = std::uint64_t{512} << 20;
+/// A read that takes more memory than this is a job for a worker, however small its object is.
+inline constexpr std::uint64_t kQuickReadBytes = std::uint64_t{16} << 20;
 /// An update of this size is first read without being kept. If that is enough to reject it, it
 /// takes no memory beyond its bytes.
 inline constexpr std::size_t kOutlineBytes = std::size_t{1} << 20;

@@ -111,6 +111,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .handshake = options.hub.limits.handshake,
                           .stalled = options.hub.limits.stalled,
                           .object_bytes = options.hub.limits.object_bytes,
+                          .conversion_bytes = options.hub.limits.conversion_bytes,
                           .cluster = thread.cluster.get(),
                           .workers = &workers_,
                           .group = group,

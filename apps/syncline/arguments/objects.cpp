@@ -12,6 +12,14 @@ CLI::Option* add_as(CLI::App& app, std::string& as) {
       ->type_name("FORMAT");
 }
 
+void add_editor(CLI::App& app, std::string& editor) {
+  app.add_option("--editor", editor,
+                 "Schema of the editor, for Markdown: tiptap, prosemirror, milkdown, a JSON "
+                 "description, or a file with one")
+      ->type_name("SCHEMA")
+      ->needs("--as");
+}
+
 CLI::Option* add_at(CLI::App& sub, std::optional<std::string>& at, const std::string& what) {
   return sub
       .add_option("--at", at, what + ": a number, a time such as 2026-03-01T09:30Z, or a name")
@@ -51,6 +59,7 @@ void add_get(CommandLine& line) {
   add_at(sub, to.at, "Read a past version");
   add_root(sub, to.location.root);
   add_as(sub, to.location.as);
+  add_editor(sub, to.location.editor);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
@@ -75,6 +84,7 @@ void add_set(CommandLine& line) {
           ->excludes(text);
   add_root(sub, to.location.root);
   add_as(sub, to.location.as)->excludes(text)->excludes(replace);
+  add_editor(sub, to.location.editor);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
 }

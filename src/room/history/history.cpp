@@ -428,11 +428,12 @@ void History::list_range(std::uint64_t from, std::uint64_t to, const std::shared
 
 void History::read(const HistoryQuery& query, PastVersion past) {
   if (query.op == HistoryQuery::Op::kRevert) return finish(Answer{.target = std::move(past)});
-  const auto job = [query, past = std::move(past)]() -> Result<Result<Value>> {
+  const auto job = [query, past = std::move(past),
+                    memory_max = ports_.conversion_bytes]() -> Result<Result<Value>> {
     SYNCLINE_TRY_ASSIGN(doc, past.rebuild());
     if (query.op == HistoryQuery::Op::kExport)
       return Result<Value>(Value(doc->encode_state_as_update_v1()));
-    return read_reply(*doc, query.read);
+    return read_reply(*doc, query.read, memory_max);
   };
   on_worker<Result<Value>>(job, [this](Result<Value> value) {
     value.ok() ? finish(Answer{.value = *std::move(value)}) : finish(value.error());

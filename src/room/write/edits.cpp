@@ -2,6 +2,8 @@
 
 #include <optional>
 
+#include "content/budget.hpp"
+#include "content/json_fidelity.hpp"
 #include "content/tree.hpp"
 #include "crdt/inspect.hpp"
 #include "editors/document.hpp"
@@ -72,9 +74,21 @@ Value empty_of(TypeKind kind) {
   return "";
 }
 
-Result<Value> get(crdt::SharedType& root, const Path& path) {
-  SYNCLINE_TRY_ASSIGN(found, content::Tree(root).require(path));
-  return editors::readable_json(found.element);
+/// Fails if the JSON of `element` would take too much memory.
+Result<void> check_json_size(const crdt::Element& element, std::uint64_t memory_max,
+                             const content::Size& costs) {
+  const crdt::SharedType* const type = content::type_in(element);
+  if (type == nullptr) {
+    content::Budget budget(memory_max, costs);
+    if (const auto* const plain = std::get_if<Value>(&element))
+      budget.spend(content::size_of(*plain));
+    return budget.status();
+  }
+  // The typed form is made from a copy, as an editor's document is.
+  content::Budget budget(memory_max,
+                         content::json_shows_all_xml(*type) ? costs : content::kReadCosts);
+  budget.spend(*type);
+  return budget.status();
 }
 
 /// Whether what is in a root cannot be seen as `kind`: Yjs shows an empty text where a map has its
@@ -115,14 +129,19 @@ Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& val
   return tree.make_text(place);
 }
 
-Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, Grain grain) {
+Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, const EditOptions& options) {
   SYNCLINE_TRY_ASSIGN(path, path_of(op.pointer));
+  const Grain grain = options.grain;
+  // A string or a container may be compared with the JSON of the stored value.
+  if (op.op == "set" && (op.value.is_string() || op.value.is_array() || op.value.is_object()))
+    if (const content::Found stored = content::Tree(root).find(path); stored.found())
+      SYNCLINE_TRY(check_json_size(stored.element, options.memory_max, content::kValueCosts));
   if (op.op == "set" || op.op == "replace")
     return content::Tree(root).set(
         path, op.value,
         {.grain = op.op == "set" ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
   if (op.op == "delete") {
-    if (!content::Tree(root).find(path).found()) return get(root, path).error();
+    SYNCLINE_TRY(content::Tree(root).require(path));
     return content::Tree(root).remove(path);
   }
   if (op.op == "text") return set_text(root, path, op.value);
@@ -130,9 +149,10 @@ Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, Grain grain
                                      "\": expected set, delete, text or replace");
 }
 
-Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops, Grain grain) {
+Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
+                       const EditOptions& options) {
   for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Result<void> done = apply_op(root, ops[i], grain);
+    const Result<void> done = apply_op(root, ops[i], options);
     if (done.ok()) continue;
     const Error& error = done.error();
     if (ops.size() == 1) return error;
@@ -144,11 +164,12 @@ Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
 }
 
 /// Whether the operations can be carried out, without doing so.
-Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind, Grain grain) {
+Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind,
+                      const EditOptions& options) {
   const std::unique_ptr<crdt::Doc> copy = copy_of(doc);
   SYNCLINE_TRY_ASSIGN(root, copy->root(edit.root, kind));
   Result<void> done;
-  copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, grain); });
+  copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, options); });
   return done;
 }
 
@@ -191,36 +212,42 @@ Result<void> check_edit_size(const bus::Edit& edit) {
   return {};
 }
 
-Result<editors::DocumentPlace> document_place(editors::Format format, const std::string& root,
+/// REQUIRES: `kind` names a format.
+Result<editors::DocumentPlace> document_place(std::string_view kind, const std::string& root,
                                               const std::string& pointer) try {
-  return editors::DocumentPlace{format, root, parse_pointer(pointer)};
+  return editors::DocumentPlace{*editors::format_of_kind(kind), root, parse_pointer(pointer),
+                                std::string(editors::editor_of_kind(kind))};
 } catch (const Error& error) {
   return error;
 }
 
-Result<Bytes> apply_document(editors::Format format, crdt::Doc& doc, const bus::Edit& edit) {
+Result<Bytes> apply_document(editors::Format format, crdt::Doc& doc, const bus::Edit& edit,
+                             const EditOptions& options) {
   if (edit.ops.size() != 1 || edit.ops[0].op != "set")
     return Error(Code::kMalformed, "an edit as " + std::string(editors::name_of(format)) +
                                        " takes exactly one operation, which must be set");
   SYNCLINE_TRY(check_edit_size(edit));
-  SYNCLINE_TRY_ASSIGN(place, document_place(format, edit.root, edit.ops[0].pointer));
+  SYNCLINE_TRY_ASSIGN(place, document_place(edit.kind, edit.root, edit.ops[0].pointer));
   Bytes update;
   const Handle listening =
       doc.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
-  SYNCLINE_TRY(editors::write_document(doc, place, edit.ops[0].value));
+  SYNCLINE_TRY_ASSIGN(warnings,
+                      editors::write_document(doc, place, edit.ops[0].value, options.memory_max));
+  if (options.warnings != nullptr) *options.warnings = std::move(warnings);
   return update;
 }
 
-Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
+Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit,
+                       const EditOptions& options) {
   SYNCLINE_TRY(check_edit_size(edit));
   // One operation changes nothing when it fails; more are tried on a copy first.
-  if (edit.ops.size() != 1) SYNCLINE_TRY(rehearse(doc, edit, kind, grain));
+  if (edit.ops.size() != 1) SYNCLINE_TRY(rehearse(doc, edit, kind, options));
   SYNCLINE_TRY_ASSIGN(root, doc.root(edit.root, kind));
   Bytes update;
   const Handle listening =
       doc.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
   Result<void> done;
-  doc.transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, grain); });
+  doc.transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, options); });
   if (done.ok()) return update;
   SYNCLINE_CHECK(update.empty(), "an edit that failed changed nothing");
   return done.error();
@@ -228,12 +255,19 @@ Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit, Gra
 
 }  // namespace
 
-Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
-  if (const auto format = editors::format_of_kind(read.kind)) {
-    SYNCLINE_TRY_ASSIGN(place, document_place(*format, read.root, read.pointer));
-    return editors::read_document(doc, place);
+Result<Value> read_value(crdt::Doc& doc, const bus::Read& read, std::uint64_t memory_max) {
+  if (editors::format_of_kind(read.kind)) {
+    SYNCLINE_TRY_ASSIGN(place, document_place(read.kind, read.root, read.pointer));
+    return editors::read_document(doc, place, memory_max);
   }
   SYNCLINE_TRY_ASSIGN(path, path_of(read.pointer));
+  const auto get = [&](crdt::SharedType& root) -> Result<Value> {
+    SYNCLINE_TRY_ASSIGN(value, content::Tree(root).require(path));
+    SYNCLINE_TRY(
+        check_json_size(value.element, memory_max,
+                        read.as_json_text ? content::kJsonTextCosts : content::kValueCosts));
+    return editors::readable_json(value.element);
+  };
   SYNCLINE_TRY_ASSIGN(wanted, kind_of(read.kind));
   crdt::SharedType* found = doc.find_root(read.root);
   const bool own_tree = read.root == kTreeRoot && wanted.value_or(TypeKind::kMap) == TypeKind::kMap;
@@ -246,11 +280,11 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
   }
   const TypeKind kind = found->kind();
   const TypeKind seen = actual_kind(doc, read.root);
-  if (kind != TypeKind::kUntyped && wanted.value_or(seen) == kind) return get(*found, path);
+  if (kind != TypeKind::kUntyped && wanted.value_or(seen) == kind) return get(*found);
   if (own_tree && kind == TypeKind::kUntyped &&
       (seen == TypeKind::kUntyped || seen == TypeKind::kMap)) {
     SYNCLINE_TRY_ASSIGN(root, doc.root(read.root, TypeKind::kMap));
-    return get(*root, path);
+    return get(*root);
   }
   const TypeKind shown = wanted.value_or(seen);
   if (shown == TypeKind::kUntyped) return unknown_kind(read.root);
@@ -258,28 +292,29 @@ Result<Value> read_value(crdt::Doc& doc, const bus::Read& read) {
   const std::unique_ptr<crdt::Doc> copy = copy_of(doc);
   SYNCLINE_TRY_ASSIGN(root, copy->root(read.root, shown));
   SYNCLINE_TRY(check_kind(*root, shown, read.root));
-  return get(*root, path);
+  return get(*root);
 }
 
-Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
+Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, const EditOptions& options) {
   if (const auto format = editors::format_of_kind(edit.kind))
-    return apply_document(*format, doc, edit);
+    return apply_document(*format, doc, edit, options);
   SYNCLINE_TRY_ASSIGN(kind, kind_to_edit(doc, edit));
   // Opening a root fixes its kind, so an edit that writes nothing must not create one.
   if (doc.find_root(edit.root) == nullptr) {
     crdt::Doc empty({.client = doc.client(), .cleanup = false});
-    Result<Bytes> tried = apply_as(kind, empty, edit, grain);
+    Result<Bytes> tried = apply_as(kind, empty, edit, options);
     if (!tried.ok() || tried->empty()) return tried;
   }
-  return apply_as(kind, doc, edit, grain);
+  return apply_as(kind, doc, edit, options);
 }
 
-Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit, Grain grain) {
+Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit,
+                            const EditOptions& options) {
   if (const auto format = editors::format_of_kind(edit.kind))
-    return apply_document(*format, *copy_of(doc), edit);
+    return apply_document(*format, *copy_of(doc), edit, options);
   // Of the document itself, since its copy does not know as what roots were opened.
   SYNCLINE_TRY_ASSIGN(kind, kind_to_edit(doc, edit));
-  return apply_as(kind, *copy_of(doc), edit, grain);
+  return apply_as(kind, *copy_of(doc), edit, options);
 }
 
 Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
@@ -290,8 +325,8 @@ Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
   return std::move(found.root);
 }
 
-Result<Value> read_reply(crdt::Doc& doc, const bus::Read& read) {
-  Result<Value> value = read_value(doc, read);
+Result<Value> read_reply(crdt::Doc& doc, const bus::Read& read, std::uint64_t memory_max) {
+  Result<Value> value = read_value(doc, read, memory_max);
   if (!value.ok() || !read.as_json_text) return value;
   // JSON cannot express undefined.
   return Value(value->is_undefined() ? "null" : encoding::write_json(*value));

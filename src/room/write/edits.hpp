@@ -4,28 +4,38 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "bus/message.hpp"
 #include "content/grain.hpp"
 #include "crdt/doc.hpp"
+#include "room/tuning.hpp"
 
 namespace syncline::room {
 
 /// The JSON value at a pointer. Reading never decides what kind an unopened root has, but for the
-/// object's own tree (root "data"). kNotFound, kSchema, kMalformed (pointer, kind).
-Result<Value> read_value(crdt::Doc& doc, const bus::Read& read);
+/// object's own tree (root "data"). kNotFound, kSchema, kMalformed (pointer, kind); kTooLarge if
+/// it would take more than `memory_max` bytes.
+Result<Value> read_value(crdt::Doc& doc, const bus::Read& read,
+                         std::uint64_t memory_max = kConversionBytes);
+
+struct EditOptions {
+  content::Grain grain = content::Grain::kFine;
+  std::uint64_t memory_max = kConversionBytes;
+  /// If set, gets the warnings about an editor's document.
+  std::vector<std::string>* warnings = nullptr;
+};
 
 /// Carries out all operations in one transaction, or none. Returns the update, empty if nothing
 /// changed. Errors name the operation.
-Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit,
-                         content::Grain grain = content::Grain::kFine);
+Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, const EditOptions& options = {});
 
 /// Returns read_value(), or its JSON text if `read` asks for that.
-Result<Value> read_reply(crdt::Doc& doc, const bus::Read& read);
+Result<Value> read_reply(crdt::Doc& doc, const bus::Read& read, std::uint64_t memory_max);
 
 /// The update that apply_edit would return, without changing the document.
 Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit,
-                            content::Grain grain = content::Grain::kFine);
+                            const EditOptions& options = {});
 
 /// The root that an edit without a pointer writes. An editor's document may leave it to the room.
 Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit);

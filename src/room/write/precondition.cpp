@@ -1,6 +1,7 @@
 #include "room/write/precondition.hpp"
 
 #include "bus/precondition.hpp"
+#include "content/budget.hpp"
 #include "crdt/inspect.hpp"
 #include "room/members/views.hpp"
 #include "room/write/edits.hpp"
@@ -31,11 +32,12 @@ Result<ConditionTarget> condition_target(const bus::Message& message, const std:
     return ConditionTarget{.name = "root \"" + root + "\" of " + url,
                            .written = content.had_keys || content.had_sequence};
   }
+  // Without memory for it, the read finds the value and does not convert it.
   const Result<Value> value =
-      read_value(doc, {.root = edit->root, .kind = edit->kind, .pointer = pointer});
-  if (!value.ok() && value.error().code() != Code::kNotFound) return value.error();
-  return ConditionTarget{
-      .name = pointer + " in " + url, .exists = value.ok(), .written = value.ok()};
+      read_value(doc, {.root = edit->root, .kind = edit->kind, .pointer = pointer}, 0);
+  const bool exists = value.ok() || value.error().reason() == content::kConversionTooLarge;
+  if (!exists && value.error().code() != Code::kNotFound) return value.error();
+  return ConditionTarget{.name = pointer + " in " + url, .exists = exists, .written = exists};
 }
 
 Error precondition_failed(const std::string& why) {

@@ -46,30 +46,34 @@ std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, std::stri
 }
 
 /// Returns the update that `edit` makes in a copy of what `sight` shows.
-Result<Bytes> edit_visible(const bus::Edit& edit, content::Grain grain, const access::Sight& sight,
-                           const ObjectState& state) {
+Result<Bytes> edit_visible(const bus::Edit& edit, const EditOptions& options,
+                           const access::Sight& sight, const ObjectState& state) {
   // The document would give up its own client ID if an update used it.
   crdt::ClientId client = state.doc->client() ^ 0x80000000U;
   while (state.is_retired(client) || state.head.holders.find(client) != nullptr) ++client;
   const std::unique_ptr<crdt::Doc> copy = visible_copy(state, sight);
   copy->continue_client(client);
-  SYNCLINE_TRY_ASSIGN(made, apply_edit(*copy, edit, grain));
+  SYNCLINE_TRY_ASSIGN(made, apply_edit(*copy, edit, options));
   if (!made.empty()) SYNCLINE_TRY(crdt::check_root_kinds(*state.doc, made));
   return std::move(made);
 }
 
 /// Judges `edit` by making it in a copy of the document.
 Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer& writer,
-                       const ObjectState& state) {
+                       const ObjectState& state, std::uint64_t memory_max) {
+  std::vector<std::string> warnings;
+  const EditOptions options{grain, memory_max, &warnings};
   SYNCLINE_TRY_ASSIGN(made, writer.sight != nullptr
-                                ? edit_visible(edit, grain, *writer.sight, state)
-                                : rehearse_edit(*state.doc, edit, grain));
+                                ? edit_visible(edit, options, *writer.sight, state)
+                                : rehearse_edit(*state.doc, edit, options));
   // Even an empty edit would open its root, which fixes the root's kind for all clients.
-  if (made.empty()) return Write::unchanged();
+  if (made.empty())
+    return Write{.judgement = Write::unchanged().judgement, .warnings = std::move(warnings)};
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
   if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer))
     return rejected_by(*std::move(refusal));
-  if (writer.sight != nullptr) return Write{.judgement = {.update = std::move(update)}};
+  if (writer.sight != nullptr)
+    return Write{.judgement = {.update = std::move(update)}, .warnings = std::move(warnings)};
   return Write{.judgement = {}, .edit = &edit, .grain = grain};
 }
 
@@ -124,16 +128,16 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
 }
 
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
-                            const ObjectState& state) {
+                            const ObjectState& state, std::uint64_t memory_max) {
   if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr)
     return Write{.judgement = {}, .edit = &edit};
-  Result<Write> write = rehearse(edit, content::Grain::kFine, writer, state);
+  Result<Write> write = rehearse(edit, content::Grain::kFine, writer, state, memory_max);
   const auto is_rejected = [](const Result<Write>& one) {
     return one.ok() && one->is(Judgement::Outcome::kRefused);
   };
   // The rules may allow replacing a value, but not editing its parts.
   if (is_rejected(write))
-    if (Result<Write> whole = rehearse(edit, content::Grain::kWhole, writer, state);
+    if (Result<Write> whole = rehearse(edit, content::Grain::kWhole, writer, state, memory_max);
         !is_rejected(whole))
       write = std::move(whole);
   if (may_read || (write.ok() && write->is(Judgement::Outcome::kTaken))) return write;

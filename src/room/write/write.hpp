@@ -30,6 +30,8 @@ struct Write {
   Bytes relay = {};
   /// What partial subscribers are sent instead, if any.
   std::unique_ptr<const MaskedUpdates> masked = nullptr;
+  /// About an editor's document.
+  std::vector<std::string> warnings = {};
   /// The rooms of the subdocuments that it adds.
   std::vector<std::string> subdocuments = {};
   /// The bytes that did not fit into the object.
@@ -53,7 +55,7 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
                       const Presence& presence);
 /// `edit` must outlive the write. If the writer `may_read` not, no result reveals content.
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
-                            const ObjectState& state);
+                            const ObjectState& state, std::uint64_t memory_max);
 /// The change that gives the object the content of `target`, under `client` or the next unused ID.
 Result<Write> write_of_revert(const crdt::Doc& target, crdt::ClientId client, const Writer& writer,
                               const ObjectState& state);

@@ -9,6 +9,7 @@
 #include "crdt/pending_structs.hpp"
 #include "crdt/update_stream.hpp"
 #include "crdt/wire.hpp"
+#include "editors/format.hpp"
 #include "object/client_id.hpp"
 #include "room/drawn_random.hpp"
 #include "room/history/replay.hpp"
@@ -99,7 +100,8 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
   const crdt::StateVector before = crdt::clocks_of(*state.doc, update);
   if (write.edit != nullptr) {
     state.doc->use_hot_keys();
-    SYNCLINE_TRY_ASSIGN(made, apply_edit(*state.doc, *write.edit, write.grain));
+    const EditOptions options{write.grain, room_.ports.conversion_bytes, &write.warnings};
+    SYNCLINE_TRY_ASSIGN(made, apply_edit(*state.doc, *write.edit, options));
     write.relay = std::move(made);
   } else {
     write.subdocuments = rooms_of_subdocuments(update, room_.url(), author.token.get());
@@ -243,10 +245,13 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
   const bool reads = room_.gate.may(access::Action::kRead, message.identity, message.token.get());
   std::size_t bytes = 0;
   for (const bus::EditOp& op : edit.ops) bytes += crdt::bytes_added(op.value);
+  // The size of Markdown or XML says little about the time that it takes.
+  const bool is_text = editors::is_textual(editors::format_of_kind(edit.kind));
   run_request(
-      bytes >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
+      is_text || bytes >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
       [this, reads](const bus::Message& request, const Writer& writer) {
-        return write_of_edit(std::get<bus::Edit>(request.body), writer, reads, room_.state);
+        return write_of_edit(std::get<bus::Edit>(request.body), writer, reads, room_.state,
+                             room_.ports.conversion_bytes);
       },
       [this, reads, id = edit.request](const bus::Message& request, const Result<Write>& write) {
         const auto is_unfit = [](const auto& refusal) {
@@ -255,8 +260,11 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
         if (!reads && (!write.ok() || is_unfit(write->judgement.refusal)))
           return room_.refuse(request, unfit_edit(room_.url()));
         if (reply_failure(request, write)) return;
-        room_.send(request.from,
-                   bus::Done{.request = id, .version = reads ? version_of(room_.state) : ""});
+        bus::Done done{.request = id, .warnings = write->warnings};
+        if (reads) done.version = version_of(room_.state);
+        if (!reads && !done.warnings.empty())
+          done.warnings = {"some content may not be kept as given; details require read access"};
+        room_.send(request.from, std::move(done));
       });
 }
 
