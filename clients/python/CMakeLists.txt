@@ -42,6 +42,8 @@ set(warm_sources
   native/bind_texts.cpp
   native/module.cpp
   # Only the command has this adapter, so it is no part of the library.
+  ${checkout}/src/adapters/cmark/bounded_parse.cpp
+  ${checkout}/src/adapters/cmark/foreign_syntax.cpp
   ${checkout}/src/adapters/cmark/markdown_parser.cpp)
 
 nanobind_add_module(_native NB_SUPPRESS_WARNINGS NOMINSIZE ${hot_sources} ${warm_sources})

@@ -195,6 +195,7 @@ const layouts = {
   value: [43, { value: any }],
   entries: [44, { entries: list(entry) }],
   done: [45, {}],
+  done_with_warnings: [55, { warnings: list(string) }],
   unsubscribed: [46, { channel: uint, code: uint, reason: string }],
   deleted: [47, { channel: uint, url: string }],
   offer: [48, { url: string, from: string, until_ms: uint }],

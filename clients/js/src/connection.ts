@@ -246,7 +246,7 @@ export class Connection {
     if (this.socket !== socket) return;
     this.shown = word;
     const { session } = this;
-    const features = ["pieces", "partial"];
+    const features = ["pieces", "partial", "warnings"];
     socket.send(encode({ type: "hello", request: HELLO, version: VERSION, token: word, identity, session, features }));
   }
 

@@ -1,6 +1,7 @@
 // @syncline/client: live data objects in browsers and Node.
 export { Syncer } from "./syncer.js";
-export type { Asked, CompactResult, OpenOptions, ReadOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { Asked, CompactResult, EditResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./place.js";
 export type { Description } from "./description.js";
 export type { CreateOptions, Initial } from "./creation.js";
 export type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "./versions.js";

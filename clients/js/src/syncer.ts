@@ -13,6 +13,8 @@ import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
 import { baseOf, stateOf } from "./incarnation.js";
 import { fill } from "./json.js";
+import { placeOf } from "./place.js";
+import type { ReadOptions } from "./place.js";
 import { RejectedEdits } from "./recovery/rejected.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
 import { after, atMost, isTransient, Requests } from "./requests.js";
@@ -57,11 +59,9 @@ export interface SubscribeOptions {
   only?: readonly string[] | null;
 }
 
-export interface ReadOptions {
-  /** The root type's name; "data" by default. */
-  root?: string;
-  /** The root's kind, if its content does not show it: "map", "array", "text" or "xml". */
-  kind?: string;
+export interface EditResult {
+  /** One for each kind of content in an editor's document that the hub could not keep as given. They are also logged. */
+  warnings: string[];
 }
 
 /** The stored size of an object before and after `Syncer.compact`. */
@@ -300,9 +300,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** The JSON value at a pointer ("" is the whole tree), without subscribing. */
-  async read(url: string, pointer = "", { root = "data", kind = "", ...rest }: ReadOptions = {}): Promise<Json> {
-    refuseUnknown(rest);
-    const answer = await this.requests.send({ type: "read", url, root, kind, pointer }, REPEATABLE);
+  async read(url: string, pointer = "", options: ReadOptions = {}): Promise<Json> {
+    const answer = await this.requests.send({ type: "read", url, ...placeOf(options), pointer }, REPEATABLE);
     return expect(answer, "value").value;
   }
 
@@ -316,9 +315,8 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** As `read`, at a past version. Errors: as `history`; 404 (`no_version`). */
-  async readAt(url: string, at: VersionId, pointer = "", { root = "data", kind = "", ...rest }: ReadOptions = {}): Promise<Json> {
-    refuseUnknown(rest);
-    return this.askHistory(url, "read", { at: versionArgument(at), root, kind, pointer });
+  async readAt(url: string, at: VersionId, pointer = "", options: ReadOptions = {}): Promise<Json> {
+    return this.askHistory(url, "read", { at: versionArgument(at), ...placeOf(options), pointer });
   }
 
   /** All roots at a past version, in a new document that is not connected. Errors: as `readAt`. */
@@ -365,9 +363,11 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /** Changes an object without subscribing: all of the edits, or none. */
-  async edit(url: string, ops: EditOp[], { root = "data", kind = "", ...rest }: ReadOptions = {}): Promise<void> {
-    refuseUnknown(rest);
-    await this.requests.send({ type: "edit", url, root, kind, ops });
+  async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult> {
+    const answer = await this.requests.send({ type: "edit", url, ...placeOf(options), ops });
+    const warnings = answer.type === "done_with_warnings" ? answer.warnings : [];
+    for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
+    return { warnings };
   }
 
   /**

@@ -74,32 +74,37 @@ nb::object object_from_update(const std::shared_ptr<Session>& session, const nb:
                                                                           nullptr, nullptr)));
 }
 
-editors::DocumentPlace document_place(nb::handle format, nb::handle root, nb::handle pointer) {
+editors::DocumentPlace document_place(nb::handle format, nb::handle root, nb::handle pointer,
+                                      nb::handle editor) {
   const std::string_view name = text_of(format, "format");
   const std::optional<editors::Format> known = editors::format_named(name);
   if (!known)
     throw nb::value_error(
         ("invalid format " + Value(name).to_json() + ": expected " + editors::kFormatList).c_str());
   return {*known, std::string(root.is_none() ? "" : text_of(root, "root")),
-          parse_pointer(text_of(pointer, "pointer"))};
+          parse_pointer(text_of(pointer, "pointer")), std::string(text_of(editor, "editor"))};
 }
 
-nb::object read_as(Place& top, nb::handle format, nb::handle root, nb::handle pointer) {
-  const editors::DocumentPlace where = document_place(format, root, pointer);
+nb::object read_as(Place& top, nb::handle format, nb::handle root, nb::handle pointer,
+                   nb::handle editor) {
+  const editors::DocumentPlace where = document_place(format, root, pointer, editor);
   const Session::Entry entry(top.session());
   return to_python(editors::read_document(top.document()->live().doc(), where).take_or_throw());
 }
 
-void write_as(Place& top, nb::handle format, nb::handle content, nb::handle root,
-              nb::handle pointer) {
-  const editors::DocumentPlace where = document_place(format, root, pointer);
+nb::object write_as(Place& top, nb::handle format, nb::handle content, nb::handle root,
+                    nb::handle pointer, nb::handle editor) {
+  const editors::DocumentPlace where = document_place(format, root, pointer, editor);
   const Value value = from_python(content);
+  std::vector<std::string> warnings;
   top.session().write([&] {
     object::LiveObject& live = top.document()->live();
     if (live.in_transaction())
       throw Error(Code::kConflict, "inside", "write_as() cannot be part of a transaction");
-    live.write_directly([&] { editors::write_document(live.doc(), where, value).or_throw(); });
+    live.write_directly(
+        [&] { warnings = editors::write_document(live.doc(), where, value).take_or_throw(); });
   });
+  return to_python(Value(warnings));
 }
 
 Value state_of(const DataObject& object) {
@@ -150,8 +155,8 @@ void bind_objects(nb::module_& module) {
       },
       kGiven, kAny, kGiven);
   module.def("on_end", on_end);
-  module.def("read_as", read_as, kGiven, kAny, kAny, kAny);
-  module.def("write_as", write_as, kGiven, kAny, kAny, kAny, kAny);
+  module.def("read_as", read_as, kGiven, kAny, kAny, kAny, kAny);
+  module.def("write_as", write_as, kGiven, kAny, kAny, kAny, kAny, kAny);
 }
 
 }  // namespace syncline::python

@@ -95,6 +95,21 @@ def test_a_document_is_written_and_read_in_the_editors_formats(pair):
         users.ours.write_as("prosemirror", [1])
 
 
+def test_markdown_follows_the_stated_editor(caplog):
+    page = local()
+    assert page.write_as("markdown", "Buy timber\n", root="page") == []
+    with pytest.raises(syncline.SchemaError) as raised:
+        page.write_as("markdown", "Buy *timber*\n", root="page")
+    assert raised.value.reason == "editor_required"
+    assert page.write_as("markdown", "Buy *timber*\n", root="page", editor="milkdown") == []
+    assert "emphasis" in page.read_as("xml", root="page")
+
+    editor = {"marks": {"italic": "i"}}
+    [warning] = page.write_as("markdown", "*a* **b**", root="other", editor=editor)
+    assert "no mark bold" in warning and warning in caplog.text
+    assert page.read_as("markdown", root="other", editor=editor) == "*a* b\n"
+
+
 def test_appending_does_not_read_the_text(monkeypatch):
     text = local(notes="😀").text("notes")
     monkeypatch.setattr(syncline.SharedText, "__str__", None)

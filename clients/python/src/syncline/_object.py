@@ -1,16 +1,22 @@
 """DataObject: the top dict of a shared object, with its state and its other roots."""
 
+import json
 from collections.abc import Callable, Mapping
 from typing import Any, Literal, cast
 
 from . import _native
 from ._containers import SharedDict, SharedList
-from ._dispatch import Dispatcher, Subscription
+from ._dispatch import Dispatcher, Subscription, log
 from ._errors import Error, error_or_none
 from ._text import SharedText
 from ._xml import SharedXml
 
 Format = Literal["prosemirror", "delta", "xml", "slate", "markdown", "html"]
+Editor = Literal["tiptap", "prosemirror", "milkdown"] | Mapping[str, Any]
+
+
+def _editor_text(editor: Editor | None) -> str:
+    return json.dumps(dict(editor)) if isinstance(editor, Mapping) else editor or ""
 
 
 class DataObject(SharedDict):
@@ -86,19 +92,39 @@ class DataObject(SharedDict):
         """Returns the root that Yjs calls `doc.getXmlFragment(name)`."""
         return SharedXml(self, _native.root_node(self._place, name).xml())
 
-    def read_as(self, format: Format, *, root: str | None = None, pointer: str = "") -> Any:
+    def read_as(
+        self,
+        format: Format,
+        *,
+        root: str | None = None,
+        pointer: str = "",
+        editor: Editor | None = None,
+    ) -> Any:
         """Returns an editor's document: a str for XML, Markdown and HTML, and otherwise JSON.
 
         Without `root`, it takes the only root that fits, or the one with the editors' usual name.
         `pointer` selects a document inside a root. docs/guides/editors.md describes the formats.
         """
-        return _native.read_as(self._place, format, root, pointer)
+        return _native.read_as(self._place, format, root, pointer, _editor_text(editor))
 
     def write_as(
-        self, format: Format, content: Any, *, root: str | None = None, pointer: str = ""
-    ) -> None:
+        self,
+        format: Format,
+        content: Any,
+        *,
+        root: str | None = None,
+        pointer: str = "",
+        editor: Editor | None = None,
+    ) -> list[str]:
         """Gives an editor's document this content, by changing only what differs.
+
+        `editor` states the editor's schema for Markdown: a preset's name, or a description.
+        Returns and logs a warning for each kind of content that it could not keep as given.
 
         It cannot be part of a transaction. Access rules by path are checked only by the hub.
         """
-        _native.write_as(self._place, format, content, root, pointer)
+        schema = _editor_text(editor)
+        warnings = _native.write_as(self._place, format, content, root, pointer, schema)
+        for warning in warnings:
+            log.warning("%s: %s", self.url or "local object", warning)
+        return warnings
