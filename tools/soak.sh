@@ -43,7 +43,7 @@ for fuzzer in build/fuzz/fuzz/fuzz_*; do
   [ -x "$fuzzer" ] && [ -f "$fuzzer" ] || continue
   name=$(basename "$fuzzer")
   mkdir -p "build/fuzz/corpus/$name"
-  printf '%s %s -max_total_time=%d -print_final_stats=1 -artifact_prefix=build/fuzz/%s- build/fuzz/corpus/%s fuzz/corpus/%s\n' \
+  printf '%s %s -max_total_time=%d -timeout=60 -rss_limit_mb=2048 -print_final_stats=1 -artifact_prefix=build/fuzz/%s- build/fuzz/corpus/%s fuzz/corpus/%s\n' \
     "$name" "$fuzzer" $((minutes * 60)) "$name" "$name" "${name#fuzz_}"
 done >"$plan"
 for test in yjs_lockstep yjs_swarm yjs_undo yjs_updates editor_codemirror editor_prosemirror editor_quill; do

@@ -85,7 +85,8 @@ test("Tiptap accepts seeded Markdown, and its user's edit survives a write", asy
   const page = await connect(t, "tiptap");
   const editor = tiptap(page.doc, [TableKit, Image, TaskList, TaskItem]);
   t.after(() => editor.destroy());
-  await ok(["set", "tiptap", "--as", "markdown", "-"], `\ufeff${RICH.replaceAll("\n", "\r\n")}`);
+  const schema = JSON.stringify({ extends: "tiptap", nodes: { image: true, table: true, taskList: true } });
+  await ok(["set", "tiptap", "--as", "markdown", "--editor", schema, "-"], `\ufeff${RICH.replaceAll("\n", "\r\n")}`);
   await until(() => editor.getText().includes("Size"), "the document");
   editor.state.doc.check();
   await concurrently(
@@ -112,7 +113,7 @@ test("ProseMirror's basic schema accepts seeded Markdown", async (t) => {
   const page = await connect(t, "basic");
   const editor = new ProseMirror(page.doc);
   t.after(() => editor.destroy());
-  await ok(["set", "basic", "--root", "prosemirror", "--as", "markdown", "-"], BASIC);
+  await ok(["set", "basic", "--root", "prosemirror", "--as", "markdown", "--editor", "prosemirror", "-"], BASIC);
   await until(() => editor.view.state.doc.childCount === 5, "the document");
   editor.view.state.doc.check();
   await page.saved();

@@ -15,10 +15,10 @@ class Prose : public ::testing::Test {
   std::string html() const { return ann_.read(Format::kHtml).string(); }
   std::string xml() const { return ann_.read(Format::kXml).string(); }
   /// Writes the document's Markdown with `from` replaced.
-  std::string edit(const std::string& from, const std::string& to) {
+  std::string edit(const std::string& from, const std::string& to, const std::string& editor = "") {
     std::string text = markdown();
     text.replace(text.find(from), from.size(), to);
-    const Result<void> written = write_document(ann_.doc, {Format::kMarkdown, "doc"}, text);
+    const auto written = write_document(ann_.doc, {Format::kMarkdown, "doc", {}, editor}, text);
     return written.ok() ? "accepted" : written.error().message();
   }
 
@@ -75,7 +75,7 @@ TEST_F(Prose, AWriteKeepsWhatMarkdownCannotShow) {
              "rel='me'>runs</link> </paragraph>"
              "<paragraph></paragraph><video src='v'></video><paragraph>end</paragraph>");
   EXPECT_EQ(markdown(), "red fox [runs](/a)\n\nend\n");
-  EXPECT_EQ(edit("red fox [runs](/a)", "## red **wolf** [runs](/b)"), "accepted");
+  EXPECT_EQ(edit("red fox [runs](/a)", "## red **wolf** [runs](/b)", "tiptap"), "accepted");
   EXPECT_EQ(
       xml(),
       R"(<heading level="2" textAlign="center"><underline>red <bold>wolf</bold></underline> )"
@@ -91,7 +91,7 @@ TEST_F(Prose, TextKeepsItsHiddenMarksInAnotherBlock) {
                                                                   {"before\n\n", "before "}}) {
     ann_.write(Format::kXml, "<paragraph>the words before</paragraph><paragraph>first part " +
                                  marked + " z</paragraph>");
-    EXPECT_EQ(edit(from, to), "accepted");
+    EXPECT_EQ(edit(from, to, "tiptap"), "accepted");
     EXPECT_NE(xml().find(marked), std::string::npos) << xml();
   }
   EXPECT_EQ(edit("first part note z", "\n\n- nothing of that"), "accepted");
@@ -107,9 +107,13 @@ TEST_F(Prose, InputThatWouldExplodeOrIsNoUtf8IsRejected) {
     rule += "-|";
     rows += "\n|x";
   }
-  EXPECT_TRUE(read_markdown(table + rule + "\n" + table).ok());
-  EXPECT_EQ(read_markdown(table + rule + rows).error().code(), Code::kTooLarge);
-  EXPECT_EQ(read_markdown("\x1f\x04@\x04").error().code(), Code::kMalformed);
+  Warnings warnings;
+  const auto parse = [&](const std::string& text) {
+    return read_markdown(text, unlimited(), warnings);
+  };
+  EXPECT_TRUE(parse(table + rule + "\n" + table).ok());
+  EXPECT_EQ(parse(table + rule + rows).error().code(), Code::kTooLarge);
+  EXPECT_EQ(parse("\x1f\x04@\x04").error().code(), Code::kMalformed);
 }
 
 TEST_F(Prose, AnUnknownNodeKeepsItsTextAndIsNeverRemoved) {
@@ -126,7 +130,8 @@ TEST_F(Prose, AnUnknownNodeKeepsItsTextAndIsNeverRemoved) {
   EXPECT_CONTAINS(edit("Why\n\nBecause\n\n", ""), R"(the node "details")");
   EXPECT_CONTAINS(edit("Why\n\n", "Why\n\n- new\n\n"), R"(the node "details")");
   EXPECT_EQ(xml(), before);
-  EXPECT_EQ(edit("today\n\nWhy\n\nBecause", "now\n\nWhy not\n\nBecause *so*"), "accepted");
+  EXPECT_EQ(edit("today\n\nWhy\n\nBecause", "now\n\nWhy not\n\nBecause *so*", "tiptap"),
+            "accepted");
   EXPECT_EQ(xml(), R"(<paragraph>Ask <mention id="7" label="Bea"></mention> now</paragraph>)"
                    "<details><summary>Why not</summary><content><paragraph>Because "
                    "<italic>so</italic></paragraph></content></details>"
@@ -145,11 +150,11 @@ TEST_F(Prose, AConcurrentEditSurvivesAWrite) {
 
 TEST_F(Prose, NewNodesGetTheNamesThatTheDocumentUses) {
   ann_.write(Format::kXml, "<paragraph><strong>a</strong></paragraph>");
-  EXPECT_EQ(edit("**a**", "**a** *b* ![c](d)\n\n3. e"), "accepted");
+  EXPECT_EQ(edit("**a**", "**a** ![c](d)\n\n3. e *b*"), "accepted");
   EXPECT_EQ(
       xml(),
-      R"(<paragraph><strong>a</strong> <em>b</em> <image alt="c" src="d"></image></paragraph>)"
-      R"(<ordered_list order="3"><list_item><paragraph>e</paragraph></list_item></ordered_list>)");
+      R"(<paragraph><strong>a</strong> <image alt="c" src="d"></image></paragraph>)"
+      R"(<ordered_list order="3"><list_item><paragraph>e <em>b</em></paragraph></list_item></ordered_list>)");
   EXPECT_CONTAINS(edit("*b*", "~~b~~"), R"(basic schema has no "strike")");
 }
 
@@ -303,7 +308,7 @@ TEST_F(Prose, WritingWhatWasReadChangesNothing) {
       one.write(Format::kProseMirror, random.make());
       const Value text = one.read(Format::kMarkdown);
       const Bytes before = one.doc.encode_state_as_update_v1();
-      const Result<void> written = write_document(one.doc, {Format::kMarkdown, "doc"}, text);
+      const auto written = write_document(one.doc, {Format::kMarkdown, "doc"}, text);
       ASSERT_TRUE(written.ok()) << text << ' ' << written.error().message();
       ASSERT_TRUE(one.doc.encode_state_as_update_v1() == before) << text << '\n'
                                                                  << one.read(Format::kMarkdown);
@@ -320,7 +325,7 @@ TEST_F(Prose, AWriteGivesTheWantedMarkdown) {
       source.write(Format::kProseMirror, random.make());
       if (round % 2 == 0) target.write(Format::kProseMirror, random.make());
       const Value text = source.read(Format::kMarkdown);
-      target.write(Format::kMarkdown, text);
+      write_document(target.doc, {Format::kMarkdown, "doc", {}, kFullTiptap}, text).take_or_throw();
       ASSERT_EQ(target.read(Format::kMarkdown), text);
     }
   });

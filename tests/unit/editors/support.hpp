@@ -6,10 +6,17 @@
 #include <random>
 
 #include "content/assign.hpp"
+#include "content/budget.hpp"
 #include "content/typed_form.hpp"
 #include "editors/document.hpp"
 
 namespace syncline::editors::test {
+
+/// Tiptap with an extension for each of Markdown's nodes, and any marks on code.
+inline constexpr const char* kFullTiptap = R"({"extends": "tiptap", "excludes": {"code": []},
+    "nodes": {"image": true, "table": true, "taskList": true}, "nestedTasks": true})";
+
+inline content::Budget unlimited() { return {tuning::kLocalConversionBytes, content::kWriteCosts}; }
 
 /// A document as a room has it, with the root "doc".
 struct Replica {
@@ -24,13 +31,13 @@ struct Replica {
     return bytes;
   }
   std::size_t write(Format format, const Value& content) {
-    return bytes_written([&] { write_document(doc, {format, "doc"}, content).or_throw(); });
+    return bytes_written([&] { write_document(doc, {format, "doc"}, content).take_or_throw(); });
   }
   Value read(Format format) const { return read_document(doc, {format, "doc"}).take_or_throw(); }
 
   std::string write_error(Format format, const Value& content) {
     const Bytes before = doc.encode_state_as_update_v1();
-    const Result<void> written = write_document(doc, {format, "doc"}, content);
+    const auto written = write_document(doc, {format, "doc"}, content);
     EXPECT_EQ(doc.encode_state_as_update_v1(), before);
     return written.ok() ? "accepted" : written.error().message();
   }

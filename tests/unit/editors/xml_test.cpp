@@ -5,13 +5,13 @@ namespace syncline::editors::test {
 namespace {
 
 std::string rewritten(std::string_view xml) {
-  const Result<EditorNode> tree = read_xml(xml);
+  const Result<EditorNode> tree = read_xml(xml, unlimited());
   return tree.ok() ? write_xml(*tree).value() : tree.error().message();
 }
 
 TEST(EditorXml, EscapesTextAndAttributes) {
   const std::string xml = R"(<p a="&lt;&amp;&quot;'&#10;">&lt;b&gt; &amp;amp; "😀"&#13;</p>)";
-  const EditorNode element = read_xml(xml).value().children.at(0);
+  const EditorNode element = read_xml(xml, unlimited()).value().children.at(0);
   EXPECT_EQ(element.value["a"], "<&\"'\n");
   EXPECT_EQ(element.children.at(0).text, "<b> &amp; \"😀\"\r");
   EXPECT_EQ(rewritten(xml), xml);
@@ -19,7 +19,7 @@ TEST(EditorXml, EscapesTextAndAttributes) {
 
 TEST(EditorXml, AttributesKeepTheirTypes) {
   const std::string xml = R"(<p a="1" b="1" c="1.10" d="[null]" e="true" y-string="b"></p>)";
-  EXPECT_EQ(read_xml(xml).value().children.at(0).value,
+  EXPECT_EQ(read_xml(xml, unlimited()).value().children.at(0).value,
             Value::parse(R"({"a":1,"b":"1","c":"1.10","d":[null],"e":true})"));
   EXPECT_EQ(rewritten(xml), xml);
 }
@@ -28,7 +28,7 @@ TEST(EditorXml, TellsMarksElementsAndEmbedsApart) {
   const std::string xml =
       R"(<code y-kind="element"><bold y-value="true">a<note y-kind="mark">b</note>)"
       R"(<y-embed y-value="[1]"/></bold></code>)";
-  const EditorNode element = read_xml(xml).value().children.at(0);
+  const EditorNode element = read_xml(xml, unlimited()).value().children.at(0);
   ASSERT_EQ(element.children.size(), 3U);
   EXPECT_EQ(element.children[1].marks,
             (std::vector<Mark>{{"bold", true}, {"note", Value::object()}}));
@@ -61,7 +61,9 @@ TEST(EditorXml, ErrorsNameThePlace) {
 TEST(EditorXml, ALargeMarkAroundManyNodesIsRejected) {
   std::string xml = "<link href='" + std::string(100'000, 'x') + "'>";
   for (int i = 0; i < 1000; ++i) xml += "<br/>";
-  EXPECT_EQ(read_xml(xml + "</link>").error().code(), Code::kTooLarge);
+  EXPECT_EQ(
+      read_xml(xml + "</link>", {std::uint64_t{1} << 29, content::kWriteCosts}).error().code(),
+      Code::kTooLarge);
 }
 
 TEST(EditorXml, ContentThatXmlCannotExpressIsAnError) {
