@@ -22,7 +22,7 @@ export class Client {
    * Connects as a provider with an empty document does, with the protocol `wanted` if the server speaks it.
    * `onClosed` is called when the connection ends.
    */
-  constructor(server: Server, room: string, onClosed: () => void, wanted: Protocol = "hocuspocus") {
+  constructor(server: Server, room: string, onClosed: () => void, wanted: Protocol = "hocuspocus", offersDeflate = false) {
     const { endpoints } = server.kind;
     const endpoint = endpoints.find(({ protocol }) => protocol === wanted) ?? endpoints[0];
     this.#name = endpoint.protocol === "hocuspocus" ? room : null;
@@ -35,7 +35,7 @@ export class Client {
       },
       message: (message) => this.#receive(message, onState),
       closed: onClosed,
-    });
+    }, offersDeflate);
   }
 
   update(update: Uint8Array): void {

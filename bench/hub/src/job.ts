@@ -16,7 +16,7 @@ export interface Run {
   /** Starts the server, or starts it again on the same data. */
   start(): Promise<Server>;
   /** Connects a client, which is closed at the end of the run. It speaks `protocol` if the server does. */
-  connect(room: string, protocol?: Protocol): Client;
+  connect(room: string, protocol?: Protocol, offersDeflate?: boolean): Client;
 }
 
 export interface Job {

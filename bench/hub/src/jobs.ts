@@ -46,6 +46,7 @@ const joins: Job = {
     { title: "CPU for each further join", unit: "ms", charted: true },
     { title: "peak memory in those joins", unit: "MB", charted: true },
     { title: "CPU for an edit and a join after it", unit: "ms" },
+    { title: "CPU for each further join that offers compression", unit: "ms" },
   ],
   async run(run) {
     const { state, edits } = (bigTable ??= table(40_000, JOINS + 1));
@@ -59,8 +60,8 @@ const joins: Job = {
       server = await run.start();
     }
     await server.settle();
-    const joinOnce = async (edited: number) => {
-      const client = run.connect("table");
+    const joinOnce = async (edited: number, offersDeflate = false) => {
+      const client = run.connect("table", undefined, offersDeflate);
       const received = await client.synced;
       assert.ok(Math.abs(received.length - state.length) < 1000, `a state of ${received.length} bytes`);
       assert.equal(countMarkers(received), edited);
@@ -80,7 +81,12 @@ const joins: Job = {
     const edited = await cpuOf(server, async () => {
       for (let i = 1; i <= JOINS; ++i) await editAndJoin(i);
     });
-    return [stores ? first / 1000 : null, further / 1000 / JOINS, stores ? peak / 1e6 : null, edited / 1000 / JOINS];
+    await joinOnce(JOINS + 1, true);
+    const compressed = await cpuOf(server, async () => {
+      for (let i = 0; i < JOINS; ++i) await joinOnce(JOINS + 1, true);
+    });
+    const each = (cpu: number) => cpu / 1000 / JOINS;
+    return [stores ? first / 1000 : null, each(further), stores ? peak / 1e6 : null, each(edited), each(compressed)];
   },
 };
 

@@ -4,6 +4,8 @@ import type { Row } from "./job.js";
 export interface Result extends Row {
   /** The median of each server that can do the work. */
   medians: Record<string, number>;
+  /** Its figure in each round. */
+  samples: Record<string, number[]>;
 }
 
 const COLOURS: Record<string, string> = {
@@ -21,15 +23,24 @@ export function median(numbers: number[]): number {
 
 export const figure = (value: number, unit: string) => `${Number(value.toPrecision(3)).toLocaleString("en-US")} ${unit}`;
 
-/** A Markdown table: each server's median, then Syncline's divided by that of each other server. */
+/** Syncline's median divided by that of `other`, and the range of that ratio over the rounds. */
+function ratio({ medians, samples }: Result, other: string): string {
+  const rounds = samples.syncline.map((own, round) => own / samples[other][round]);
+  const [middle, least, most] = [medians.syncline / medians[other], Math.min(...rounds), Math.max(...rounds)].map((value) =>
+    value.toFixed(value < 0.1 ? 3 : 2),
+  );
+  return `${middle} (${least} to ${most})`;
+}
+
+/** A Markdown table: each server's median, then Syncline's ratio to each other server. */
 export function markdown(results: Result[], servers: string[]): string {
   const others = servers.includes("syncline") ? servers.filter((name) => name !== "syncline") : [];
   const line = (cells: string[]) => `| ${cells.join(" | ")} |`;
-  const rows = results.map(({ title, unit, medians }) =>
+  const rows = results.map((result) =>
     line([
-      title,
-      ...servers.map((name) => (name in medians ? figure(medians[name], unit) : "")),
-      ...others.map((name) => (name in medians ? (medians.syncline / medians[name]).toFixed(2) : "")),
+      result.title,
+      ...servers.map((name) => (name in result.medians ? figure(result.medians[name], result.unit) : "")),
+      ...others.map((name) => (name in result.medians ? ratio(result, name) : "")),
     ]),
   );
   const heads = [...servers, ...others.map((name) => `÷ ${name}`)];

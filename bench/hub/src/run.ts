@@ -68,12 +68,12 @@ async function runOnce(job: Job, kind: ServerKind, seconds: number): Promise<(nu
   let abort: (error: Error) => void;
   const aborted = new Promise<never>((_, reject) => (abort = reject));
   const timer = setTimeout(() => abort(new Error(`${kind.name} did not finish in time`)), RUN_TIMEOUT_MS + 2000 * seconds);
-  const connect = (room: string, protocol?: Protocol) => {
+  const connect = (room: string, protocol?: Protocol, offersDeflate?: boolean) => {
     const to = server as Server;
     const onClosed = () => {
       if (!to.stopped) abort(new Error(`${kind.name} closed a connection to ${room}`));
     };
-    const client = new Client(to, room, onClosed, protocol);
+    const client = new Client(to, room, onClosed, protocol, offersDeflate);
     clients.push(client);
     return client;
   };
@@ -99,7 +99,7 @@ function machine(): string {
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 const { rounds, seconds, jobNames, kinds } = options();
 mkdirSync(OUTPUT, { recursive: true });
-const results: (Result & { samples: Record<string, number[]> })[] = [];
+const results: Result[] = [];
 for (const name of jobNames) {
   console.error(`bench: ${name}`);
   const samples = jobs[name].rows.map((): Record<string, number[]> => ({}));

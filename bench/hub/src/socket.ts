@@ -1,9 +1,11 @@
 // A minimal WebSocket client. It costs less CPU time than `ws`, which leaves the cores to the server.
 import { connect, type Socket } from "node:net";
+import { constants, inflateRawSync } from "node:zlib";
 
 const BINARY = 2;
 const PING = 9;
 const PONG = 10;
+const COMPRESSED = 0x40;
 
 /** Shared by all sockets, so that a read allocates nothing. */
 const readBuffer = Buffer.alloc(256 * 1024);
@@ -20,6 +22,7 @@ export class WebSocketClient {
     port: number,
     path: string,
     private readonly events: { open(): void; message(bytes: Buffer): void; closed(): void },
+    offersDeflate = false,
   ) {
     this.#socket = connect({
       host: "127.0.0.1",
@@ -35,6 +38,7 @@ export class WebSocketClient {
     });
     this.#socket.write(
       `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n` +
+        (offersDeflate ? "Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits\r\n" : "") +
         "Sec-WebSocket-Key: c3luY2xpbmUtYmVuY2gtMQ==\r\nSec-WebSocket-Version: 13\r\n\r\n",
     );
     this.#socket.on("error", () => {}).on("close", () => events.closed());
@@ -85,8 +89,10 @@ export class WebSocketClient {
       if (left < this.#needed) return at;
       const payload = bytes.subarray(at + header, at + this.#needed);
       const opcode = bytes[at] & 0x0f;
+      const isCompressed = (bytes[at] & COMPRESSED) !== 0;
       at += this.#needed;
-      if (opcode === BINARY) this.events.message(payload);
+      if (opcode === BINARY)
+        this.events.message(isCompressed ? inflateRawSync(payload, { finishFlush: constants.Z_SYNC_FLUSH }) : payload);
       if (opcode === PING) this.send(payload, PONG);
     }
   }
