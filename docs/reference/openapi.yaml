@@ -89,6 +89,7 @@ paths:
       summary: Read a whole root
       parameters:
         - $ref: "#/components/parameters/readAs"
+        - $ref: "#/components/parameters/editor"
         - $ref: "#/components/parameters/at"
       responses:
         "200": {$ref: "#/components/responses/Content"}
@@ -99,6 +100,7 @@ paths:
       summary: Write a whole root
       parameters:
         - $ref: "#/components/parameters/writeAs"
+        - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "204": {$ref: "#/components/responses/Done"}
@@ -121,6 +123,7 @@ paths:
       summary: Read a value
       parameters:
         - $ref: "#/components/parameters/readAs"
+        - $ref: "#/components/parameters/editor"
         - $ref: "#/components/parameters/at"
       responses:
         "200": {$ref: "#/components/responses/Content"}
@@ -131,6 +134,7 @@ paths:
       summary: Write a value; a final "-" in the pointer appends to a list
       parameters:
         - $ref: "#/components/parameters/writeAs"
+        - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "204": {$ref: "#/components/responses/Done"}
@@ -589,6 +593,11 @@ components:
       in: query
       description: An editor's format, or how to store the value
       schema: {type: string, enum: [prosemirror, delta, xml, slate, markdown, text, replace]}
+    editor:
+      name: editor
+      in: query
+      description: The editor's schema for Markdown and HTML; tiptap, prosemirror, milkdown or a JSON description
+      schema: {type: string}
     ifMatch: {name: If-Match, in: header, schema: {type: string}}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}}
 
