@@ -11,6 +11,8 @@ import { Server, serverKinds, type ServerKind } from "./servers.js";
 
 const OUTPUT = "build/bench";
 const ROUND_TIMEOUT_MS = 600_000;
+/** For two minutes after a hub joins, objects move to it, which disconnects their clients. */
+const SETTLE_MS = 125_000;
 
 const { values: options } = parseArgs({
   options: {
@@ -39,6 +41,7 @@ async function measureSyncline(folder: string) {
   const nats = await NatsCluster.start(options.nats, folder);
   const hubs = await startPair(syncline, folder, (i) => ["--cluster", nats.urls(i)]);
   for (const { port } of hubs) while (!(await fetch(`http://127.0.0.1:${port}/readyz`)).ok) await sleep(100);
+  await sleep(SETTLE_MS);
   const deployment = { hubs, brokers: nats.servers };
   const figures = {
     single: await oneAtATime(deployment),
