@@ -87,8 +87,12 @@ Tokens ids_in(const FlatSequence& flat, std::size_t begin, std::size_t end) {
   return ids;
 }
 
+/// Whether the attributes of XML elements are features.
+enum class WithAttributes { kNo, kYes };
+
 /// Adds the words and values in `node`, as tokens at the offset `owner`.
-void add_features(const ContentNode& node, std::size_t owner, Tokens& features) {
+void add_features(const ContentNode& node, std::size_t owner, WithAttributes attributes,
+                  Tokens& features) {
   if (node.kind == ContentNode::Kind::kCharacters) {
     for (std::string_view rest = node.text; !rest.empty();) {
       const std::string_view word = rest.substr(0, word_bytes(rest));
@@ -100,16 +104,17 @@ void add_features(const ContentNode& node, std::size_t owner, Tokens& features) 
   }
   // The order of entries differs between documents.
   std::vector<const ContentNode*> entries;
-  for (const ContentNode& entry : node.entries) entries.push_back(&entry);
+  if (attributes == WithAttributes::kYes || !node.is(TypeKind::kXmlElement))
+    for (const ContentNode& entry : node.entries) entries.push_back(&entry);
   std::ranges::sort(entries, {}, &ContentNode::key);
-  for (const ContentNode* entry : entries) add_features(*entry, owner, features);
-  for (const ContentNode& child : node.children) add_features(child, owner, features);
+  for (const ContentNode* entry : entries) add_features(*entry, owner, attributes, features);
+  for (const ContentNode& child : node.children) add_features(child, owner, attributes, features);
 }
 
-Tokens features_of(const FlatSequence& flat, const Tokens& types) {
+Tokens features_of(const FlatSequence& flat, const Tokens& types, WithAttributes attributes) {
   Tokens features;
   for (const std::size_t offset : types.offsets)
-    add_features(flat.child_at(offset), offset, features);
+    add_features(flat.child_at(offset), offset, attributes, features);
   return features;
 }
 
@@ -268,17 +273,28 @@ class Aligner {
   void by_id(Match begin, Match end) {
     const std::vector<CommonSpan> same =
         equal_tokens(ids_in(from_, begin.from, end.from), ids_in(to_, begin.to, end.to));
-    accept(begin, end, same, &Aligner::by_similarity);
+    accept(begin, end, same, &Aligner::by_content);
   }
 
-  void by_similarity(Match begin, Match end) {
+  /// A task that was ticked is still the one with its text, and not another ticked one.
+  void by_content(Match begin, Match end) {
+    if (!from_.child_at(begin.from).is(TypeKind::kXmlElement)) return by_attributes(begin, end);
+    by_similarity(begin, end, WithAttributes::kNo, &Aligner::by_attributes);
+  }
+
+  void by_attributes(Match begin, Match end) {
+    by_similarity(begin, end, WithAttributes::kYes, &Aligner::by_kind);
+  }
+
+  void by_similarity(Match begin, Match end, WithAttributes attributes, Stage next) {
     const Tokens from = types_in(from_, begin.from, end.from);
     const Tokens to = types_in(to_, begin.to, end.to);
     if (from.offsets.empty() || to.offsets.empty()) return by_ends(begin, end);
     if (from.offsets.size() == 1 && to.offsets.size() == 1)
       return accept(begin, end, equal_tokens(from, to), &Aligner::by_ends);
     std::vector<SimilarPair> pairs;
-    for (const CommonSpan feature : equal_tokens(features_of(from_, from), features_of(to_, to))) {
+    for (const CommonSpan feature :
+         equal_tokens(features_of(from_, from, attributes), features_of(to_, to, attributes))) {
       if (!holds(feature)) continue;
       if (pairs.empty() || pairs.back().offsets.from != feature.from ||
           pairs.back().offsets.to != feature.to)
@@ -287,7 +303,7 @@ class Aligner {
     }
     std::vector<CommonSpan> similar;
     for (const Match pair : heaviest_pairs(pairs)) similar.push_back({pair.from, pair.to, 1});
-    accept(begin, end, similar, &Aligner::by_kind);
+    accept(begin, end, similar, next);
   }
 
   /// A rewritten paragraph stays the same paragraph. Maps with nothing in common are different
