@@ -77,7 +77,7 @@ void AuthorizationRequests::expire_waiting() {
     for (; !queue.empty() && is_late(queue.front()); queue.pop_front())
       late.push_back(std::move(queue.front().done));
   std::erase_if(waiting_, [](const auto& of) { return of.second.empty(); });
-  if (!late.empty() && settings_)
+  if (!late.empty() && settings_ && failures_ == 0)
     log_.warning("late",
                  "auth.authorize_url cannot keep up, so access is denied: raise "
                  "auth.authorize_cache or auth.authorize_concurrency if it is healthy");
@@ -135,7 +135,11 @@ void AuthorizationRequests::on_response(std::uint64_t id,
   if (pause) {
     // Even "Retry-After: 0" must not cause a loop.
     const Duration least = with_jitter(tuning::kAuthorizationPauseFirst, random_);
-    paused_until_ = std::max(paused_until_, clock_.now() + *pause + least);
+    const Duration obeyed = std::min(*pause, tuning::kAuthorizationRetryAfterMost);
+    paused_until_ = std::max(paused_until_, clock_.now() + obeyed + least);
+    log_.warning("pause", "auth.authorize_url answered " + std::to_string(response->status) +
+                              ", so its requests pause for " +
+                              std::to_string(obeyed / std::chrono::seconds(1)) + " s");
     std::deque<Waiting>& queue = waiting_[running.waiting.question.identity];
     const auto place = std::ranges::upper_bound(queue, running.waiting.since, {}, &Waiting::since);
     queue.insert(place, std::move(running.waiting));
@@ -147,7 +151,7 @@ void AuthorizationRequests::on_response(std::uint64_t id,
   // The message of a network error may contain a duration, and would then never repeat.
   log_.warning(response.ok() ? cause.message() : std::string(cause.reason()),
                "auth.authorize_url failed, so access is denied: " + cause.message());
-  running.waiting.done(unanswered("did not answer"));
+  running.waiting.done(unanswered("gave no valid answer"));
 }
 
 void AuthorizationRequests::speed_up(Duration started) {

@@ -119,13 +119,18 @@ TEST_F(AuthorizationPace, AShortRetryAfterFailsNoQuestion) {
 
 TEST_F(AuthorizationPace, ALongRetryAfterFailsQuestionsAtOnce) {
   status_ = 503;
-  retry_after_ = "60";
+  retry_after_ = "3600";
   ask(1, "ann");
   executor_.advance(1s);
   ask(1, "bea");
   executor_.advance(1s);
   EXPECT_EQ(failed_, 2);
   EXPECT_EQ(sent_, 1);
+  status_ = 200;
+  executor_.advance(tuning::kAuthorizationRetryAfterMost);
+  ask(1, "bea");
+  executor_.advance(1s);
+  EXPECT_EQ(granted_["bea"], 1);
 }
 
 }  // namespace
