@@ -30,9 +30,11 @@ std::optional<FrontMatter> find_front_matter(std::string_view markdown) {
   const auto* const syntax =
       std::ranges::find(kFrontMatterSyntaxes, take_line(rest), &FrontMatterSyntax::fence);
   const std::string_view inside = rest;
-  if (syntax == kFrontMatterSyntaxes.end() ||
-      take_line(rest).find_first_of(syntax->signs) == std::string_view::npos)
-    return std::nullopt;
+  if (syntax == kFrontMatterSyntaxes.end()) return std::nullopt;
+  const std::string_view first = take_line(rest);
+  if (first == syntax->fence)
+    return FrontMatter{syntax->language, "", markdown.size() - rest.size()};
+  if (first.find_first_of(syntax->signs) == std::string_view::npos) return std::nullopt;
   while (!rest.empty()) {
     const std::string_view content = inside.substr(0, inside.size() - rest.size() - 1);
     if (take_line(rest) == syntax->fence)
@@ -46,7 +48,7 @@ std::optional<std::string> write_front_matter(std::string_view language, std::st
       std::ranges::find(kFrontMatterSyntaxes, language, &FrontMatterSyntax::language);
   if (syntax == kFrontMatterSyntaxes.end()) return std::nullopt;
   const std::string fence(syntax->fence);
-  std::string text = fence + '\n' + std::string(content) + '\n' + fence;
+  std::string text = fence + '\n' + std::string(content) + (content.empty() ? "" : "\n") + fence;
   const std::optional<FrontMatter> found = find_front_matter(text);
   if (!found || found->content != content) return std::nullopt;
   return text;

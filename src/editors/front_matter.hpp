@@ -17,8 +17,8 @@ struct FrontMatter {
   std::size_t bytes = 0;
 };
 
-/// Returns nullopt unless the second line of `markdown` has a key or a comment, since "---" may
-/// also be a rule.
+/// Returns nullopt unless the second line of `markdown` has a key, a comment or the closing fence,
+/// since "---" may also be a rule.
 std::optional<FrontMatter> find_front_matter(std::string_view markdown);
 
 /// Returns nullopt unless find_front_matter() would give back this language and content.

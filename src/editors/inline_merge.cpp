@@ -118,7 +118,7 @@ class InlineMerge {
       out_.append(std::move(node));
       to_ += bytes;
       kept_ = nullptr;
-    } else if (!is_standard) {
+    } else if (!is_standard && kind_of(*part.source) != NodeKind::kHardBreak) {
       return not_in_markdown(*part.source);
     }
     advance(bytes);

@@ -96,7 +96,9 @@ class MarkdownFit {
       add_inline(make_text(alt.empty() ? address.value_or("") : std::string(alt), {target}), block);
     };
     if (lacks(NodeKind::kImage)) {
-      warnings_.add("the editor has no images, so they became links", source);
+      warnings_.add(link != nullptr ? "the editor has no images, so those in links were left out"
+                                    : "the editor has no images, so they became links",
+                    source);
       return add_label(link != nullptr ? *link : Mark("link", Value::object({{"href", source}})));
     }
     if (safe_url(source, UrlUse::kImage)) {

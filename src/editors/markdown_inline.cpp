@@ -67,7 +67,9 @@ std::string escape_markdown(std::string_view text, std::string_view special) {
 /// Escapes what would begin a block.
 void escape_line_start(std::string& text) {
   const std::size_t digits = text.find_first_not_of("0123456789");
-  if (digits == std::string::npos) return;
+  // "#tag" is no heading.
+  const bool is_tag = text.starts_with('#') && is_alphanumeric(text, 1);
+  if (digits == std::string::npos || is_tag) return;
   if (std::string_view(digits > 0 ? ".)" : "#-+=>:").find(text[digits]) != std::string_view::npos)
     text.insert(digits, "\\");
 }

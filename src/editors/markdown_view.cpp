@@ -30,7 +30,12 @@ EditorNode view_of_label(std::string_view label, const std::vector<Mark>& marks)
 }
 
 EditorNode view_of_inline(const EditorNode& node) {
-  if (kind_of(node) == NodeKind::kHardBreak) return make_node(NodeKind::kHardBreak);
+  if (kind_of(node) == NodeKind::kHardBreak) {
+    // Milkdown keeps the soft breaks of its input as such nodes, and shows them as spaces.
+    const Value* const is_soft = node.value.find("isInline");
+    return is_soft != nullptr && *is_soft == Value(true) ? make_text(" ")
+                                                         : make_node(NodeKind::kHardBreak);
+  }
   if (kind_of(node) != NodeKind::kImage) return view_of_label(text_in(node), node.marks);
   const std::optional<std::string> source = safe_url(string_in(node.value, "src"), UrlUse::kImage);
   if (!source) return view_of_label(string_in(node.value, "alt"), {});

@@ -38,6 +38,7 @@ class MarkdownWrite {
     SYNCLINE_TRY_ASSIGN(merged, merge(std::move(stored), std::move(wanted), vocabulary));
     SYNCLINE_TRY(guessed.check(merged, vocabulary, warnings_));
     if (schema != nullptr) {
+      if (merged.children.empty()) merged.children.push_back(make_node(NodeKind::kParagraph));
       remove_excluded_marks(merged, *schema, warnings_);
       schema->to_own_names(merged);
     }

@@ -8,6 +8,7 @@
 #include "content/tree.hpp"
 #include "content/tuning.hpp"
 #include "crdt/inspect.hpp"
+#include "editors/editor_schema.hpp"
 #include "encoding/json.hpp"
 
 namespace syncline::editors {
@@ -90,10 +91,14 @@ bool fits(Holds holds, Format format) {
 }
 
 /// The root names that editors and their documentation use. New documents get the first.
-std::span<const std::string_view> usual_roots(Format format) {
+std::span<const std::string_view> usual_roots(const DocumentPlace& place) {
   static constexpr std::array<std::string_view, 4> kNames = {"default", "prosemirror", "quill",
                                                              "content"};
   const std::span names(kNames);
+  const Format format = place.format;
+  if (!place.editor.empty())
+    if (const Result<EditorSchema> schema = EditorSchema::parse(place.editor); schema.ok())
+      return names.subspan(schema->base == Editor::kTiptap ? 0 : 1, 1);
   if (format == Format::kDelta) return names.subspan(2, 1);
   if (format == Format::kSlate) return names.subspan(3, 1);
   return names.first(format == Format::kProseMirror || format == Format::kXml ? 2 : 3);
@@ -124,8 +129,9 @@ std::string list_roots(const crdt::Doc& doc) {
   return list;
 }
 
-Result<std::string> choose_root(const crdt::Doc& doc, Format format, Purpose purpose) {
-  const std::span<const std::string_view> usual = usual_roots(format);
+Result<std::string> choose_root(const crdt::Doc& doc, const DocumentPlace& place, Purpose purpose) {
+  const Format format = place.format;
+  const std::span<const std::string_view> usual = usual_roots(place);
   const auto unusual = [usual](const std::string& name) {
     return std::ranges::find(usual, name) == usual.end();
   };
@@ -214,7 +220,7 @@ Result<FoundDocument> find_document(const crdt::Doc& doc, const DocumentPlace& p
   if (found.root.empty() && !place.path.empty()) {
     found.root = "data";
   } else if (found.root.empty()) {
-    SYNCLINE_TRY_ASSIGN(chosen, choose_root(doc, place.format, purpose));
+    SYNCLINE_TRY_ASSIGN(chosen, choose_root(doc, place, purpose));
     found.root = std::move(chosen);
   }
   found.label = "root " + quoted_name(found.root);

@@ -1,6 +1,7 @@
 #include "adapters/cmark/foreign_syntax.hpp"
 
-#include <string>
+#include <algorithm>
+#include <optional>
 
 namespace syncline::adapters {
 namespace {
@@ -33,22 +34,47 @@ bool has_formula(std::string_view line) {
   return false;
 }
 
+/// The address in a line that has only a link definition, after the markers of its containers.
+std::optional<std::string_view> address_defined_by(std::string_view line) {
+  const auto skip = [&line](std::size_t bytes) {
+    line.remove_prefix(std::min(bytes, line.size()));
+  };
+  skip(line.find_first_not_of(" \t>-+*.)0123456789"));
+  const std::size_t close = line.find(']');
+  if (!line.starts_with('[') || close == kNowhere || !line.substr(close).starts_with("]:"))
+    return std::nullopt;
+  skip(line.find_first_not_of(" \t", close + 2));
+  const bool is_enclosed = line.starts_with('<');
+  skip(is_enclosed ? 1 : 0);
+  const std::string_view address = line.substr(0, line.find_first_of(is_enclosed ? ">" : " \t"));
+  skip(line.find_first_not_of(" \t>", address.size()));
+  const bool ends = line.empty() || line.find_first_of("\"'(") == 0;
+  return ends && !address.empty() ? std::optional(address) : std::nullopt;
+}
+
 }  // namespace
 
-void warn_of_foreign_syntax(std::string_view line, editors::Warnings& warnings) {
+void ForeignSyntax::check_line(std::string_view line) {
   if (line.find_first_of("[$") == kNowhere) return;
+  if (const auto address = address_defined_by(line)) definitions_.emplace_back(*address, line);
   const std::string text = without_literals(line);
   const std::size_t start = std::min(text.find_first_not_of(" \t>"), text.size());
   const std::string_view content = std::string_view(text).substr(start);
   if (content.starts_with("[^") && content.find("]:") != kNowhere)
-    warnings.add("footnotes are not supported, and became text or links", line);
+    warnings_.add("footnotes are not supported, and were read as Markdown", line);
   if (content.starts_with("[!") && !content.starts_with("[![") && text.find('>') < start)
-    warnings.add("callouts are not supported, and became quotes", line);
+    warnings_.add("callouts are not supported, and became quotes", line);
   if (const std::size_t open = text.find("[[");
       open != kNowhere && text.find("]]", open) != kNowhere)
-    warnings.add("wiki links are not supported, and became text", line);
+    warnings_.add("wiki links are not supported, and became text", line);
   if (has_formula(text))
-    warnings.add("formulas are not supported, and were read as Markdown", line);
+    warnings_.add("formulas are not supported, and were read as Markdown", line);
+}
+
+void ForeignSyntax::check_definitions() const {
+  for (const auto& [address, line] : definitions_)
+    if (!used_.contains(address))
+      warnings_.add("a link definition that nothing uses was left out", line);
 }
 
 std::size_t cells_in_row(std::string_view row) {

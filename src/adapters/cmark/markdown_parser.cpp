@@ -73,7 +73,8 @@ class TreeBuilder {
   Result<EditorNode> run(cmark_node* document) && {
     EditorNode tree;
     SYNCLINE_TRY(add_blocks(document, tree, 0));
-    while (!lines_.at_end()) warn_of_foreign_syntax(lines_.next(), warnings_);
+    while (!lines_.at_end()) foreign_.check_line(lines_.next());
+    foreign_.check_definitions();
     return tree;
   }
 
@@ -131,7 +132,7 @@ class TreeBuilder {
   /// for syntax that CommonMark lacks.
   std::string_view line_at(int number) {
     while (lines_.count() <= parse_.line_index(number) && !lines_.at_end())
-      warn_of_foreign_syntax(lines_.next(), warnings_);
+      foreign_.check_line(lines_.next());
     return lines_.last();
   }
 
@@ -145,8 +146,7 @@ class TreeBuilder {
       if (info != editors::language_of(block))
         warnings_.add("a code block keeps only the name of its language", info);
       const std::size_t first = parse_.line_index(cmark_node_get_start_line(node));
-      while (lines_.count() < first && !lines_.at_end())
-        warn_of_foreign_syntax(lines_.next(), warnings_);
+      while (lines_.count() < first && !lines_.at_end()) foreign_.check_line(lines_.next());
       while (lines_.count() <= parse_.line_index(cmark_node_get_end_line(node)) && !lines_.at_end())
         lines_.next();
     } else if (kind == NodeKind::kTable) {
@@ -209,6 +209,7 @@ class TreeBuilder {
          node = cmark_node_next(node)) {
       const std::string_view type = cmark_node_get_type_string(node);
       const std::string_view literal = or_empty(cmark_node_get_literal(node));
+      if (type == "image" || type == "link") foreign_.add_use(or_empty(cmark_node_get_url(node)));
       if (type == "image") {
         EditorNode description = make_node(NodeKind::kParagraph);
         SYNCLINE_TRY(add_inlines(node, description, depth + 1));
@@ -283,6 +284,7 @@ class TreeBuilder {
   const BoundedParse& parse_;
   content::Budget budget_;
   editors::Warnings& warnings_;
+  ForeignSyntax foreign_{warnings_};
   std::vector<Mark> marks_;
 };
 

@@ -318,10 +318,9 @@ Result<Bytes> rehearse_edit(const crdt::Doc& doc, const bus::Edit& edit,
 }
 
 Result<std::string> root_to_edit(const crdt::Doc& doc, const bus::Edit& edit) {
-  const auto format = editors::format_of_kind(edit.kind);
-  if (!format) return edit.root;
-  SYNCLINE_TRY_ASSIGN(found,
-                      editors::find_document(doc, {*format, edit.root}, editors::Purpose::kWrite));
+  if (!editors::format_of_kind(edit.kind)) return edit.root;
+  SYNCLINE_TRY_ASSIGN(place, document_place(edit.kind, edit.root, ""));
+  SYNCLINE_TRY_ASSIGN(found, editors::find_document(doc, place, editors::Purpose::kWrite));
   return std::move(found.root);
 }
 

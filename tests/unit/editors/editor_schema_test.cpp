@@ -62,7 +62,8 @@ TEST_F(MarkdownEditor, WhatTheEditorLacksKeepsItsTextAndAddresses) {
   EXPECT_EQ(
       markdown(),
       "[logo](a.png) [ci](/ci) [run](/run) `stop`\n\n- \\[x\\] done\n\na \\| b\n\n*1* \\| 2\n");
-  for (const char* problem : {"no images", "cannot combine", "no tasks", "no tables"})
+  for (const char* problem :
+       {"became links", "those in links", "cannot combine", "no tasks", "no tables"})
     EXPECT_CONTAINS(warnings, problem);
 }
 
@@ -134,6 +135,34 @@ TEST_F(MarkdownEditor, MilkdownsCheckboxIsAnAttribute) {
   EXPECT_EQ(&page_.at({0, 0}), first);
 }
 
+TEST_F(MarkdownEditor, ATickedTaskKeepsItsTyping) {
+  write("- [x] Rent\n- [ ] Milk\n- [ ] Eggs\n", "milkdown");
+  Replica bea(2);
+  bea.receive(page_);
+  crdt::Text(bea.at({0, 1, 0, 0})).insert(4, "shake");
+  write("- [x] Milk\n- [ ] Eggs\n", "milkdown");
+  page_.receive(bea);
+  EXPECT_EQ(markdown(), "- [x] Milkshake\n- [ ] Eggs\n");
+}
+
+TEST_F(MarkdownEditor, MilkdownsSoftBreakIsASpace) {
+  const std::string stored =
+      R"(<paragraph>one<hardbreak isInline="true"></hardbreak>two</paragraph>)";
+  store(stored);
+  EXPECT_EQ(markdown(), "one two\n");
+  write("one\ntwo\n", "milkdown");
+  EXPECT_EQ(xml(), stored);
+  write("onetwo\n", "milkdown");
+  EXPECT_EQ(xml(), "<paragraph>onetwo</paragraph>");
+}
+
+TEST_F(MarkdownEditor, ANewDocumentGoesToTheEditorsRootAndIsNeverEmpty) {
+  root_ = "";
+  write("", "milkdown");
+  root_ = "prosemirror";
+  EXPECT_EQ(xml(), "<paragraph></paragraph>");
+}
+
 TEST_F(MarkdownEditor, ATableWithAPictureCanBeRewritten) {
   write("| state | n |\n| - | - |\n| ![ok](ok.png) done | 1 |\n", kFullTiptap);
   write("| state | n |\n| - | - |\n| all ![ok](no.png) open | 2 |\n", kFullTiptap);
@@ -149,8 +178,8 @@ TEST_F(MarkdownEditor, AHiddenMarkOutranksCode) {
 TEST_F(MarkdownEditor, CommonFilesKeepTheirMeaning) {
   for (const std::string text :
        {"---\ntitle: Shed\ntags: [a, b]\n---\n\nBuy timber.\n", "+++\ntitle = 'Shed'\n+++\n",
-        "See https://example.org/~ann/_a_1?v=7&t=30 first.\n", "From $5 to $6 in `[[a]] $b_c$`.\n",
-        "```\n[[a]] $$\n```\n"}) {
+        "---\n---\n\n#tag\n", "See https://example.org/~ann/_a_1?v=7&t=30 first.\n",
+        "From $5 to $6 in `[[a]] $b_c$`.\n", "```\n[[a]] $$\n```\n"}) {
     EXPECT_EQ(write(text, "milkdown"), "") << text;
     EXPECT_EQ(markdown(), text);
   }
@@ -175,6 +204,7 @@ TEST_F(MarkdownEditor, WhatIsNotKeptIsAWarning) {
            {"```js title=a.js\nb\n```", "only the name"},
            {"[a](javascript:b)", "unsafe address"},
            {"![a](data:image/svg+xml,b)", "unsafe address"},
+           {"[a]\n\n[a]: /a\n- [10:30]: standup", R"(nothing uses was left out: "- [10:30])"},
            {"[](/a)", "without text"},
            {"https://example.org/__init__.py", "bare address"}})
     EXPECT_CONTAINS(write(text, "milkdown"), warning);
