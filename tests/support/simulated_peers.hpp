@@ -190,7 +190,7 @@ class SimulatedPeer {
     const Value update = command("export", Value::object({{"url", url}})).take_or_throw();
     crdt::Doc doc({});
     doc.apply(crdt::decode_update_v1(update.binary()).value(), {}, crdt::Relay::kNo);
-    return room::read_reply(doc, {}).take_or_throw();
+    return room::read_reply(doc, {}, room::kConversionBytes).take_or_throw();
   }
 
   /// Whether `text` is anywhere on the disk.
