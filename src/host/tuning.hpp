@@ -160,7 +160,8 @@ inline constexpr Duration kAuthorizationQuickAnswer = seconds(1);
 /// less up to half of it as jitter. A waiting question sees at least one attempt.
 inline constexpr Duration kAuthorizationPauseFirst = milliseconds(250);
 inline constexpr Duration kAuthorizationPauseMost = seconds(4);
-/// The longest Retry-After that is obeyed, since nobody gets in meanwhile. Past it: this value.
+/// The longest Retry-After that the hub obeys, since it admits no new client meanwhile. Past it:
+/// this value.
 inline constexpr Duration kAuthorizationRetryAfterMost = seconds(60);
 /// How often expired answers are removed.
 inline constexpr Duration kAuthorizationSweep = seconds(10);
