@@ -5,6 +5,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <deque>
 
 #include "adapters/asio/executor_core.hpp"
 #include "adapters/asio/tuning.hpp"
@@ -106,7 +107,7 @@ void ExecutorCore::schedule() {
 }
 
 void ExecutorCore::drain() {
-  std::deque<std::function<void()>> tasks;
+  std::vector<std::function<void()>> tasks;
   {
     const std::lock_guard lock(queue_mutex_);
     tasks.swap(queue_);
@@ -169,7 +170,7 @@ void ExecutorCore::run_timers() {
 
 void ExecutorCore::close() {
   SYNCLINE_CHECK(!inside(), "an executor cannot be closed from one of its own tasks");
-  std::deque<std::function<void()>> dropped;
+  std::vector<std::function<void()>> dropped;
   std::vector<std::shared_ptr<Flushable>> unsent;
   decltype(timers) cancelled;
   const Turn turn(*this);

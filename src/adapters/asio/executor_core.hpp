@@ -6,7 +6,6 @@
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <condition_variable>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -150,7 +149,7 @@ struct ExecutorCore final : Executor::Lock, std::enable_shared_from_this<Executo
 
   std::mutex queue_mutex_;
   // Under the queue's mutex.
-  std::deque<std::function<void()>> queue_;
+  std::vector<std::function<void()>> queue_;
   bool draining_ = false;  // a drain is posted or running
   bool wanted_ = false;    // there is more for it to do
   bool ended_ = false;     // closed: what is posted now would keep its captures forever

@@ -123,13 +123,21 @@ class StreamCore final : public Flushable, public std::enable_shared_from_this<S
   }
 
   std::optional<SendRing::Send> only_send() override {
-    if (closed_ || awaiting_writable_ || first_ + 1 != chunks_.size()) return std::nullopt;
+    if (closed_ || awaiting_writable_ || queued_ == 0 || first_ + 1 != chunks_.size())
+      return std::nullopt;
     return SendRing::Send{.socket = static_cast<std::intptr_t>(socket_.native_handle()),
                           .bytes = chunks_[first_].bytes().subspan(sent_of_first_)};
   }
 
   void consume(std::size_t sent) override {
     queued_ -= sent;
+    // The next small message needs no allocation.
+    if (queued_ == 0 && chunks_.capacity() == 1 && chunks_.size() == 1 &&
+        chunks_[0].own.capacity() == tuning::kChunkBytes) {
+      chunks_[0].own.clear();
+      sent_of_first_ = 0;
+      return;
+    }
     sent += sent_of_first_;
     while (first_ < chunks_.size() && sent >= chunks_[first_].bytes().size()) {
       sent -= chunks_[first_].bytes().size();

@@ -85,19 +85,19 @@ class CallQueue {
     changed_.notify_one();
   }
   /// Waits for calls and takes all there are; none: stopped, and nothing is left.
-  std::deque<Call> take() {
+  std::vector<Call> take() {
     std::unique_lock lock(mutex_);
     changed_.wait(lock, [this] { return stopped_ || !calls_.empty(); });
     return std::exchange(calls_, {});
   }
   /// Like take(), but also returns none once `deadline` has passed.
-  std::deque<Call> take_until(std::chrono::steady_clock::time_point deadline) {
+  std::vector<Call> take_until(std::chrono::steady_clock::time_point deadline) {
     std::unique_lock lock(mutex_);
     changed_.wait_until(lock, deadline, [this] { return stopped_ || !calls_.empty(); });
     return std::exchange(calls_, {});
   }
   /// Takes what there is.
-  std::deque<Call> take_now() {
+  std::vector<Call> take_now() {
     const std::lock_guard lock(mutex_);
     return std::exchange(calls_, {});
   }
@@ -109,7 +109,7 @@ class CallQueue {
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::deque<Call> calls_;
+  std::vector<Call> calls_;
   bool stopped_ = false;
 };
 

@@ -105,7 +105,7 @@ void Writer::run() {
   for (;;) {
     const bool stopping = calls_.stopped();
     const std::optional<Upkeep::Time> due = distrusted_ ? std::nullopt : upkeep_.due();
-    std::deque<WriteCall> calls = due ? calls_.take_until(*due) : calls_.take();
+    std::vector<WriteCall> calls = due ? calls_.take_until(*due) : calls_.take();
     if (calls.empty() && stopping) break;
     const std::optional<CommitPacer::Time> next_commit = pace(calls);
     carry_out(calls);
@@ -116,7 +116,7 @@ void Writer::run() {
   if (!distrusted_) handle_upkeep(upkeep_.on_close());
 }
 
-std::optional<CommitPacer::Time> Writer::pace(const std::deque<WriteCall>& calls) {
+std::optional<CommitPacer::Time> Writer::pace(const std::vector<WriteCall>& calls) {
   if (!pacer_) return std::nullopt;
   for (const WriteCall& call : calls) {
     const auto* const append = std::get_if<AppendCall>(&call);
@@ -126,7 +126,7 @@ std::optional<CommitPacer::Time> Writer::pace(const std::deque<WriteCall>& calls
   return pacer_->begin_commit(std::chrono::steady_clock::now());
 }
 
-void Writer::carry_out(std::deque<WriteCall>& calls) {
+void Writer::carry_out(std::vector<WriteCall>& calls) {
   std::vector<FoldCall> folds;
   std::size_t bytes = 0;
   std::uint64_t writes = 0;

@@ -65,8 +65,8 @@ class Writer {
   Result<void> find_fresh_rows();
   void run();
   /// Returns the time that the commit after that of `calls` has to wait for, if any.
-  std::optional<CommitPacer::Time> pace(const std::deque<WriteCall>& calls);
-  void carry_out(std::deque<WriteCall>& calls);
+  std::optional<CommitPacer::Time> pace(const std::vector<WriteCall>& calls);
+  void carry_out(std::vector<WriteCall>& calls);
 
   void carry_out(AppendCall& call);
   void carry_out(std::vector<FoldCall> folds);
