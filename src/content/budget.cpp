@@ -36,13 +36,10 @@ class TypeMeter {
 
  private:
   bool spend_entries(const TypeState& type) {
-    for (const crdt::KeyMap::Entry& entry : type.map.entries()) {
-      const Item& item = engine_.store[entry.item];
-      if (!item.deleted &&
-          !budget_.spend(size_of_string(engine_.key_text(item.key())) + size_of_item(item)))
-        return false;
-    }
-    return true;
+    return type.map.each_live(engine_.store, [&](const crdt::KeyMap::Entry& entry) {
+      return budget_.spend(size_of_string(engine_.key_text(entry.key)) +
+                           size_of_item(engine_.store[entry.item]));
+    });
   }
 
   bool spend_sequence(const TypeState& type) {

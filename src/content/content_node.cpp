@@ -160,11 +160,11 @@ bool is_plain_list(const ContentNode& node) {
 std::vector<Element> first_members(const Map& map, std::size_t count) {
   const TypeState& state = state_of(map.type());
   std::vector<Element> members;
-  for (const crdt::KeyMap::Entry& entry : state.map.entries()) {
-    if (members.size() == count) break;
+  state.map.each_live(state.engine.store, [&](const crdt::KeyMap::Entry& entry) {
     const Item& item = state.engine.store[entry.item];
-    if (!item.deleted) members.push_back(state.engine.element(item, item.length() - 1));
-  }
+    members.push_back(state.engine.element(item, item.length() - 1));
+    return members.size() < count;
+  });
   return members;
 }
 

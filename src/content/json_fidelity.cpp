@@ -63,8 +63,8 @@ bool json_shows_all_xml(const SharedType& type) {
       waiting.push_back(&engine.type(static_cast<TypeIndex>(item.content())));
       return json_shows_item(parent, item, waiting.back());
     };
-    for (const KeyMap::Entry& entry : parent.map.entries())
-      if (!shown(entry.item)) return false;
+    const auto is_shown = [&](const KeyMap::Entry& entry) { return shown(entry.item); };
+    if (!parent.map.each_live(engine.store, is_shown)) return false;
     for (Ref ref = parent.first; ref != kNone; ref = engine.store[ref].right)
       if (!shown(ref)) return false;
   }

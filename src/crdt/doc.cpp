@@ -260,11 +260,10 @@ SharedType* Map::type_at(std::string_view key) const {
 std::vector<std::string> Map::keys() const {
   const TypeState& state = state_of(*type_);
   std::vector<std::string> result;
-  for (const KeyMap::Entry& entry : state.map.entries()) {
-    if (state.engine.value_of(state, entry.key) != kNone) {
-      result.emplace_back(state.engine.key_text(entry.key));
-    }
-  }
+  state.map.each_live(state.engine.store, [&](const KeyMap::Entry& entry) {
+    result.emplace_back(state.engine.key_text(entry.key));
+    return true;
+  });
   return result;
 }
 

@@ -145,8 +145,10 @@ void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const Uni
   Engine& engine = inside(doc);
   const TypeState* found = find_type(engine, type);
   if (found == nullptr) return;
-  for (const KeyMap::Entry& entry : found->map.entries())
-    if (!engine.store[entry.item].deleted) visit(describe(engine, entry.item));
+  found->map.each_live(engine.store, [&](const KeyMap::Entry& entry) {
+    visit(describe(engine, entry.item));
+    return true;
+  });
   for (Ref ref = found->first; ref != kNone; ref = engine.store[ref].right)
     if (!engine.store[ref].deleted) visit(describe(engine, ref));
 }
@@ -170,11 +172,8 @@ RootContent content_of_root(const Doc& doc, std::string_view name) {
   if (root == nullptr) return {};
   RootContent content{.kind = kind_of_sequence(engine, root->first),
                       .had_sequence = root->first != kNone};
-  for (const KeyMap::Entry& entry : root->map.entries()) {
-    content.had_keys = true;
-    content.has_keys = !engine.store[entry.item].deleted;
-    if (content.has_keys) break;
-  }
+  content.had_keys = !root->map.entries().empty();
+  content.has_keys = root->members > 0;
   // Texts and XML elements have keys too: their attributes.
   if (content.kind == TypeKind::kUntyped && content.has_keys) content.kind = TypeKind::kMap;
   return content;

@@ -157,17 +157,19 @@ Value Engine::to_json(const TypeState& of, Lens lens, int depth) const {
     case TypeKind::kMap:
     case TypeKind::kXmlHook: {
       Value::Object members;
-      members.reserve(of.map.entries().size());
-      for (const KeyMap::Entry& entry : of.map.entries()) {
-        const Ref ref = value_of(of, entry.key, lens);
-        if (ref == kNone) continue;
+      members.reserve(of.members);
+      const auto add = [&](const KeyMap::Entry& entry) {
+        const Ref ref = lens.now() ? entry.item : value_of(of, entry.key, lens);
+        if (ref == kNone) return true;
         const Item& item = store[ref];
         const std::uint64_t last = item.length() - 1;
         members.emplace_back(key_text(entry.key),
                              item.kind == StructKind::kAny
                                  ? store.value(item, last)
                                  : to_json(element(item, last), lens, depth + 1));
-      }
+        return true;
+      };
+      lens.now() ? of.map.each_live(store, add) : std::ranges::all_of(of.map.entries(), add);
       return members;
     }
     case TypeKind::kArray: {

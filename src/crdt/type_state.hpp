@@ -13,6 +13,7 @@
 #include "crdt/format_index.hpp"
 #include "crdt/hash_index.hpp"
 #include "crdt/listeners.hpp"
+#include "crdt/position_set.hpp"
 #include "crdt/search_markers.hpp"
 #include "crdt/sequence_index.hpp"
 #include "crdt/types.hpp"
@@ -45,6 +46,7 @@ class KeyMap {
     const std::size_t at = find(key);
     if (at < entries_.size()) {
       entries_[at].item = item;
+      if (index_ != nullptr) index_->maybe_live.add(at);
       return;
     }
     add(key, item);
@@ -56,31 +58,58 @@ class KeyMap {
       entries_.reserve(size == 0 ? 2 : size + std::max<std::size_t>(4, size / 2));
     entries_.push_back({key, item, item});
     if (entries_.size() <= kScanned) return;
-    if (by_key_ == nullptr) by_key_ = std::make_unique<HashIndex<KeyIndex>>();
-    by_key_->extend(entries_.size(), [this](std::uint32_t at) { return entries_[at].key; });
+    if (index_ == nullptr) {
+      index_ = std::make_unique<Index>();
+      for (std::size_t at = 0; at < kScanned; ++at) index_->maybe_live.add(at);
+    }
+    index_->maybe_live.add(entries_.size() - 1);
+    index_->by_key.extend(entries_.size(), [this](std::uint32_t at) { return entries_[at].key; });
   }
   void reserve(std::size_t keys) { entries_.reserve(keys); }
   void clear() {
     entries_.clear();
-    by_key_.reset();
+    index_.reset();
   }
+  /// Also those whose value is deleted.
   const std::vector<Entry>& entries() const { return entries_; }
+  /// Calls `visit` with each entry that has a value, in order, until it returns false. Returns
+  /// whether it never did. A large map passes a deleted entry only once.
+  template <typename Visit>
+  bool each_live(const StructStore& store, const Visit& visit) const {
+    if (index_ == nullptr)
+      return std::ranges::all_of(
+          entries_, [&](const Entry& entry) { return store[entry.item].deleted || visit(entry); });
+    PositionSet& positions = index_->maybe_live;
+    for (std::size_t at = positions.next(0); at < entries_.size(); at = positions.next(at + 1)) {
+      if (store[entries_[at].item].deleted)
+        positions.remove(at);
+      else if (!visit(entries_[at]))
+        return false;
+    }
+    return true;
+  }
 
  private:
   /// So many entries are searched one by one.
   static constexpr std::size_t kScanned = 16;
 
+  struct Index {
+    HashIndex<KeyIndex> by_key;
+    /// Has the position of each entry whose value is not deleted.
+    PositionSet maybe_live;
+  };
+
   /// Returns a position past the entries if there is none.
   std::size_t find(KeyIndex key) const {
     if (entries_.size() > kScanned)
-      return by_key_->find(key, [this](std::uint32_t at) { return entries_[at].key; });
+      return index_->by_key.find(key, [this](std::uint32_t at) { return entries_[at].key; });
     std::size_t at = 0;
     while (at < entries_.size() && entries_[at].key != key) ++at;
     return at;
   }
 
   std::vector<Entry> entries_;
-  std::unique_ptr<HashIndex<KeyIndex>> by_key_;
+  std::unique_ptr<Index> index_;
 };
 
 class TypeState final : public SharedType {

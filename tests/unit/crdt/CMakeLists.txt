@@ -14,7 +14,7 @@ syncline_test(unit_crdt LABEL unit
     overwrite_test.cpp
     typing_test.cpp
     event_test.cpp
-    pending_test.cpp
+    pending_test.cpp position_set_test.cpp
     reimplementations_test.cpp
     rich_text_test.cpp
     model_test.cpp
