@@ -27,10 +27,10 @@ int main() try {
   syncline::Syncer bob{{.identity = "hyperty://example.org/bob", .hub = alice.address()}};
   const auto bobs_plan = syncline::view<Plan>(bob.subscribe(url).get());
 
-  // Assigning a struct writes only the members that differ: here, the budget.
-  Plan edited = alices_plan;
-  edited.budget = 120;
-  alices_plan = edited;
+  // A draft writes only what was changed in it: here, the budget.
+  auto draft = alices_plan.draft();
+  draft->budget = 120;
+  draft.commit();
 
   // A member pointer selects one field. Bob's edit merges with Alice's.
   bobs_plan[&Plan::tasks][0][&Task::done] = true;

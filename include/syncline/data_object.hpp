@@ -44,6 +44,8 @@ template <typename T>
 class View;
 
 namespace detail {
+template <typename T>
+struct DescribedMapping;
 /// A type that becomes a Value only through its Mapping.
 template <typename T>
 concept Mapped = requires { &Mapping<T>::write; } && !std::convertible_to<const T&, Value>;
@@ -96,7 +98,6 @@ class Node {
   /// - kSchema if the parent has another type, a list would hold undefined or a BigInt, a value
   ///   cannot have its stored kind, or, outside transact(), the result violates the schema;
   /// - kTooLarge for a string or bytes of 16 MiB;
-  /// - kUnavailable just after a rejected write, unless there is a data file;
   /// - the error of DataObject::ended().
   const Node& operator=(const Value& value) const;
   /// `board["a"] = board["b"]` copies the value. Assigning to a named Node does not compile,
@@ -232,6 +233,8 @@ class Node {
   friend class UndoHistory;
   template <typename T>
   friend struct Mapping;
+  template <typename T>
+  friend struct detail::DescribedMapping;
   template <typename T>
   friend class View;
   explicit Node(detail::Target&& target) : target_(std::move(target)) {}

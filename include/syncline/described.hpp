@@ -8,9 +8,10 @@
 //     BOOST_DESCRIBE_STRUCT(Plan, (), (title, steps, cost))
 //
 //     auto plan = syncline::view<Plan>(board);
-//     plan = Plan{"Fence", {"buy timber"}};        // writes what differs, as one change
-//     plan[&Plan::title] = "Garden fence";
-//     const Plan now = plan.get();
+//     plan.set(Plan{"Fence", {"buy timber"}});     // writes what differs, as one change
+//     auto draft = plan.draft();
+//     draft->title = "Garden fence";
+//     draft.commit();                              // writes only the title
 //
 // docs/guides/objects.md has the whole of it. This is the only header of Syncline that needs Boost
 // (Describe and Mp11, headers alone), so syncline.hpp leaves it out.
@@ -28,6 +29,7 @@
 #include <concepts>
 #include <exception>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +41,7 @@
 #include "syncline/callback.hpp"
 #include "syncline/chrono_values.hpp"
 #include "syncline/data_object.hpp"
+#include "syncline/draft_base.hpp"
 
 namespace syncline {
 
@@ -46,6 +49,14 @@ namespace syncline {
 /// data lacks them, as older data does. Without it, a missing member throws kSchema.
 template <typename T>
 inline constexpr bool kKeepsDefaults = false;
+
+template <typename T>
+class Draft;
+
+/// Maps the types that this header knows. It is the primary template, so that any specialization of
+/// a program's own takes precedence.
+template <typename T>
+struct Mapping : detail::DescribedMapping<T> {};
 
 namespace described {
 
@@ -422,9 +433,12 @@ return shape;
 
 }  // namespace described
 
+template <typename T>
+struct detail::DescribedMapping {};
+
 /// What Node::as and assigning to a Node do with such types.
 template <described::Composed T>
-struct Mapping<T> {
+struct detail::DescribedMapping<T> {
   static constexpr bool kIsDescribed = true;
 
   static Value to_value(const T& value) { return described::write(value); }
@@ -464,23 +478,29 @@ class View {
   /// kNotFound where nothing is (nothing is an empty optional).
   T get() const {
     // The result is built in the caller's variable, whose address tells the copies apart.
-    T made = copy_into(&made);
+    T made = read(place_.copy(&made));
     return made;
   }
   operator T() const { return get(); }  // NOLINT(google-explicit-constructor): it stands for a T
 
-  /// Writes what differs, as one change. If `value` was copied from here, outside an observer, it
-  /// writes what differs from that copy: the later changes of other clients stay.
-  const View& operator=(const T& value) const {
-    edit([&] {
-      if constexpr (requires { Mapping<T>::kIsDescribed; }) {
-        Mapping<T>::assign(place_, value, &value);
-      } else if constexpr (std::same_as<T, std::string>) {
-        place_.assign(value, detail::Shape::value(), &value);
-      } else {
-        place_ = value;
-      }
+  /// Makes get() return `value`, by writing what differs from the current value as one change.
+  void set(const T& value) const { assign(value, nullptr); }
+  /// Returns a copy to edit and commit. Throws as get() does.
+  Draft<T> draft() const {
+    std::optional<Draft<T>> made;
+    place_.object().read([&] {
+      const Value* const missing = fallback();
+      T value = read(place_.peek());
+      made.emplace(
+          Draft<T>(*this, std::move(value), {place_.target_, missing ? *missing : Value()}));
     });
+    return *std::move(made);
+  }
+
+  /// Takes `value` for an edit of the copy that get() last returned outside an observer, and writes
+  /// what differs from that. Prefer set() or draft(), which say what is meant.
+  const View& operator=(const T& value) const {
+    assign(value, &value);
     return *this;
   }
   /// As for a Node: a named view is not assigned another.
@@ -563,6 +583,7 @@ class View {
  private:
   template <typename>
   friend class View;
+  friend class Draft<T>;
 
   /// A member that keeps its default while it is missing.
   struct Default {
@@ -606,8 +627,19 @@ class View {
     });
   }
 
-  T copy_into(void* holder) const {
-    std::optional<Value> here = place_.copy(holder);
+  void assign(const T& value, const void* holder) const {
+    edit([&] {
+      if constexpr (requires { Mapping<T>::kIsDescribed; }) {
+        Mapping<T>::assign(place_, value, holder);
+      } else if constexpr (std::same_as<T, std::string>) {
+        place_.assign(value, detail::Shape::value(), holder);
+      } else {
+        place_ = value;
+      }
+    });
+  }
+
+  T read(std::optional<Value> here) const {
     if (const Value* const value = here ? nullptr : fallback()) here = *value;
     if (!here && !described::Optional<T>) here = place_.get();
     Path at = place_.path();
@@ -617,6 +649,42 @@ class View {
   Node place_;
   /// This member and those around it, outermost first.
   std::vector<Default> defaults_;
+};
+
+/// A copy of a view's value that knows what it was read from. It stays with its record as a pinned
+/// Node does. Thread: one at a time; it may move to another, and its object follows DataObject's
+/// rule.
+template <typename T>
+class Draft {
+ public:
+  T& operator*() { return value_; }
+  const T& operator*() const { return value_; }
+  T* operator->() { return &value_; }
+  const T* operator->() const { return &value_; }
+
+  /// Writes what has changed in the draft since it was made or last committed, as one change. All
+  /// other changes since then stay, also this program's; the draft does not receive them. Throws as
+  /// assigning does, and kNotFound "removed" if the record is gone. The draft then stays as it is.
+  void commit() {
+    const Value value = described::write(value_);
+    const detail::Shape& shape = described::shape_of<T>();
+    if (base_.equals(value, shape)) return;
+    const bool removes = described::Optional<T> && value.is_null();
+    std::optional<detail::DraftBase> next;
+    view_->edit([&] { next = base_.write(removes ? nullptr : &value, shape); });
+    base_ = *std::move(next);
+  }
+
+ private:
+  friend class View<T>;
+  Draft(const View<T>& view, T value, detail::DraftBase base)
+      : view_(std::make_shared<const View<T>>(view)),
+        value_(std::move(value)),
+        base_(std::move(base)) {}
+
+  std::shared_ptr<const View<T>> view_;
+  T value_;
+  detail::DraftBase base_;
 };
 
 template <typename T>

@@ -62,6 +62,8 @@ struct SyncerOptions {
   /// Whether large messages to and from `hub`, or the clients of `listen`, may be compressed. On a
   /// fast network, large objects open sooner without.
   bool compression = true;
+  /// If false, a written object with the member "$type" is data, and never names a stored kind.
+  bool typed_forms = true;
 };
 
 struct CreateOptions {
@@ -74,6 +76,8 @@ struct CreateOptions {
   /// A JSON Schema that the object must always satisfy (docs/guides/schemas.md), or null. A write
   /// that violates it throws kSchema.
   Value schema{};
+  /// As SyncerOptions::typed_forms, for the initial value. Either can turn them off.
+  bool typed_forms = true;
 };
 
 /// The paths of a partial subscription, such as `{"/rooms/kitchen", "/players/*/name"}`.
@@ -232,7 +236,8 @@ class Syncer {
   /// one copy, and waits for their content unless the hub is out of reach. Also kMalformed.
   Pending<DataObject> subscribe(const std::string& url, const SubscribeOptions& options);
   /// Ends the local copy once the hub has its edits. While offline, a syncer with `data` parks
-  /// them; one without gives up after a while with kTimeout, and they are lost.
+  /// them; one without gives up after a while with kTimeout, and they are lost. A
+  /// subscribe() or open() before then keeps the copy.
   Pending<Unit> unsubscribe(const std::string& url);
   /// Deletes the object for all subscribers. Offline, this works only for an object that was never
   /// uploaded. Errors: kNotFound, kDenied, kGone.

@@ -65,6 +65,27 @@ Seen SeenMembers::operator[](std::string_view name) const {
   return found != members_.end() ? found->second : absent_;
 }
 
+Value merge_values(const Value& base, const Value& ours, const Value& theirs) {
+  if (ours == base) return theirs;
+  if (!base.is_object() || !ours.is_object() || !theirs.is_object()) return ours;
+  const SeenMembers read({true, &base});
+  const SeenMembers written({true, &ours});
+  const SeenMembers stored({true, &theirs});
+  Value::Object merged;
+  for (const auto& [name, member] : ours.members()) {
+    const Value* const before = read[name].json;
+    const Value* const now = stored[name].json;
+    if (before != nullptr && now != nullptr)
+      merged.emplace_back(name, merge_values(*before, member, *now));
+    else if (before == nullptr || *before != member)
+      merged.emplace_back(name, member);
+  }
+  for (const auto& [name, member] : theirs.members())
+    if (read[name].json == nullptr && written[name].json == nullptr)
+      merged.emplace_back(name, member);
+  return merged;
+}
+
 std::string merge_strings(std::string_view base, std::string_view ours, std::string_view theirs) {
   std::vector<TextDifference> changes = character_differences(base, theirs);
   const std::size_t theirs_end = changes.size();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "content/engine_names.hpp"
+#include "content/writer.hpp"
 
 namespace syncline::content {
 
@@ -47,9 +48,9 @@ struct Seen {
             units != nullptr && index < units->parts.size() ? &units->parts[index] : nullptr};
   }
   /// Whether `unit`, which differs from what was read, is a later write of this very client.
-  /// An assignment overwrites those, as it does without other clients.
-  bool is_own_write(const Doc& doc, const std::optional<ID>& unit) const {
-    return units != nullptr && (units->id || !units->parts.empty()) && unit &&
+  /// An assignment overwrites those, as it does without other clients. A draft does not.
+  bool is_own_write(const Writer& writer, const Doc& doc, const std::optional<ID>& unit) const {
+    return !writer.is_draft() && units != nullptr && (units->id || !units->parts.empty()) && unit &&
            doc.writes_under(unit->client);
   }
 };
@@ -67,5 +68,7 @@ class SeenMembers {
 
 /// Returns `base` with the changes that lead to `ours` and those that lead to `theirs`.
 std::string merge_strings(std::string_view base, std::string_view ours, std::string_view theirs);
+/// The same for plain values, member by member. Where both changed a value, `ours` wins.
+Value merge_values(const Value& base, const Value& ours, const Value& theirs);
 
 }  // namespace syncline::content

@@ -53,12 +53,12 @@ bool is_unchanged(Wanted wanted, Seen seen) {
 /// Whether a struct has only its default for a member that it did not read. Writing that could
 /// overwrite the value that another client gives the member.
 bool is_unread_default(const Map& map, const std::string& key, const Value& value,
-                       const Shape& shape, Seen seen) {
+                       const Shape& shape, Seen seen, const Writer& writer) {
   const Value* const fallback = shape.fallback(key);
   if (fallback == nullptr || *fallback != value) return false;
   if (!seen.has_baseline) return !map.has(key);
-  return seen.json == nullptr &&
-         !(map.has(key) && map.type().doc().writes_under(map.entry_id(key)->client));
+  return seen.json == nullptr && !(!writer.is_draft() && map.has(key) &&
+                                   map.type().doc().writes_under(map.entry_id(key)->client));
 }
 
 /// Whether the writer edited a container that it had read, as opposed to writing another value.
@@ -88,7 +88,7 @@ Result<bool> Diff::revise(const Element& stored, Wanted wanted, Seen seen, const
     return false;
   if (wanted.shape->round_trip != nullptr && wanted.shape->round_trip(to_json(stored)) == json)
     return true;
-  if (is_typed_form(json) && !has_type_member(stored)) {
+  if (names_kind(json, writer_.typed_forms()) && !has_type_member(stored)) {
     SYNCLINE_TRY_ASSIGN(node, read_typed(json, {.path = place.path()}));
     prepare_comparison(nodes_.emplace_back(std::move(node)), likeness_);
     return revise_as_node(stored, nodes_.back());
@@ -146,21 +146,22 @@ Result<Diff::Insertion> Diff::insertion(Wanted wanted, std::span<const Element> 
   if (wanted.node != nullptr) return Insertion{input_of(*wanted.node), wanted.node};
   if (grain_ == Grain::kReplace) models = {};
   Path step{place.step};
-  Result<Input> input = stored_like(*wanted.json, models, step);
+  Result<Input> input = stored_like(*wanted.json, models, step, writer_.typed_forms());
   if (input.ok()) return Insertion{*std::move(input)};
   // Finding the path takes a search in each ancestor, so it is done only now.
   Path path = place.path();
-  return stored_like(*wanted.json, models, path).error();
+  return stored_like(*wanted.json, models, path, writer_.typed_forms()).error();
 }
 
-Result<Diff::Insertion> Diff::replacement(const Element& stored, Wanted wanted,
+Result<Diff::Insertion> Diff::replacement(const Element& stored, Wanted wanted, Seen seen,
                                           const Place& place) const {
   const auto* const plain = std::get_if<Value>(&stored);
   if (plain == nullptr || wanted.json == nullptr || grain_ == Grain::kReplace ||
       has_other_key(*plain, *wanted.json))
     return insertion(wanted, {&stored, 1}, place);
-  return insertion(Wanted(overlay(*plain, *wanted.json, *wanted.shape, likeness_)), {&stored, 1},
-                   place);
+  const Value* const base = writer_.is_draft() ? seen.json : nullptr;
+  return insertion(Wanted(overlay_changes(*plain, base, *wanted.json, *wanted.shape, likeness_)),
+                   {&stored, 1}, place);
 }
 
 // ---- maps --------------------------------------------------------------------------------------
@@ -174,7 +175,7 @@ Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, S
     if (stays) return {};
   }
   if (seen.json != nullptr) {
-    const bool by_us = stored ? seen.is_own_write(map.type().doc(), map.entry_id(key))
+    const bool by_us = stored ? seen.is_own_write(writer_, map.type().doc(), map.entry_id(key))
                               : writer_.has_removed(seen.id());
     // As if both were concurrent: an edit goes with the container that it was made in.
     const auto* const plain = stored ? std::get_if<Value>(&*stored) : nullptr;
@@ -186,7 +187,7 @@ Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, S
   const std::vector<Element> models =
       needs_models ? models_in(map, key, *wanted.json) : std::vector<Element>();
   SYNCLINE_TRY_ASSIGN(
-      made, stored ? replacement(*stored, wanted, place) : insertion(wanted, models, place));
+      made, stored ? replacement(*stored, wanted, seen, place) : insertion(wanted, models, place));
   touches_.push_back(
       {.kind = stored ? Touch::kChange : Touch::kAdd, .type = &map.type(), .key = key});
   edits_.emplace_back([this, map, key, made = std::move(made)]() mutable {
@@ -209,7 +210,7 @@ Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
   } else {
     for (const auto& [key, member] : wanted.json->members()) {
       if (map.has(key)) ++stored_count;
-      if (is_unread_default(map, key, member, *wanted.shape, read[key])) continue;
+      if (is_unread_default(map, key, member, *wanted.shape, read[key], writer_)) continue;
       Seen part = read[key];
       // The writer has edited a default, and another client has stored the member since.
       if (part.has_baseline && part.json == nullptr && (member.is_object() || member.is_array()) &&
@@ -233,7 +234,7 @@ Result<void> Diff::plan_members(SharedType& type, Wanted wanted, Seen seen) {
     const Value* const saw = read[key].json;
     const bool is_unread =
         seen.has_baseline && (saw == nullptr || is_unseen(key, saw, *wanted.shape, likeness_));
-    if (is_unread && !seen.is_own_write(type.doc(), map.entry_id(key))) continue;
+    if (is_unread && !seen.is_own_write(writer_, type.doc(), map.entry_id(key))) continue;
     touches_.push_back({.kind = Touch::kRemove, .type = &type, .key = key});
     edits_.emplace_back([this, map, key = std::move(key)] { writer_.remove(map, key); });
   }
@@ -248,19 +249,19 @@ Result<void> Diff::plan_element(Array list, std::size_t index, Wanted wanted, Se
   const bool is_record = is_type(stored, TypeKind::kMap) || is_type(stored, TypeKind::kArray);
   const bool is_other =
       is_type(stored, TypeKind::kMap) && differs_in(kKeyMembers, *type_in(stored), wanted);
-  const bool may_stay = !is_record || grain_ != Grain::kFine || is_typed_form(*wanted.json) ||
-                        (is_same_record && !is_other) ||
-                        continues_element(list, index, *wanted.json, *wanted.shape);
+  const bool may_stay =
+      !is_record || grain_ != Grain::kFine || names_kind(*wanted.json, writer_.typed_forms()) ||
+      (is_same_record && !is_other) || continues_element(list, index, *wanted.json, *wanted.shape);
   const bool carries_members = wanted.shape->kind == Shape::Kind::kStruct && !is_other;
-  if (!may_stay && !carries_members) return plan_replacement(list, index, wanted);
+  if (!may_stay && !carries_members) return plan_replacement(list, index, wanted, seen);
   SYNCLINE_TRY_ASSIGN(stays, revise(stored, wanted, seen, {list.type(), index}));
-  if (!stays) return plan_replacement(list, index, wanted);
+  if (!stays) return plan_replacement(list, index, wanted, seen);
   if (!may_stay) plan_replacement(list, index, Insertion{.moved = type_in(stored)});
   return {};
 }
 
-Result<void> Diff::plan_replacement(Array list, std::size_t index, Wanted wanted) {
-  SYNCLINE_TRY_ASSIGN(made, replacement(list.get(index), wanted, {list.type(), index}));
+Result<void> Diff::plan_replacement(Array list, std::size_t index, Wanted wanted, Seen seen) {
+  SYNCLINE_TRY_ASSIGN(made, replacement(list.get(index), wanted, seen, {list.type(), index}));
   plan_replacement(list, index, std::move(made));
   return {};
 }
@@ -281,7 +282,7 @@ Result<void> Diff::plan_by_index(Array list, Wanted wanted, Seen seen) {
     const Wanted item(wanted.json->items()[i], wanted.shape->element());
     const Seen part = seen.json != nullptr ? seen.at(i, seen.json->items()[i]) : Seen();
     SYNCLINE_TRY_ASSIGN(stays, revise(list.get(i), item, part, {list.type(), i}));
-    if (!stays && !is_unchanged(item, part)) SYNCLINE_TRY(plan_replacement(list, i, item));
+    if (!stays && !is_unchanged(item, part)) SYNCLINE_TRY(plan_replacement(list, i, item, part));
   }
   return {};
 }
@@ -350,16 +351,17 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
   // A string edits the live text at its position.
   if (step.kind != StepKind::kReplace || (wanted.json != nullptr && !wanted.json->is_array())) {
     SYNCLINE_TRY_ASSIGN(revised, revise(stored, wanted, step.seen, place));
-    stays = revised || (step.kind == StepKind::kRevise && is_unchanged(wanted, step.seen) &&
-                        !step.seen.is_own_write(list.type().doc(), element_id(list.type(), index)));
+    stays = revised ||
+            (step.kind == StepKind::kRevise && is_unchanged(wanted, step.seen) &&
+             !step.seen.is_own_write(writer_, list.type().doc(), element_id(list.type(), index)));
   }
   if (step.kind != StepKind::kMove) {
-    if (!stays) SYNCLINE_TRY(plan_replacement(list, index, wanted));
+    if (!stays) SYNCLINE_TRY(plan_replacement(list, index, wanted, step.seen));
     return Planned();
   }
   if (stays && type_in(stored) != nullptr) return Planned(Insertion{.moved = type_in(stored)});
   if (stays) return Planned(Insertion{.input = input_of(read_content(stored).value())});
-  SYNCLINE_TRY_ASSIGN(made, replacement(stored, wanted, place));
+  SYNCLINE_TRY_ASSIGN(made, replacement(stored, wanted, step.seen, place));
   return Planned(std::move(made));
 }
 

@@ -89,14 +89,15 @@ class Diff {
   Result<void> plan_elements(SharedType& type, Wanted wanted, Seen seen);
   Result<std::optional<Insertion>> plan_step(Array list, const ListPlan& plan, std::size_t n,
                                              Wanted wanted, std::size_t next);
-  Result<void> plan_replacement(Array list, std::size_t index, Wanted wanted);
+  Result<void> plan_replacement(Array list, std::size_t index, Wanted wanted, Seen seen);
   void plan_replacement(Array list, std::size_t index, Insertion made);
   void copy_moved(Insertion& made);
   void plan_splices(Array list, std::map<std::size_t, Splice> splices);
   void plan_text(SharedType& text, const std::string& wanted, Seen seen);
   Result<Insertion> insertion(Wanted wanted, std::span<const Element> models,
                               const Place& place) const;
-  Result<Insertion> replacement(const Element& stored, Wanted wanted, const Place& place) const;
+  Result<Insertion> replacement(const Element& stored, Wanted wanted, Seen seen,
+                                const Place& place) const;
 
   const Writer writer_;
   const Grain grain_;

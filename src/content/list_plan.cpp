@@ -176,7 +176,7 @@ class ListPlanner {
     std::vector<Listed> to;
     for (std::size_t i = 0; i < unread.size(); ++i) {
       if (!unread[i]) continue;
-      plan_.removed[i] = given_.seen.is_own_write(given_.list.doc(), stored_[i].id);
+      plan_.removed[i] = given_.seen.is_own_write(writer_, given_.list.doc(), stored_[i].id);
       added.push_back(i);
       from.push_back(stored_[i]);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "content/baseline.hpp"
 #include "content/errors.hpp"
 #include "content/record_match.hpp"
 #include "content/tuning.hpp"
@@ -90,33 +91,6 @@ std::vector<Element> cousins_of(const SharedType& type) {
   return cousins;
 }
 
-/// Fails if a part of `json`, which becomes one plain value, asks for a shared type.
-Result<void> check_plain(const Value& json, const Value* model, Path& at) {
-  const bool is_data = model != nullptr && model->find(kTypeMember) != nullptr;
-  if (!is_data && is_typed_form(json))
-    return invalid_at(at, "a plain value cannot contain a typed form: replace the whole value");
-  if (json.is_object()) {
-    // Looking up each member of a large object would take quadratic time.
-    const bool aligned = model != nullptr && model->is_object();
-    for (std::size_t i = 0; i < json.members().size(); ++i) {
-      const auto& [name, member] = json.members()[i];
-      if (!member.is_object() && !member.is_array()) continue;
-      const bool in_place =
-          aligned && i < model->members().size() && model->members()[i].first == name;
-      const PathScope scope(at, {name});
-      SYNCLINE_TRY(check_plain(member, in_place ? &model->members()[i].second : nullptr, at));
-    }
-  }
-  const bool has_items = model != nullptr && model->is_array() && !model->items().empty();
-  for (std::size_t i = 0; json.is_array() && i < json.items().size(); ++i) {
-    const Value* const item =
-        has_items ? &model->items()[std::min(i, model->items().size() - 1)] : nullptr;
-    const PathScope scope(at, {i});
-    SYNCLINE_TRY(check_plain(json.items()[i], item, at));
-  }
-  return {};
-}
-
 Result<Input> stored_string(const std::string& string, const SharedType& model, const Path& at) {
   NewType made;
   made.kind = model.kind();
@@ -128,7 +102,8 @@ Result<Input> stored_string(const std::string& string, const SharedType& model, 
   return Input(std::move(made));
 }
 
-Result<Input> stored_map(const Value& json, std::span<const Element> maps, Path& at) {
+Result<Input> stored_map(const Value& json, std::span<const Element> maps, Path& at,
+                         TypedForms typed_forms) {
   NewType made;
   for (const auto& [name, member] : json.members()) {
     if (has_one_kind(member)) {
@@ -138,13 +113,14 @@ Result<Input> stored_map(const Value& json, std::span<const Element> maps, Path&
     Models models(member);
     models.add_members(maps, name);
     const PathScope scope(at, {name});
-    SYNCLINE_TRY_ASSIGN(input, stored_like(member, std::move(models).take(), at));
+    SYNCLINE_TRY_ASSIGN(input, stored_like(member, std::move(models).take(), at, typed_forms));
     made.entries.emplace_back(name, std::move(input));
   }
   return Input(std::move(made));
 }
 
-Result<Input> stored_list(const Value& json, std::span<const Element> lists, Path& at) {
+Result<Input> stored_list(const Value& json, std::span<const Element> lists, Path& at,
+                          TypedForms typed_forms) {
   NewType made;
   made.kind = TypeKind::kArray;
   made.values.reserve(json.items().size());
@@ -157,7 +133,7 @@ Result<Input> stored_list(const Value& json, std::span<const Element> lists, Pat
       found->second = std::move(models).take();
     }
     const PathScope scope(at, {made.values.size()});
-    SYNCLINE_TRY_ASSIGN(input, stored_like(item, found->second, at));
+    SYNCLINE_TRY_ASSIGN(input, stored_like(item, found->second, at, typed_forms));
     made.values.push_back(std::move(input));
   }
   return Input(std::move(made));
@@ -165,12 +141,45 @@ Result<Input> stored_list(const Value& json, std::span<const Element> lists, Pat
 
 }  // namespace
 
-Result<Input> stored_like(const Value& json, std::span<const Element> models, Path& at) {
+bool names_kind(const Value& json, TypedForms typed_forms) {
+  return typed_forms == TypedForms::kKinds && is_typed_form(json);
+}
+
+Result<void> check_plain(const Value& json, const Value* model, Path& at, TypedForms typed_forms) {
+  if (typed_forms == TypedForms::kData) return {};
+  const bool is_data = model != nullptr && model->find(kTypeMember) != nullptr;
+  if (!is_data && is_typed_form(json))
+    return invalid_at(at, "a plain value cannot contain a typed form: replace the whole value");
+  if (json.is_object()) {
+    // Looking up each member of a large object would take quadratic time.
+    const bool aligned = model != nullptr && model->is_object();
+    for (std::size_t i = 0; i < json.members().size(); ++i) {
+      const auto& [name, member] = json.members()[i];
+      if (!member.is_object() && !member.is_array()) continue;
+      const bool in_place =
+          aligned && i < model->members().size() && model->members()[i].first == name;
+      const PathScope scope(at, {name});
+      SYNCLINE_TRY(
+          check_plain(member, in_place ? &model->members()[i].second : nullptr, at, typed_forms));
+    }
+  }
+  const bool has_items = model != nullptr && model->is_array() && !model->items().empty();
+  for (std::size_t i = 0; json.is_array() && i < json.items().size(); ++i) {
+    const Value* const item =
+        has_items ? &model->items()[std::min(i, model->items().size() - 1)] : nullptr;
+    const PathScope scope(at, {i});
+    SYNCLINE_TRY(check_plain(json.items()[i], item, at, typed_forms));
+  }
+  return {};
+}
+
+Result<Input> stored_like(const Value& json, std::span<const Element> models, Path& at,
+                          TypedForms typed_forms) {
   if (has_one_kind(json)) return Input(json);
   const auto model =
       std::ranges::find_if(models, [&](const Element& one) { return is_model_for(one, json); });
   const bool has_model = model != models.end();
-  if (is_typed_form(json) && !(has_model && has_type_member(*model))) {
+  if (names_kind(json, typed_forms) && !(has_model && has_type_member(*model))) {
     const Value* const wrapped = json[kTypeMember] == "value" ? json.find("value") : nullptr;
     const bool in_list = !at.empty() && std::holds_alternative<std::size_t>(at.back());
     if (in_list && wrapped != nullptr &&
@@ -179,11 +188,12 @@ Result<Input> stored_like(const Value& json, std::span<const Element> models, Pa
     return from_typed(json, {.path = at});
   }
   if (const auto* plain = has_model ? std::get_if<Value>(&*model) : nullptr) {
-    SYNCLINE_TRY(check_plain(json, plain, at));
-    return Input(json);
+    // Only shared containers can hold the shared type that it asks for.
+    if (check_plain(json, plain, at, typed_forms).ok()) return Input(json);
+    models = {};
   }
-  if (json.is_object()) return stored_map(json, models, at);
-  if (json.is_array()) return stored_list(json, models, at);
+  if (json.is_object()) return stored_map(json, models, at, typed_forms);
+  if (json.is_array()) return stored_list(json, models, at, typed_forms);
   return has_model ? stored_string(json.string(), *type_in(*model), at) : Input(json);
 }
 
@@ -228,10 +238,10 @@ Value wire_value(const Value& value) {
   return members;
 }
 
-Result<void> fill_map(Map map, const Value& initial) {
+Result<void> fill_map(Map map, const Value& initial, TypedForms typed_forms) {
   for (const auto& [name, member] : wire_value(initial).members()) {
     Path at{name};
-    SYNCLINE_TRY_ASSIGN(input, stored_like(member, {}, at));
+    SYNCLINE_TRY_ASSIGN(input, stored_like(member, {}, at, typed_forms));
     map.set(name, std::move(input));
   }
   return {};
@@ -290,6 +300,13 @@ Value overlay(const Value& old, const Value& json, const Shape& shape, Likeness 
   for (const auto& [name, member] : unwritten)
     if (is_unseen(name, member, shape, likeness)) members.emplace_back(name, *member);
   return members;
+}
+
+Value overlay_changes(const Value& old, const Value* base, const Value& json, const Shape& shape,
+                      Likeness likeness) {
+  if (base == nullptr) return overlay(old, json, shape, likeness);
+  return overlay(old, merge_values(project(*base, shape), json, project(old, shape)), shape,
+                 likeness);
 }
 
 bool is_unseen(std::string_view name, const Value* plain, const Shape& shape, Likeness likeness) {

@@ -387,9 +387,10 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
                   .path = std::move(at)};
     if (slot.old) change.old_value = std::get<Value>(*std::move(slot.old));
     const bool keeps_unseen = slot.old && options.grain != Grain::kReplace;
-    change.new_value = keeps_unseen
-                           ? overlay(*change.old_value, stored, *options.shape, options.likeness)
-                           : stored;
+    const Value* const base = options.is_draft ? &options.baseline->json : nullptr;
+    change.new_value = keeps_unseen ? overlay_changes(*change.old_value, base, stored,
+                                                      *options.shape, options.likeness)
+                                    : stored;
     return change.old_value == change.new_value ? Result<void>() : edit_plain(std::move(change));
   }
   const bool is_scalar = !stored.is_object() && !stored.is_array() &&
@@ -448,13 +449,23 @@ Result<void> Tree::put(const Slot& slot, Input&& input) {
 }
 
 /// `slot` is null for the root. REQUIRES: `value` is checked.
+static bool is_other_string_over_xml(const Element& stored, const Value& value) {
+  const SharedType* const type = type_in(stored);
+  return value.is_string() && type != nullptr &&
+         (has_xml_children(type->kind()) || type->kind() == TypeKind::kXmlText) &&
+         to_json(stored) != value;
+}
+
 Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOptions& options) {
   const TypeKind kind = root_->kind();
   const bool fits_root = (kind == TypeKind::kMap && value.is_object()) ||
                          (kind == TypeKind::kArray && value.is_array()) ||
                          (kind == TypeKind::kText && value.is_string());
   if (slot == nullptr && !fits_root) return wrong_kind({}, root_, describe_new(value));
-  Diff diff(writer_, options.grain, options.likeness);
+  const bool discards_xml = slot != nullptr && slot->old && options.baseline == nullptr &&
+                            is_other_string_over_xml(*slot->old, value);
+  Diff diff(options.is_draft ? writer_.of_draft() : writer_,
+            discards_xml ? Grain::kReplace : options.grain, options.likeness);
   Wanted wanted(value, *options.shape);
   if (options.grain == Grain::kFine) wanted.element_ids = options.element_ids;
   const Seen seen = Seen::of(options.grain == Grain::kFine ? options.baseline : nullptr);
@@ -465,6 +476,8 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
   for (const TreeTouch& touch : diff.touches()) {
     const Result<void> allowed = ask(touch);
     if (allowed.ok()) continue;
+    // A coarser write has no baseline, and would undo the changes of others.
+    if (options.is_draft) return allowed.error();
     AssignOptions coarser = options;
     coarser.grain = options.coarse();
     return options.grain == Grain::kFine && assign(slot, value, coarser).ok() ? Result<void>()
@@ -503,8 +516,9 @@ Result<void> Tree::edit_plain(Change change) {
   }
   Value plain = std::get<Value>(*slot.old);
   apply_to_plain(change, outermost.size(), plain);
-  SYNCLINE_TRY_ASSIGN(input, stored_like(plain, {&*slot.old, 1}, outermost));
-  SYNCLINE_TRY(put(slot, std::move(input)));
+  const Value& old = std::get<Value>(*slot.old);
+  SYNCLINE_TRY(check_plain(plain, &old, outermost, writer_.typed_forms()));
+  SYNCLINE_TRY(put(slot, std::move(plain)));
   if (records_ != nullptr) records_->push_back(std::move(change));
   return {};
 }
@@ -585,7 +599,8 @@ Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t cou
   std::vector<Input> inputs;
   for (const Value& value : values) {
     const PathScope scope(change.path, {index + inputs.size()});
-    SYNCLINE_TRY_ASSIGN(input, stored_like(value, models_in(list, index, value), change.path));
+    SYNCLINE_TRY_ASSIGN(input, stored_like(value, models_in(list, index, value), change.path,
+                                           writer_.typed_forms()));
     inputs.push_back(std::move(input));
   }
   if (count > 0)

@@ -64,6 +64,8 @@ struct AssignOptions {
   const Shape* shape = &Shape::value();
   /// What the writer read at this path; null if it saw what is stored now.
   const Baseline* baseline = nullptr;
+  /// Every change since `baseline` stays, also this client's. REQUIRES: a baseline.
+  bool is_draft = false;
   /// The value is an edited copy of the list element at this path.
   bool is_same_record = false;
   /// Grain::kFine falls back to `coarse()` if the gate denies an edit.

@@ -21,7 +21,8 @@ Result<void> Tree::make_xml(const Path& path) {
     SYNCLINE_TRY(require_xml(path));
     return {};
   }
-  return set(path, Value::object({{"$type", "xml-fragment"}}));
+  return Tree(*root_, records_, gate_, writer_.with(TypedForms::kKinds))
+      .set(path, Value::object({{"$type", "xml-fragment"}}));
 }
 
 Result<void> Tree::splice_xml(const Path& path, std::size_t index, std::size_t count,

@@ -33,11 +33,25 @@ struct WriteLog {
   bool has_hub = true;
 };
 
+/// What an assigned object such as {"$type": "text", "text": "a"} is.
+enum class TypedForms : bool { kData, kKinds };
+
 /// Cheap to copy. Each call is one transaction, or joins the open one.
 class Writer {
  public:
   /// `log` may be null.
-  explicit Writer(WriteLog* log = nullptr) : log_(log) {}
+  explicit Writer(WriteLog* log = nullptr, TypedForms typed_forms = TypedForms::kKinds)
+      : log_(log), typed_forms_(typed_forms) {}
+
+  TypedForms typed_forms() const { return typed_forms_; }
+  Writer with(TypedForms typed_forms) const { return Writer(log_, typed_forms); }
+  /// Returns the writer of a draft. It keeps all changes since its baseline, also this client's.
+  Writer of_draft() const {
+    Writer writer = *this;
+    writer.is_draft_ = true;
+    return writer;
+  }
+  bool is_draft() const { return is_draft_; }
 
   /// Returns the type that `value` made, if any.
   SharedType* set(Map map, std::string_view key, Input value) const;
@@ -54,13 +68,15 @@ class Writer {
   bool replaces_once() const { return log_ == nullptr || log_->has_hub; }
 
   bool has_removed(const std::optional<ID>& unit) const {
-    return unit && log_ != nullptr && log_->removed && log_->removed->contains(*unit);
+    return !is_draft_ && unit && log_ != nullptr && log_->removed && log_->removed->contains(*unit);
   }
 
  private:
   void note_creation(SharedType& made, crdt::Clock since, const Value* old) const;
 
   WriteLog* log_;
+  TypedForms typed_forms_;
+  bool is_draft_ = false;
 };
 
 /// REQUIRES: the element exists.

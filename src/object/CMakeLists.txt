@@ -7,6 +7,7 @@ syncline_layer(object SOURCES
   data_object.cpp
   delivery.cpp
   difference.cpp
+  draft_base.cpp
   initial.cpp live_object.cpp
   live_text.cpp
   live_xml.cpp

@@ -4,9 +4,9 @@
 #include <array>
 #include <ranges>
 
+#include "base/last_resort.hpp"
 #include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
-#include "object/anchor.hpp"
 #include "object/roots.hpp"
 #include "object/tuning.hpp"
 
@@ -29,7 +29,30 @@ auto copies_at(auto& copies, const auto& key) {
                                copies.upper_bound({root, path, anchor, ~std::uintptr_t{0}}));
 }
 
+/// A unit that is gone keeps its ID, which the new document does not have.
+void translate_units(content::Baseline::Units& units, const IdTranslation& translate) {
+  if (const std::optional<crdt::ID> id = units.id ? translate(*units.id) : std::nullopt)
+    units.id = id;
+  for (content::Baseline::Units& part : units.parts) translate_units(part, translate);
+}
+
 }  // namespace
+
+void Copies::track(const std::shared_ptr<content::Baseline>& baseline) {
+  if (drafts_.size() >= sweep_at_) {
+    std::erase_if(drafts_, [](const auto& draft) { return draft.expired(); });
+    sweep_at_ = 2 * drafts_.size();
+  }
+  drafts_.push_back(baseline);
+}
+
+void Copies::carry_over(const IdTranslation& translate) {
+  if (!translate) return;
+  for (const auto& draft : drafts_)
+    if (const auto baseline = draft.lock()) translate_units(baseline->units, translate);
+  for (auto& [key, copy] : copies_)
+    if (copy.baseline) translate_units(copy.baseline->units, translate);
+}
 
 void Copies::note_copy(const detail::Target& target, const void* holder) {
   if (copies_.size() >= kCopiesMax)
@@ -114,6 +137,19 @@ Result<std::optional<Path>> Copies::path_now(const content::Tree& tree, const Pa
                                     to_pointer(path) + ": read it again");
 }
 
+/// The value may be no copy at all, and only equal to the last one.
+void Copies::warn_if_unwritten(const content::Tree& tree, const Path& path, const Value& value,
+                               const content::AssignOptions& options) {
+  if (has_warned_ || content::project(options.baseline->json, *options.shape) != value ||
+      content::project(to_json(tree.find(path).element), *options.shape) == value)
+    return;
+  has_warned_ = true;
+  log::warn_anyway("object", "the value assigned to the view of " +
+                                 Value(to_pointer(path)).to_json() +
+                                 " equals the copy that was last read there, so the changes of "
+                                 "other clients stay: use set() to overwrite them, or draft()");
+}
+
 Result<void> Copies::assign(content::Tree& tree, const detail::Target& target, const Path& path,
                             const Value& value, content::AssignOptions options,
                             const void* holder) {
@@ -134,6 +170,7 @@ Result<void> Copies::assign(content::Tree& tree, const detail::Target& target, c
     if (place) options.baseline = &*copy->baseline;
   }
   options.is_same_record = place.has_value();
+  if (options.baseline != nullptr) warn_if_unwritten(tree, *place, value, options);
   if (Result<void> done = tree.set(place.value_or(path), value, options); !done.ok()) {
     copy->assigned_at.reset();
     return done;

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -14,6 +15,7 @@
 #include <vector>
 
 #include "content/tree.hpp"
+#include "object/anchor.hpp"
 #include "syncline/target.hpp"
 
 namespace syncline::object {
@@ -33,6 +35,11 @@ class Copies {
   void save_baselines(crdt::Doc& doc) {
     if (has_unsaved_) save_all(doc);
   }
+
+  /// Keeps the IDs of a draft's baseline current, until the draft drops it.
+  void track(const std::shared_ptr<content::Baseline>& baseline);
+  /// Another document replaces the one that the baselines were read from.
+  void carry_over(const IdTranslation& translate);
 
   /// As Tree::set at `path`, where `target` is now, with the baseline of the copy that `holder`
   /// has, or else of the last copy there. Also kNotFound if that was a list element which another
@@ -63,14 +70,20 @@ class Copies {
   Entry* source_of(const content::Tree& tree, const Key& key, const Path& path, const Value& value);
   Result<std::optional<Path>> path_now(const content::Tree& tree, const Path& path,
                                        const Value& value, const content::Baseline& baseline) const;
+  void warn_if_unwritten(const content::Tree& tree, const Path& path, const Value& value,
+                         const content::AssignOptions& options);
 
   content::WriteLog& log_;
   std::map<Key, Copy> copies_;
   /// The copies that the open transaction has assigned, as they were before.
   std::vector<std::pair<Key, Copy>> assigned_;
+  std::vector<std::weak_ptr<content::Baseline>> drafts_;
+  /// The size of `drafts_` at which expired entries are erased.
+  std::size_t sweep_at_ = 0;
   std::uint64_t taken_ = 0;
   std::uint64_t reads_ = 0;
   bool has_unsaved_ = false;
+  bool has_warned_ = false;
 };
 
 }  // namespace syncline::object

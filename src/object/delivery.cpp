@@ -44,6 +44,17 @@ void Delivery::end(const std::shared_ptr<Observation>& observation) {
   place(observation, std::nullopt);
 }
 
+void Delivery::end_all() {
+  Observations all = following_;
+  const auto add = [&all](const std::shared_ptr<Observation>& one) { all.insert(one); };
+  places_.tell_all(add);
+  for (const auto& [root, places] : other_roots_) places.tell_all(add);
+  for (const std::shared_ptr<Observation>& observation : all) {
+    end(observation);
+    std::exchange(observation->callback, nullptr);
+  }
+}
+
 void Delivery::place(const std::shared_ptr<Observation>& observation, std::optional<Path> path) {
   if (observation->is_placed && observation->place == path) return;
   const std::string& root = observation->root;

@@ -31,6 +31,8 @@ class Delivery {
   std::shared_ptr<Observation> add(Observation observation);
   /// Takes effect at once, also inside a callback.
   void end(const std::shared_ptr<Observation>& observation);
+  /// Ends all observations, and destroys their callbacks. REQUIRES: !is_delivering().
+  void end_all();
   /// Whether anybody observes: without observers nobody needs to make records.
   bool wanted(std::string_view root = kDataRoot) const {
     return root == kDataRoot ? !places_.empty() : other_roots_.contains(root);

@@ -36,6 +36,20 @@ bool is_rejection(const Error& error) {
   return error.code() == Code::kDenied || error.code() == Code::kTooLarge;
 }
 
+/// Stands in for the syncer of a copy that has ended.
+class EndedEvents final : public LiveObjectEvents {
+ public:
+  EndedEvents(Error why, std::string owner) : why_(std::move(why)), owner_(std::move(owner)) {}
+  Result<void> may_write() override { return why_; }
+  void on_local_update(SharedBytes) override {}
+  std::size_t unacknowledged() const override { return 0; }
+  std::string owner() const override { return owner_; }
+
+ private:
+  const Error why_;
+  const std::string owner_;
+};
+
 }  // namespace
 
 struct LiveObject::Attempt {
@@ -82,9 +96,17 @@ std::string LiveObject::writer() const {
 }
 
 void LiveObject::set_events(LiveObjectEvents* events) {
+  if (retired_) return;
   events_ = events;
   if (events == nullptr) end({Code::kUnavailable, "the syncer of " + url() + " was destroyed"});
   listen();
+}
+
+void LiveObject::retire() {
+  retired_ = std::make_unique<EndedEvents>(*ended_, owner());
+  events_ = retired_.get();
+  // A callback may hold a handle to this object.
+  delivery_.end_all();
 }
 
 void LiveObject::abandon() {
@@ -290,8 +312,9 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
-    content::Tree tree(root_named(root, fallback), records, std::move(gate),
-                       content::Writer(events_ != nullptr ? &log_ : nullptr));
+    content::Tree tree(
+        root_named(root, fallback), records, std::move(gate),
+        events_ != nullptr ? content::Writer(&log_, events_->typed_forms()) : content::Writer());
     const Result<void> done = edit(tree);
     if (records != nullptr) sign(std::span(*records).subspan(before));
     if (records != nullptr && root != kDataRoot)
@@ -309,7 +332,8 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
                                 const Value& value, content::AssignOptions options,
                                 const void* holder) {
   SYNCLINE_TRY(check_size(tree, path, value));
-  if (options.grain == content::Grain::kFine && events_ != nullptr && events_->forbids_fine_edits())
+  if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
+      events_->forbids_fine_edits())
     options.grain = options.coarse();
   // No change arrives while an observer runs, so what it reads is current.
   if (holder == nullptr || delivery_.is_delivering()) return tree.set(path, value, options);
@@ -368,7 +392,9 @@ Result<void> LiveObject::check_value(std::string_view root, const Path& path,
     right = true;
     return Error(Code::kDenied, "this was a question");
   };
-  const Result<void> set = content::Tree(tree.root(), nullptr, gate).set(path, value);
+  content::Writer writer;
+  if (events_ != nullptr) writer = writer.with(events_->typed_forms());
+  const Result<void> set = content::Tree(tree.root(), nullptr, gate, writer).set(path, value);
   return right ? Result<void>() : set;
 }
 
@@ -484,6 +510,7 @@ std::unique_ptr<crdt::Doc> LiveObject::exchange(std::unique_ptr<crdt::Doc> doc,
   copies_.save_baselines(*doc_);
   if (!delivery_.roots().empty()) copies_.note_read();
   anchors_.carry_over(*doc_, *doc, translate);
+  copies_.carry_over(translate);
   std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
   // A new main client ID means that the old ones may be rejected or in use elsewhere.
   if (doc_->client() == old->client())

@@ -59,6 +59,7 @@ class LiveObjectEvents {
   /// Whether the rules may forbid the fine edits of an assignment that they allow as a whole, in a
   /// way that may_edit cannot tell.
   virtual bool forbids_fine_edits() const { return false; }
+  virtual content::TypedForms typed_forms() const { return content::TypedForms::kKinds; }
   /// The longest string, or bytes, that can be sent: a single value goes in one message.
   virtual std::size_t value_bytes_max() const { return std::numeric_limits<std::size_t>::max(); }
   /// After a local transaction that changed something, before observers hear of it: its v1 update,
@@ -99,6 +100,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// With nullptr the syncer lets go of the object for good: reads go on, under the executor's
   /// lock, and writes are refused with kUnavailable.
   void set_events(LiveObjectEvents* events);
+  /// Lets go of the events and callbacks of a copy that has ended. It still reports why, and its
+  /// owner. REQUIRES: ended(), and no callback of it is running.
+  void retire();
   /// Ends the copy for the program, while the syncer still sends its changes. No observer is called
   /// again.
   void abandon();
@@ -216,6 +220,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   }
   Value take(content::PathReader::Sighting sighting) const { return reader_.take(sighting); }
   Anchors& anchors() { return anchors_; }
+  Copies& copies() { return copies_; }
   Orders& orders() { return orders_; }
 
   bool may_write() const;
@@ -262,6 +267,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   const std::string data_root_ = kDataRoot;
   std::set<std::string> other_roots_;
   LiveObjectEvents* events_;
+  /// What `events_` points to after retire().
+  std::unique_ptr<LiveObjectEvents> retired_;
 
   std::unique_ptr<crdt::Doc> doc_;
   /// How often replace() was called.

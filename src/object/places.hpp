@@ -59,10 +59,10 @@ class Places {
   /// Calls `tell` with who observes what a record changed: its place, one above it, or one below it
   /// whose value is another now (in lists: an element that may have moved).
   void concerned(const Change& change, Tell tell) const;
+  void tell_all(const Tell& tell) const;
 
  private:
   void tell_here(const Tell& tell) const;
-  void tell_all(const Tell& tell) const;
   void tell_difference(const Value* before, const Value* after, const Tell& tell) const;
   void tell_moved(const Change& splice, const Tell& tell) const;
 

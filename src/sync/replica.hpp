@@ -50,6 +50,7 @@ class ReplicaContext {
   /// Whether more updates may be queued on the connection. When not, on_sent() of the replica that
   /// asked follows.
   virtual bool may_send(Replica& replica) = 0;
+  virtual content::TypedForms typed_forms() const = 0;
   /// Whether the host knows tentative writes.
   virtual bool takes_tentative() const = 0;
   /// Whether the host can reject an update whole.
@@ -187,6 +188,7 @@ class Replica final : public object::LiveObjectEvents,
   bool judges_places() const override { return rights_.has_path_rules(); }
   Result<void> may_edit(const content::TreeTouch& touch, crdt::ID since) override;
   bool forbids_fine_edits() const override { return rights_.forbids_fine_edits(); }
+  content::TypedForms typed_forms() const override { return context_->typed_forms(); }
   std::size_t value_bytes_max() const override { return tuning::kUpdateBytesMax; }
   void on_local_update(SharedBytes update) override;
   std::size_t unacknowledged() const override;

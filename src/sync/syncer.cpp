@@ -349,9 +349,11 @@ void Syncer::on_violation(Replica& replica, const Error& error) {
 }
 
 void Syncer::on_ended(Replica& replica) {
-  std::erase_if(ended_, [](const auto& ended) { return ended->live().use_count() == 1; });
   const auto self = replica.shared_from_this();
+  if (ended_.empty()) later([this] { retire_ended(); });
   ended_.push_back(self);
+  leaving_.erase(&replica);
+  last_copies_[replica.url()] = replica.live();
   if (const auto found = replicas_.find(replica.url());
       found != replicas_.end() && found->second == self) {
     replicas_.erase(found);
@@ -363,6 +365,13 @@ void Syncer::on_ended(Replica& replica) {
   replica.live()->end(*replica.ended());
   if (options_.hooks.on_ended && replica.ended())
     options_.hooks.on_ended(replica.url(), *replica.ended());
+}
+
+void Syncer::retire_ended() {
+  for (const auto& replica : std::exchange(ended_, {})) replica->live()->retire();
+  if (last_copies_.size() < sweep_copies_at_) return;
+  std::erase_if(last_copies_, [](const auto& copy) { return copy.second.expired(); });
+  sweep_copies_at_ = 2 * last_copies_.size();
 }
 
 void Syncer::later(std::function<void()> task) {

@@ -34,6 +34,8 @@ struct CreateRequest {
   bool durable = true;
   /// A JSON Schema (docs/guides/schemas.md) that the object has to keep to; null: none.
   Value schema = {};
+  /// Whether typed forms in the initial value name kinds, if the syncer's options allow that.
+  bool typed_forms = true;
   /// For open(): local edits may merge with an object that began with the same state.
   bool merges = false;
 };
@@ -91,6 +93,8 @@ class Syncer final : private LinkEvents, private ReplicaContext {
     /// Runs long work that touches nothing shared, while other threads may use the syncer but not
     /// destroy it. Null: such work is done in place.
     std::function<void(FunctionRef<void()>)> unlocked = {};
+    /// Whether typed forms in written values name kinds.
+    bool typed_forms = true;
   };
 
   /// All must outlive the syncer.
@@ -285,6 +289,14 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void warn_of_pending();
   void create_with(const std::string& url, std::unique_ptr<crdt::Doc> doc, Bytes state,
                    CreateRequest request, Done<Object> done);
+  content::TypedForms typed_forms() const override {
+    return static_cast<content::TypedForms>(options_.typed_forms);
+  }
+  content::TypedForms typed_forms(const CreateRequest& request) const {
+    return request.typed_forms ? typed_forms() : content::TypedForms::kData;
+  }
+  /// Frees the replicas in `ended_`. Their copies stay as long as the program holds them.
+  void retire_ended();
   void unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done);
   /// Applies the large state of an object that has no copy yet to `loaded_`, without the lock.
   void load_first_state(bus::Subscribed& subscribed);
@@ -338,8 +350,13 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Those that had to wait for the connection, by URL.
   std::map<std::string, std::weak_ptr<Replica>> held_back_;
   Talks talks_;
-  /// Those whose handles still live, so that writes go on telling why they fail.
+  /// Those that an unsubscribe() is about to end.
+  std::set<const Replica*> leaving_;
+  /// Those that have ended in this turn.
   std::vector<std::shared_ptr<Replica>> ended_;
+  /// The last ended copy at each URL. An entry goes some time after the copy's handles.
+  std::map<std::string, std::weak_ptr<object::LiveObject>> last_copies_;
+  std::size_t sweep_copies_at_ = 0;
   /// Why access ended, for objects that were last followed until then.
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;

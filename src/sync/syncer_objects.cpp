@@ -56,7 +56,7 @@ Result<Bytes> without_pending(const Bytes& update, const crdt::Doc& doc) {
 void Syncer::create(const std::string& url, const Value& initial, CreateRequest request,
                     Done<Object> done) {
   auto doc = make_doc(random_);
-  const Result<void> filled = object::fill_initial(*doc, initial);
+  const Result<void> filled = object::fill_initial(*doc, initial, typed_forms(request));
   if (!filled.ok()) return later([done, filled] { done(filled.error()); });
   Bytes state = doc->encode_state_as_update_v1();
   create_with(url, std::move(doc), std::move(state), std::move(request), std::move(done));
@@ -152,6 +152,7 @@ void Syncer::get_copy(const std::string& url, const Value& only, Done<Object> do
     return;
   }
   if (const auto known = replica(*canonical)) {
+    leaving_.erase(known.get());
     later([done, live = known->live()] { done(live); });
     return;
   }
@@ -227,23 +228,20 @@ void Syncer::unsubscribe(const std::string& url, Done<void> done) {
     later([done, url] { done(Error(Code::kNotFound, url + " is not subscribed here")); });
     return;
   }
+  leaving_.insert(known.get());
+  const auto leave = [this, alive = scope_.watch(), known, done](const Result<void>& flushed) {
+    if (!alive.expired() && !known->ended() && !leaving_.contains(known.get())) return done({});
+    // With a data file, what is not acknowledged is parked, and not lost.
+    unsubscribe_now(known, [done, lost = store_ ? Result<void>() : flushed](
+                               const Result<void>& stored) { done(lost.ok() ? stored : lost); });
+  };
   // What no host can be told now is parked.
-  if (store_ && down_) return later([this, known, done] { unsubscribe_now(known, done); });
+  if (store_ && down_) return later([leave] { leave({}); });
   // Also for what is written until then: what is on its way when the copy ends would be parked,
   // too.
   constexpr std::uint64_t kAll = std::numeric_limits<std::uint64_t>::max();
-  flushes_.add_with_timeout({.targets = {{known, kAll}},
-                             .done =
-                                 [this, known, done](Result<void> flushed) {
-                                   // With a data file what is not acknowledged is parked, and not
-                                   // lost.
-                                   if (store_) flushed = {};
-                                   unsubscribe_now(known,
-                                                   [done, flushed](const Result<void>& stored) {
-                                                     done(flushed.ok() ? stored : flushed);
-                                                   });
-                                 },
-                             .leaves = store_ != nullptr});
+  flushes_.add_with_timeout(
+      {.targets = {{known, kAll}}, .done = leave, .leaves = store_ != nullptr});
 }
 
 void Syncer::unsubscribe_now(const std::shared_ptr<Replica>& replica, Done<void> done) {
@@ -401,8 +399,8 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
     auto known = replica(*canonical);
     if (const auto denied = denied_.find(*canonical); !known && denied != denied_.end())
       return done(denied->second);
-    for (const auto& ended : ended_ | std::views::reverse)
-      if (!known && ended->url() == *canonical && ended->live().use_count() > 1) known = ended;
+    if (const auto last = last_copies_.find(*canonical); !known && last != last_copies_.end())
+      if (const Object copy = last->second.lock(); copy && !down_) return done(*copy->ended());
     const auto wait = [this, url = *canonical, known, done] {
       flushes_.add(
           {.url = url, .replica = known, .made = known ? known->edits().made() : 0, .done = done});

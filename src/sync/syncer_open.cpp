@@ -8,11 +8,13 @@
 namespace syncline::sync {
 namespace {
 
-Result<Bytes> encode_initial(const Value& initial, crdt::ClientId client) {
+Result<Bytes> encode_initial(const Value& initial, content::TypedForms typed_forms,
+                             crdt::ClientId client) {
   crdt::Doc doc({.client = client});
   Result<void> filled;
   doc.transact([&](crdt::Transaction&) {
-    filled = content::fill_map(crdt::Map(object::open_root(doc, object::kDataRoot)), initial);
+    filled = content::fill_map(crdt::Map(object::open_root(doc, object::kDataRoot)), initial,
+                               typed_forms);
   });
   if (!filled.ok()) return filled.error();
   return doc.encode_state_as_update_v1();
@@ -21,8 +23,9 @@ Result<Bytes> encode_initial(const Value& initial, crdt::ClientId client) {
 /// Encodes `initial` under a client ID that is a hash of the URL and the content, as initialState()
 /// in clients/js/src/creation.ts does. Clients that open an object offline thus edit the same
 /// items.
-Result<Bytes> shared_initial_state(const std::string& url, const Value& initial) {
-  SYNCLINE_TRY_ASSIGN(draft, encode_initial(initial, 0));
+Result<Bytes> shared_initial_state(const std::string& url, const Value& initial,
+                                   content::TypedForms typed_forms) {
+  SYNCLINE_TRY_ASSIGN(draft, encode_initial(initial, typed_forms, 0));
   std::string text = url;
   char separator = ' ';
   for (const std::uint8_t byte : draft) {
@@ -31,7 +34,7 @@ Result<Bytes> shared_initial_state(const std::string& url, const Value& initial)
   }
   std::uint32_t hash = 0x811c9dc5;  // FNV-1a
   for (const char16_t unit : encoding::to_utf16(text)) hash = (hash ^ unit) * 0x01000193U;
-  return encode_initial(initial, hash);
+  return encode_initial(initial, typed_forms, hash);
 }
 
 }  // namespace
@@ -45,7 +48,7 @@ void Syncer::open(const std::string& url, const Value& initial, CreateRequest re
   request.merges = true;
   // `or_subscribe`: whether to ask for an object that this identity may read but not create.
   const auto create_it = [this, url = *canonical, initial, request, done](bool or_subscribe) {
-    Result<Bytes> state = shared_initial_state(url, initial);
+    Result<Bytes> state = shared_initial_state(url, initial, typed_forms(request));
     if (!state.ok()) return done(state.error());
     create_from(url, *std::move(state), request,
                 [this, url, done, or_subscribe](Result<Object> created) {

@@ -31,7 +31,8 @@ sync::CreateRequest request_of(const CreateOptions& options) {
   return {.access = options.access,
           .invite = options.invite,
           .durable = options.durable,
-          .schema = options.schema};
+          .schema = options.schema,
+          .typed_forms = options.typed_forms};
 }
 
 }  // namespace

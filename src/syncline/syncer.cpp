@@ -180,7 +180,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .hooks = std::move(hooks),
           .storage = host ? nullptr : storage.get(),
           .on_conflict = guarded(*runtime, options.on_conflict),
-          .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); }});
+          .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
+          .typed_forms = options.typed_forms});
 }
 
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
@@ -292,7 +293,8 @@ Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                           {.access = std::move(options.access),
                            .invite = std::move(options.invite),
                            .durable = options.durable,
-                           .schema = std::move(options.schema)},
+                           .schema = std::move(options.schema),
+                           .typed_forms = options.typed_forms},
                           handle(std::move(done)));
   });
 }

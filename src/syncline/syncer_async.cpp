@@ -22,7 +22,8 @@ Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
                         {.access = std::move(options.access),
                          .invite = std::move(options.invite),
                          .durable = options.durable,
-                         .schema = std::move(options.schema)},
+                         .schema = std::move(options.schema),
+                         .typed_forms = options.typed_forms},
                         handle(std::move(done)));
   });
 }

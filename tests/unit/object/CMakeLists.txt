@@ -1,6 +1,6 @@
 # Unit tests of object.
 syncline_test(unit_object LABEL unit
-  SOURCES collections_test.cpp conflicts_test.cpp copies_test.cpp data_object_test.cpp described_test.cpp executor_test.cpp live_object_test.cpp mirror.cpp observe_test.cpp observer_test.cpp observe_places_test.cpp schema_test.cpp
+  SOURCES collections_test.cpp conflicts_test.cpp copies_test.cpp data_object_test.cpp described_test.cpp drafts_test.cpp executor_test.cpp live_object_test.cpp mirror.cpp observe_test.cpp observer_test.cpp observe_places_test.cpp schema_test.cpp
   LINK syncline::object)
 # Apart, because these must compile without described.hpp.
 syncline_test(unit_object_api LABEL unit

@@ -399,6 +399,31 @@ TEST_F(SyncerTest, UnsubscribingWaitsForWhatWasWritten) {
   EXPECT_TRUE(refused_.empty());
 }
 
+TEST_F(SyncerTest, SubscribingDuringAnUnsubscribeKeepsTheCopy) {
+  create();
+  (*board_)["a"] = 1;
+  bool has_left = false;
+  syncer_->unsubscribe(kBoard, [&](const Result<void>& result) { has_left = result.ok(); });
+  std::optional<DataObject> again;
+  syncer_->subscribe(kBoard, [&](Result<Syncer::Object> object) { again.emplace(*object); });
+  host_.say(bus::Ack{.channel = 1, .upto = 1, .seq = 2});
+  ASSERT_TRUE(has_left && again);
+  EXPECT_FALSE(host_.take<bus::Unsubscribe>());
+  (*again)["a"] = 2;
+  EXPECT_EQ(again->unacknowledged(), 1U);
+}
+
+TEST_F(SyncerTest, AnEndedCopyIsFreedThoughItsObserverHoldsIt) {
+  create();
+  const auto witness = std::make_shared<int>();
+  const Handle observing = board_->observe([copy = *board_, witness](const Changes&) {});
+  syncer_->unsubscribe(kBoard, [](const Result<void>&) {});
+  executor_.run();
+  EXPECT_EQ(witness.use_count(), 1);
+  EXPECT_EQ(board_->owner(), kAlice);
+  EXPECT_THROW((*board_)["a"] = 2, Error);
+}
+
 TEST_F(SyncerTest, UnsubscribingTellsWhatIsLost) {
   create();
   (*board_)["a"] = 1;

@@ -3,6 +3,7 @@
 
 #include "people.hpp"
 #include "support/temporary_directory.hpp"
+#include "syncline/described.hpp"
 #include "syncline/syncline.hpp"
 
 namespace syncline {
@@ -56,6 +57,19 @@ TEST_P(References, FollowTheirCardsAcrossACompaction) {
   EXPECT_EQ(theirs_["cards"].get(),
             Value::array({kCard, kCard, {{"notes", "second"}}, kCard, {{"notes", "unsent"}}}));
   EXPECT_EQ(removals, 1);
+}
+
+TEST_P(References, ADraftFindsItsCardsAcrossACompaction) {
+  auto draft = view<std::vector<std::map<std::string, std::string>>>(ours_["cards"]).draft();
+  theirs_["cards"][1]["notes"] = "theirs";
+  theirs_["cards"].erase(0);
+  alice_.flush().get();
+  alice_.compact(kBoard).get();
+  sync();
+  (*draft)[1]["owner"] = "ours";
+  draft.commit();
+  sync();
+  EXPECT_EQ(theirs_["cards"][0].get(), Value::object({{"notes", "theirs"}, {"owner", "ours"}}));
 }
 
 TEST_P(References, FollowTheirCardsAcrossARejection) {
