@@ -35,6 +35,7 @@ paths:
       operationId: createObject
       summary: Create an object
       parameters:
+        - $ref: "#/components/parameters/typed"
         - $ref: "#/components/parameters/ifNoneMatch"
       requestBody:
         required: true
@@ -100,6 +101,7 @@ paths:
       summary: Write a whole root
       parameters:
         - $ref: "#/components/parameters/writeAs"
+        - $ref: "#/components/parameters/typed"
         - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -134,6 +136,7 @@ paths:
       summary: Write a value; a final "-" in the pointer appends to a list
       parameters:
         - $ref: "#/components/parameters/writeAs"
+        - $ref: "#/components/parameters/typed"
         - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -598,6 +601,11 @@ components:
       in: query
       description: The editor's schema for Markdown and HTML; tiptap, prosemirror, milkdown or a JSON description
       schema: {type: string}
+    typed:
+      name: typed
+      in: query
+      description: If false, a $type member in the body is data and names no stored kind
+      schema: {type: boolean, default: true}
     ifMatch: {name: If-Match, in: header, schema: {type: string}}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}}
 

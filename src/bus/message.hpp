@@ -44,7 +44,7 @@ struct Position {
 
 /// One edit that the room makes under its own client id for a caller without a replica (command
 /// line, REST). `op`: "set", "delete", "text" (set as live text), "replace" (set, never edit a live
-/// text).
+/// text). "set_data" and "replace_data" take typed forms for data.
 struct EditOp {
   std::string op;
   std::string pointer;

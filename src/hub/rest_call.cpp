@@ -50,6 +50,29 @@ bool RestCall::may_have_writer_role() const {
                                      : role >= access::Role::kWriter;
 }
 
+void RestCall::send_as_subscriber(bus::Body message,
+                                  std::shared_ptr<const bus::Precondition> precondition,
+                                  RoomClient::OnReply next) {
+  const auto subscribe_and_repeat = [this, message, precondition, next](const Error& first) {
+    send(bus::Subscribe{.request = RoomClient::kRequest, .url = to_, .takes_partial = true},
+         nullptr, [this, message, precondition, next, first](const Result<bus::Body>& joined) {
+           if (joined.ok()) return send(message, precondition, next);
+           next(joined.error().reason() == "denied" ? first : joined.error());
+         });
+  };
+  send(message, precondition, [this, next, subscribe_and_repeat](Result<bus::Body> reply) {
+    // A hub of version 0.2 in the cluster takes events only from subscribers.
+    if (!reply.ok() && reply.error().reason() == "unsubscribed")
+      return subscribe_and_repeat(reply.error());
+    if (reply.ok() || reply.error().reason() != "denied") return next(std::move(reply));
+    // A reader needs no admission, and its import may have been applied in part.
+    send(bus::Describe{.request = RoomClient::kRequest, .url = to_}, nullptr,
+         [next, subscribe_and_repeat, denial = reply.error()](const Result<bus::Body>& about) {
+           about.ok() ? next(denial) : subscribe_and_repeat(denial);
+         });
+  });
+}
+
 void RestCall::answer(transport::Response response) {
   if (answered()) return;
   warnings_.report(response);

@@ -47,6 +47,10 @@ class RestCall {
   /// the call was answered meanwhile. `precondition` may be null.
   void send(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
             RoomClient::OnReply next);
+  /// The same for what only a subscriber may do. If the room denies it, this subscribes, which asks
+  /// the owner to admit the caller, and sends it again.
+  void send_as_subscriber(bus::Body message, std::shared_ptr<const bus::Precondition> precondition,
+                          RoomClient::OnReply next);
   /// Makes send() address another object, or the directory. REQUIRES: nothing was sent yet.
   void redirect(bus::Address to) { to_ = std::move(to); }
 

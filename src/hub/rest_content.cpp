@@ -43,9 +43,17 @@ transport::Response content_response(const RestRequest& request, std::string_vie
   return response;
 }
 
+Result<bool> has_typed_forms(const RestRequest& request) {
+  const std::string typed = request.query("typed", "true");
+  if (typed == "true" || typed == "false") return typed == "true";
+  return Error(Code::kMalformed, "invalid ?typed= " + quote(typed) + ": expected true or false");
+}
+
 Result<bus::EditOp> put_operation(const RestRequest& request) {
   const std::string as = request.query("as", "set");
   bus::EditOp operation{.op = editors::format_named(as) ? "set" : as, .pointer = {}, .value = {}};
+  SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
+  if (!typed && (as == "set" || as == "replace")) operation.op += "_data";
   if (const auto format = editors::format_named(as); editors::is_textual(format)) {
     SYNCLINE_TRY_ASSIGN(text, editors::text_of_input(text_of(request.http.body), *format));
     operation.value = std::move(text);

@@ -1,4 +1,4 @@
-// What the parameters `root`, `as` and `editor` mean for a request to OBJECT/data.
+// What the parameters `root`, `as`, `editor` and `typed` mean for a request to OBJECT/data.
 #pragma once
 
 #include "bus/requests.hpp"
@@ -11,6 +11,9 @@ Result<bus::Place> place_of(const RestRequest& request);
 
 /// The response to a read whose value has the JSON text `json`.
 transport::Response content_response(const RestRequest& request, std::string_view json);
+
+/// Whether typed forms in the body name kinds. Errors: kMalformed.
+Result<bool> has_typed_forms(const RestRequest& request);
 
 /// The operation that a PUT asks for, without its pointer. Errors: kMalformed, kTooLarge.
 Result<bus::EditOp> put_operation(const RestRequest& request);

@@ -14,9 +14,9 @@ namespace syncline::hub {
 namespace {
 
 constexpr std::string_view kObjectsSegment = "objects";
-constexpr std::array<std::string_view, 13> kQueryParameters = {
-    "identity", "token", "glob",   "after", "root",  "as",    "access",
-    "format",   "at",    "before", "limit", "named", "editor"};
+constexpr std::array<std::string_view, 14> kQueryParameters = {
+    "identity", "token", "glob",   "after", "root",  "as",     "access",
+    "format",   "at",    "before", "limit", "named", "editor", "typed"};
 
 /// An upper bound on the number of values in a JSON text.
 std::size_t count_json_values(std::string_view json) {

@@ -99,7 +99,8 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   warnings.check_schema(options.schema);
   call.warn(std::move(warnings));
   crdt::Doc doc({.client = object::draw_client_id(call.random()), .cleanup = false});
-  SYNCLINE_TRY(object::fill_initial(doc, data));
+  SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
+  SYNCLINE_TRY(object::fill_initial(doc, data, static_cast<content::TypedForms>(typed)));
   options.state = doc.encode_state_as_update_v1();
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
@@ -287,9 +288,11 @@ Result<void> execute(RestCall& call, const RestRequest& request) {
 Result<void> event(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(name, name_in_path(request));
   SYNCLINE_TRY_ASSIGN(value, optional_json(request));
-  return write(
-      call, request,
-      bus::Event{.request = kRequest, .name = name, .value = std::move(value), .standalone = true});
+  call.send_as_subscriber(
+      bus::Event{.request = kRequest, .name = name, .value = std::move(value), .standalone = true},
+      request.precondition,
+      call.on<bus::Done>([&call](const bus::Done&) { call.answer(no_content()); }));
+  return {};
 }
 
 // ---- the table ----------------------------------------------------------------------------------

@@ -111,6 +111,11 @@ void Room::dispatch(const bus::Message& message) {
         !held.ok())
       return services_.refuse(message, held.error());
   }
+  const auto* const event = std::get_if<bus::Event>(&message.body);
+  const auto* const edit = std::get_if<bus::Edit>(&message.body);
+  // These two stand for a short subscription.
+  if ((event != nullptr && event->standalone) || (edit != nullptr && edit->import))
+    accept_invitation(message.identity);
   std::visit(
       [&](const auto& body) {
         using M = std::decay_t<decltype(body)>;
@@ -267,17 +272,18 @@ void Room::subscribe(const bus::Message& message, const bus::Subscribe& request)
       });
 }
 
+void Room::accept_invitation(const std::string& identity) {
+  const auto invited = std::ranges::find(state_.head.invited, identity, &Invited::identity);
+  if (invited == state_.head.invited.end() || !std::exchange(invited->pending, false)) return;
+  services_.log_head(identity);
+  announce({identity, bus::Invitation{.url = url()}, true});
+}
+
 void Room::answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content,
                              std::shared_ptr<const access::Sight> sight) {
-  const Head& head = state_.head;
   const auto& request = std::get<bus::Subscribe>(message.body);
-  if (const Invited* invited = head.find_invited(message.identity);
-      invited != nullptr && invited->pending && request.live) {
-    std::ranges::find(state_.head.invited, message.identity, &Invited::identity)->pending = false;
-    services_.log_head(message.identity);
-    announce({message.identity, bus::Invitation{.url = url()}, true});
-  }
   if (!request.live) return services_.send(message.from, std::move(answer));
+  accept_invitation(message.identity);
   Member& member = join(message);
   member.had_content = had_content;
   member.sight = views_.share(std::move(sight));

@@ -143,6 +143,7 @@ class Room final : public std::enable_shared_from_this<Room>,
   void create_again(const bus::Message& message, const bus::Create& request);
   void answer_created(const bus::Message& message);
   void subscribe(const bus::Message& message, const bus::Subscribe& subscribe);
+  void accept_invitation(const std::string& identity);
   void answer_subscribed(const bus::Message& message, bus::Subscribed answer, bool had_content,
                          std::shared_ptr<const access::Sight> sight);
   void unsubscribe(const bus::Message& message, const bus::Unsubscribe& unsubscribe);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { SynclineError } from "@syncline/client";
 import * as Y from "yjs";
 import { as, holds, run, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
@@ -35,6 +36,42 @@ test("what is written over HTTP reaches whoever follows the object, and the othe
   await object.flush();
   assert.equal((await run(["get", url, "/title", ...as("alice")], hub.env)).stdout, '"Cake"');
   assert.deepEqual((await ask("GET", path(url, "/data"))).body, { title: "Cake", steps: ["bake"] });
+});
+
+test("an event and an import ask the owner to admit their sender", async (t) => {
+  const alice = syncer(hub, "alice");
+  t.after(() => alice.close());
+  const rules = ["owner", "invited"].map((who) => ({ effect: "allow", actions: ["read", "subscribe", "event", "write"], who }));
+  const house = await alice.create(unique(), {}, { access: { rules } });
+  const asked = [];
+  house.handle("subscribe", ({ by }) => {
+    asked.push(by.split("/").pop());
+    if (by.endsWith("thief")) throw new SynclineError(403, "denied", "go away");
+  });
+  await alice.ping();
+  const doc = new Y.Doc();
+  doc.getMap("data").set("meter", 1);
+  const post = async (who, rest, body) => (await ask("POST", path(house.url, rest), { who, body })).status;
+  assert.equal(await post("bell", "/event/rang"), 204);
+  assert.equal(await post("meter", "/update", Y.encodeStateAsUpdate(doc)), 204);
+  assert.equal(await post("thief", "/event/rang"), 403);
+  assert.deepEqual(asked, ["bell", "meter", "thief"]);
+});
+
+test("$type is data where a request says so, and in an import of JSON", async () => {
+  const [url, copy, file] = [unique(), unique(), join(temporaryDirectory(), "rule.json")];
+  const hint = { $type: "text", text: "Adults" };
+  const command = async (...args) => assert.equal((await run([...args, ...as("alice")], hub.env)).status, 0, args.join(" "));
+  await ask("POST", "/api/v1/objects?typed=false", { body: { url, data: { created: hint } } });
+  await ask("PUT", path(url, "/data/put?typed=false"), { body: hint });
+  await ask("PUT", path(url, "/data/kind"), { body: hint });
+  await command("set", url, "/set", JSON.stringify(hint), "--no-typed");
+  await command("export", url, "-o", file);
+  await command("import", copy, file);
+  await command("import", `${copy}-typed`, file, "--typed");
+  assert.deepEqual((await ask("GET", path(copy, "/data"))).body, { created: hint, put: hint, kind: "Adults", set: hint });
+  assert.equal((await ask("GET", path(`${copy}-typed`, "/data/put"))).body, "Adults");
+  assert.equal((await ask("PUT", path(url, "/data/put?typed=no"), { body: 1 })).status, 400);
 });
 
 test("a list is asked for as ls does", async () => {

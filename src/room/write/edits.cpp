@@ -133,20 +133,23 @@ Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, const EditO
   SYNCLINE_TRY_ASSIGN(path, path_of(op.pointer));
   const Grain grain = options.grain;
   // A string or a container may be compared with the JSON of the stored value.
-  if (op.op == "set" && (op.value.is_string() || op.value.is_array() || op.value.is_object()))
+  const bool sets = op.op == "set" || op.op == "set_data";
+  const auto typed_forms = static_cast<content::TypedForms>(!op.op.ends_with("_data"));
+  if (sets && (op.value.is_string() || op.value.is_array() || op.value.is_object()))
     if (const content::Found stored = content::Tree(root).find(path); stored.found())
       SYNCLINE_TRY(check_json_size(stored.element, options.memory_max, content::kValueCosts));
-  if (op.op == "set" || op.op == "replace")
-    return content::Tree(root).set(
-        path, op.value,
-        {.grain = op.op == "set" ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
+  if (sets || op.op == "replace" || op.op == "replace_data")
+    return content::Tree(root, nullptr, {}, content::Writer(nullptr, typed_forms))
+        .set(path, op.value,
+             {.grain = sets ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
   if (op.op == "delete") {
     SYNCLINE_TRY(content::Tree(root).require(path));
     return content::Tree(root).remove(path);
   }
   if (op.op == "text") return set_text(root, path, op.value);
-  return Error(Code::kMalformed, "unknown operation \"" + op.op.substr(0, 40) +
-                                     "\": expected set, delete, text or replace");
+  return Error(Code::kMalformed,
+               "unknown operation \"" + op.op.substr(0, 40) +
+                   "\": expected set, delete, text, replace, set_data or replace_data");
 }
 
 Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
