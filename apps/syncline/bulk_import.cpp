@@ -43,6 +43,14 @@ bool ends_import(const Error& error) {
          error.code() == Code::kUnauthenticated;
 }
 
+bool has_object(Client& hub, const std::string& url) try {
+  hub.describe(url);
+  return true;
+} catch (const Error& error) {
+  if (ends_import(error)) throw;
+  return error.code() != Code::kNotFound && error.code() != Code::kGone;
+}
+
 class BulkImport {
  public:
   BulkImport(DocumentSource& source, Value access, std::shared_ptr<UploadReports> reports)
@@ -74,6 +82,14 @@ class BulkImport {
     bool has_pending;
   };
 
+  /// A run that did not decode names may have made the room. Later edits then belong there.
+  Result<std::string> url_of(Client& hub, std::size_t index) const {
+    Result<std::string> url = bus::room_url(source_.names()[index]);
+    Result<std::string> literal = bus::room_url(source_.literal_name(index));
+    if (!literal.ok() || (url.ok() && *url == *literal) || !has_object(hub, *literal)) return url;
+    return url.ok() && has_object(hub, *url) ? url : literal;
+  }
+
   /// Returns false if the next document has to wait for running ones.
   bool start_next(Client& hub) {
     if (limited_ && running_.empty()) {
@@ -83,7 +99,7 @@ class BulkImport {
     if (limited_ || running_.size() >= window_ || running_bytes_ >= kUploadBytesAtOnce)
       return false;
     const std::size_t index = waiting_.front();
-    const Result<std::string> url = bus::room_url(source_.names()[index]);
+    const Result<std::string> url = url_of(hub, index);
     if (url.ok() && running_.contains(*url)) return false;
     Result<Bytes> stored = url.ok() ? source_.read(index) : url.error();
     Result<CheckedUpdate> update = stored.ok() ? check_update(*std::move(stored)) : stored.error();

@@ -7,6 +7,7 @@
 #include "base/log.hpp"
 #include "cluster/node.hpp"
 #include "forms.hpp"
+#include "terminal.hpp"
 
 namespace syncline::command {
 
@@ -35,8 +36,9 @@ std::optional<adapters::NatsOptions> nats_options_of(const ClusterAccess& argume
 }
 
 std::optional<adapters::NatsOptions> cluster_to_maintain(const ClusterAccess& arguments) {
-  if (!arguments.data_named) return nats_options_of(arguments);
-  if (arguments.named) throw Usage{"give either a data directory or --cluster, not both"};
+  if (arguments.data_named && arguments.named)
+    note("warning: the data directory is ignored, because --cluster is given");
+  if (!arguments.data_named || arguments.named) return nats_options_of(arguments);
   ClusterAccess without_environment = arguments;
   without_environment.servers.reset();
   return nats_options_of(without_environment);

@@ -50,8 +50,8 @@ int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file) 
     throw Error(Code::kConflict, "the cluster has damaged objects, so the earlier backup " + file +
                                      " was not replaced; choose another file name");
   const adapters::Findings findings = adapters::back_up_database(database, file).take_or_throw();
-  print("backed up " + objects_text(findings.objects) + " to " + file +
-        "\nsource: " + describe_cluster(nats) + "\n");
+  print("backed up " + objects_text(findings.objects) + " to " + file + "\n");
+  note("source: " + describe_cluster(nats));
   if (damaged.empty()) return kDone;
   complain("the cluster has damaged objects, so the backup is incomplete; keep earlier backups");
   return kFailed;
@@ -63,8 +63,9 @@ int restore_cluster(const adapters::NatsOptions& nats, const std::string& file) 
   if (resumed > 0) note("resumed an earlier restore, which had stored " + objects_text(resumed));
   for (const adapters::DamagedObject& object : findings.damaged)
     note("skipped " + object.url + ", which was damaged when the backup was made");
-  print("restored " + objects_text(findings.objects - findings.damaged.size()) + " to " +
-        describe_cluster(nats) + "\nsource: " + backup + "\n");
+  print("restored " + objects_text(findings.objects - findings.damaged.size()) +
+        " to the cluster \"" + nats.cluster_name + "\"\n");
+  note("source: " + backup + "; target: " + describe_cluster(nats));
   return kDone;
 }
 

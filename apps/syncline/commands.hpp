@@ -155,6 +155,7 @@ struct Create {
   std::string access;
   std::string schema;
   std::vector<std::string> invite;
+  bool no_typed = false;
 };
 struct Get {
   Caller caller;
@@ -170,6 +171,7 @@ struct Set {
   std::optional<std::string> value;
   bool replace = false;
   bool text = false;
+  bool no_typed = false;
 };
 struct Delete {
   Caller caller;
@@ -236,6 +238,7 @@ struct Import {
   std::string format;
   std::string access;
   bool literal_names = false;
+  bool typed = false;
 };
 struct Invite {
   Caller caller;

@@ -60,13 +60,14 @@ class DirectorySource final : public DocumentSource {
     std::ranges::sort(skipped_, {}, &SkippedFile::path);
     for (std::filesystem::path file : files_) {
       if (has_document_extension(file)) file.replace_extension();
-      const std::string name = relative_name(file, directory);
+      const std::string& name = literal_names_.emplace_back(relative_name(file, directory));
       names_.push_back(file_names == FileNames::kEncoded ? bus::decode_room_name(name) : name);
     }
     for (const std::string& name : names_) ++files_by_name_[name];
   }
 
   const std::vector<std::string>& names() const override { return names_; }
+  std::string literal_name(std::size_t index) const override { return literal_names_[index]; }
   std::vector<SkippedFile> skipped() const override { return skipped_; }
 
   Result<Bytes> read(std::size_t index) override try {
@@ -107,6 +108,7 @@ class DirectorySource final : public DocumentSource {
   std::vector<SkippedFile> skipped_;
   std::vector<std::filesystem::path> files_;
   std::vector<std::string> names_;
+  std::vector<std::string> literal_names_;
   std::map<std::string, std::size_t> files_by_name_;
 };
 

@@ -24,6 +24,8 @@ class DocumentSource {
 
   /// The room names. Several documents may have the same one.
   virtual const std::vector<std::string>& names() const = 0;
+  /// The name at that index of names() before it was percent-decoded.
+  virtual std::string literal_name(std::size_t index) const { return names()[index]; }
   virtual std::vector<SkippedFile> skipped() const { return {}; }
   /// The document at that index of names(), as it is stored.
   virtual Result<Bytes> read(std::size_t index) = 0;

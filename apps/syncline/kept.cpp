@@ -44,12 +44,14 @@ std::unique_ptr<Syncer> wait_for_file(const SyncerOptions& options) {
 }
 
 /// A file that is nobody's yet takes the caller's usual identity.
-std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_conflict) {
+std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_conflict,
+                                  bool typed_forms) {
   SyncerOptions options{.identity = caller.identity_given ? caller.identity : std::string(),
                         .hub = caller.hub,
                         .data = caller.data,
                         .token = caller.token,
-                        .on_conflict = on_conflict};
+                        .on_conflict = on_conflict,
+                        .typed_forms = typed_forms};
   try {
     return wait_for_file(options);
   } catch (const Error& error) {
@@ -62,8 +64,9 @@ std::unique_ptr<Syncer> open_file(const Caller& caller, const ConflictHook& on_c
 /// The caller's data file while a command works on it.
 class DataFile {
  public:
-  explicit DataFile(const Caller& caller, const ConflictHook& on_conflict = {})
-      : caller_(caller), syncer_(open_file(caller, on_conflict)) {
+  explicit DataFile(const Caller& caller, const ConflictHook& on_conflict = {},
+                    bool typed_forms = true)
+      : caller_(caller), syncer_(open_file(caller, on_conflict, typed_forms)) {
     (void)refused();
   }
 
@@ -194,11 +197,11 @@ Value get_kept(const Caller& caller, const std::string& url, const std::string& 
 }
 
 void set_kept(const Caller& caller, const std::string& url, const std::string& pointer,
-              const Value& value, bool as_text) {
-  DataFile file(caller);
+              const Value& value, SetKeptOptions options) {
+  DataFile file(caller, {}, options.typed_forms);
   const DataObject object = file.open(url);
   const Node place = object.at(pointer);
-  const bool is_new_text = as_text && !place.is_text();
+  const bool is_new_text = options.as_text && !place.is_text();
   place = is_new_text ? Value::object({{"$type", "text"}, {"text", value}}) : value;
   file.finish(url);
 }

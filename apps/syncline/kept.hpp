@@ -10,6 +10,11 @@
 
 namespace syncline::command {
 
+struct SetKeptOptions {
+  bool as_text = false;
+  bool typed_forms = true;
+};
+
 /// Whether the caller has a data file: then the command works on that.
 inline bool is_kept(const Caller& caller) { return !caller.data.empty(); }
 
@@ -18,7 +23,7 @@ void create_kept(const Caller& caller, const std::string& url, const Value& data
 Value get_kept(const Caller& caller, const std::string& url, const std::string& pointer);
 /// `as_text`: a string becomes a live text.
 void set_kept(const Caller& caller, const std::string& url, const std::string& pointer,
-              const Value& value, bool as_text);
+              const Value& value, SetKeptOptions options);
 void delete_kept(const Caller& caller, const std::string& url, const std::string& pointer);
 /// The whole object, everywhere; one that no hub has heard of, here.
 void delete_kept(const Caller& caller, const std::string& url);

@@ -188,7 +188,8 @@ int run(const Backup& arguments) {
   const auto findings = adapters::back_up_database(file, arguments.file).take_or_throw();
   print_findings(findings);
   print("backed up " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
-        arguments.file + "\nsource: " + file + "\n");
+        arguments.file + "\n");
+  note("source: " + file);
   if (findings.clean()) return kDone;
   complain(file +
            " is damaged, so the backup is incomplete; keep your earlier backups, and run "
@@ -212,7 +213,8 @@ int run(const Restore& arguments) {
   const adapters::Findings& findings = restored.findings;
   print_findings(findings);
   print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
-        arguments.data + "\nsource: " + backup + "\n");
+        arguments.data + "\n");
+  note("source: " + backup);
   if (restored.previous.empty()) return kDone;
   note("the previous database is kept as " + restored.previous +
        "; owners and access rules are now those of the backup, so review them");

@@ -53,7 +53,7 @@ void only_data_root(const Location& location) {
   if (!location.as.empty()) throw Usage{"--as is not supported with a data file: omit --data"};
 }
 
-void edit(const Caller& caller, const Location& location, const char* op, Value value) {
+void edit(const Caller& caller, const Location& location, const std::string& op, Value value) {
   const std::string url = object_url(location.object);
   const bus::Place place = place_of(location);
   if (place.kind == "xml")
@@ -72,7 +72,8 @@ int run(const Create& arguments) {
   if (!data.is_object()) throw Usage{"--data must be a JSON object, such as {\"title\":\"Plan\"}"};
   const CreateOptions options{.access = access_to_have(arguments.access),
                               .invite = identities_of(arguments.invite),
-                              .schema = schema_of(arguments.schema)};
+                              .schema = schema_of(arguments.schema),
+                              .typed_forms = !arguments.no_typed};
   const bool on_peer = url.starts_with("peer://");
   if (is_kept(arguments.caller)) {
     create_kept(arguments.caller, url, data, options);
@@ -121,14 +122,11 @@ int run(const Set& arguments) {
     only_data_root(location);
     if (arguments.replace) throw Usage{"--replace is not supported with a data file: omit --data"};
     set_kept(arguments.caller, object_url(location.object), place_of(location).pointer, value,
-             arguments.text);
+             {.as_text = arguments.text, .typed_forms = !arguments.no_typed});
     return kDone;
   }
-  edit(arguments.caller, location,
-       arguments.text      ? "text"
-       : arguments.replace ? "replace"
-                           : "set",
-       std::move(value));
+  const std::string op = arguments.text ? "text" : arguments.replace ? "replace" : "set";
+  edit(arguments.caller, location, arguments.no_typed ? op + "_data" : op, std::move(value));
   return kDone;
 }
 

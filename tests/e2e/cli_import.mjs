@@ -192,3 +192,12 @@ test("a wrong source fails before anything is sent", async () => {
   assert.equal((await run(["import", "--from", "leveldb", directory])).status, 2);
   assert.equal((await run(["import", "--from", "directory", "room", directory])).status, 2);
 });
+
+test("a repeated import stays with a room that has the file's literal name", async () => {
+  const doc = docWith("first");
+  await ok(["import", "--from", "directory", directoryWith({ "old%20name.yjs": Y.encodeStateAsUpdate(doc) }), "--literal-names"]);
+  doc.getText("body").insert(5, ", second");
+  await ok(["import", "--from", "directory", directoryWith({ "old%20name.yjs": Y.encodeStateAsUpdate(doc) })]);
+  assert.equal(await bodyOf("old%20name"), "first, second");
+  await fails(["get", "old name"], /old%20name/);
+});

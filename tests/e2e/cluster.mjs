@@ -216,14 +216,14 @@ test("backup and restore move objects into a cluster and out of it", async () =>
   await stop(single);
   await ok(["backup", into, "--data", single.data]);
   await fails(["backup", into, ...cluster], /cannot read the cluster "restored"/);
-  assert.match(await ok(["restore", into, ...cluster]), /^restored 1 object to the cluster "restored" at .*\nsource: .*in\.db$/);
+  assert.match(await ok(["restore", into, ...cluster]), /^restored 1 object to the cluster "restored"$/);
   await fails(["restore", into, ...cluster], /has objects, so nothing was restored/);
 
   const [member] = await startHubs(1, named("restored"));
   await asking(member).fails(["get", url, ...as("bob")], /bob/);
   await asking(member).ok(["set", url, "/b", "2", ...as("alice")]);
   await asking(member).ok(["create", added, ...as("alice")]);
-  assert.match(await ok(["backup", out, ...cluster]), /^backed up 2 objects to .*out\.db\nsource: the cluster "restored" at /);
+  assert.match(await ok(["backup", out, ...cluster]), /^backed up 2 objects to .*out\.db$/);
   await stop(member);
 
   const data = temporaryDirectory();

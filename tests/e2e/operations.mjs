@@ -81,11 +81,11 @@ test("a named directory wins over SYNCLINE_CLUSTER, and no empty backup replaces
   const env = { SYNCLINE_CLUSTER: "unused" };
   const [backup, target] = [join(temporaryDirectory(), "b.db"), temporaryDirectory()];
   const output = async (...args) => (await run(args, env)).stdout;
-  assert.equal(await output("backup", backup, "--data", hub.data), `backed up 1 object to ${backup}\nsource: ${hub.data}/syncline.db`);
-  assert.equal(await output("restore", backup, "--data", target), `restored 1 object to ${target}\nsource: ${backup}`);
+  assert.equal(await output("backup", backup, "--data", hub.data), `backed up 1 object to ${backup}`);
+  assert.equal(await output("restore", backup, "--data", target), `restored 1 object to ${target}`);
   assert.match((await run(["backup", backup, "--data", empty.data])).stderr, /the source has no objects/);
   assert.match(await output("check", backup), /^ok: 1 object/);
-  assert.match((await run(["backup", backup, "--data", hub.data, "--cluster", "unused"])).stderr, /not both/);
+  assert.match((await run(["backup", backup, "--data", hub.data, "--cluster", "unused"])).stderr, /the data directory is ignored/);
 });
 
 test("a Retry-After date pauses the webhooks of all threads", async (t) => {

@@ -12,6 +12,10 @@ CLI::Option* add_as(CLI::App& app, std::string& as) {
       ->type_name("FORMAT");
 }
 
+CLI::Option* add_no_typed(CLI::App& app, bool& no_typed) {
+  return app.add_flag("--no-typed", no_typed, "Store a \"$type\" member as data");
+}
+
 void add_editor(CLI::App& app, std::string& editor) {
   app.add_option("--editor", editor,
                  "Schema of the editor, for Markdown: tiptap, prosemirror, milkdown, a JSON "
@@ -45,6 +49,7 @@ void add_create(CommandLine& line) {
       ->allow_extra_args(false);
   sub.add_option("--schema", to.schema, "JSON Schema that the object must always satisfy")
       ->type_name("FILE");
+  add_no_typed(sub, to.no_typed);
   add_caller(sub, to.caller);
 }
 
@@ -83,7 +88,8 @@ void add_set(CommandLine& line) {
       sub.add_flag("--replace", to.replace, "Replace the value whole instead of editing it")
           ->excludes(text);
   add_root(sub, to.location.root);
-  add_as(sub, to.location.as)->excludes(text)->excludes(replace);
+  CLI::Option* no_typed = add_no_typed(sub, to.no_typed)->excludes(text);
+  add_as(sub, to.location.as)->excludes(text)->excludes(replace)->excludes(no_typed);
   add_editor(sub, to.location.editor);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
@@ -218,6 +224,8 @@ void add_import(CommandLine& line) {
   sub.add_flag("--literal-names", to.literal_names,
                "With --from directory, do not decode %XX in file names")
       ->needs("--from");
+  sub.add_flag("--typed", to.typed, "In JSON, let a \"$type\" member name the stored kind")
+      ->excludes("--from");
   sub.add_option("--access", to.access,
                  "Access of a new object: owner, open (as for Yjs rooms), private, or a rules file "
                  "[owner; with --from, open]")
