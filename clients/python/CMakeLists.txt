@@ -29,6 +29,7 @@ set(hot_sources
   native/convert.cpp
   native/document.cpp
   native/edits.cpp
+  native/event_queue.cpp
   native/lock.cpp
   native/log_queue.cpp
   native/place.cpp

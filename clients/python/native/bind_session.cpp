@@ -1,4 +1,4 @@
-// Binds Session: starting a syncer with its hooks, polling it, and taking its events.
+// Binds Session: starting a syncer with its hooks, polling it, and delivering its events.
 #include "arguments.hpp"
 #include "bindings.hpp"
 
@@ -57,7 +57,8 @@ void start(Session& session, const nb::kwargs& keywords) {
                         .hub = given.optional_text("hub"),
                         .listen = given.optional_text("listen"),
                         .token = given.optional_text("token"),
-                        .compression = given.flag("compression")};
+                        .compression = given.flag("compression"),
+                        .typed_forms = given.flag("typed_forms")};
   if (given.has("data")) {
     const auto path = nb::cast<nb::bytes>(given.object("data"));
     options.data.assign(path.c_str(), path.size());
@@ -76,12 +77,18 @@ void start(Session& session, const nb::kwargs& keywords) {
   session.start(std::move(options));
 }
 
-nb::object take_event(const std::shared_ptr<Session>& session) {
-  std::optional<Event> event = session->take();
-  if (!event) return nb::none();
-  const nb::object question =
-      event->question ? nb::cast(Guarded(session, *std::move(event->question))) : nb::none();
-  return nb::make_tuple(event->receiver, to_python(event->payload), question);
+void deliver(const std::shared_ptr<Session>& session, nb::handle run) {
+  try {
+    session->events().deliver([&](Event event) {
+      const nb::object question =
+          event.question ? nb::cast(Guarded(session, *std::move(event.question))) : nb::none();
+      call_python(run, nb::int_(event.receiver), to_python(event.payload), question);
+    });
+  } catch (...) {
+    // After Ctrl-C, the syncer's thread runs the rest.
+    session->announce();
+    throw;
+  }
 }
 
 /// Returns `read(syncer)` as a method of Session.
@@ -112,16 +119,19 @@ void bind_session(nb::module_& module) {
       .def("start", start)
       .def("close", &Session::close)
       .def("poll", &Session::poll)
-      .def("serve", &Session::serve)
+      .def("keep_polling", &Session::keep_polling)
+      .def("await_events", &Session::await_events)
       .def("announce", &Session::announce)
-      .def("take", take_event)
+      .def("deliver", deliver)
+      .def("await_delivery", [](Session& session) { session.events().await_delivery(); })
       .def("require_outside", &Session::require_outside)
       .def("__enter__", &Session::enter)
       .def("__exit__", [](Session& session, const nb::args&) { session.leave_and_deliver(); })
       .def("set_lock_timeout",
            [](Session& session, double seconds) { session.lock_timeout = Seconds(seconds); })
-      .def_prop_ro("posted", &Session::posted)
-      .def_prop_ro("taken", &Session::taken)
+      .def_prop_ro(
+          "finished",
+          [](Session& session) { return session.is_closed() && session.events().is_idle(); })
       .def_prop_ro("closed", &Session::is_closed)
       .def("identity", reading_syncer([](Syncer& syncer) { return syncer.identity(); }))
       .def("address", reading_syncer([](Syncer& syncer) { return syncer.address(); }))

@@ -51,6 +51,7 @@ void Session::close() {
   });
   is_closed_ = true;
   signal();
+  announce();
 }
 
 Syncer& Session::syncer() {
@@ -79,18 +80,29 @@ void Session::leave() {
       garbage.swap(garbage_);
       has_garbage_ = false;
     }
-    if (std::exchange(handed_over_, posted_) != posted_) announce();
+    if (hand_over()) announce();
     if (std::exchange(has_skipped_poll_, false)) signal();
   }
   lock_.release();
 }
 
 void Session::leave_and_deliver() {
-  const bool has_posted = lock_.is_outermost() && std::exchange(handed_over_, posted_) != posted_;
+  const bool has_posted = lock_.is_outermost() && hand_over();
   leave();
   if (!has_posted) return;
-  if (const nb::object owner = dispatcher(); !owner.is_none())
-    call_python(owner.attr("deliver_after_write"));
+  try {
+    if (const nb::object owner = dispatcher(); !owner.is_none())
+      call_python(owner.attr("deliver_after_write"));
+  } catch (...) {
+    // After Ctrl-C, the syncer's thread runs the rest.
+    announce();
+    throw;
+  }
+}
+
+bool Session::hand_over() {
+  const std::uint64_t posted = events_->posted();
+  return std::exchange(handed_over_, posted) != posted;
 }
 
 void Session::require_outside() const {
@@ -154,23 +166,18 @@ bool Session::wait(FunctionRef<bool()> done, Seconds timeout) {
   }
 }
 
-bool Session::serve(bool polls) {
+void Session::keep_polling() {
+  has_poller_ = true;
   without_gil([&] {
-    for (;;) {
-      {
-        std::unique_lock guard(mutex_);
-        signalled_->wait(
-            guard, [&] { return is_closed_ || is_announced_ || signals_ != served_signals_; });
-        if (std::exchange(is_announced_, false) || is_closed_) return;
-        served_signals_ = signals_;
-      }
-      if (!polls) return;
+    while (!is_closed_) {
       while (!lock_.acquire_within(std::chrono::hours(1))) continue;
+      const std::uint64_t seen = signals_;
       poll_locked();
       leave();
+      std::unique_lock guard(mutex_);
+      signalled_->wait(guard, [&] { return is_closed_ || signals_ != seen; });
     }
   });
-  return !is_closed_;
 }
 
 void Session::signal() {
@@ -179,33 +186,23 @@ void Session::signal() {
     ++signals_;
   }
   signalled_->notify_all();
-}
-
-void Session::announce() {
-  if (is_inherited()) return;
-  {
-    const std::lock_guard guard(mutex_);
-    is_announced_ = true;
-  }
-  signalled_->notify_all();
+  if (!has_poller_) announce();
 }
 
 // ---- events ------------------------------------------------------------------------------------
 
-void Session::post(Event event) {
-  const std::lock_guard guard(mutex_);
-  events_.push_back(std::move(event));
-  ++posted_;
+bool Session::await_events() {
+  if (!is_closed_) events().await_announcement();
+  return !is_closed_;
 }
 
-std::optional<Event> Session::take() {
+void Session::announce() {
+  if (!is_inherited()) events_->announce();
+}
+
+EventQueue& Session::events() {
   require_own_process();
-  const std::lock_guard guard(mutex_);
-  if (events_.empty()) return std::nullopt;
-  std::optional<Event> event = std::move(events_.front());
-  events_.pop_front();
-  ++taken_;
-  return event;
+  return *events_;
 }
 
 }  // namespace syncline::python

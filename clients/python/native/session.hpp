@@ -7,13 +7,13 @@
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <vector>
 
+#include "event_queue.hpp"
 #include "gil.hpp"
 #include "lock.hpp"
 #include "syncline/syncer.hpp"
@@ -23,13 +23,6 @@ namespace syncline::python {
 class Document;
 
 using Seconds = std::chrono::duration<double>;
-
-/// A call of the Python callback that has the number `receiver`.
-struct Event {
-  std::uint64_t receiver = 0;
-  Value payload{};
-  std::optional<Question> question{};
-};
 
 /// A local object has a session without a syncer. Thread: any; calls need the GIL unless noted.
 class Session {
@@ -62,7 +55,7 @@ class Session {
 
   /// Takes the lock. Throws as Lock::acquire does, and kUnavailable "forked".
   void enter();
-  /// Releases it, and leaves new events to the thread in serve(). Needs no GIL.
+  /// Releases it, and leaves new events to the thread in await_events(). Needs no GIL.
   void leave();
   /// Releases it, and has the dispatcher deliver the events that were posted under it.
   void leave_and_deliver();
@@ -93,18 +86,18 @@ class Session {
   /// Polls until `done`, which runs under the lock, is true. Returns false after `timeout`. Throws
   /// KeyboardInterrupt.
   bool wait(FunctionRef<bool()> done, Seconds timeout);
-  /// Blocks until there are events to deliver, and polls meanwhile if `polls` is set. Otherwise it
-  /// also returns when poll() has work. Returns false once the session is closed. Thread: one.
-  bool serve(bool polls);
-  /// Makes serve() return. Needs no GIL.
+  /// Polls whenever there is work, until the session is closed. It runs no callback. Thread: one.
+  void keep_polling();
+  /// Blocks until there are events to deliver, or work for poll() that no thread in keep_polling()
+  /// does. Returns false once the session is closed. Thread: one.
+  bool await_events();
+  /// Makes await_events() return. Needs no GIL.
   void announce();
 
   /// Needs no GIL. REQUIRES: the lock.
-  void post(Event event);
-  std::optional<Event> take();
-  /// Count all events so far.
-  std::uint64_t posted() const { return posted_; }
-  std::uint64_t taken() const { return taken_; }
+  void post(Event event) { events_->post(std::move(event)); }
+  /// Throws kUnavailable "forked".
+  EventQueue& events();
 
   /// Returns None once the dispatcher is gone.
   nb::object dispatcher() const { return call_python(dispatcher_); }
@@ -121,6 +114,8 @@ class Session {
   void require_own_process() const;
   /// Needs no GIL. REQUIRES: the lock.
   void poll_locked();
+  /// Returns whether events were posted since the last call. REQUIRES: the lock.
+  bool hand_over();
   /// Wakes all threads that wait for work. Needs no GIL.
   void signal();
 
@@ -129,14 +124,15 @@ class Session {
   const nb::weakref dispatcher_;
   bool has_syncer_ = false;
   std::atomic<bool> is_closed_ = false;
-  std::atomic<std::uint64_t> posted_ = 0;
-  /// Guarded by the GIL.
-  std::uint64_t taken_ = 0;
+  /// Leaked in a forked child, as `signalled_` is.
+  std::unique_ptr<EventQueue> events_ = std::make_unique<EventQueue>();
+  /// Whether a thread is in keep_polling(). Otherwise the one in await_events() has that done.
+  std::atomic<bool> has_poller_ = false;
 
   Lock lock_;
   std::unique_ptr<Syncer> syncer_;
   Handle wakeups_;
-  /// The value of `posted_` when the lock was last released.
+  /// The value of `events_->posted()` when the lock was last released.
   std::uint64_t handed_over_ = 0;
   bool has_skipped_poll_ = false;
 
@@ -145,9 +141,6 @@ class Session {
   /// Leaked in a forked child, where destroying it would wait for the parent's threads.
   std::unique_ptr<std::condition_variable> signalled_ = std::make_unique<std::condition_variable>();
   std::atomic<std::uint64_t> signals_ = 0;
-  std::uint64_t served_signals_ = 0;
-  bool is_announced_ = false;
-  std::deque<Event> events_;
   std::vector<std::shared_ptr<void>> garbage_;
   std::atomic<bool> has_garbage_ = false;
 };

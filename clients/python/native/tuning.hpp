@@ -9,6 +9,10 @@ namespace syncline::python::tuning {
 /// A waiting thread looks for Ctrl-C this often. People do not notice a shorter delay.
 inline constexpr std::chrono::milliseconds kSignalInterval(50);
 
+/// How long a thread waits for one callback that runs on another thread. The callback may need a
+/// lock that the waiting thread holds. Past it: the remaining callbacks run later.
+inline constexpr std::chrono::milliseconds kCallbackPatience(1000);
+
 /// The values in one conversion from Python. A list that holds one list twice, 40 levels deep, is
 /// small in Python but would fill the memory here. More is kTooLarge.
 inline constexpr std::size_t kValuesMax = 10'000'000;

@@ -53,7 +53,7 @@ class AsyncSyncer(Calls, Awaiting):
 
     def _serve(self) -> None:
         with contextlib.suppress(RuntimeError):  # the loop is closed
-            while self._session.serve(False):
+            while self._session.await_events():
                 self._loop.call_soon_threadsafe(self._handle_work)
 
     def _handle_work(self) -> None:

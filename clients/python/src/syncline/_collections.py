@@ -9,6 +9,7 @@ from typing import Any, SupportsIndex
 
 from . import _native
 from ._containers import SharedDict
+from ._no_mapping import NoMapping
 
 
 class Counter:
@@ -31,7 +32,7 @@ class Counter:
         return f"<Counter {self.value}>"
 
 
-class SharedSet(MutableSet[Any]):
+class SharedSet(MutableSet[Any], NoMapping):
     """The member `key` as a set of JSON values. Of a concurrent add and remove, either may win."""
 
     def __init__(self, parent: SharedDict, key: str) -> None:
@@ -60,7 +61,7 @@ class SharedSet(MutableSet[Any]):
         return f"<SharedSet {list(self)}>"
 
 
-class OrderedList:
+class OrderedList(NoMapping):
     """The member `key` as a list whose elements keep their concurrent edits when they move.
 
     Each element has an ID. `cards[id]` and `cards[index]` return its live value.

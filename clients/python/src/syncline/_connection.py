@@ -62,6 +62,7 @@ class Connection(ABC):
         compression: bool = True,
         timeout: float = 30,
         poll: bool = False,
+        typed_forms: bool = True,
     ) -> None:
         """Starts connecting in the background, and reconnects whenever that is needed.
 
@@ -80,6 +81,7 @@ class Connection(ABC):
                 another thread's transaction. It may be `math.inf`.
             poll: For Syncer only. Remote changes and their callbacks arrive only inside `poll()`
                 and requests, on the calling thread.
+            typed_forms: If False, a dict with the key "$type" is data, and never names a kind.
 
         `token` and `on_conflict` run with the syncer's lock held, and cannot make requests.
         """
@@ -110,12 +112,13 @@ class Connection(ABC):
             "peer": peer and vars(peer),
             "resolves_conflicts": on_conflict is not None,
             "compression": compression,
+            "typed_forms": typed_forms,
         }
         if token and not identity:
             _interruptibly(lambda: session.start(**options))
         else:
             session.start(**options)
-        _process.closers.append(self._close_at_exit)
+        _process.close_at_exit(self._close_at_exit)
         self._identity = session.identity()
         self.on_connection(self._note_connection)
         if not poll:

@@ -224,6 +224,15 @@ class SharedList(Container, MutableSequence[Any]):
 
     __slots__ = ()
 
+    def __new__(cls, *arguments: Any, **keywords: object) -> Any:
+        # Code that takes it for a list copies it with `type(view)(elements)`.
+        return list(*arguments) if len(arguments) == 1 else super().__new__(cls)
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type:
+        """Makes `isinstance(view, list)` true. Encoders such as FastAPI's try dict() otherwise."""
+        return list
+
     @overload
     def __getitem__(self, index: SupportsIndex) -> Any: ...
     @overload

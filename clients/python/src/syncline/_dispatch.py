@@ -4,7 +4,6 @@ import asyncio
 import inspect
 import itertools
 import logging
-import threading
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
@@ -15,10 +14,6 @@ if TYPE_CHECKING:
     from typing_extensions import Self
 
 log = logging.getLogger("syncline")
-
-# How long a thread waits for one callback that runs on another thread. The callback may need a lock
-# that the waiting thread holds, so the wait has to end. The remaining callbacks then run later.
-CALLBACK_PATIENCE_SECONDS = 1.0
 
 # Takes an event's payload, and its question if it has one.
 Receiver = Callable[[Any, Any], object]
@@ -58,12 +53,8 @@ class Dispatcher:
         # Each keeps a callback registered in the library, and the object that it observes alive.
         self._held: dict[int, object] = {}
         self._tasks: set[asyncio.Future[Any]] = set()
-        # Held by the thread that runs callbacks.
-        self._turn = threading.Lock()
-        self._runner: int | None = None
-        self._progress = threading.Condition()
-        self._delivered = 0
-        self._stuck_at = -1
+        # The second registration of an observer, which cancels it when its copy ends.
+        self._endings: dict[int, Subscription] = {}
 
     def register(self, receiver: Receiver, start: Callable[[int], object]) -> Subscription:
         """Calls `start` with the number under which the extension posts events for `receiver`."""
@@ -74,11 +65,37 @@ class Dispatcher:
         except BaseException:
             self.unregister(number)
             raise
+        if number not in self._receivers:
+            self.unregister(number)
         return Subscription(self, number)
+
+    def register_end(self, receiver: Callable[[Any], object], place: _native.Place) -> Subscription:
+        """Calls `receiver` once, with the reason, when the copy that `place` is in has ended."""
+        own = 0
+
+        def start(number: int) -> object:
+            nonlocal own
+            own = number
+            return _native.on_end(place, number)
+
+        def receive(why: Any, _: None) -> object:
+            self.unregister(own)
+            return receiver(why)
+
+        return self.register(receive, start)
+
+    def cancel_at_end(self, subscription: Subscription, place: _native.Place) -> None:
+        """Cancels `subscription` when the copy ends, so that the copy can be freed."""
+        number = subscription._number
+        self._endings[number] = self.register_end(lambda _: subscription.cancel(), place)
+        if number not in self._receivers:
+            self.unregister(number)
 
     def unregister(self, number: int) -> None:
         self._receivers.pop(number, None)
         self._held.pop(number, None)
+        if ending := self._endings.pop(number, None):
+            ending.cancel()
 
     def check_callback(self, callback: object) -> None:
         if not callable(callback):
@@ -105,44 +122,12 @@ class Dispatcher:
 
     def deliver(self) -> None:
         """Runs the queued callbacks, or waits for the thread that does. In a callback it returns."""
-        if self._runner == threading.get_ident():
-            return
-        # The last check finds what another thread has queued while this one had the turn.
-        while not self._turn.locked() and self._run_all():
-            if self.session.taken == self.session.posted:
-                return
-        self.await_delivery()
-
-    def await_delivery(self) -> None:
-        """Waits until another thread has run the callbacks that are queued now."""
-        target = self.session.posted
-        if self._delivered >= target or self._runner == threading.get_ident():
-            return
-        with self._progress:
-            while (delivered := self._delivered) < target and delivered != self._stuck_at:
-                if not self._progress.wait(CALLBACK_PATIENCE_SECONDS):
-                    self._stuck_at = delivered
-
-    def _run_all(self) -> bool:
-        """Returns False if another thread has the turn."""
-        if not self._turn.acquire(blocking=False):
-            return False
-        try:
-            self._runner = threading.get_ident()
-            while event := self.session.take():
-                self._run(*event)
-            if self.session.closed and self.session.taken == self.session.posted:
-                self._receivers.clear()
-                self._held.clear()
-            report_log_records()
-        except BaseException:
-            # After Ctrl-C, the syncer's thread runs the rest.
-            self.session.announce()
-            raise
-        finally:
-            self._runner = None
-            self._turn.release()
-        return True
+        self.session.deliver(self._run)
+        if self.session.finished:
+            self._receivers.clear()
+            self._held.clear()
+            self._endings.clear()
+        report_log_records()
 
     def _run(self, number: int, payload: Any, question: Any) -> None:
         try:
@@ -154,10 +139,6 @@ class Dispatcher:
                 question.refuse(503, "no_handler", "the handler was cancelled")
         except Exception:
             log.exception("a callback raised an exception")
-        finally:
-            with self._progress:
-                self._delivered = self.session.taken
-                self._progress.notify_all()
 
     # The extension calls the following methods.
 

@@ -27,13 +27,15 @@ class Observable(ABC):
     def observe(self, callback: Callable[[list[Change]], object]) -> Subscription:
         """Calls `callback` with the changes of each transaction or remote batch, at any depth.
 
-        The callback stays until it is cancelled or the syncer is closed. It may read, write and
-        wait. The object may already have later changes when it runs.
+        The callback stays until it is cancelled or the copy ends. It may read, write and wait.
+        The object may already have later changes when it runs.
         """
         self._dispatcher.check_callback(callback)
-        return self._dispatcher.register(
+        subscription = self._dispatcher.register(
             lambda records, _: callback(changes_of(records)), self._start_observing
         )
+        self._dispatcher.cancel_at_end(subscription, self._place)
+        return subscription
 
     def changes(self) -> "ChangeStream":
         """Returns the changes from now on, for `async for changes in board.changes()`."""
@@ -41,10 +43,7 @@ class Observable(ABC):
 
     def _on_end(self, callback: Callable[[Error], object]) -> Subscription:
         self._dispatcher.check_callback(callback)
-        return self._dispatcher.register(
-            lambda why, _: callback(make_error(*why)),
-            lambda number: _native.on_end(self._place, number),
-        )
+        return self._dispatcher.register_end(lambda why: callback(make_error(*why)), self._place)
 
 
 class _Inbox:

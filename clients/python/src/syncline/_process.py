@@ -2,6 +2,9 @@
 
 import atexit
 import os
+import signal
+import sys
+import threading
 from collections.abc import Callable
 
 from . import _native
@@ -18,6 +21,37 @@ CERTIFICATE_BUNDLES = [
 
 # The functions that close the open syncers, oldest first.
 closers: list[Callable[[], None]] = []
+_watches_worker = False
+
+
+def close_at_exit(close: Callable[[], None]) -> None:
+    """Adds a closer. A worker of multiprocessing runs no atexit function, so it needs its own."""
+    global _watches_worker
+    closers.append(close)
+    multiprocessing = sys.modules.get("multiprocessing")
+    if _watches_worker or multiprocessing is None or multiprocessing.parent_process() is None:
+        return
+    _watches_worker = True
+    threading.Thread(target=_close_after_threads, name="syncline-exit").start()
+    # Leaving `with Pool()` terminates the workers as soon as they have returned their results.
+    is_main = threading.current_thread() is threading.main_thread()
+    if is_main and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL:
+        signal.signal(signal.SIGTERM, _close_and_terminate)
+
+
+def _close_after_threads() -> None:
+    """A worker waits for this thread as for all that are no daemons."""
+    threading.main_thread().join()
+    ended = (threading.current_thread(), threading.main_thread())
+    while others := [one for one in threading.enumerate() if not one.daemon and one not in ended]:
+        others[0].join()
+    _close_all()
+
+
+def _close_and_terminate(number: int, _: object) -> None:
+    signal.signal(number, signal.SIG_DFL)
+    _close_all()
+    signal.raise_signal(number)
 
 
 def use_system_certificates() -> None:
@@ -47,6 +81,8 @@ def _close_all() -> None:
 
 
 def _disown_all() -> None:
+    global _watches_worker
+    _watches_worker = False
     _native.note_fork()
     closers.clear()
 

@@ -1,5 +1,6 @@
 """Syncer: the client whose requests block."""
 
+import threading
 from typing import TYPE_CHECKING, Any
 
 from ._calls import Calls
@@ -43,11 +44,17 @@ class Syncer(Calls, Blocking):
         return None
 
     def _serve(self) -> None:
-        while self._session.serve(True):
+        # Another thread syncs, so that a slow callback holds up nothing.
+        poller = threading.Thread(
+            target=self._session.keep_polling, name="syncline-sync", daemon=True
+        )
+        poller.start()
+        while self._session.await_events():
             try:
                 self._dispatcher.deliver()
             except BaseException:  # noqa: BLE001
                 log.exception("a callback cannot end the program from the syncer's thread")
+        poller.join()
 
     def _perform(self, request: Request[Any]) -> Any:
         running, timeout = self._start(request)
@@ -60,7 +67,7 @@ class Syncer(Calls, Blocking):
         if self._thread is None or self.closed:
             self._dispatcher.deliver()
         else:
-            self._dispatcher.await_delivery()
+            self._session.await_delivery()
         if not is_done:
             raise self._timed_out(request, timeout)
         return request.convert(running.result())

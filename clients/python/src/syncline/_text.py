@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, SupportsIndex
 
 from . import _native
+from ._no_mapping import NoMapping
 from ._observing import Observable
 from ._records import Delta
 
@@ -16,7 +17,7 @@ def _utf16_length(text: str) -> int:
     return len(text) if text.isascii() else len(text.encode("utf-16-le")) // 2
 
 
-class SharedText(Observable):
+class SharedText(Observable, NoMapping):
     """A text of a data object, from `text(key)` or `root_text(name)`. It stays with its record.
 
     Indexes count characters, as in `str(text)`, where an embed is U+FFFC. Deltas and change records

@@ -5,11 +5,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any, SupportsIndex
 
 from . import _native
+from ._no_mapping import NoMapping
 from ._observing import Observable
 from ._text import SharedText
 
 
-class SharedXml(Observable):
+class SharedXml(Observable, NoMapping):
     """An XML fragment or element, from `xml(key)` or `root_xml(name)`.
 
     It is a sequence of its children, which are elements and texts. Build a node in one transaction,
