@@ -2,6 +2,7 @@
 import * as Y from "yjs";
 import { isText, spliceOf, units } from "./difference.js";
 import { plain } from "./json.js";
+import { liveItems, removedItems } from "./live_items.js";
 import { Assigned, slotOf } from "./view/assigned.js";
 
 export type Path = (string | number)[];
@@ -133,7 +134,7 @@ function splices(
 ): void {
   const at = { path: [...event.path], by, local };
   let index = 0;
-  for (const step of event.changes.delta) {
+  for (const step of event.target instanceof Y.Array ? listDelta(event) : event.changes.delta) {
     if (step.retain !== undefined) index += step.retain;
     const removed = step.delete ?? 0;
     const { insert } = step as { insert?: unknown };
@@ -148,4 +149,17 @@ function splices(
     into.push({ type: "splice", ...at, index, removed, inserted });
     index += inserted.length;
   }
+}
+
+/** As `event.changes.delta`, which passes every item that the list has ever had. */
+function listDelta(event: Y.YEvent<Y.AbstractType<unknown>>): { retain?: number; delete?: number; insert?: unknown[] }[] {
+  const steps: ReturnType<typeof listDelta> = [];
+  for (const item of liveItems(event.target, removedItems(event))) {
+    const kind = item.deleted ? "delete" : event.adds(item) ? "insert" : "retain";
+    if (!(kind in (steps.at(-1) ?? {}))) steps.push(kind === "insert" ? { insert: [] } : { [kind]: 0 });
+    const step = steps.at(-1)!;
+    if (kind === "insert") for (const value of item.content.getContent()) step.insert!.push(value);
+    else step[kind]! += item.length;
+  }
+  return steps;
 }

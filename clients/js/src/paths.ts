@@ -3,6 +3,7 @@ import * as Y from "yjs";
 import type { Path } from "./changes.js";
 import { hasContent, idKey, insertionsOf, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
+import { liveItems } from "./live_items.js";
 import { itemAt } from "./updates.js";
 
 /** Both are empty if the place no longer exists. */
@@ -69,9 +70,15 @@ export class Paths {
     const searches = (this.searches.get(list) ?? 0) + 1;
     this.searches.set(list, searches);
     let index = 0;
+    if (searches <= SEARCHES_MAX) {
+      for (const item of liveItems(list, new Set(wanted.deleted ? [wanted] : []))) {
+        if (item === wanted) return index;
+        if (!item.deleted) index += item.length;
+      }
+      index = 0;
+    }
     for (let item = list._start; item; item = item.right) {
-      if (searches > SEARCHES_MAX) this.indexes.set(item, index);
-      else if (item === wanted) return index;
+      this.indexes.set(item, index);
       if (!item.deleted && item.countable) index += item.length;
     }
     return this.indexes.get(wanted) ?? 0;

@@ -1,8 +1,9 @@
 // Compares a Y.Array with the element IDs that its view last saw.
 //
-// Yjs keeps the order of its items, including deleted ones, so one pass over both finds the exact
+// Yjs keeps the order of its items, so one pass over both finds the exact
 // splices. Unlike a Yjs event, this works at any time and across documents that share IDs.
 import * as Y from "yjs";
+import { liveItems } from "../live_items.js";
 import type { Splice } from "../observe/splices.js";
 import { itemAt } from "../updates.js";
 
@@ -27,16 +28,12 @@ export function listChanges(list: Y.Array<unknown>, known: Y.ID[]): ListChanges 
     return candidate?.client === id.client && candidate.clock >= id.clock && candidate.clock < id.clock + length;
   };
   // A rejected element is missing from the rebuilt document, without a tombstone.
+  const isGone = (item: Y.Item | null): boolean => item?.parent !== list || item.deleted;
   const dropMissing = (): void => {
-    for (; next < known.length && itemAt(list.doc!, known[next]!)?.parent !== list; ++next) ++current().count;
+    for (; next < known.length && isGone(itemAt(list.doc!, known[next]!)); ++next) ++current().count;
   };
 
-  for (let item = list._start; item; item = item.right) {
-    if (!isNext(item)) dropMissing();
-    if (item.deleted || !item.countable) {
-      for (; isNext(item); ++next) ++current().count;
-      continue;
-    }
+  for (const item of liveItems(list)) {
     const { client, clock } = item.id;
     const values = item.content.getContent();
     for (let at = 0; at < values.length; ++at, ++index) {
