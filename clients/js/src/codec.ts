@@ -31,7 +31,8 @@ export interface Part {
 }
 /** One edit that the room makes for a caller without a replica. */
 export interface EditOp {
-  op: "set" | "delete" | "text" | "replace";
+  /** "set_data" and "replace_data" store a "$type" member as data. */
+  op: "set" | "delete" | "text" | "replace" | "set_data" | "replace_data";
   pointer: string;
   /** Not needed for "delete". */
   value?: JsonInput;

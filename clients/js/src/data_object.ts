@@ -86,6 +86,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get value(): T {
     this.tree ??= new ViewTree(this.document, {
       foresight: this.replica.rights.foresight,
+      typedForms: this.wire.typedForms,
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
       write: (change, commit, checked) => this.write(change, commit, checked),

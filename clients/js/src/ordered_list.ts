@@ -3,6 +3,7 @@
 import { SynclineError } from "./error.js";
 import { isPlain } from "./json.js";
 import { randomId } from "./random.js";
+import { viewOfLiteral } from "./view/literals.js";
 
 /** The stored form of an ordered list. Use it as the member's type, and `{}` as its initial value. */
 export type OrderedEntries<T> = Record<string, { position: string; value: T }>;
@@ -66,6 +67,7 @@ export class OrderedList<T = unknown> implements Iterable<T> {
     if (typeof entries !== "object" || entries === null || Array.isArray(entries)) {
       throw new SynclineError(422, "schema", "an ordered list is stored in an object: initialize the member with {}");
     }
+    this.entries = viewOfLiteral(entries);
   }
 
   get size(): number {

@@ -4,6 +4,8 @@ import type { RejectedEdits } from "./recovery/rejected.js";
 import type { Trace } from "./trace.js";
 
 export interface Wire {
+  /** Whether typed forms in assigned values name kinds. */
+  readonly typedForms: boolean;
   readonly identity: string;
   /** The size of the largest message that the hub accepts. */
   readonly messageBytesMax: number;

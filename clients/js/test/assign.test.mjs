@@ -226,7 +226,6 @@ pair("writing back what was read changes nothing, and a value that does not fit 
   for (const value of [alice.toJSON().page, { ...mine.page }, TYPED]) mine.page = value;
   for (const [change, message] of [
     [{ xml: "<p></p>" }, /a string at \/page\/xml: XML is stored there/],
-    [{ map: { raw: [text("a")] } }, /a shared type at \/page\/map\/raw\/0/],
     [{ more: { $type: "text", delta: 1 } }, /invalid "delta" .* at \/page\/more/],
   ]) {
     assert.throws(() => (mine.page = { ...mine.page, note: "changed", ...change }), { code: 400, message });
@@ -253,7 +252,7 @@ pair("the writer sees one replaced value, and other clients see the differences"
 pair("an empty literal stays linked until the end of the turn", {}, async ({ alice, mine, theirs, shared }) => {
   for (const tag of ["a", "b"]) (mine.tags ??= []).push(tag);
   ((mine.index ??= {}).words ??= []).push("c");
-  (mine.user ??= { roles: [] }).roles.push("d");
+  ((mine.user ??= {}).roles ??= []).push("d");
   alice.transact(() => ((mine.counts ??= {}).n = 1));
   const list = (mine.list = []);
   list.push({ n: 1 });

@@ -3,6 +3,7 @@ import * as Y from "yjs";
 import { isText, units } from "../difference.js";
 import { convert, isContainer, isPlain, plain, toPlain, unshareable } from "../json.js";
 import type { Conversion } from "../json.js";
+import type { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { equal, isScalar } from "./content.js";
@@ -41,12 +42,13 @@ export function modelsForElement(list: Shared): unknown[] {
   return elementsOf(cousinsOf(list));
 }
 
-/** The values that show the kinds of the container `given`, as the new member `key` of `map`. */
-export function modelsForMember(map: Y.Map<unknown>, key: string, given: object): unknown[] {
+/** The values that show the kinds of the container `given`, as the new member `key` of `node`. */
+export function modelsForMember(node: MapNode, key: string, given: object): unknown[] {
+  const map = node.type!;
   const cousins = membersOf(cousinsOf(map), key);
   if (cousins.length > 0 || !map._item) return cousins;
   const members = [];
-  for (const value of map.values()) if (members.push(value) === MEMBERS_MAX) break;
+  for (const name of node.keys()) if (members.push(map.get(name)) === MEMBERS_MAX) break;
   if (members.every((value) => value instanceof Y.Map)) return members;
   return members.every(isContainer) ? [Array.isArray(given) ? [] : {}] : [];
 }
@@ -117,7 +119,8 @@ export class Kinds {
       if (isXml(stored)) throw unshareable("a string", at, "XML is stored there; assign its typed form, or use replace()");
     }
     if (!isContainer(given) || isTypedOver(given, stored)) return this.convert(given, at, [stored]);
-    if (isContainer(stored)) return this.plain(given, at);
+    // Only shared containers can hold a shared type.
+    if (isContainer(stored)) return !nodeOf(given) && hasSharedType(given, new Set()) ? this.convert(given, at) : this.plain(given, at);
     if (nodeOf(given)) return this.convert(given, at);
     if (stored instanceof Y.Map && !Array.isArray(given)) return this.parts(given, at, (value, key, path) => this.convertOver(value, path, stored.get(key as string)));
     return stored instanceof Y.Array && equal(stored, given, open) ? stored.clone() : this.convert(given, at, [stored]);

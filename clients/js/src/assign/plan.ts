@@ -75,7 +75,7 @@ export class Plan {
     const [had, stored, shown] = [type.has(key), type.get(key), node.target[key]];
     let shared;
     if (this.explicit) shared = this.kinds.convert(given, at);
-    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(type, key, given) : []);
+    else if (!had) shared = this.kinds.convert(given, at, isContainer(given) ? modelsForMember(node, key, given) : []);
     else if (sameKey(open(shown), open(given)) === false) shared = this.kinds.convert(given, at, [stored]);
     else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
     else shared = this.value(stored, shown, given, at, base);
@@ -160,7 +160,7 @@ export class Plan {
     const base = (readings.sourceOf(given)?.lastType === type ? given : isPlain(read) ? read : undefined) as Members | undefined;
     const isTheirs = (key: string): boolean =>
       base !== undefined && !!node.foreign?.has(key) && Object.hasOwn(base, key) === Object.hasOwn(given, key) && equal(base[key], given[key], open);
-    const [keys, oldKeys] = [Object.keys(view?.target ?? given), [...type.keys()]];
+    const [keys, oldKeys] = [Object.keys(view?.target ?? given), [...node.keys()]];
     let ordered = keys.length === oldKeys.length;
     keys.forEach((key, index) => {
       ordered &&= key === oldKeys[index];

@@ -20,9 +20,22 @@ const KINDS = new Map([
   ["xml-hook", ["name", "entries"]],
 ]);
 
+let namesKinds = true;
+
+/** Runs `body`, in which all typed forms are ordinary data unless `enabled`. */
+export function withTypedForms<R>(enabled: boolean, body: () => R): R {
+  const outer = namesKinds;
+  namesKinds = enabled;
+  try {
+    return body();
+  } finally {
+    namesKinds = outer;
+  }
+}
+
 /** An object with an unknown "$type", or with further members, is ordinary data. */
 export function isTyped(value: unknown): value is TypedForm {
-  const members = typeof value === "object" && value !== null && KINDS.get((value as TypedForm).$type);
+  const members = namesKinds && typeof value === "object" && value !== null && KINDS.get((value as TypedForm).$type);
   return !!members && isPlain(value) && Object.keys(value).every((key) => key === "$type" || members.includes(key));
 }
 

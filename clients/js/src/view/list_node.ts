@@ -1,7 +1,7 @@
 // The view of a Y.Array: a plain array.
 import * as Y from "yjs";
 import { isScalar } from "../assign/content.js";
-import { textOf } from "../assign/kinds.js";
+import { isXml, textOf } from "../assign/kinds.js";
 import { replaceElement, storedAt } from "../assign/list_edits.js";
 import type { ListSplice } from "../assign/list_plan.js";
 import type { ChangeSplice } from "../changes.js";
@@ -47,6 +47,8 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
       return this.edit([{ index: length, count: 0, items }], (_, values) => this.put(key, values.at(-1)));
     }
     if (Object.is(this.target[index], value) && index in this.target && !whole) return;
+    const old = this.target[index];
+    whole ||= typeof value === "string" && isXml(old) && value !== old.toString();
     if (whole || !this.assignScalar(index, value)) this.replace([{ index, count: 1, items: [value] }], whole);
   }
 
@@ -183,7 +185,7 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     this.texts = texts ?? this.texts;
   }
 
-  protected override changed(): void {
+  override changed(): void {
     this.reading = null;
     super.changed();
   }

@@ -1,10 +1,10 @@
-// Keeps an empty literal linked to its view until the end of the turn in which it was assigned, so that
-// `(board.tags ??= []).push(tag)` is shared. Nothing intercepts writes to a literal, so it is compared
-// with a copy: when its view or the document is used, and at the end of the turn.
+// Keeps an empty literal that was assigned to a member or index linked to its view until the end of the
+// turn, so that `(board.tags ??= []).push(tag)` is shared. Nothing intercepts writes to a literal, so it
+// is compared with a copy: when its view or the document is used, and at the end of the turn.
 import { equal } from "../assign/content.js";
 import type { Members } from "../assign/content.js";
 import { open } from "../assign/kinds.js";
-import { isPlain } from "../json.js";
+import { isContainer, isPlain } from "../json.js";
 import type { ListNode } from "./list_node.js";
 import { nodeOf } from "./node.js";
 import type { Traps, ViewNode } from "./node.js";
@@ -33,15 +33,24 @@ interface Link {
   written: object | null;
 }
 
+const views = new WeakMap<object, object>();
+
+/** The view that an empty literal was assigned to, also after that turn. Any other value is returned as it is. */
+export function viewOfLiteral<T extends object>(literal: T): T {
+  return (views.get(literal) as T | undefined) ?? literal;
+}
+
 export class Literals {
   private links: Link[] = [];
   private readonly byNode = new Map<ViewNode, Link>();
 
   constructor(private readonly tree: ViewTree) {}
 
-  /** Links `given` to the new view `node`, if it is empty. */
-  link(given: object, node: ViewNode): void {
-    if (!isEmpty(given) || !Object.isExtensible(given)) return;
+  /** Links `given`, if it is an empty literal, to the view `shown` that its assignment has made. */
+  link(given: object, shown: unknown): void {
+    const node = nodeOf(shown);
+    if (!node?.attached || nodeOf(given) || !isContainer(given) || !isEmpty(given) || !Object.isExtensible(given)) return;
+    views.set(given, node.object);
     if (this.links.length === 0) queueMicrotask(() => this.end());
     const link = { node, literal: given, written: null };
     this.links.push(link);

@@ -1,7 +1,7 @@
 // The view of a Y.Map: a plain object.
 import * as Y from "yjs";
 import type { Members } from "../assign/content.js";
-import { textOf } from "../assign/kinds.js";
+import { isXml, textOf } from "../assign/kinds.js";
 import { isText } from "../difference.js";
 import { nodeOf, TRAPS, ViewNode } from "./node.js";
 import type { ViewTree } from "./tree.js";
@@ -10,14 +10,25 @@ function isSimple(value: unknown): value is string | number | boolean {
   return typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 }
 
+/** The most keys, with deleted ones, that are read from the shared map itself. */
+const SCANNED_KEYS_MAX = 64;
+
 export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   /** The keys that another client was the last to write or delete. */
   foreign: Set<string> | null = null;
+  /** The keys of the target, from the first call of `keys()` on a map with many deleted ones. */
+  private liveKeys: Set<string> | null = null;
   /** The formatted content of the live texts that this node held when it was removed. */
   private texts: Map<string, unknown[]> | null = null;
 
   constructor(tree: ViewTree) {
     super(tree, {}, TRAPS);
+  }
+
+  /** The keys of the shared map. Unlike Yjs, it does not pass every key that was ever deleted. */
+  keys(): Iterable<string> {
+    const { type } = this;
+    return type && type._map.size <= SCANNED_KEYS_MAX ? type.keys() : (this.liveKeys ??= new Set(Object.keys(this.target)));
   }
 
   assign(key: string, value: unknown, whole = false): void {
@@ -33,6 +44,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     this.foreign?.delete(key);
     const old = type.get(key);
     if (isText(old) && typeof value === "string" && !whole) return tree.writeText(old, value, () => this.store(key, value));
+    if (typeof value === "string" && isXml(old) && value !== old.toString()) return this.overwrite(key, value, true);
     if (!isSimple(value) || !(isSimple(old) || old === undefined || old === null)) return this.overwrite(key, value, whole);
     const change = (): void => tree.hot.set(type, key, value);
     if (tree.writer.writeQuietly(type, change)) this.store(key, value);
@@ -58,7 +70,7 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   }
 
   load(source: Y.Map<unknown> | object, given: Members | undefined): void {
-    this.texts = null;
+    this.texts = this.liveKeys = null;
     const { target } = this;
     const add = (shared: unknown, key: string): void => {
       const value = this.tree.mirror(shared, this, given?.[key]);
@@ -127,12 +139,14 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
 
   private store(key: string, value: unknown): void {
     this.put(key, value);
+    this.liveKeys?.add(key);
     this.changed();
   }
 
   private drop(key: string): true {
     this.release(this.target[key], key);
     this.remove(key);
+    this.liveKeys?.delete(key);
     this.changed();
     return true;
   }

@@ -181,7 +181,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     child.detach();
   }
 
-  protected changed(): void {
+  /** Calls the listeners and watchers. */
+  changed(): void {
     this.changedWithin();
     this.listeners?.forEach((listener) => listener());
   }
@@ -204,6 +205,7 @@ export const TRAPS: ProxyHandler<object> & ThisType<Traps<ViewNode>> = {
   set(target, key, value, receiver) {
     if (receiver !== this.node.object) return Reflect.set(target, key, value, receiver);
     this.node.assign(stringKey(key), value);
+    if (typeof value === "object" && value !== null) this.node.tree.literals.link(value, Reflect.get(target, key));
     return true;
   },
   defineProperty(target, key, descriptor) {

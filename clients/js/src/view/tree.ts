@@ -2,9 +2,9 @@
 // docs/internals/decisions/0030-views-mirror-the-document.md explains the design.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { Kinds } from "../assign/kinds.js";
+import { isXml, Kinds } from "../assign/kinds.js";
 import { editText, Plan } from "../assign/plan.js";
-import { isTyped } from "../assign/typed.js";
+import { isTyped, withTypedForms } from "../assign/typed.js";
 import { isText, units } from "../difference.js";
 import type { Draft } from "../draft.js";
 import { logError, SynclineError } from "../error.js";
@@ -28,6 +28,8 @@ import type { Reordering } from "./reordering.js";
 /** How a view changes its document. The writing methods throw if the write is not allowed. */
 export interface Writer {
   readonly foresight: Foresight;
+  /** Whether typed forms in assigned values name kinds. */
+  readonly typedForms: boolean;
   /** Whether `changed` events are computed. */
   reporting(): boolean;
   requireWriter(): void;
@@ -179,14 +181,15 @@ export class ViewTree {
   /** Runs `convert`, which prepares `given` for storing in `node`. Adds the node's path to an error. */
   converted<R>(node: ViewNode, given: unknown[], convert: (kinds: Kinds, at: string) => R): R {
     const { busy } = this;
+    const attempt = (at: string): R => withTypedForms(this.writer.typedForms, () => convert(new Kinds(node), at));
     this.busy = true;
     try {
-      const result = convert(new Kinds(node), "");
+      const result = attempt("");
       this.given = given;
       return result;
     } catch (error) {
       // Finding the path takes a search in each ancestor, so it is done only now.
-      if (error instanceof SynclineError && node.parent) convert(new Kinds(node), node.pointer);
+      if (error instanceof SynclineError && node.parent) attempt(node.pointer);
       // A comparison has no end in a cycle. The conversion reports it.
       if (error instanceof RangeError) for (const value of given) new Kinds(node).convert(value, node.pointer);
       throw error;
@@ -294,7 +297,6 @@ export class ViewTree {
     }
     if (this.doc._transaction && this.doc._transaction !== this.own) this.young.add(node);
     node.load(shared, guide);
-    if (guide && !original) this.literals.link(guide, node);
     return node.object;
   }
 
@@ -354,6 +356,7 @@ export class ViewTree {
       const holder = text ? type.parent : type;
       const node = holder && nodes.get(holder);
       if (node && node.type === (holder as unknown)) node.refresh(text ? [type._item!.parentSub] : keys);
+      else noteInnerChange(type);
     }
     for (const node of [...this.young]) if (node.type && !node.type._item?.deleted) node.refresh();
   }
@@ -372,6 +375,23 @@ export class ViewTree {
       copy.forwardTo(original);
     }
   }
+}
+
+/** How often each XML type that a view shows has changed. */
+const revisions = new WeakMap<object, number>();
+
+/** A number that grows when the content of `value` changes while its identity stays, as that of XML does. */
+export function revisionOf(value: unknown): number {
+  return revisions.get(value as object) ?? 0;
+}
+
+/** Tells the view that holds `type`, or the XML around it, of a change in it. */
+function noteInnerChange(type: NonNullable<Container["parent"]>): void {
+  while (type.parent && !nodes.has(type.parent)) type = type.parent;
+  const holder = type.parent && nodes.get(type.parent);
+  if (!holder?.attached || !isXml(type)) return;
+  revisions.set(type, revisionOf(type) + 1);
+  holder.changed();
 }
 
 /** The node of the record that a view or a snapshot shows. */
