@@ -130,3 +130,28 @@ test("a connected tab sends the edit of a tab that was closed with a dead socket
   await dying.close();
   await holds(theirs, ({ list }) => list.join() === "last", "the closed tab's edit");
 });
+
+for (const fault of ["deleted", "closed"]) {
+  test(`save() opens a ${fault} database again, and writes the whole object`, async () => {
+    const { url } = await create();
+    const page = await offlineTab(url);
+    const edit = async ([name, fault]) => {
+      const { transaction } = IDBDatabase.prototype;
+      const connections = new Set();
+      IDBDatabase.prototype.transaction = function (...all) {
+        connections.add(this);
+        return transaction.apply(this, all);
+      };
+      globalThis.object.value.list.push("early");
+      await globalThis.client.save();
+      if (fault === "closed") connections.forEach((connection) => connection.close());
+      else await new Promise((resolve) => (indexedDB.deleteDatabase(name).onsuccess = resolve));
+      globalThis.object.value.list.push("late");
+      await globalThis.client.save();
+    };
+    await page.evaluate(edit, [url, fault]);
+    await page.reload();
+    assert.deepEqual(await open(page, url, false), ["early", "late"]);
+    await page.close();
+  });
+}

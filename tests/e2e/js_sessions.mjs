@@ -46,7 +46,7 @@ test("each identity and hub has its own part of a storage", async () => {
   await bob.goOnline();
   await assert.rejects(bob.subscribe(diary), { code: 403 });
   assert.deepEqual((await bob.subscribe(chat)).value, { messages: [] });
-  const elsewhere = track(offlineSyncer({ url: "ws://localhost:1" }, "alice", storage));
+  const elsewhere = track(offlineSyncer({ url: "ws://localhost:1" }, "bob", storage));
   assert.deepEqual((await elsewhere.open(diary)).value, {});
   await track(offlineSyncer(hub, "alice", storage)).goOnline();
   assert.deepEqual(await bob.read(chat), { messages: ["unsent"] });

@@ -183,6 +183,7 @@ test("such writes are also kept if another tab sends them together with the save
   value.list.push("later");
   await reloaded.close();
   await next.goOnline();
+  await next.flush(); // the first flush may begin before the tab has read the other's edit
   assert.deepEqual(await owner.read(theirs.url, "/list"), ["new"]);
   assert.deepEqual((await next.rejected()).flatMap(({ writes }) => writes.map(({ inserted }) => inserted)), [["later"]]);
 });

@@ -33,7 +33,7 @@ import { successorsOf } from "./successors.js";
 import { creationsIn, Marks } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
-import { deleteUnits, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
+import { deleteUnits, documentOf, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
 import type { Units } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
@@ -151,6 +151,15 @@ export class Replica {
     };
     if (takeIn(copy, { outbox, recovery: this.recovery, journal: this.journal!, doc: this.doc, incarnation: this.incarnation, apply }, all)) this.recovery.begin({ wait: false });
     if (this.pending !== pending) host.emit("pending", this.pending);
+  }
+
+  /** Writes the whole copy to a storage that has lost it. */
+  storageCleared(): void {
+    const { confirmed } = this.recovery;
+    this.host.seal();
+    // The document also has the queued edits. That does no harm, since a rejection asks the hub for its state.
+    const state = (): Uint8Array => stateOf(confirmed.isComplete && !this.rebuilding ? documentOf(confirmed.updates) : this.doc);
+    this.journal?.rewrite(this.confirmed ? { metadata: this.rights.metadata, state: state() } : null, this.creation, this.outbox.items);
   }
 
   /** Rebuilds the document from the stored state, unless one of the stored edits must wait for the hub. */

@@ -10,6 +10,7 @@ import type { MapAnswer } from "./recovery/compaction.js";
 import { atMost, isTransient, RETRY_PAUSE } from "./requests.js";
 import type { Request, RequestOptions, Requests } from "./requests.js";
 import type { Only } from "./selection.js";
+import { StorageFailure } from "./storage/store.js";
 import { Tabs } from "./storage/tabs.js";
 
 /** What a subscription needs from its syncer. */
@@ -226,7 +227,7 @@ export class Subscription {
     const { journal } = object.replica;
     object.end(new SynclineError(503, "unsubscribed", `${url} was unsubscribed`));
     if (channel !== 0 && session.state() === "connected") await session.requests.send({ type: "unsubscribe", channel });
-    if (journal) await journal.save();
+    if (journal) await journal.save().catch((error: unknown) => (pending > 0 || !(error instanceof StorageFailure) ? Promise.reject(error) : undefined));
     else if (pending > 0) throw new SynclineError(408, "timeout", `${url} was unsubscribed with ${pending} unacknowledged changes`);
   }
 }

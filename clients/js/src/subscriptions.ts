@@ -73,6 +73,12 @@ export class Subscriptions {
     for (const { url, key } of records) this.all.get(url)?.tabs?.changed(key);
   }
 
+  /** Writes everything that is in memory to a storage that has lost it. */
+  storageCleared(): void {
+    for (const { replica } of this.objects) replica.storageCleared();
+    this.wire.rejected.rewrite();
+  }
+
   connected(): void {
     for (const subscription of this.all.values()) void subscription.attach(true);
   }

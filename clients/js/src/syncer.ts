@@ -1,6 +1,7 @@
 // A client of one hub: the public API for objects and requests.
 import * as Y from "yjs";
 import { identityUrl, objectUrl } from "./address.js";
+import { withTypedForms } from "./assign/typed.js";
 import { COMPACT } from "./codec.js";
 import type { EditOp, Entry, Json, JsonInput, Message, MessageName, MessageOf, UnknownMessage } from "./codec.js";
 import { Connection } from "./connection.js";
@@ -21,8 +22,9 @@ import { after, atMost, isTransient, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
 import { selectionOf } from "./selection.js";
 import type { Storage } from "./storage/storage.js";
-import { Store } from "./storage/store.js";
+import { StorageFailure, Store } from "./storage/store.js";
 import { UserStorage } from "./storage/users.js";
+import type { Login } from "./storage/users.js";
 import { Subscriptions } from "./subscriptions.js";
 import type { Trace } from "./trace.js";
 import { versionArgument, versionFrom, versionListFrom } from "./versions.js";
@@ -42,14 +44,18 @@ export interface SyncerOptions {
   WebSocket?: WebSocketConstructor;
   /** Milliseconds until a request fails with 408, including the time to connect. 30 s by default; may be Infinity. */
   timeout?: number;
+  /** If false, a written object with the member "$type" is data, and never names a stored kind. */
+  typedForms?: boolean;
   /** Receives every step of every change, for charts and debugging. */
   trace?: (step: Trace) => void;
 }
 
-/** The options of `Syncer.open`. They apply only if the call creates the object. */
+/** The options of `Syncer.open`. All but `only` apply only if the call creates the object. */
 export interface OpenOptions<T extends object = Content> extends CreateOptions {
   /** The content of a new object; `{}` by default. */
   initial?: Initial<T>;
+  /** As for `subscribe`. */
+  only?: readonly string[] | null | undefined;
 }
 
 export interface SubscribeOptions {
@@ -81,7 +87,7 @@ export type SyncerEvents = {
   offer: { url: string; from: string; until: Date };
   /** An offer or invitation of this identity was declined, possibly while it was offline. */
   declined: { url: string; what: Asked; by: string; reason: string };
-  /** The storage failed. Edits stay in memory and the write is retried. Logged if there is no listener. */
+  /** The storage failed. Objects work on in memory, and the write is retried. Logged if there is no listener. */
   storageError: SynclineError;
   /** The hub delays this identity's edits because of the quota that `reason` names. No edit is lost. */
   throttled: SynclineError;
@@ -112,7 +118,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   /** Throws 400 for an invalid or unknown option. */
   constructor(options: SyncerOptions) {
     super();
-    const { url, identity = "", token = "", timeout = 30_000, storage, trace, ...others } = options ?? {};
+    const { url, identity = "", token = "", timeout = 30_000, storage, trace, typedForms = true, ...others } = options ?? {};
     const { WebSocket = globalThis.WebSocket as WebSocketConstructor | undefined, ...rest } = others;
     refuseUnknown(rest);
     const hub = endpoint(url);
@@ -132,11 +138,11 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.requests = new Requests(this.link, timeout);
     this.userStorage = storage === undefined ? null : this.partOf(storage, hub, token);
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
-    this.wire = this.makeWire(trace);
+    this.wire = this.makeWire(trace, typedForms);
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
     this.store?.watch((records) => this.subscriptions.storageChanged(records));
-    this.resumed = this.subscriptions.resume();
+    this.resumed = this.subscriptions.resume().catch((error: unknown) => (error instanceof StorageFailure ? void storageFailed(error) : Promise.reject(error)));
     this.resumed.catch(storageFailed);
     this.link.open();
   }
@@ -163,9 +169,9 @@ export class Syncer extends Emitter<SyncerEvents> {
    */
   async open<T extends object = Content>(url: string, options: OpenOptions<T> = {}): Promise<DataObject<T>> {
     url = objectUrl(url);
-    const { initial = {}, ...settings } = options;
-    const creation = creationOf(initialState(url, initial), settings, true);
-    return (await this.subscriptions.open(url, { creation, patient: false, only: null })) as DataObject<T>;
+    const { initial = {}, only = null, ...settings } = options;
+    const creation = creationOf(withTypedForms(this.wire.typedForms, () => initialState(url, initial)), settings, true);
+    return (await this.subscriptions.open(url, { creation, patient: false, only: selectionOf(only) })) as DataObject<T>;
   }
 
   /**
@@ -175,7 +181,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   async create<T extends object = Content>(url: string, initial?: Initial<T> | Y.Doc, options: CreateOptions = {}): Promise<DataObject<T>> {
     url = objectUrl(url);
     const doc = initial instanceof Y.Doc ? initial : new Y.Doc();
-    if (initial !== undefined && initial !== doc) doc.transact(() => fill(doc.getMap("data"), initial as object));
+    if (initial !== undefined && initial !== doc) doc.transact(() => withTypedForms(this.wire.typedForms, () => fill(doc.getMap("data"), initial as object)));
     const creation = creationOf(stateOf(doc), options, false);
     this.wire.trace?.({ from: "hyperty", to: "object", message: "new", url, by: this.identity });
     this.wire.trace?.({ from: "syncer", to: "bus", message: "post shared object", url, by: this.identity });
@@ -364,7 +370,9 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   /** Changes an object without subscribing: all of the edits, or none. */
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult> {
-    const answer = await this.requests.send({ type: "edit", url, ...placeOf(options), ops });
+    const place = placeOf(options);
+    const asData = (op: EditOp): EditOp => (op.op === "set" || op.op === "replace" ? { ...op, op: `${op.op}_data` } : op);
+    const answer = await this.requests.send({ type: "edit", url, ...place, ops: this.wire.typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData) });
     const warnings = answer.type === "done_with_warnings" ? answer.warnings : [];
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
     return { warnings };
@@ -384,11 +392,11 @@ export class Syncer extends Emitter<SyncerEvents> {
     await Promise.all(this.subscriptions.objects.map((object) => object.flush()));
   }
 
-  /** Resolves when every local change so far is durable in the storage. Errors: 500, 400 without a storage. */
+  /** Resolves when a reload would find the open objects with every local change so far. Errors: 500, 400 without a storage. */
   async save(): Promise<void> {
     if (!this.store) throw new SynclineError(400, "malformed", 'save() needs the option "storage"; flush() waits for the hub');
     for (const object of this.subscriptions.objects) object.seal();
-    await this.store.save();
+    await this.store.verify();
   }
 
   /** Ends every object and the connection. The objects stay readable. Resolves when the storage is closed. */
@@ -406,7 +414,7 @@ export class Syncer extends Emitter<SyncerEvents> {
     if (typeof storage?.write !== "function") {
       throw new SynclineError(400, "malformed", 'invalid option "storage": expected indexedDbStorage(name) or fileStorage(path)');
     }
-    return new UserStorage(storage, {
+    const login: Login = {
       hub,
       identity: () => this.identityNow,
       token: async () => {
@@ -417,13 +425,14 @@ export class Syncer extends Emitter<SyncerEvents> {
       answered: () => this.offline(this.once("state")),
       has: async (url, incarnation) => {
         let has: boolean | null = null;
-        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) ? null : false)));
+        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : error.code === 410)));
         return has;
       },
-    });
+    };
+    return new UserStorage(storage, login, () => this.subscriptions.storageCleared());
   }
 
-  private makeWire(trace: SyncerOptions["trace"]): Wire {
+  private makeWire(trace: SyncerOptions["trace"], typedForms: boolean): Wire {
     const { link, requests } = this;
     const identity = (): string => this.identityNow;
     return {
@@ -442,6 +451,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       get tentative() {
         return link.features.includes("tentative");
       },
+      typedForms,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,

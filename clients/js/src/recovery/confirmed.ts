@@ -38,6 +38,11 @@ export class ConfirmedState {
     return all;
   }
 
+  /** Whether the updates are all that the hub has sent. */
+  get isComplete(): boolean {
+    return !this.lost;
+  }
+
   /** The updates cover the hub's log up to here. Null if a rebuild must download the state. */
   get position(): Position | null {
     return this.end;

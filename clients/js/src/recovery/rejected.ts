@@ -48,6 +48,11 @@ export class RejectedEdits {
     return edit;
   }
 
+  /** Stores all edits again, after the storage has lost them. */
+  rewrite(): void {
+    for (const edit of this.edits.values()) this.put(edit);
+  }
+
   discard({ id, url }: RejectedEdit): void {
     this.edits.delete(id);
     this.store?.put(url, REJECTED + id, null);

@@ -106,7 +106,7 @@ export class Base {
   private put(update: Uint8Array): string {
     const key = this.prefix() + this.nextId();
     this.sizes.set(key, update.length);
-    this.store.put(this.url, key, encodeRecord(update));
+    this.store.add(this.url, key, encodeRecord(update));
     return key;
   }
 

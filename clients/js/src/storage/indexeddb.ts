@@ -23,6 +23,9 @@ export function indexedDbStorage(name = "syncline"): Storage {
 
 class IndexedDbStorage implements Storage {
   private database: Promise<IDBDatabase> | null = null;
+  private opened: IDBDatabase | null = null;
+  /** Whether the browser has ended the last connection. The database may be another one since. */
+  private isLost = false;
   private sender: BroadcastChannel | null = null;
   private readonly rescued: Rescued;
   private recovering: Promise<void> | null = null;
@@ -45,11 +48,21 @@ class IndexedDbStorage implements Storage {
   }
 
   async write(changes: RecordChange[]): Promise<void> {
+    if (this.isLost) throw new Error("the database was closed or deleted");
+    await this.commit(changes);
+  }
+
+  private async commit(changes: RecordChange[]): Promise<void> {
     const records = await this.records("readwrite");
     const { transaction } = records;
-    for (const { url, key, value } of changes) {
-      if (value) records.put(value, [url, key]);
-      else records.delete([url, key]);
+    try {
+      for (const { url, key, value } of changes) {
+        if (value) records.put(value, [url, key]);
+        else records.delete([url, key]);
+      }
+    } catch (error) {
+      transaction.abort();
+      throw error;
     }
     transaction.commit(); // at once, since the page may be closing
     await new Promise((resolve, reject) => {
@@ -83,7 +96,8 @@ class IndexedDbStorage implements Storage {
     const { database } = this;
     this.sender?.close();
     this.sender = null;
-    this.database = null;
+    this.database = this.opened = null;
+    this.isLost = false;
     (await database?.catch(() => null))?.close();
   }
 
@@ -100,7 +114,7 @@ class IndexedDbStorage implements Storage {
 
   private writeRescued(): Promise<void> | null {
     const left = this.recovering ? null : this.rescued.find();
-    if (left) this.recovering = this.write(left.changes).then(left.remove).finally(() => (this.recovering = null));
+    if (left) this.recovering = this.commit(left.changes).then(left.remove).finally(() => (this.recovering = null));
     return this.recovering;
   }
 
@@ -109,21 +123,39 @@ class IndexedDbStorage implements Storage {
   }
 
   private async records(mode: IDBTransactionMode, durability: IDBTransactionDurability = "strict"): Promise<IDBObjectStore> {
-    const database = await (this.database ??= this.open());
-    return database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
+    const begin = (database: IDBDatabase): IDBObjectStore => database.transaction(RECORDS, mode, { durability }).objectStore(RECORDS);
+    const database = await this.connect();
+    try {
+      return begin(database);
+    } catch (error) {
+      // Some browsers close a connection without an event.
+      this.drop(database);
+      if (mode === "readwrite") throw error;
+      return begin(await this.connect());
+    }
+  }
+
+  private connect(): Promise<IDBDatabase> {
+    this.isLost = false;
+    return (this.database ??= this.open().catch((error) => {
+      this.database = null;
+      throw error;
+    }));
+  }
+
+  private drop(database: IDBDatabase): void {
+    database.close();
+    if (database !== this.opened) return;
+    this.database = this.opened = null;
+    this.isLost = true;
   }
 
   private async open(): Promise<IDBDatabase> {
     const request = indexedDB.open(this.name, 1);
     request.onupgradeneeded = () => request.result.createObjectStore(RECORDS);
-    try {
-      const database = await result(request);
-      database.onclose = database.onversionchange = () => void this.close();
-      return database;
-    } catch (error) {
-      this.database = null;
-      throw error;
-    }
+    const database = await result(request);
+    database.onclose = database.onversionchange = () => this.drop(database);
+    return (this.opened = database);
   }
 }
 

@@ -27,6 +27,7 @@ import type { Only } from "../selection.js";
 import { Base, BASE } from "./base.js";
 import { decodeEdit, encodeEdit } from "./edit_record.js";
 import { decodeRecord, encodeRecord } from "./records.js";
+import { StorageFailure } from "./store.js";
 import type { Store } from "./store.js";
 
 export const CREATION = "creation";
@@ -105,13 +106,14 @@ export class Journal {
     this.base = new Base(store, url, () => `${BASE}${baseName(this.incarnation, this.view)}/`, () => this.nextId());
   }
 
-  /** Reads the stored copy, or returns null if there is none. */
+  /** Reads the stored copy, or returns null if there is none or the storage fails. */
   async load(): Promise<StoredCopy | null> {
     const copy = await this.read((records, incarnation, view) => {
       Object.assign(this, { incarnation, view });
       // A tab has written these to a copy that was already replaced.
       for (const key of records.keys()) if (key.startsWith(BASE) && !key.startsWith(`${BASE}${baseName(incarnation, view)}/`)) this.delete(key);
-    });
+    }).catch((error: unknown) => (error instanceof StorageFailure ? this.store.failed(error) : Promise.reject(error)));
+    if (!copy) return null;
     this.only = copy.only;
     return copy.metadata || copy.creation ? copy : null;
   }
@@ -185,7 +187,7 @@ export class Journal {
     item.keys = [key];
     item.places = placesOf(item.update, doc, item.places);
     this.edits.set(key, item.update);
-    this.store.put(this.url, key, encodeEdit(item, this.incarnation, this.view));
+    this.store.add(this.url, key, encodeEdit(item, this.incarnation, this.view));
   }
 
   /** Replaces the records of an edit that was merged from several by one. Its key is new, since another tab may delete those that it has read. */
@@ -230,6 +232,27 @@ export class Journal {
     }
     this.put(REBUILT, (this.rebuilt = `${randomId()} ${baseName(this.incarnation, this.view)}`));
     for (const item of queue) this.queued(item, doc);
+  }
+
+  /**
+   * Writes the copy again, after the storage has lost it. Unlike a rebuild, this takes no edit from another tab.
+   * `confirmed` is null until the hub has confirmed the object.
+   */
+  rewrite(confirmed: { metadata: Metadata; state: Uint8Array } | null, creation: Creation | null, queue: readonly Queued[]): void {
+    this.base.clear();
+    this.rebuilt = null;
+    if (confirmed) {
+      this.described(confirmed.metadata, this.incarnation);
+      this.received(confirmed.state);
+    }
+    if (creation) this.proposed(creation);
+    for (const item of queue) {
+      const [key] = item.keys;
+      if (key === undefined) continue;
+      this.forget(item.keys.splice(1));
+      this.edits.set(key, item.update);
+      this.store.put(this.url, key, encodeEdit(item, item.incarnation ?? this.incarnation, this.view));
+    }
   }
 
   /** Deletes the copy. Rejected edits, merged edits and crossings stay. */

@@ -2,7 +2,7 @@
 
 /** One change of a stored record. */
 export interface RecordChange {
-  /** The object that the record belongs to. */
+  /** The object that the record belongs to. The list of the storage's users is the object "syncline://storage/users". */
   url: string;
   key: string;
   /** Null deletes the record. */

@@ -1,17 +1,33 @@
 // Writes to a Storage in the background, with group commit. The changes of one turn are atomic.
 import { SynclineError } from "../error.js";
 import type { RecordChange, Storage } from "./storage.js";
+import { Cleared } from "./users.js";
 
 /** Milliseconds until a failed write is tried again. */
 const RETRY_PAUSE = 5000;
 const PAGE_EVENTS = ["pagehide", "pageshow", "visibilitychange"];
 
+/** The storage itself has failed, as opposed to holding what this client cannot use. The client works on without it. */
+export class StorageFailure extends SynclineError {
+  constructor(cause: unknown) {
+    const { name = "", message = String(cause) } = (cause ?? {}) as Partial<Error>;
+    super(500, "storage", `storage failed: ${[name === "Error" ? "" : name, message].filter(Boolean).join(": ")}`);
+  }
+}
+
+/** How often a call is repeated after the storage was cleared. A storage that keeps nothing fails. */
+const REPEATS_MAX = 2;
+
 export class Store {
   /** The changes that are not being written yet, by URL and key. */
   private waiting = new Map<string, RecordChange>();
   private writing = new Map<string, RecordChange>();
+  /** The waiting changes that make a record which the storage has never had. */
+  private readonly additions = new WeakSet<RecordChange>();
   /** Whether the page is closing, or in the back/forward cache. A write may never finish then. */
   private hidden = false;
+  /** Whether new changes wait for the running write, or for the retry of a failed one. */
+  private isHeld = false;
   /** The write that will take the waiting changes. */
   private next: Promise<void> | null = null;
   private last: Promise<void> = Promise.resolve();
@@ -22,7 +38,7 @@ export class Store {
   /** `failed` receives the error of each write that fails. `backgrounded` is called when the user turns to another page. */
   constructor(
     private readonly storage: Storage,
-    private readonly failed: (error: SynclineError) => void,
+    readonly failed: (error: SynclineError) => void,
     private readonly backgrounded: () => void,
   ) {
     for (const name of PAGE_EVENTS) globalThis.addEventListener?.(name, this.pageChanged);
@@ -30,9 +46,17 @@ export class Store {
 
   /** Sets a record, or deletes it if `value` is null. */
   put(url: string, key: string, value: Uint8Array | null): void {
-    this.waiting.set(`${url} ${key}`, { url, key, value });
-    if (!this.next) this.schedule();
+    const earlier = this.waiting.get(`${url} ${key}`);
+    if (!value && earlier && this.additions.has(earlier)) this.waiting.delete(`${url} ${key}`);
+    else this.waiting.set(`${url} ${key}`, { url, key, value });
+    if (!this.next && !this.isHeld) this.schedule();
     if (this.hidden) this.rescueSoon();
+  }
+
+  /** Sets a record whose key is new. If it is deleted before it was written, nothing is kept of it. */
+  add(url: string, key: string, value: Uint8Array): void {
+    this.put(url, key, value);
+    this.additions.add(this.waiting.get(`${url} ${key}`)!);
   }
 
   /** Resolves when every change so far is durable. */
@@ -41,14 +65,22 @@ export class Store {
     return this.last;
   }
 
-  async keys(): Promise<[string, string][]> {
-    return this.storage.keys().catch(throwStorageError);
+  /** As `save`, and also makes sure that the storage still has the earlier changes. */
+  verify(): Promise<void> {
+    if (!this.next) this.schedule();
+    return this.last;
+  }
+
+  keys(): Promise<[string, string][]> {
+    return repeated(() => this.storage.keys());
   }
 
   /** Reads the records of an object, including changes that could not be written. */
   async read(url: string): Promise<Map<string, Uint8Array>> {
-    await this.save().catch(() => {});
-    const records = await this.storage.read(url).catch(throwStorageError);
+    const records = await repeated(async () => {
+      await this.save().catch(() => {});
+      return this.storage.read(url);
+    });
     for (const change of this.waiting.values()) {
       if (change.url !== url) continue;
       if (change.value) records.set(change.key, change.value);
@@ -61,8 +93,9 @@ export class Store {
     this.unwatch = this.storage.watch?.(listener);
   }
 
+  /** A storage that fails has nothing to guard. */
   lock(url: string): Promise<() => void> {
-    return this.storage.lock(url);
+    return this.storage.lock(url).catch(() => () => {});
   }
 
   async close(): Promise<void> {
@@ -96,16 +129,27 @@ export class Store {
   }
 
   private async write(): Promise<void> {
-    const changes = (this.writing = this.waiting);
-    this.waiting = new Map();
     this.next = null;
     clearTimeout(this.retry);
+    this.isHeld = true;
+    try {
+      await repeated(() => this.writeWaiting());
+    } catch (error) {
+      this.retry = setTimeout(() => void this.verify(), RETRY_PAUSE);
+      throw error;
+    }
+    this.isHeld = false;
+    if (!this.next && this.waiting.size > 0) this.schedule();
+  }
+
+  private async writeWaiting(): Promise<void> {
+    const changes = (this.writing = this.waiting);
+    this.waiting = new Map();
     try {
       await this.storage.write([...changes.values()]);
     } catch (error) {
       this.waiting = new Map([...changes, ...this.waiting]);
-      this.retry = setTimeout(() => void this.save(), RETRY_PAUSE);
-      throwStorageError(error);
+      throw error;
     } finally {
       this.writing = new Map();
       if (this.hidden) this.rescueSoon();
@@ -113,7 +157,12 @@ export class Store {
   }
 }
 
-function throwStorageError(cause: unknown): never {
-  if (cause instanceof SynclineError) throw cause;
-  throw new SynclineError(500, "storage", `storage failed: ${cause instanceof Error ? cause.message : String(cause)}`);
+async function repeated<T>(call: () => Promise<T>): Promise<T> {
+  for (let repeats = 0; ; ++repeats) {
+    try {
+      return await call();
+    } catch (error) {
+      if (!(error instanceof Cleared) || repeats === REPEATS_MAX) throw error instanceof SynclineError ? error : new StorageFailure(error);
+    }
+  }
 }

@@ -1,16 +1,18 @@
 // One user's part of a storage. A user is an identity at a hub.
 //
-// The records under the URL "" list the users. The first user's URLs have no prefix, so a storage that
+// A list in the storage names the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
 import { randomId } from "../random.js";
 import { OBJECT } from "./journal.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 
-const LIST = "";
+const LIST = "syncline://storage/users";
+/** Where a storage has the list if it was made there. Not every Storage accepts this URL. */
+const EARLIER_LIST = "";
 const FIRST = "first";
-/** How many stored objects a hub at a new port is asked for. */
-const PROBES_MAX = 4;
+/** How many stored objects a hub at a new address is asked for at once. */
+const PROBES_AT_ONCE = 16;
 /** Claims that differ between two tokens of one user. */
 const PER_TOKEN_CLAIMS = ["exp", "iat", "nbf", "jti", "sid", "nonce", "auth_time", "at_hash"];
 
@@ -22,6 +24,31 @@ interface User {
   subject: string;
   /** When it last became the storage's current user. */
   time: number;
+  /** Random. If it is gone or has changed, the storage has lost the user's records. */
+  mark?: string;
+}
+
+interface Part {
+  id: string;
+  user: User;
+  prefix: string;
+  /** The URL of the list of users. */
+  list: string;
+  /** Why the user's record could not be stored, or null once it is. */
+  failure: { cause: unknown } | null;
+}
+
+/** What identifies the user in the storage. */
+interface Claim {
+  /** Null if the token could not be fetched. */
+  subject: string | null;
+  /** The part that it had at another address of the hub. */
+  movedId: string | undefined;
+}
+
+/** Ends a call that found the user's records gone. The call may be repeated once they are written again. */
+export class Cleared extends Error {
+  override message = "it does not keep what is written to it";
 }
 
 /** What a syncer knows about its user. */
@@ -39,12 +66,15 @@ export interface Login {
 }
 
 export class UserStorage implements Storage {
-  private choosing: Promise<string> | null = null;
-  private chosen: { id: string; user: User; prefix: string } | null = null;
+  private claim: Claim | null = null;
+  private choosing: Promise<Part> | null = null;
+  private chosen: Part | null = null;
 
+  /** `cleared` is called when the user's records are found to be gone. */
   constructor(
     private readonly storage: Storage,
     private readonly login: Login,
+    private readonly cleared: () => void,
   ) {}
 
   /** Notes the identity that the hub has confirmed. Returns the user's, if that is another one. */
@@ -54,107 +84,154 @@ export class UserStorage implements Storage {
     if (chosen.user.identity) return chosen.user.identity;
     chosen.user.identity = identity;
     // If this fails, the next connection of a later syncer repeats it.
-    this.store(chosen.id, chosen.user).catch(() => {});
+    if (!chosen.failure) this.verify(chosen).then(() => this.storage.write([recordOf(chosen)])).catch(() => {});
     return null;
   }
 
   async keys(): Promise<[string, string][]> {
-    await this.prefix();
-    return (await this.storage.keys()).flatMap(([url, key]): [string, string][] => (this.own(url) ? [[this.own(url), key]] : []));
+    const part = await this.part();
+    const keys = await this.storage.keys();
+    await this.verify(part);
+    return keys.flatMap(([url, key]): [string, string][] => (urlIn(part, url) ? [[urlIn(part, url), key]] : []));
   }
 
   async read(url: string): Promise<Map<string, Uint8Array>> {
-    return this.storage.read((await this.prefix()) + url);
+    const part = await this.part();
+    const records = await this.storage.read(part.prefix + url);
+    await this.verify(part);
+    return records;
   }
 
   async write(changes: RecordChange[]): Promise<void> {
-    if (!this.chosen) await this.prefix();
-    return this.storage.write(this.prefixed(changes));
+    if (this.chosen?.failure) this.choosing = null;
+    const part = await this.part();
+    if (part.failure) throw part.failure.cause;
+    await this.verify(part);
+    if (changes.length > 0) await this.storage.write(prefixed(part, changes));
   }
 
   async lock(url: string): Promise<() => void> {
-    return this.storage.lock((await this.prefix()) + url);
+    return this.storage.lock((await this.part()).prefix + url);
   }
 
   watch(listener: (records: Pick<RecordChange, "url" | "key">[]) => void): () => void {
-    return this.storage.watch?.((records) => listener(records.map(({ url, key }) => ({ url: this.own(url), key })).filter(({ url }) => url))) ?? (() => {});
+    const forward = (records: Pick<RecordChange, "url" | "key">[]): void => {
+      const { chosen } = this;
+      if (chosen) listener(records.map(({ url, key }) => ({ url: urlIn(chosen, url), key })).filter(({ url }) => url));
+    };
+    return this.storage.watch?.(forward) ?? (() => {});
   }
 
   rescue(changes: RecordChange[]): void {
-    if (this.chosen) this.storage.rescue?.(this.prefixed(changes));
+    const { chosen } = this;
+    if (!chosen || chosen.failure) return;
+    // With the user, since the database may be gone by the time that they are written.
+    const user = recordOf({ ...chosen, user: { ...chosen.user, time: Date.now() } });
+    this.storage.rescue?.(changes.length > 0 ? [...prefixed(chosen, changes), user] : []);
   }
 
   close(): Promise<void> {
     return this.storage.close();
   }
 
-  private prefixed(changes: RecordChange[]): RecordChange[] {
-    const { prefix } = this.chosen!;
-    return prefix ? changes.map((change) => ({ ...change, url: prefix + change.url })) : changes;
+  /** Throws Cleared unless the storage still has `part`. */
+  private async verify(part: Part): Promise<void> {
+    if (part.failure?.cause instanceof Cleared) throw part.failure.cause;
+    if (part.failure) return;
+    const record = (await this.storage.read(part.list)).get(part.id);
+    if (record && decodeRecord<User>(record).mark === part.user.mark) return;
+    if (!part.failure) {
+      part.failure = { cause: new Cleared() };
+      this.choosing = null;
+      this.cleared();
+    }
+    throw new Cleared();
   }
 
-  /** The object's URL, or "" for another user's record. An object's URL has no space. */
-  private own(stored: string): string {
-    const start = stored.indexOf(" ") + 1;
-    return stored.slice(0, start) === this.chosen?.prefix ? stored.slice(start) : "";
-  }
-
-  private prefix(): Promise<string> {
+  private part(): Promise<Part> {
     return (this.choosing ??= this.choose().catch((error) => {
       this.choosing = null;
       throw error;
     }));
   }
 
-  private async choose(): Promise<string> {
-    const { login } = this;
-    const token = login.identity() ? "" : await login.token();
-    const subject = token === null ? null : subjectOf(token);
-    const isKnown = subject && (await this.users()).some(([, user]) => user.subject === subject);
-    if (!login.identity() && !isKnown) await login.answered();
-    const moved = await this.movedUser(subject);
-    const release = await this.storage.lock(LIST);
+  private async choose(): Promise<Part> {
+    const list = await this.listUrl();
+    const { subject, movedId } = (this.claim ??= await this.identify(list));
+    const release = await this.storage.lock(list);
     try {
-      const users = await this.users();
-      const [hub, identity] = [hubOf(login.hub), login.identity()];
+      const users = await this.users(list);
+      const [hub, identity] = [hubOf(this.login.hub), this.login.identity() || (this.chosen?.user.identity ?? "")];
       const here = users.filter(([, user]) => user.hub === hub);
-      const [id, stored] = find(here, identity, subject) ?? moved ?? [users.length === 0 ? FIRST : randomId(), null];
-      const user = { hub, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now() };
-      this.chosen = { id, user, prefix: prefixOf(id) };
-      if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject) await this.store(id, user);
-      return this.chosen.prefix;
+      const moved = users.filter(([id]) => id === movedId);
+      const [id, stored] = find(here, identity, subject) ?? find(moved, identity, subject) ?? [users.length === 0 ? FIRST : randomId(), null];
+      const user = { hub, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now(), mark: stored?.mark ?? randomId() };
+      const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
+      if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject || !stored.mark) {
+        // A full storage can still be read.
+        await this.storage.write([recordOf(part)]).catch((cause: unknown) => (part.failure = { cause }));
+      }
+      return (this.chosen = part);
     } finally {
       release();
     }
   }
 
-  /** The user at another port of the hub's host, unless the hub answers and lacks that user's objects. */
-  private async movedUser(subject: string | null): Promise<[string, User] | undefined> {
-    const hub = hubOf(this.login.hub);
-    const users = (await this.users()).filter((user) => withoutPort(user[1].hub) === withoutPort(hub) && find([user], this.login.identity(), subject));
-    if (users.some(([, user]) => user.hub === hub)) return undefined;
-    for (const user of users) if (await this.mayBeAtHub(prefixOf(user[0]))) return user;
-    return undefined;
+  private async listUrl(): Promise<string> {
+    if ((await this.storage.read(LIST)).size > 0) return LIST;
+    return (await this.storage.keys()).some(([url]) => url === EARLIER_LIST) ? EARLIER_LIST : LIST;
   }
 
-  private async mayBeAtHub(prefix: string): Promise<boolean> {
-    const urls = (await this.storage.keys()).flatMap(([url, key]) => (key === OBJECT && url.slice(0, url.indexOf(" ") + 1) === prefix ? [url] : []));
-    for (const url of urls.slice(0, PROBES_MAX)) {
-      const record = (await this.storage.read(url)).get(OBJECT);
-      if (record && (await this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation)) !== false) return true;
+  private async identify(list: string): Promise<Claim> {
+    const { login } = this;
+    const token = login.identity() ? "" : await login.token();
+    const subject = token === null ? null : subjectOf(token);
+    const isKnown = subject && (await this.users(list)).some(([, user]) => user.subject === subject);
+    if (!login.identity() && !isKnown) await login.answered();
+    const users = (await this.users(list)).filter((user) => find([user], login.identity(), subject));
+    if (users.some(([, user]) => user.hub === hubOf(login.hub))) return { subject, movedId: undefined };
+    const unconfirmed = [];
+    for (const [id] of users) {
+      const found = await this.probe(prefixOf(id));
+      if (found === "present") return { subject, movedId: id };
+      if (found === "unconfirmed") unconfirmed.push(id);
     }
-    return false;
+    return { subject, movedId: unconfirmed[0] };
+  }
+
+  /** Whether the hub has one of a part's objects. One that does not answer may. "unconfirmed": no hub has had any. */
+  private async probe(prefix: string): Promise<"present" | "absent" | "unconfirmed"> {
+    const keys = (await this.storage.keys()).filter(([url]) => urlIn({ prefix }, url));
+    const urls = keys.filter(([, key]) => key === OBJECT).map(([url]) => url);
+    const mayHave = async (url: string): Promise<boolean> => {
+      const record = (await this.storage.read(url)).get(OBJECT);
+      return !!record && (await this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation)) !== false;
+    };
+    for (let at = 0; at < urls.length; at += PROBES_AT_ONCE) {
+      if ((await Promise.all(urls.slice(at, at + PROBES_AT_ONCE).map(mayHave))).includes(true)) return "present";
+    }
+    return urls.length === 0 && keys.length > 0 ? "unconfirmed" : "absent";
   }
 
   /** By ID, the most recent first. */
-  private async users(): Promise<[string, User][]> {
-    const records = await this.storage.read(LIST);
+  private async users(list: string): Promise<[string, User][]> {
+    const records = await this.storage.read(list);
     return [...records].map(([id, bytes]): [string, User] => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
   }
+}
 
-  private store(id: string, user: User): Promise<void> {
-    return this.storage.write([{ url: LIST, key: id, value: encodeRecord(user) }]);
-  }
+function recordOf({ list, id, user }: Part): RecordChange {
+  return { url: list, key: id, value: encodeRecord(user) };
+}
+
+function prefixed({ prefix }: Part, changes: RecordChange[]): RecordChange[] {
+  return prefix ? changes.map((change) => ({ ...change, url: prefix + change.url })) : changes;
+}
+
+/** The object's URL, or "" for a record that is not in the part. An object's URL has no space. */
+function urlIn({ prefix }: Pick<Part, "prefix">, stored: string): string {
+  const start = stored.indexOf(" ") + 1;
+  return stored !== LIST && stored.slice(0, start) === prefix ? stored.slice(start) : "";
 }
 
 /** `subject` is null if the token could not be fetched. No other user can have signed in then, so the last one is taken. */
@@ -167,10 +244,6 @@ function find(users: [string, User][], identity: string, subject: string | null)
 function hubOf(url: string): string {
   const { host, pathname } = new URL(url);
   return host + pathname.replace(/\/(sync)?$/, "");
-}
-
-function withoutPort(hub: string): string {
-  return hub.replace(/:\d+(?=\/|$)/, "");
 }
 
 function prefixOf(id: string): string {

@@ -1,0 +1,130 @@
+// A JavaScript client whose storage is cleared, fails, or meets its hub at another address.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
+import { offlineSyncer } from "./js_support.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
+
+const hub = await startHub();
+const reader = syncer(hub, "reader");
+const sessions = [reader];
+test.after(async () => {
+  await Promise.all(sessions.map((each) => each.close().catch(() => {})));
+  await hub.stop();
+});
+
+/** A storage as a program may write one: it takes only URLs. The methods in `failing` throw. */
+function memoryStorage() {
+  const [records, failing] = [new Map(), new Set()];
+  const enter = (method, url) => {
+    if (failing.has(method)) throw new DOMException("", "QuotaExceededError");
+    if (url !== undefined) assert.match(url, /:\/\//);
+  };
+  return {
+    records,
+    failing,
+    keys: async () => (enter("keys"), [...records.values()].map(({ url, key }) => [url, key])),
+    read: async (url) => (enter("read", url), new Map([...records.values()].filter((one) => one.url === url).map(({ key, value }) => [key, value]))),
+    async write(changes) {
+      for (const change of changes) {
+        enter("write", change.url);
+        records[change.value ? "set" : "delete"](`${change.url} ${change.key}`, change);
+      }
+    },
+    lock: async (url) => (enter("lock", url), () => {}),
+    close: async () => {},
+  };
+}
+
+function start(name, storage, at = hub) {
+  const made = offlineSyncer(at, name, storage);
+  sessions.push(made);
+  return made;
+}
+
+async function openOnline(client, url, access = "open") {
+  await client.goOnline();
+  const object = await client.open(url, { initial: { list: ["first"] }, access });
+  await client.flush();
+  await client.save();
+  return object;
+}
+
+for (const edits of [["before", "after"], ["before"], []]) {
+  test(`save() writes a cleared storage again, with ${edits.length} unsent edits`, async () => {
+    const [storage, url] = [memoryStorage(), unique()];
+    const alice = start("alice", storage);
+    const { value } = await openOnline(alice, url);
+    await alice.goOffline();
+    value.list.push(...edits.slice(0, 1));
+    await alice.save();
+    storage.records.clear();
+    value.list.push(...edits.slice(1));
+    await alice.save();
+
+    const reloaded = start("alice", storage);
+    assert.deepEqual((await reloaded.subscribe(url)).toJSON().list, ["first", ...edits]);
+    await reloaded.goOnline();
+    assert.deepEqual(await reader.read(url, "/list"), ["first", ...edits]);
+  });
+}
+
+test("what a user writes to a cleared storage does not reach the next user", async () => {
+  const [storage, url] = [memoryStorage(), unique()];
+  const alice = start("alice", storage);
+  const { value } = await openOnline(alice, url, "private");
+  storage.records.clear();
+  // Bob takes the place that Alice had.
+  await openOnline(start("bob", storage), unique());
+  await alice.goOffline();
+  value.list.push("secret");
+  await alice.save();
+  assert.deepEqual((await start("bob", storage).open(url)).toJSON(), {});
+  assert.deepEqual((await start("alice", storage).open(url)).toJSON(), { list: ["first", "secret"] });
+});
+
+test("save() fails on a storage that keeps nothing", async () => {
+  const alice = start("alice", { ...memoryStorage(), write: async () => {} });
+  alice.on("storageError", () => {});
+  await assert.rejects(openOnline(alice, unique()), { code: 500, message: /does not keep/ });
+});
+
+for (const methods of [["write"], ["keys", "read", "write", "lock"]]) {
+  test(`a client works online while ${methods} fail, and saves once they work`, async () => {
+    const [storage, errors, { url }] = [memoryStorage(), new Set(), await reader.create(unique(), { list: [] }, { access: "open" })];
+    for (const method of methods) storage.failing.add(method);
+    const alice = start("alice", storage);
+    alice.on("storageError", ({ message }) => errors.add(message));
+    await alice.goOnline();
+    const object = await alice.subscribe(url);
+    object.value.list.push("online");
+    await object.flush();
+    assert.deepEqual(await reader.read(url, "/list"), ["online"]);
+    await assert.rejects(alice.save(), { code: 500 });
+    assert.deepEqual([...errors], ["storage failed: QuotaExceededError"]);
+
+    storage.failing.clear();
+    await alice.save();
+    assert.deepEqual((await start("alice", storage).subscribe(url)).toJSON().list, ["online"]);
+  });
+}
+
+test("saved edits follow their hub to another name, and never go to another hub", async (t) => {
+  const [storage, url] = [memoryStorage(), unique()];
+  const own = await startHub({ data: temporaryDirectory() });
+  t.after(() => own.stop());
+  const alice = start("alice", storage, own);
+  const { value } = await openOnline(alice, url);
+  await alice.goOffline();
+  value.list.push("unsent");
+  await alice.close();
+
+  const listAt = async (address) => {
+    const client = new Syncer({ url: address, identity: alice.identity, WebSocket, storage });
+    await (await client.open(url, { initial: { list: [] } })).flush();
+    return client.read(url, "/list").finally(() => client.close());
+  };
+  assert.deepEqual(await listAt(hub.url), []);
+  assert.deepEqual(await listAt(own.url.replace("127.0.0.1", "localhost")), ["first", "unsent"]);
+});
