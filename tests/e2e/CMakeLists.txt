@@ -9,8 +9,8 @@ add_test(NAME client_js.build
 set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_SETUP client_js)
 
 # Its own tests need no hub.
-foreach(name address assign codec connection file_storage foresight observe ordered_list parts presence react rebase
-             refusals syncer undo view)
+foreach(name address assign codec connection file_storage foresight literals live_items observe ordered_list parts presence
+             react rebase refusals syncer undo view)
   add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${PROJECT_SOURCE_DIR}/clients/js/test/${name}.test.mjs
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
   set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)
@@ -46,9 +46,11 @@ syncline_e2e(js_compaction TIMEOUT 300)
 syncline_e2e(js_edits)
 syncline_e2e(js_flat)
 syncline_e2e(js_foresight)
+syncline_e2e(js_hooks)
 syncline_e2e(js_offline)
 syncline_e2e(js_recoveries)
 syncline_e2e(js_sessions)
+syncline_e2e(js_storage_faults)
 syncline_e2e(js_tabs)
 syncline_e2e(js_tentative)
 syncline_e2e(js_views)

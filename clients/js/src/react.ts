@@ -6,24 +6,24 @@ import type { UndoState } from "./bindings/history.js";
 import { OPENING } from "./bindings/leases.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { OwnPresence } from "./bindings/own_presence.js";
-import { connectionSource, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
+import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
 import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
-import { isPlain } from "./json.js";
+import { isContainer, isPlain } from "./json.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
+import { revisionOf } from "./view/tree.js";
 
 export type { ObjectState, Peer, Snapshot, UndoState };
 
 /**
- * Opens an object while the component is mounted: with `options` as `syncer.open` does, without as
- * `syncer.subscribe`. The object is unsubscribed when its last user unmounts. Changes of the content
- * cause no render; read it with `useValue`. A null `url` opens nothing.
+ * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
+ * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select. It is unsubscribed
+ * when the last one unmounts. Changes of the content cause no render; read it with `useValue`. A null `url` opens nothing.
  */
 export function useObject<T extends object = Content>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): ObjectState<T> {
-  // The options matter only when the object is created.
-  return useSource(() => objectSource(syncer, url, options), [syncer, url], OPENING);
+  return useSource(() => objectSource(syncer, url, options), [syncer, objectKey(url, options)], OPENING);
 }
 
 /**
@@ -90,13 +90,20 @@ function useSource<T>(create: () => Source<T>, dependencies: unknown[], onServer
 
 /** As useSyncExternalStore, but keeps the previous result while `read` returns an equal one. */
 function useStore<T>(subscribe: Source<T>["subscribe"], read: () => T, equal: (a: T, b: T) => boolean): T {
-  const previous = useRef<{ value: T } | null>(null);
-  const stable = (): T => {
+  const previous = useRef<{ value: T; revision: number } | null>(null);
+  const stable = (): { value: T } => {
     const value = read();
-    if (!previous.current || !equal(previous.current.value, value)) previous.current = { value };
-    return previous.current.value;
+    const revision = revisionsIn(value);
+    if (previous.current?.revision !== revision || !equal(previous.current.value, value)) previous.current = { value, revision };
+    return previous.current;
   };
-  return useSyncExternalStore(subscribe, stable, stable);
+  return useSyncExternalStore(subscribe, stable, stable).value;
+}
+
+/** XML keeps its identity when it changes, so `shallowEqual` would miss that. */
+function revisionsIn(value: unknown): number {
+  const parts: unknown[] = isContainer(value) ? Object.values(value) : [value];
+  return parts.reduce((sum: number, part) => sum + revisionOf(part), 0);
 }
 
 function shallowEqual(a: unknown, b: unknown): boolean {

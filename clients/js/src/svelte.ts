@@ -7,7 +7,7 @@ import type { UndoState } from "./bindings/history.js";
 import type { ObjectState } from "./bindings/leases.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
-import { connectionSource, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
+import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
 import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
@@ -43,9 +43,12 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
   traps: { getPrototypeOf: (target) => (Array.isArray(target) ? LIST_PROTOTYPE : MAP_PROTOTYPE) },
 });
 
-/** Opens an object while the component is mounted: with `options` as `syncer.open` does, without as `syncer.subscribe`. */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: OpenOptions<T>): ReactiveObject<T> {
-  const state = useSource(url, (current) => objectSource(syncer, current, options));
+/**
+ * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
+ * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
+ */
+export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeGetter<string | null | undefined>, options?: MaybeGetter<OpenOptions<T> | undefined>): ReactiveObject<T> {
+  const state = useSource(() => objectKey(valueOf(url), valueOf(options)), () => objectSource(syncer, valueOf(url), valueOf(options)));
   return {
     get object() {
       return state.current.object;

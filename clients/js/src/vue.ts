@@ -1,10 +1,10 @@
-// @syncline/client/vue: composables for Vue 3. Each argument but `syncer` and `options` may be a ref or a getter.
+// @syncline/client/vue: composables for Vue 3. Each argument but `syncer` may be a ref or a getter.
 import { computed, getCurrentScope, onScopeDispose, shallowRef, toRaw, toValue, triggerRef, watch } from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
 import type { UndoState } from "./bindings/history.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
-import { connectionSource, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
+import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
 import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
@@ -33,9 +33,12 @@ export const reactiveView: <T>(view: T) => T = wrapperFor({
   traps: { get: (_, key) => key === "__v_skip" || undefined }, // as markRaw() does
 });
 
-/** Opens an object while the component is mounted: with `options` as `syncer.open` does, without as `syncer.subscribe`. */
-export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeRefOrGetter<string | null | undefined>, options?: OpenOptions<T>): ObjectRefs<T> {
-  const state = useSource(url, (current) => objectSource(toRaw(syncer), current, options));
+/**
+ * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
+ * but `only`, as `syncer.subscribe`. The copy has the paths that all mounted components select.
+ */
+export function useObject<T extends object = Content>(syncer: Syncer, url: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<OpenOptions<T> | undefined>): ObjectRefs<T> {
+  const state = useSource(() => objectKey(toValue(url), toValue(options)), () => objectSource(toRaw(syncer), toValue(url), toRaw(toValue(options))));
   const object = computed(() => state.value.object);
   return { object, value: computed(() => reactiveView(object.value?.value ?? null)), error: computed(() => state.value.error) };
 }

@@ -3,13 +3,14 @@ import type { ConnectionState } from "../connection.js";
 import type { DataObject } from "../data_object.js";
 import type { OpenOptions, Syncer } from "../syncer.js";
 import { objectUrl } from "../address.js";
+import { selectionOf } from "../selection.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
 import { occupant, watchPlace } from "../view/place.js";
 import { History, NO_HISTORY } from "./history.js";
 import type { UndoState } from "./history.js";
 import { Lease, OPENING } from "./leases.js";
-import type { ObjectState } from "./leases.js";
+import type { ObjectState, User } from "./leases.js";
 
 export interface Source<T> {
   /** Calls `changed` whenever `read` may give another result. Returns the function that ends this. */
@@ -33,13 +34,25 @@ function constant<T>(value: T): Source<T> {
   return { subscribe: () => () => {}, read: () => value };
 }
 
+/** Changes when `objectSource` would open another object, or other paths of it. */
+export function objectKey(url: string | null | undefined, options?: Pick<OpenOptions, "only">): string {
+  return JSON.stringify([url, options?.only]);
+}
+
 /** A subscription keeps the object open. Without a URL, nothing is opened. */
 export function objectSource<T extends object>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): Source<ObjectState<T>> {
   if (url === null || url === undefined) return constant(OPENING);
   const canonical = objectUrl(url);
+  const only = selectionOf(options?.only ?? null);
+  const onlySelects = Object.keys(options ?? {}).join() === "only";
+  const creation = onlySelects ? undefined : (options as OpenOptions<object> | undefined);
+  const user: User = { creation, only, state: Lease.stateFor(syncer, canonical, only), changed: () => {} };
   return {
-    subscribe: (changed) => Lease.acquire(syncer, canonical, options as OpenOptions<object> | undefined, changed),
-    read: () => (Lease.find(syncer, canonical)?.state ?? OPENING) as ObjectState<T>,
+    subscribe(changed) {
+      user.changed = changed;
+      return Lease.acquire(syncer, canonical, user);
+    },
+    read: () => user.state as ObjectState<T>,
   };
 }
 

@@ -1,0 +1,72 @@
+// useObject and useValue with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { useObject, useValue } from "@syncline/client/react";
+import { DEADLINE, holds, startHub, syncer, unique } from "./support.mjs";
+
+// The client's own React, which the hooks import too.
+const require = createRequire(new URL("../../clients/js/", import.meta.url));
+const { createElement: h, StrictMode } = require("react");
+const { act, create } = require("react-test-renderer");
+const hub = await startHub();
+const [alice, bob] = [syncer(hub, "alice"), syncer(hub, "bob")];
+test.after(async () => {
+  await Promise.all([alice.close(), bob.close()]);
+  await hub.stop();
+});
+
+/** Mounts a component that shows the text which `render` returns. */
+async function mount(render) {
+  let root;
+  await act(async () => (root = create(h(StrictMode, null, h(render)), { unstable_isConcurrent: true })));
+  return {
+    async shows(expected) {
+      for (const end = Date.now() + DEADLINE; root.toJSON() !== expected && Date.now() < end; ) await act(() => sleep(5));
+      assert.equal(root.toJSON(), expected);
+    },
+    unmount: () => act(async () => root.unmount()),
+  };
+}
+
+const showing = (url, options) =>
+  mount(() => {
+    const { object, error } = useObject(alice, url, options);
+    return JSON.stringify(useValue(object?.value, (value) => value && Object.keys(value).sort()) ?? error?.code ?? null);
+  });
+
+test("mounted components get the union of their selections", async () => {
+  const { url } = await bob.create(unique(), { a: 1, b: 2, c: 3 }, { access: "open" });
+  const first = await showing(url, { only: ["/a"] });
+  await first.shows('["a"]');
+  const second = await showing(url, { only: ["/b"] });
+  await second.shows('["a","b"]');
+  await first.shows('["a","b"]');
+  const whole = await showing(url);
+  await whole.shows('["a","b","c"]');
+  await whole.unmount();
+  await first.unmount();
+  await second.shows('["b"]');
+});
+
+test("a failed open is not remembered for a later component", async () => {
+  const url = unique();
+  const viewer = await showing(url, { only: ["/title"] });
+  await viewer.shows("404");
+  await (await showing(url, { initial: { title: "Plan" } })).shows('["title"]');
+  await viewer.shows('["title"]');
+});
+
+test("useValue sees a change inside XML", async () => {
+  const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", children: [{ $type: "xml-text", delta: [{ insert: "a" }] }] }] };
+  const theirs = await bob.create(unique(), { card: { body } }, { access: "open" });
+  const ours = await alice.subscribe(theirs.url);
+  const pages = [
+    await mount(() => String(useValue(ours.value).card.body)),
+    await mount(() => String(useValue(ours.value.card, (card) => card.body))),
+  ];
+  theirs.data.get("card").get("body").get(0).get(0).insert(1, "b");
+  await act(() => holds(ours, ({ card }) => card.body === "<p>ab</p>", "the typing"));
+  for (const page of pages) await page.shows("<p>ab</p>");
+});
