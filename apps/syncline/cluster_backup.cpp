@@ -51,7 +51,7 @@ int back_up_cluster(const adapters::NatsOptions& nats, const std::string& file) 
                                      " was not replaced; choose another file name");
   const adapters::Findings findings = adapters::back_up_database(database, file).take_or_throw();
   print("backed up " + objects_text(findings.objects) + " to " + file + "\n");
-  note("source: " + describe_cluster(nats));
+  if (output_is_terminal()) note("source: " + describe_cluster(nats));
   if (damaged.empty()) return kDone;
   complain("the cluster has damaged objects, so the backup is incomplete; keep earlier backups");
   return kFailed;
@@ -65,7 +65,7 @@ int restore_cluster(const adapters::NatsOptions& nats, const std::string& file) 
     note("skipped " + object.url + ", which was damaged when the backup was made");
   print("restored " + objects_text(findings.objects - findings.damaged.size()) +
         " to the cluster \"" + nats.cluster_name + "\"\n");
-  note("source: " + backup + "; target: " + describe_cluster(nats));
+  if (output_is_terminal()) note("source: " + backup + "; target: " + describe_cluster(nats));
   return kDone;
 }
 

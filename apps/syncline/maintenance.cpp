@@ -189,7 +189,7 @@ int run(const Backup& arguments) {
   print_findings(findings);
   print("backed up " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
         arguments.file + "\n");
-  note("source: " + file);
+  if (output_is_terminal()) note("source: " + file);
   if (findings.clean()) return kDone;
   complain(file +
            " is damaged, so the backup is incomplete; keep your earlier backups, and run "
@@ -214,7 +214,7 @@ int run(const Restore& arguments) {
   print_findings(findings);
   print("restored " + count_of_objects(findings.objects - findings.damaged.size()) + " to " +
         arguments.data + "\n");
-  note("source: " + backup);
+  if (output_is_terminal()) note("source: " + backup);
   if (restored.previous.empty()) return kDone;
   note("the previous database is kept as " + restored.previous +
        "; owners and access rules are now those of the backup, so review them");

@@ -91,7 +91,7 @@ test("a backup of a running hub is restored, and a client that is ahead resends 
   const board = await alice.create(url("board"), { before: 1 });
   const made = await run(["backup", backup], { SYNCLINE_HUB_DATA: data });
   assert.equal(made.stdout, `backed up 1 object to ${backup}`, made.stderr);
-  assert.equal(made.stderr.trim(), `source: ${data}/syncline.db`);
+  assert.equal(made.stderr, "");
   assert.equal(statSync(backup).mode & 0o077, 0);
   board.transact((map) => map.set("after", 2));
   await board.flush();
