@@ -108,6 +108,7 @@ void Visitor::create() {
 }
 
 void Visitor::subscribe() {
+  ++subscribes_;
   calls_.make<Object>(
       "subscribe " + url_, kRefusals, [&](auto done) { syncer_.subscribe(url_, done); },
       [this, endings = endings_](const Result<Object>& object) {
@@ -126,8 +127,9 @@ void Visitor::take(const Object& object, std::uint64_t endings) {
 void Visitor::unsubscribe() {
   calls_.make<void>(
       "unsubscribe " + url_, {Code::kNotFound}, [&](auto done) { syncer_.unsubscribe(url_, done); },
-      [copy = copy_](const Result<void>&) {
-        if (!copy) return;
+      [this, copy = copy_, subscribes = subscribes_](const Result<void>&) {
+        // A later subscribe may have kept the copy.
+        if (!copy || subscribes != subscribes_) return;
         EXPECT_THROW((*copy)["left"] = true, Error);
       });
 }

@@ -85,6 +85,7 @@ class Visitor {
   std::optional<DataObject> copy_;
   bool ended_ = false;
   std::uint64_t endings_ = 0;
+  std::uint64_t subscribes_ = 0;
   Handle watching_;
   std::vector<Handle> handles_;
   std::set<std::string> written_;
