@@ -63,7 +63,7 @@ describe("a cluster", { concurrency: true }, () => {
     assert.match((await run(["restore", other.file, ...cluster])).stderr, /unfinished restore of another backup/);
 
     const resumed = await run(["restore", backup.file, ...cluster]);
-    assert.match(resumed.stdout, /^restored 900 objects to the cluster "default" at 127/, resumed.stderr);
+    assert.match(resumed.stdout, /^restored 900 objects to the cluster "default"$/, resumed.stderr);
     await ready(hub);
     for (let i = 0; i < 900; i += 9) assert.equal((await (await call(hub, "GET", `/doc${i}/data`)).json()).text.length, 2000);
     assert.match((await run(["check"], { SYNCLINE_CLUSTER: nats.url })).stdout, /^ok: 900 objects in the cluster "default"/);
