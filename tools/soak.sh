@@ -64,6 +64,7 @@ printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
 printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline_shutdown\n' $((minutes * 200)) >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
+printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"

@@ -7,6 +7,7 @@
 #include <csignal>
 #include <set>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "adapters/asio/system.hpp"
@@ -69,8 +70,9 @@ TEST_P(AsioExecutorTest, AGuardHoldsTasksBackAndMayBeTakenTwice) {
 
 TEST_P(AsioExecutorTest, TimersFireInTheirOrder) {
   std::vector<int> seen;
-  const auto late = executor_->after(milliseconds(20), [&] { seen.push_back(2); });
+  const auto never = executor_->after(std::chrono::hours(1), [&] { seen.push_back(3); });
   const auto early = executor_->after(milliseconds(1), [&] { seen.push_back(1); });
+  const auto late = executor_->after(milliseconds(20), [&] { seen.push_back(2); });
   ASSERT_TRUE(executor_->run_until([&] { return seen.size() == 2; }, kLong));
   EXPECT_EQ(seen, (std::vector<int>{1, 2}));
 }
@@ -78,9 +80,12 @@ TEST_P(AsioExecutorTest, TimersFireInTheirOrder) {
 TEST_P(AsioExecutorTest, AnEndedTimerDoesNotFire) {
   bool fired = false;
   bool later = false;
-  Handle timer = executor_->after(milliseconds(1), [&] { fired = true; });
+  {
+    // Without the guard, the timer could fire before this thread ends it.
+    const auto guard = executor_->enter();
+    executor_->after(milliseconds(1), [&] { fired = true; }).reset();
+  }
   const auto after_it = executor_->after(milliseconds(5), [&] { later = true; });
-  timer.reset();
   ASSERT_TRUE(executor_->run_until([&] { return later; }, kLong));
   EXPECT_FALSE(fired);
 }
@@ -118,10 +123,15 @@ TEST_P(AsioExecutorTest, ThoseWhoWaitDoNotWakeEachOther) {
 
 TEST_P(AsioExecutorTest, WhoeverWaitsMissesNoMoment) {
   int now = 0;
-  const auto timer = executor_->after(milliseconds(5), [&] {
-    for (int i = 1; i <= 3; ++i) executor_->post([&now, i] { now = i; });
-  });
-  EXPECT_TRUE(executor_->run_until([&] { return now == 2; }, seconds(5)));
+  bool posted = false;
+  // The first look posts the tasks, so that none runs before the wait begins.
+  const auto at_the_second = [&] {
+    if (!std::exchange(posted, true))
+      for (int i = 1; i <= 3; ++i) executor_->post([&now, i] { now = i; });
+    return now == 2;
+  };
+  EXPECT_TRUE(executor_->run_until(at_the_second, kLong));
+  EXPECT_TRUE(executor_->run_until([&] { return now == 3; }, kLong));
 }
 
 TEST_P(AsioExecutorTest, ClosingItSendsHomeWhoeverWaits) {
