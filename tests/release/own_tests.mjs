@@ -18,6 +18,8 @@ const tree = dirname(command);
 const selected = new RegExp(process.argv[3] ?? "");
 /** By release and suite: the reason for each test that fails. */
 const differences = JSON.parse(readFileSync(new URL("differences.json", import.meta.url)));
+/** Such a test is not run. */
+const isEndless = (reason) => reason.startsWith("It never ends");
 
 /** The end-to-end scripts of the command, REST and the JavaScript client that need no browser or build. */
 const END_TO_END = /^(cli_(?!bench|demo)\w+|js_(?!support|todo|frameworks|reloads)\w+|rest|history|offline|partial|tokens|editor_formats)\.mjs$/;
@@ -39,7 +41,7 @@ function unpack(commit) {
 function failuresOf([program, ...args], cwd, failure) {
   const env = { ...process.env, SYNCLINE_COMMAND: command, PYTHONPATH: join(tree, "python/site"), SYNCLINE_SEEDS: "10" };
   delete env.NODE_TEST_CONTEXT;
-  const { status, stdout, stderr } = spawnSync(program, args, { cwd, env, encoding: "utf8", maxBuffer: Infinity, timeout: 900_000 });
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd, env, encoding: "utf8", maxBuffer: Infinity, timeout: 400_000 });
   const names = [...new Set([...stdout.matchAll(failure)].map((match) => match[1]))];
   assert.equal(status === 0, names.length === 0, `the suite did not run to its end:\n${stderr}${stdout.slice(-4000)}`);
   return { names, output: stdout };
@@ -48,7 +50,11 @@ function failuresOf([program, ...args], cwd, failure) {
 /** Yields the name of each suite, and the function that runs it. */
 function* suitesOf(commit, folder) {
   const filesIn = (path) => (existsSync(join(folder, path)) ? readdirSync(join(folder, path)) : []);
-  const script = (path) => [path, () => failuresOf([process.execPath, "--test-reporter=tap", path, command], folder, /^not ok \d+ - (.*)$/gm)];
+  const script = (path) => {
+    const endless = Object.keys(differences[commit][path] ?? {}).filter((name) => isEndless(differences[commit][path][name]));
+    const selection = endless.length > 0 ? [`--test-name-pattern=^(?!${endless.join("|")})`] : [];
+    return [path, () => failuresOf([process.execPath, "--test-reporter=tap", ...selection, path, command], folder, /^not ok \d+ - (.*)$/gm)];
+  };
   for (const name of filesIn("tests/e2e")) if (END_TO_END.test(name)) yield script(`tests/e2e/${name}`);
   for (const path of filesIn("clients/js/test").map((name) => `clients/js/test/${name}`)) {
     if (path.endsWith(".test.mjs") && !INTERNAL_MODULE.test(readFileSync(join(folder, path), "utf8"))) yield script(path);
@@ -69,9 +75,9 @@ function* suitesOf(commit, folder) {
 for (const [commit, expected] of Object.entries(differences)) {
   for (const [suite, run] of suitesOf(commit, unpack(commit))) {
     if (!selected.test(`${commit} ${suite}`)) continue;
-    test(`${commit} ${suite}`, () => {
+    await test(`${commit} ${suite}`, () => {
       const { names, output } = run();
-      const listed = Object.keys(expected[suite] ?? {});
+      const listed = Object.keys(expected[suite] ?? {}).filter((name) => !isEndless(expected[suite][name]));
       const [broken, stale] = [names.filter((name) => !listed.includes(name)), listed.filter((name) => !names.includes(name))];
       assert.ok(broken.length === 0, `these fail, and are not in differences.json:\n${broken.join("\n")}\n\n${output}`);
       assert.ok(stale.length === 0, `these pass, so remove them from differences.json:\n${stale.join("\n")}`);
