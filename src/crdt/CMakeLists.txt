@@ -57,6 +57,8 @@ syncline_layer(crdt SOURCES
   rewrite.cpp
   squash.cpp
   tentative.cpp
+  moves.cpp
+  source_aliases.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

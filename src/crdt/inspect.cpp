@@ -141,6 +141,16 @@ std::optional<UnitView> value_at(const Doc& doc, const TypeView& type, std::stri
   return describe(engine, ref);
 }
 
+std::optional<Element> live_element_at(const Doc& doc, ID id) {
+  const std::optional<UnitView> unit = unit_at(doc, id);
+  if (!unit || unit->is_gc() || unit->deleted || unit->kind == StructKind::kString ||
+      unit->kind == StructKind::kFormat)
+    return std::nullopt;
+  Engine& engine = inside(doc);
+  const Item& item = engine.store[engine.store.find(engine.store.index_of(id.client), id.clock)];
+  return engine.element(item, id.clock - item.clock());
+}
+
 void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const UnitView&)> visit) {
   Engine& engine = inside(doc);
   const TypeState* found = find_type(engine, type);

@@ -54,6 +54,8 @@ std::uint64_t searched(const Doc& doc);
 std::optional<UnitView> unit_at(const Doc& doc, ID id);
 /// The type that the item `id` holds; nullptr unless the document has it and it is not deleted.
 SharedType* live_type_at(const Doc& doc, ID id);
+/// The element or member's value `id`; nullopt if it is missing, deleted, or a part of a text.
+std::optional<Element> live_element_at(const Doc& doc, ID id);
 /// Whether `holds` is true of all of a range: asked of each part that one struct has, in order, and
 /// last of what the document lacks (nullptr), until it says no.
 bool all_parts(const Doc& doc, const IdRange& range,

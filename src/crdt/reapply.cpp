@@ -7,6 +7,7 @@
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
+#include "crdt/source_aliases.hpp"
 #include "crdt/tuning.hpp"
 
 namespace syncline::crdt {
@@ -172,6 +173,56 @@ void Reapplier::skip(Update update, const IdSet& except) {
   }
 }
 
+bool Reapplier::has_outdated_move(const Update& update, std::span<const Move> moves) const {
+  IdSet own;
+  for (const auto& [client, structs] : update.structs)
+    for (const Struct& one : structs) own.add(client, one.id.clock, one.length);
+  std::vector<Move> translated;
+  for (const Move& move : moves) {
+    if (own.contains(move.from)) continue;
+    // An earlier rebase may have delivered the move under its derived IDs.
+    const std::optional<ID> copy = new_id(move.to);
+    if (copy && copy->clock < clock_of(doc_, copy->client)) return false;
+    const std::optional<ID> source = new_id(move.from);
+    if (!source) return true;
+    translated.push_back({*source, move.to});
+  }
+  if (translated.empty()) return false;
+  if (has_outdated_source(doc_, translated, translate(update.deletes))) return true;
+  // A compaction drops what others have removed. Inside a source, the old unit has no place either.
+  return !all_parts(before_, update.deletes, [&](const UnitView* old, const IdRange& part) {
+    if (old == nullptr ||
+        (!old->is_gc() &&
+         (!old->parent.holder || live_type_at(before_, *old->parent.holder) != nullptr)))
+      return true;
+    const Clock end = std::min(part.clock + part.length, ids_.clocks().get(part.client));
+    if (end <= part.clock) return true;
+    std::uint64_t kept = 0;
+    for (const IdMap::Run& run : ids_.runs_in({part.client, part.clock, end - part.clock}))
+      kept += run.length;
+    return kept == end - part.clock;
+  });
+}
+
+IdSet Reapplier::return_to_sources(const Update& update, std::span<const Move> moves) {
+  IdSet units;
+  if (moves.empty()) return units;
+  const std::unique_ptr<Doc> copies = copies_in(update, moves);
+  const IdSet had = translate(update.deletes);
+  for (const Move& move : moves) {
+    const std::optional<ID> source = new_id(move.from);
+    if (!source || !live_element_at(doc_, *source) ||
+        move.to.clock < ids_.clocks().get(move.to.client))
+      continue;
+    returned_.add(move.to.client, move.to.clock, 1);
+    for (const Alias& alias : source_aliases(*copies, doc_, {*source, move.to}, had)) {
+      add(alias);
+      units.add(alias.from.client, alias.from.clock, alias.length);
+    }
+  }
+  return units;
+}
+
 ID Reapplier::standing_for(ID old) const {
   const auto found = replaced_.find(old);
   return found != replaced_.end() ? found->second : old;
@@ -319,6 +370,10 @@ Tentative Reapplier::translate(const Tentative& marks) const {
     for (const IdSet::Range& range : ranges)
       for (const IdMap::Run& run : runs_in({client, range.clock, range.length}))
         made.totals.add(run.to.client, run.to.clock, run.length);
+  made.lists_all_moves = marks.lists_all_moves;
+  for (const Move& move : marks.moves)
+    if (const std::optional<ID> from = new_id(move.from), to = new_id(move.to); from && to)
+      made.moves.push_back({*from, *to});
   for (const Tentative::Conversion& conversion : marks.conversions) {
     const std::optional<ID> text = new_id(conversion.text);
     const std::optional<ID> first = new_id(conversion.first);
@@ -395,6 +450,7 @@ std::optional<ID> Reapplier::nearest_left(ID id, const SharedType& list) const {
     if (ref == start) units.length = id.clock - units.clock;
     std::vector<IdMap::Run> runs = runs_in(units);
     for (; !runs.empty(); runs.pop_back()) {
+      if (returned_.contains({units.client, runs.back().clock})) continue;
       const ID first = runs.back().to;
       Clock end = std::min(first.clock + runs.back().length, store.state(first.client));
       while (end > first.clock) {

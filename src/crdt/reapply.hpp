@@ -48,6 +48,12 @@ class Reapplier {
   /// Passes over a rejected update. A later deletion of one of its values then deletes the value
   /// that it would have replaced, `except` for these values.
   void skip(Update update, const IdSet& except);
+  /// Whether a source of the `moves` of `update` is gone from `doc`, or has changes that the mover
+  /// lacked. REQUIRES: `doc` lacks the update.
+  bool has_outdated_move(const Update& update, std::span<const Move> moves) const;
+  /// Makes later edits in the copies of a skipped update go to their sources, if those exist.
+  /// Returns the units of the copies for which that holds.
+  IdSet return_to_sources(const Update& update, std::span<const Move> moves);
   /// Returns the marks of an update that was reapplied, under their new IDs.
   Tentative translate(const Tentative& marks) const;
   /// Returns those of the old `units` that are live in `before` and absent from `doc`.
@@ -96,6 +102,8 @@ class Reapplier {
   std::map<ID, Alias> aliases_;
   /// The units of all aliases.
   IdSet yielded_;
+  /// The copies that stand for their sources. Those are elsewhere, so they are no neighbours.
+  IdSet returned_;
   /// By the last unit of a rejected value: the old ID of the value that still has its place.
   std::map<ID, ID> replaced_;
 };

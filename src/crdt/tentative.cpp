@@ -196,6 +196,16 @@ Tentative Tentative::read(encoding::Reader& reader) {
   return marks;
 }
 
+void Tentative::write_declaration(encoding::Writer& writer) const {
+  writer.u8(lists_all_moves ? 1 : 0);
+  write_moves(writer, moves);
+}
+
+void Tentative::read_declaration(encoding::Reader& reader) {
+  lists_all_moves = reader.u8() != 0;
+  moves = read_moves(reader);
+}
+
 bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tentative) {
   Ancestry ancestry(doc, update);
   for (const auto& [client, structs] : update.structs) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "crdt/doc.hpp"
+#include "crdt/moves.hpp"
 
 namespace syncline::crdt {
 
@@ -26,13 +27,22 @@ struct Tentative {
   /// Numbers that are their member's previous number plus an amount. They do not yield, and
   /// empty(), write() and read() ignore them.
   IdSet totals = {};
+  /// The same three ignore the moves.
+  std::vector<Move> moves = {};
+  /// Whether the writes have no move besides `moves`. It matters only for a partial copy.
+  bool lists_all_moves = false;
 
   bool empty() const { return units.empty(); }
+  bool declares_moves() const { return lists_all_moves || !moves.empty(); }
+  /// Adds all but the moves, since edits with moves are not merged.
   void add(const Tentative& other);
 
   void write(encoding::Writer& writer) const;
   /// Fails the reader on malformed input.
   static Tentative read(encoding::Reader& reader);
+  /// The same two for `lists_all_moves` and `moves`.
+  void write_declaration(encoding::Writer& writer) const;
+  void read_declaration(encoding::Reader& reader);
 
   friend bool operator==(const Tentative&, const Tentative&) = default;
 };

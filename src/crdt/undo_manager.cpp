@@ -272,7 +272,9 @@ std::optional<StackItem> UndoManager::pop(UndoStack from) {
     while (!stack.empty() && !current_) {
       StackItem item = std::move(stack.back());
       stack.pop_back();
-      if (take_back(transaction, item)) current_ = std::move(item);
+      const auto undo_item = [&] { return take_back(transaction, item); };
+      if (options_.around_step ? options_.around_step(item, undo_item) : undo_item())
+        current_ = std::move(item);
     }
     for (const RunningTransaction::Changed& change : transaction.changes()) {
       if (change.type == kNone || !change.list) continue;
@@ -341,8 +343,13 @@ bool UndoManager::take_back(RunningTransaction& transaction, const StackItem& st
 UnitSet UndoManager::restore_replaced(RunningTransaction& transaction, const StackItem& step) {
   const StructStore& store = engine_.store;
   std::vector<std::pair<ID, Unit>> successors;
+  IdSet moved;
+  for (const Move& move : step.moves)
+    for (const ID id : {move.from, move.to}) moved.add(id.client, id.clock, 1);
   each_struct(engine_, transaction, step.insertions, [&](Ref ref) {
     const std::optional<ID> replaced = replaced_by(engine_, ref, step);
+    if (replaced && (moved.contains(*replaced) || moved.contains(store.id_of(store[ref].last()))))
+      return;
     if (replaced && in_scope(&engine_.type(store[ref].parent)))
       successors.emplace_back(*replaced, store[ref].last());
   });

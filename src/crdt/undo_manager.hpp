@@ -15,8 +15,10 @@
 #include <string>
 #include <vector>
 
+#include "base/function_ref.hpp"
 #include "crdt/doc.hpp"
 #include "crdt/listeners.hpp"
+#include "crdt/moves.hpp"
 
 namespace syncline::crdt {
 
@@ -43,6 +45,8 @@ struct StackItem {
   UnitSet deletions;
   /// The application's own: kept with the step, for such things as where the cursor was.
   std::map<std::string, Value> meta;
+  /// Its moves, if the application notes them. Their copies replace no element.
+  std::vector<Move> moves = {};
 };
 
 /// A run of units that undo or redo is about to delete.
@@ -76,6 +80,9 @@ struct UndoOptions {
   bool keeps_one_value = false;
   /// With `keeps_one_value`: called for each list element that comes back in place of another.
   std::function<void(ID)> on_replacement = nullptr;
+  /// If set, it must call the function that takes the step back, and may change the step first.
+  /// Both return whether anything has changed.
+  std::function<bool(StackItem&, FunctionRef<bool()>)> around_step = nullptr;
   /// A further step drops the oldest one. 0: no limit.
   std::size_t steps_max = 0;
 };
