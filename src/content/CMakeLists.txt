@@ -22,4 +22,8 @@ syncline_layer(content SOURCES
   tree_texts.cpp
   tree_xml.cpp
   typed_form.cpp
-  writer.cpp)
+  writer.cpp
+  copier.cpp
+  move_log.cpp
+  place_errors.cpp
+  source.cpp)

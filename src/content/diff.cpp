@@ -6,11 +6,13 @@
 
 #include "base/check.hpp"
 #include "content/errors.hpp"
+#include "content/move_log.hpp"
 #include "content/record_match.hpp"
 #include "content/rich_values.hpp"
 #include "content/sequence_edit.hpp"
 #include "content/tree.hpp"
 #include "content/typed_form.hpp"
+#include "crdt/inspect.hpp"
 
 namespace syncline::content {
 namespace {
@@ -142,8 +144,17 @@ Result<void> Diff::plan_content(SharedType& type, Wanted wanted, Seen seen) {
 }
 
 Result<Diff::Insertion> Diff::insertion(Wanted wanted, std::span<const Element> models,
-                                        const Place& place) const {
+                                        const Place& place) {
   if (wanted.node != nullptr) return Insertion{input_of(*wanted.node), wanted.node};
+  if (copier_ != nullptr) {
+    SYNCLINE_TRY_ASSIGN(copy,
+                        copier_->copy_for(*wanted.json, *wanted.shape, grain_ != Grain::kReplace));
+    if (copy) {
+      const Copy& kept = copies_.emplace_back(*std::move(copy));
+      return Insertion{.input = input_of(kept.content), .copy = &kept};
+    }
+    if (wanted.json->is_object() || wanted.json->is_array()) inserted_.push_back(wanted.json);
+  }
   if (grain_ == Grain::kReplace) models = {};
   Path step{place.step};
   Result<Input> input = stored_like(*wanted.json, models, step, writer_.typed_forms());
@@ -154,14 +165,17 @@ Result<Diff::Insertion> Diff::insertion(Wanted wanted, std::span<const Element> 
 }
 
 Result<Diff::Insertion> Diff::replacement(const Element& stored, Wanted wanted, Seen seen,
-                                          const Place& place) const {
+                                          const Place& place) {
   const auto* const plain = std::get_if<Value>(&stored);
   if (plain == nullptr || wanted.json == nullptr || grain_ == Grain::kReplace ||
-      has_other_key(*plain, *wanted.json))
+      has_other_key(*plain, *wanted.json) ||
+      (copier_ != nullptr && copier_->has_source(*wanted.json)))
     return insertion(wanted, {&stored, 1}, place);
   const Value* const base = writer_.is_draft() ? seen.json : nullptr;
-  return insertion(Wanted(overlay_changes(*plain, base, *wanted.json, *wanted.shape, likeness_)),
-                   {&stored, 1}, place);
+  const Value merged = overlay_changes(*plain, base, *wanted.json, *wanted.shape, likeness_);
+  Result<Insertion> made = insertion(Wanted(merged), {&stored, 1}, place);
+  if (!inserted_.empty() && inserted_.back() == &merged) inserted_.pop_back();
+  return made;
 }
 
 // ---- maps --------------------------------------------------------------------------------------
@@ -191,8 +205,8 @@ Result<void> Diff::plan_member(Map map, const std::string& key, Wanted wanted, S
   touches_.push_back(
       {.kind = stored ? Touch::kChange : Touch::kAdd, .type = &map.type(), .key = key});
   edits_.emplace_back([this, map, key, made = std::move(made)]() mutable {
-    SharedType* const type = writer_.set(map, key, std::move(made.input));
-    if (made.content != nullptr) fill(type, *made.content);
+    writer_.set(map, key, std::move(made.input));
+    complete(made, map.type().doc(), [&] { return *map.entry_id(key); });
   });
   return {};
 }
@@ -272,7 +286,7 @@ void Diff::plan_replacement(Array list, std::size_t index, Insertion made) {
   edits_.emplace_back([this, list, index, made = std::move(made)]() mutable {
     copy_moved(made);
     writer_.replace(list, index, std::move(made.input));
-    if (made.content != nullptr) fill(type_in(list.get(index)), *made.content);
+    complete(made, list.type().doc(), [&] { return element_id(list.type(), index); });
   });
 }
 
@@ -313,7 +327,7 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
     const std::size_t index = plan.first + n;
     const Wanted item =
         wanted.node != nullptr ? Wanted(wanted.node->children[index]) : Wanted(items[index], shape);
-    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next));
+    SYNCLINE_TRY_ASSIGN(made, plan_step(list, plan, n, item, next, !ids.empty()));
     if (made) splices[next].insertions.push_back(*std::move(made));
     const ListPlan::Step& step = plan.steps[n];
     if (step.kind == StepKind::kRevise || step.kind == StepKind::kReplace)
@@ -334,7 +348,7 @@ Result<void> Diff::plan_elements(SharedType& type, Wanted wanted, Seen seen) {
 /// Returns the element to insert before the index `next`, if any.
 Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPlan& plan,
                                                        std::size_t n, Wanted wanted,
-                                                       std::size_t next) {
+                                                       std::size_t next, bool has_ids) {
   using Planned = std::optional<Insertion>;
   const ListPlan::Step& step = plan.steps[n];
   const Place place{list.type(), plan.first + n};
@@ -347,6 +361,7 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
   }
   const Element& stored = plan.stored[step.from];
   const std::size_t index = plan.first + step.from;
+  const std::size_t touches = touches_.size();
   bool stays = false;
   // A string edits the live text at its position.
   if (step.kind != StepKind::kReplace || (wanted.json != nullptr && !wanted.json->is_array())) {
@@ -355,24 +370,41 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
             (step.kind == StepKind::kRevise && is_unchanged(wanted, step.seen) &&
              !step.seen.is_own_write(writer_, list.type().doc(), element_id(list.type(), index)));
   }
-  if (step.kind != StepKind::kMove) {
+  if (step.kind != StepKind::kMove && step.kind != StepKind::kCarry) {
     if (!stays) SYNCLINE_TRY(plan_replacement(list, index, wanted, step.seen));
     return Planned();
   }
-  if (stays && type_in(stored) != nullptr) return Planned(Insertion{.moved = type_in(stored)});
-  if (stays) return Planned(Insertion{.input = input_of(read_content(stored).value())});
-  SYNCLINE_TRY_ASSIGN(made, replacement(stored, wanted, step.seen, place));
-  return Planned(std::move(made));
+  Result<Insertion> made = !stays ? replacement(stored, wanted, step.seen, place)
+                           : type_in(stored) != nullptr
+                               ? Insertion{.moved = type_in(stored)}
+                               : Insertion{.input = input_of(read_content(stored).value())};
+  if (!made.ok()) return made.error();
+  // Equal numbers say nothing about a move, unless the writer has named their elements.
+  const auto* const plain = std::get_if<Value>(&stored);
+  const bool is_known =
+      plain == nullptr || has_ids || plain->is_string() || plain->is_object() || plain->is_array();
+  if (step.kind == StepKind::kMove && is_known) {
+    made->from = element_id(list.type(), index);
+    made->is_equal = stays && touches_.size() == touches;
+  }
+  return Planned(*std::move(made));
 }
 
 /// `splices` are keyed by the index at which they end, and have their insertions in reverse.
 void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
+  std::size_t removed = 0;
+  std::size_t moved = 0;
+  for (const auto& [end, splice] : splices) {
+    removed += splice.count;
+    for (const Insertion& made : splice.insertions) moved += made.is_equal ? 1 : 0;
+  }
   for (const auto& [end, splice] : splices) {
     if (splice.count > 0)
       touches_.push_back({.kind = Touch::kRemove,
                           .type = &list.type(),
                           .index = end - splice.count,
-                          .count = splice.count});
+                          .count = splice.count,
+                          .is_move = moved == removed});
     if (!splice.insertions.empty()) touches_.push_back({.kind = Touch::kAdd, .type = &list.type()});
   }
   if (splices.empty()) return;
@@ -387,8 +419,8 @@ void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
       const std::size_t index = at->first - count;
       writer_.splice(list, index, count, std::move(inputs));
       for (std::size_t i = 0; i < insertions.size(); ++i)
-        if (insertions[i].content != nullptr)
-          fill(type_in(list.get(index + i)), *insertions[i].content);
+        complete(insertions[i], list.type().doc(),
+                 [&] { return element_id(list.type(), index + i); });
     }
   });
 }
@@ -396,9 +428,18 @@ void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
 /// Reads a moved element, which has its edits by now.
 void Diff::copy_moved(Insertion& made) {
   if (made.moved == nullptr) return;
-  Result<ContentNode> copy = read_content(*made.moved);
-  made.content = copy.ok() ? &nodes_.emplace_back(*std::move(copy)) : nullptr;
-  made.input = made.content != nullptr ? input_of(*made.content) : shared(made.moved->to_json());
+  SharedSource source = read_source(made.moved, made.from, writer_.moves());
+  if (source)
+    made.copy = &copies_.emplace_back(Copy{source->content, {{{}, source, true, made.is_equal}}});
+  made.input = source ? input_of(source->content) : shared(made.moved->to_json());
+}
+
+void Diff::complete(const Insertion& made, Doc& doc, FunctionRef<ID()> id) const {
+  if (made.content != nullptr) fill(crdt::live_type_at(doc, id()), *made.content);
+  if (made.copy != nullptr) made.copy->complete(doc, id(), writer_);
+  if (MoveLog* const log = writer_.moves(); log != nullptr && made.from)
+    log->note_copy({.content = {}, .element = made.from, .log = log, .edit = log->edit()}, doc,
+                   id(), false, made.is_equal);
 }
 
 // ---- texts and XML -----------------------------------------------------------------------------

@@ -7,10 +7,12 @@
 
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "content/copier.hpp"
 #include "content/list_plan.hpp"
 #include "syncline/changes.hpp"
 
@@ -42,8 +44,9 @@ using RecordsByText = std::map<Path, TextRecords>;
 /// types that nest too deep. Identity.
 class Diff {
  public:
-  Diff(Writer writer, Grain grain, Likeness likeness)
-      : writer_(writer), grain_(grain), likeness_(likeness) {}
+  /// `copier`, if any, must outlive it.
+  Diff(Writer writer, Grain grain, Likeness likeness, const Copier* copier = nullptr)
+      : writer_(writer), grain_(grain), likeness_(likeness), copier_(copier) {}
   Diff(const Diff&) = delete;
   Diff& operator=(const Diff&) = delete;
 
@@ -59,16 +62,23 @@ class Diff {
 
   /// What the edits will do, for the access rules.
   const std::vector<TreeTouch>& touches() const { return touches_; }
+  /// The objects and arrays that the edits insert without a source.
+  const std::vector<const Value*>& inserted() const { return inserted_; }
   /// Makes the edits in one transaction. REQUIRES: `doc` has not changed since the edits were
   /// planned.
   void apply(Doc& doc, RecordsByText* records = nullptr);
 
  private:
-  /// A new member or element. If it is an empty type, `content` or a copy of `moved` fills it.
+  /// A new member or element. If it is an empty type, `content`, `copy` or a copy of `moved` fills
+  /// it.
   struct Insertion {
     Input input = Value();
     const ContentNode* content = nullptr;
+    const Copy* copy = nullptr;
     SharedType* moved = nullptr;
+    /// The element of the same list that it continues, and whether it has that one's content.
+    std::optional<ID> from = {};
+    bool is_equal = false;
   };
   struct Splice {
     std::size_t count = 0;
@@ -88,24 +98,28 @@ class Diff {
   Result<void> plan_by_index(Array list, Wanted wanted, Seen seen);
   Result<void> plan_elements(SharedType& type, Wanted wanted, Seen seen);
   Result<std::optional<Insertion>> plan_step(Array list, const ListPlan& plan, std::size_t n,
-                                             Wanted wanted, std::size_t next);
+                                             Wanted wanted, std::size_t next, bool has_ids);
   Result<void> plan_replacement(Array list, std::size_t index, Wanted wanted, Seen seen);
   void plan_replacement(Array list, std::size_t index, Insertion made);
   void copy_moved(Insertion& made);
+  /// Gives the new unit `id` its content, and reports a copy.
+  void complete(const Insertion& made, Doc& doc, FunctionRef<ID()> id) const;
   void plan_splices(Array list, std::map<std::size_t, Splice> splices);
   void plan_text(SharedType& text, const std::string& wanted, Seen seen);
-  Result<Insertion> insertion(Wanted wanted, std::span<const Element> models,
-                              const Place& place) const;
+  Result<Insertion> insertion(Wanted wanted, std::span<const Element> models, const Place& place);
   Result<Insertion> replacement(const Element& stored, Wanted wanted, Seen seen,
-                                const Place& place) const;
+                                const Place& place);
 
   const Writer writer_;
   const Grain grain_;
   const Likeness likeness_;
+  const Copier* const copier_;
   std::vector<TreeTouch> touches_;
+  std::vector<const Value*> inserted_;
   std::vector<std::function<void()>> edits_;
   /// Content that was read or parsed for the edits.
   std::deque<ContentNode> nodes_;
+  std::list<Copy> copies_;
   bool records_texts_ = false;
   std::vector<std::pair<SharedType*, TextRecords>> texts_;
 };

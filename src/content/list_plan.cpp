@@ -88,7 +88,8 @@ class ListPlanner {
 
   void take(std::size_t index, ListPlan::Step step) {
     plan_.steps[index] = step;
-    if (step.kind != StepKind::kInsert) plan_.removed[step.from] = step.kind == StepKind::kMove;
+    if (step.kind != StepKind::kInsert)
+      plan_.removed[step.from] = step.kind == StepKind::kMove || step.kind == StepKind::kCarry;
   }
 
   /// `old` is the value that `pairing` refers to.
@@ -99,7 +100,7 @@ class ListPlanner {
     // A copy gets the members that the struct does not have, but no concurrent edits.
     const bool carries_members = given_.shape.kind == Shape::Kind::kStruct && old.is_object() &&
                                  wanted.is_object() && !has_other_key(old, wanted);
-    return carries_members ? StepKind::kMove : StepKind::kInsert;
+    return carries_members ? StepKind::kCarry : StepKind::kInsert;
   }
 
   void match_directly() {
@@ -138,11 +139,10 @@ class ListPlanner {
       const bool both_replace =
           kind == StepKind::kReplace && now[i].kind == Pairing::Kind::kReplaces;
       if (now[i].is_same() || both_replace) {
-        const bool is_other_record = kind == StepKind::kMove && !changes[j].is_same();
         const std::size_t from =
             both_replace ? written_behind(read[i].id, unread).value_or(now[i].from) : now[i].from;
         if (both_replace && !unread[from]) continue;
-        take(j, {kind, from, is_other_record ? Seen() : seen_at(i)});
+        take(j, {kind, from, kind == StepKind::kCarry ? Seen() : seen_at(i)});
         unread[from] = false;
       } else if (changes[j].is_same() && !writer_.has_removed(seen_at(i).id())) {
         plan_.steps[j].kind = StepKind::kSkip;

@@ -32,6 +32,7 @@ struct ListPlan {
       kInsert,
       kRevise,   ///< edit the stored element
       kMove,     ///< edit it, and then put a copy here
+      kCarry,    ///< the same, but the copy is another record
       kReplace,  ///< put this one in its place
       kSkip,     ///< another client has removed it
     };

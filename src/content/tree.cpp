@@ -6,80 +6,16 @@
 #include <utility>
 
 #include "content/assignment_records.hpp"
+#include "content/diff.hpp"
 #include "content/errors.hpp"
+#include "content/place_errors.hpp"
 #include "content/rich_values.hpp"
+#include "content/sequence_edit.hpp"
 #include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::content {
 namespace {
-
-// ---- places ------------------------------------------------------------------------------------
-
-const char* describe(const Value& value) {
-  switch (value.kind()) {
-    case Value::Kind::kNull:
-      return "null";
-    case Value::Kind::kUndefined:
-      return "undefined";
-    case Value::Kind::kBool:
-      return "a bool";
-    case Value::Kind::kNumber:
-      return "a number";
-    case Value::Kind::kBigInt:
-      return "a bigint";
-    case Value::Kind::kString:
-      return "a string";
-    case Value::Kind::kBinary:
-      return "bytes";
-    case Value::Kind::kArray:
-      return "a plain array";
-    case Value::Kind::kObject:
-      return "a plain object";
-  }
-  return "a value";
-}
-
-const char* describe(const Element& element) {
-  if (const auto* value = std::get_if<Value>(&element)) return describe(*value);
-  if (is_type(element, TypeKind::kMap)) return "a map";
-  if (is_type(element, TypeKind::kArray)) return "a list";
-  if (is_type(element, TypeKind::kText)) return "a live text";
-  if (is_type(element, TypeKind::kXmlText)) return "an XML text";
-  if (is_type(element, TypeKind::kXmlElement)) return "an XML element";
-  if (is_type(element, TypeKind::kUntyped)) return "an empty root";
-  return std::holds_alternative<Boxed<Subdoc>>(element) ? "a subdocument" : "XML";
-}
-
-/// Of a value that would be assigned: nothing is stored as one value yet.
-const char* describe_new(const Value& value) {
-  if (value.is_array()) return "a list";
-  return value.is_object() ? "a map" : describe(value);
-}
-
-std::string name_of(const Path& path) { return path.empty() ? "the top" : to_pointer(path); }
-
-std::string name_of(const Step& step) {
-  if (const auto* key = std::get_if<std::string>(&step))
-    return "the member " + Value(*key).to_json();
-  return "the element " + std::to_string(std::get<std::size_t>(step));
-}
-
-/// The error for a path that led nowhere.
-Error nowhere(const Found& found, const Path& asked) {
-  const Step& step = asked[found.path.size()];
-  if (found.outcome == Found::Outcome::kMissing)
-    return Error(Code::kNotFound, "nothing is at " + to_pointer(asked) + ": " +
-                                      name_of(found.path) + " exists, but " + name_of(step) +
-                                      " does not");
-  const bool container =
-      is_type(found.element, TypeKind::kMap) || is_type(found.element, TypeKind::kArray);
-  return Error(Code::kSchema, name_of(found.path) + " is " + describe(found.element) +
-                                  (container && std::holds_alternative<std::string>(step)
-                                       ? ", not a map"
-                                       : (container ? ", not a list" : "")) +
-                                  ": it cannot have " + name_of(step));
-}
 
 const std::string kEnd = "-";
 
@@ -152,11 +88,6 @@ Result<Value> checked(const Value& value, Path& path, bool in_list) {
   return wire_value(value);
 }
 
-Error past_the_end(const Path& list, std::size_t size, const std::string& asked) {
-  return Error(Code::kNotFound, name_of(list) + " has " + std::to_string(size) +
-                                    (size == 1 ? " element" : " elements") + ": " + asked);
-}
-
 /// Returns the size of a shared or plain list.
 std::optional<std::size_t> size_of_list(const Element& element) {
   if (is_type(element, TypeKind::kArray)) return Array(*type_in(element)).size();
@@ -193,10 +124,6 @@ NewType new_text(std::string text) {
 }
 
 }  // namespace
-
-Error wrong_kind(const Path& path, const Element& element, const std::string& wanted) {
-  return Error(Code::kSchema, name_of(path) + " is " + describe(element) + ", not " + wanted);
-}
 
 Path to_path(std::vector<std::string> tokens) {
   return {std::make_move_iterator(tokens.begin()), std::make_move_iterator(tokens.end())};
@@ -298,6 +225,18 @@ Result<Value> Tree::get(const Path& path) const {
   return to_json(found.element);
 }
 
+SharedSource Tree::source_at(const Path& path, const MoveLog* log) const {
+  const Found found = find(path);
+  if (!found.found()) return nullptr;
+  const auto* const plain = std::get_if<Value>(&found.element);
+  const bool is_element = found.holder != nullptr && found.holder->kind() == TypeKind::kArray;
+  if (plain != nullptr && !is_element) return nullptr;
+  if (found.type(TypeKind::kUntyped) != nullptr) return nullptr;
+  if (!is_element) return read_source(found.element, std::nullopt, log);
+  return read_source(found.element,
+                     element_id(*found.holder, std::get<std::size_t>(found.path.back())), log);
+}
+
 /// Finds the place that a path names, without having to move it: this is done for every change.
 Result<void> Tree::reach(const Path& path, Slot& slot) const {
   Found parent = follow(std::span(path).first(path.size() - 1));
@@ -377,7 +316,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
   if (path.empty()) return assign(nullptr, stored, options);
   if (slot.in_list() && !slot.old) {
     const Found list = find(slot.above);
-    if (slot.append) return splice(list, slot.index(), 0, {std::move(stored)});
+    if (slot.append) return splice(list, slot.index(), 0, {std::move(stored)}, options.sources);
     return past_the_end(slot.above, *size_of_list(list.element),
                         "nothing at index " + std::to_string(slot.index()) +
                             " to replace; push_back (\"-\" in a pointer) appends");
@@ -393,7 +332,7 @@ Result<void> Tree::set(const Path& path, const Value& value, const AssignOptions
                                     : stored;
     return change.old_value == change.new_value ? Result<void>() : edit_plain(std::move(change));
   }
-  const bool is_scalar = !stored.is_object() && !stored.is_array() &&
+  const bool is_scalar = !stored.is_object() && !stored.is_array() && options.sources.empty() &&
                          (!slot.old || std::holds_alternative<Value>(*slot.old));
   return is_scalar ? set_scalar(std::move(slot), std::move(stored))
                    : assign(&slot, stored, options);
@@ -464,15 +403,30 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
   if (slot == nullptr && !fits_root) return wrong_kind({}, root_, describe_new(value));
   const bool discards_xml = slot != nullptr && slot->old && options.baseline == nullptr &&
                             is_other_string_over_xml(*slot->old, value);
-  Diff diff(options.is_draft ? writer_.of_draft() : writer_,
-            discards_xml ? Grain::kReplace : options.grain, options.likeness);
+  const Grain grain = discards_xml ? Grain::kReplace : options.grain;
   Wanted wanted(value, *options.shape);
   if (options.grain == Grain::kFine) wanted.element_ids = options.element_ids;
   const Seen seen = Seen::of(options.grain == Grain::kFine ? options.baseline : nullptr);
-  SYNCLINE_TRY(slot == nullptr   ? diff.plan_content(*root_, wanted, seen)
-               : slot->in_list() ? diff.plan_element(Array(*slot->holder), slot->index(), wanted,
-                                                     seen, options.is_same_record)
-                                 : diff.plan_member(Map(*slot->holder), slot->key(), wanted, seen));
+  Copier copier(writer_, options.likeness);
+  copier.add(value, options.sources);
+  std::optional<Diff> planned;
+  const auto plan = [&] {
+    Diff& diff = planned.emplace(options.is_draft ? writer_.of_draft() : writer_, grain,
+                                 options.likeness, &copier);
+    return slot == nullptr   ? diff.plan_content(*root_, wanted, seen)
+           : slot->in_list() ? diff.plan_element(Array(*slot->holder), slot->index(), wanted, seen,
+                                                 options.is_same_record)
+                             : diff.plan_member(Map(*slot->holder), slot->key(), wanted, seen);
+  };
+  // Only the whole plan shows a record that changes its list. It may fit no model in the new one.
+  const Result<void> first = plan();
+  SharedType* const stored = slot == nullptr ? root_ : slot->old ? type_in(*slot->old) : nullptr;
+  const bool has_pairs =
+      grain != Grain::kReplace && stored != nullptr &&
+      (first.ok() ? copier.pair_records(planned->touches(), planned->inserted(), seen.json)
+                  : copier.pair_records(*stored, value, seen.json));
+  SYNCLINE_TRY(has_pairs ? plan() : first);
+  Diff& diff = *planned;
   for (const TreeTouch& touch : diff.touches()) {
     const Result<void> allowed = ask(touch);
     if (allowed.ok()) continue;
@@ -542,14 +496,20 @@ Result<void> Tree::remove(const Path& path) {
 
 // ---- lists -------------------------------------------------------------------------------------
 
-Result<void> Tree::insert(const Path& path, std::size_t index, const Value& value) {
+Result<void> Tree::insert(const Path& path, std::size_t index, const Value& value,
+                          std::span<const SourceAt> sources) {
   const Found found = find(path);
   if (found.outcome == Found::Outcome::kMissing && found.path.size() + 1 == path.size()) {
     if (index > 0)
       return past_the_end(path, 0, "nothing to insert before at " + std::to_string(index));
     Result<void> done;
     root_->doc().transact([&](Transaction&) {
-      done = set(path, Value::array({value}));
+      std::vector<SourceAt> in_list;
+      for (const auto& [part, source] : sources) {
+        Path& steps = in_list.emplace_back(SourceAt{{std::size_t{0}}, source}).path;
+        steps.insert(steps.end(), part.begin(), part.end());
+      }
+      done = set(path, Value::array({value}), {.sources = in_list});
       // The element is not initial content, which would yield to an equal one of a rival list.
       SharedType* const list = done.ok() ? find(path).type(TypeKind::kArray) : nullptr;
       if (list != nullptr) writer_.keep_content_of(*list);
@@ -564,12 +524,13 @@ Result<void> Tree::insert(const Path& path, std::size_t index, const Value& valu
   Path place = found.path;
   place.emplace_back(index);
   SYNCLINE_TRY_ASSIGN(stored, checked(value, place, true));
-  return splice(found, index, 0, {std::move(stored)});
+  return splice(found, index, 0, {std::move(stored)}, sources);
 }
 
-Result<void> Tree::push_back(const Path& path, const Value& value) {
+Result<void> Tree::push_back(const Path& path, const Value& value,
+                             std::span<const SourceAt> sources) {
   const Found found = find(path);
-  return insert(path, found.found() ? size_of_list(found.element).value_or(0) : 0, value);
+  return insert(path, found.found() ? size_of_list(found.element).value_or(0) : 0, value, sources);
 }
 
 Result<void> Tree::erase(const Path& path, std::size_t index, std::size_t count) {
@@ -584,9 +545,10 @@ Result<void> Tree::erase(const Path& path, std::size_t index, std::size_t count)
   return splice(found, index, count, {});
 }
 
-/// REQUIRES: the range is in the list, the values are checked.
+/// REQUIRES: the range is in the list, the values are checked, and there is one if it has
+/// `sources`.
 Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t count,
-                          Value::Array values) {
+                          Value::Array values, std::span<const SourceAt> sources) {
   if (count == 0 && values.empty()) return {};
   Change change{.type = Change::Type::kSplice, .path = found.path, .index = index};
   if (const auto* plain = std::get_if<Value>(&found.element)) {
@@ -597,7 +559,16 @@ Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t cou
   }
   const Array list(*found.type());
   std::vector<Input> inputs;
+  std::vector<std::pair<std::size_t, Copy>> copies;
   for (const Value& value : values) {
+    Copier copier(writer_, Likeness::kExact);
+    copier.add(value, sources);
+    SYNCLINE_TRY_ASSIGN(copy, copier.copy_for(value, Shape::value(), true));
+    if (copy) {
+      inputs.push_back(input_of(copy->content));
+      copies.emplace_back(index + inputs.size() - 1, *std::move(copy));
+      continue;
+    }
     const PathScope scope(change.path, {index + inputs.size()});
     SYNCLINE_TRY_ASSIGN(input, stored_like(value, models_in(list, index, value), change.path,
                                            writer_.typed_forms()));
@@ -614,7 +585,15 @@ Result<void> Tree::splice(const Found& found, std::size_t index, std::size_t cou
     return items;
   };
   change.removed = json_at(count);
-  writer_.splice(list, index, count, std::move(inputs));
+  if (copies.empty()) {
+    writer_.splice(list, index, count, std::move(inputs));
+  } else {
+    root_->doc().transact([&](Transaction&) {
+      writer_.splice(list, index, count, std::move(inputs));
+      for (const auto& [at, copy] : copies)
+        copy.complete(root_->doc(), element_id(list.type(), at), writer_);
+    });
+  }
   change.inserted = json_at(values.size());
   if (records_ != nullptr) records_->push_back(std::move(change));
   return {};

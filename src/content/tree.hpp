@@ -15,6 +15,7 @@
 #include "content/baseline.hpp"
 #include "content/engine_names.hpp"
 #include "content/grain.hpp"
+#include "content/source.hpp"
 #include "content/stored_kind.hpp"
 #include "content/text_difference.hpp"
 #include "content/writer.hpp"
@@ -74,6 +75,9 @@ struct AssignOptions {
   Likeness likeness = Likeness::kExact;
   /// Empty, or for each element of an assigned list the ID of the stored one that it continues.
   std::span<const std::optional<ID>> element_ids = {};
+  /// The parts of the value that were read from stored ones. Where they are new, they keep those
+  /// kinds.
+  std::span<const SourceAt> sources = {};
 
   Grain coarse() const {
     return shape->kind == Shape::Kind::kValue ? Grain::kWhole : Grain::kIndexes;
@@ -108,6 +112,9 @@ class Tree {
   Result<Found> require_text(const Path& path) const;
   /// The same, of an XML fragment, element or text.
   Result<Found> require_xml(const Path& path) const;
+  /// Returns the source for a copy of what is there, or null for a scalar or a part of a plain
+  /// value. `log` may be null.
+  SharedSource source_at(const Path& path, const MoveLog* log) const;
   /// What is there, in JSON form.
   Result<Value> get(const Path& path) const;
 
@@ -118,9 +125,11 @@ class Tree {
   /// Removes a member or element; nothing happens where nothing is.
   Result<void> remove(const Path& path);
 
-  /// Inserts before `index` of a list; makes the list where nothing is.
-  Result<void> insert(const Path& list, std::size_t index, const Value& value);
-  Result<void> push_back(const Path& list, const Value& value);
+  /// Inserts before `index` of a list; makes the list where nothing is. `sources`: as for set().
+  Result<void> insert(const Path& list, std::size_t index, const Value& value,
+                      std::span<const SourceAt> sources = {});
+  Result<void> push_back(const Path& list, const Value& value,
+                         std::span<const SourceAt> sources = {});
   Result<void> erase(const Path& list, std::size_t index, std::size_t count);
 
   /// Makes the place a live text: an empty one where nothing is, of the same content for a plain
@@ -156,7 +165,8 @@ class Tree {
   Result<void> edit_plain(Change change);
   Result<void> edit_text(const Path& path, FunctionRef<Result<void>(const Path&, Text)> edit);
   Result<void> put(const Slot& slot, Input&& input);
-  Result<void> splice(const Found& list, std::size_t index, std::size_t count, Value::Array values);
+  Result<void> splice(const Found& list, std::size_t index, std::size_t count, Value::Array values,
+                      std::span<const SourceAt> sources = {});
   Result<void> splice(const Path& path, Text text, std::size_t index, std::size_t length,
                       std::string inserted);
   Result<void> assign(const Path& path, Text text, std::string_view to);

@@ -1,6 +1,7 @@
 #include "content/writer.hpp"
 
 #include "base/check.hpp"
+#include "content/move_log.hpp"
 #include "content/rich_values.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
@@ -51,6 +52,7 @@ void Writer::remove(Map map, std::string_view key) const {
 }
 
 void Writer::replace(Array list, std::size_t index, Input value) const {
+  if (moves_ != nullptr && mergeable_kind(value)) moves_->note_removal(list, index, 1);
   if (log_ == nullptr) return list.replace(index, std::move(value));
   const bool is_text = mergeable_kind(value) == TypeKind::kText;
   const Element old = is_text ? list.get(index) : Element();
@@ -75,6 +77,7 @@ void Writer::splice(Array list, std::size_t index, std::size_t count,
     const ID unit = element_id(list.type(), index + i);
     log_->removed->add(unit.client, unit.clock, 1);
   }
+  if (moves_ != nullptr && count > 0) moves_->note_removal(list, index, count);
   const bool at_end = index + count == list.size();
   list.type().doc().transact([&](Transaction&) {
     if (count > 0) SYNCLINE_CHECK(list.remove(index, count).ok(), "the range was checked");

@@ -23,7 +23,11 @@ struct TreeTouch {
   // Of a list's elements that are removed.
   std::size_t index = 0;
   std::size_t count = 0;
+  /// They come back unchanged elsewhere in the list, so nothing in them is removed.
+  bool is_move = false;
 };
+
+class MoveLog;
 
 struct WriteLog {
   crdt::Tentative tentative;
@@ -39,12 +43,14 @@ enum class TypedForms : bool { kData, kKinds };
 /// Cheap to copy. Each call is one transaction, or joins the open one.
 class Writer {
  public:
-  /// `log` may be null.
-  explicit Writer(WriteLog* log = nullptr, TypedForms typed_forms = TypedForms::kKinds)
-      : log_(log), typed_forms_(typed_forms) {}
+  /// `log` and `moves` may be null.
+  explicit Writer(WriteLog* log = nullptr, TypedForms typed_forms = TypedForms::kKinds,
+                  MoveLog* moves = nullptr)
+      : log_(log), moves_(moves), typed_forms_(typed_forms) {}
 
+  MoveLog* moves() const { return moves_; }
   TypedForms typed_forms() const { return typed_forms_; }
-  Writer with(TypedForms typed_forms) const { return Writer(log_, typed_forms); }
+  Writer with(TypedForms typed_forms) const { return Writer(log_, typed_forms, moves_); }
   /// Returns the writer of a draft. It keeps all changes since its baseline, also this client's.
   Writer of_draft() const {
     Writer writer = *this;
@@ -75,6 +81,7 @@ class Writer {
   void note_creation(SharedType& made, crdt::Clock since, const Value* old) const;
 
   WriteLog* log_;
+  MoveLog* moves_;
   TypedForms typed_forms_;
   bool is_draft_ = false;
 };
