@@ -33,6 +33,7 @@ class DataObject;
 class Node;
 class OrderedList;
 class Set;
+class Tree;
 class UndoHistory;
 
 /// Specialize this to read and assign your own type; described.hpp does it for structs. It needs
@@ -80,11 +81,11 @@ class Node {
     return Node(std::move(target_));
   }
 
-  /// Returns a node that stays with the list elements and records on this path, wherever inserts
-  /// and removals move them, also across a rebuild or a compaction. So do the nodes below it. Once
-  /// one of them is removed, or replaced other than through this node, it does not exist: reads and
-  /// writes throw kNotFound "removed". An index inside a plain Yjs value is not followed. Throws
-  /// kNotFound.
+  /// Returns a node that stays with the list elements and records on this path, wherever inserts,
+  /// removals and this client's moves take them, also across a rebuild or a compaction. So do the
+  /// nodes below it. Once one of them is removed, or replaced other than through this node, it does
+  /// not exist: reads and writes throw kNotFound "removed". An index inside a plain Yjs value is
+  /// not followed. Throws kNotFound.
   Node pin() const;
   /// Calls `callback` once, as an observer, when the value that is here now is removed in this
   /// sense. If there is none, calls it before returning.
@@ -100,8 +101,8 @@ class Node {
   /// - kTooLarge for a string or bytes of 16 MiB;
   /// - the error of DataObject::ended().
   const Node& operator=(const Value& value) const;
-  /// `board["a"] = board["b"]` copies the value. Assigning to a named Node does not compile,
-  /// because it could also mean rebinding; write `node = other.get()`.
+  /// `board["a"] = board["b"]` copies the value with its stored kinds. Assigning to a named Node
+  /// does not compile, because it could also mean rebinding; write `node = other.get()`.
   const Node& operator=(const Node& other) const&&;
   Node& operator=(const Node& other) & = delete;
   /// Assigns a type that has a Mapping, such as a described struct.
@@ -197,6 +198,16 @@ class Node {
   void insert(std::size_t index, const T& value) const {
     insert(index, detail::mapped_value(value));
   }
+  /// The same for a copy of a stored value, which keeps its kinds. If `source` is a list element
+  /// that the same transaction removes, this moves it.
+  template <std::same_as<Node> T>
+  void push_back(const T& source) const {
+    insert_copy(std::nullopt, source);
+  }
+  template <std::same_as<Node> T>
+  void insert(std::size_t index, const T& source) const {
+    insert_copy(index, source);
+  }
   /// Removes `count` elements of a list from `index` on. Throws kNotFound past the end.
   void erase(std::size_t index, std::size_t count = 1) const;
   /// Removes this member or element, if it exists.
@@ -230,6 +241,7 @@ class Node {
   friend class DataObject;
   friend class OrderedList;
   friend class Set;
+  friend class Tree;
   friend class UndoHistory;
   template <typename T>
   friend struct Mapping;
@@ -243,6 +255,8 @@ class Node {
   /// `holder`: the variable that has `value`, if that may be an edited result of copy().
   void assign(const Value& value, const detail::Shape& shape, const void* holder) const;
   void assign_parts(const Value& value) const;
+  /// At the end if there is no index.
+  void insert_copy(std::optional<std::size_t> index, const Node& source) const;
   /// As peek(). The object remembers what was read here into the variable at `holder`.
   std::optional<Value> copy(void* holder) const;
   std::optional<Value> peek() const;

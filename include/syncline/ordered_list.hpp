@@ -5,9 +5,9 @@
 //     cards.move(id, 0);
 //     cards.at(id)["title"] = "Buy oak";
 //
-// In an ordinary list a move is a removal and an insertion, so two concurrent moves leave two
-// copies. This list is a map from IDs to {"position": ..., "value": ...}, and a move only replaces
-// the position. The JavaScript client has the same class.
+// In an ordinary list a move is a removal and an insertion, which conflicts with concurrent edits
+// of the element. This list is a map from IDs to {"position": ..., "value": ...}, and a move only
+// replaces the position. The JavaScript client has the same class.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ namespace syncline {
 /// comes first, and other entries that are no elements are ignored.
 ///
 /// Of concurrent moves of one element, one wins. Edits of its value survive a move, and a removal
-/// wins over both. The first call after a remote change reads all positions.
+/// wins over both.
 ///
 /// Calls throw kSchema if the node holds something else, and kNotFound for an unknown ID or an
 /// index past the end. Writes also throw what Node::operator= does. Thread: as DataObject.

@@ -22,6 +22,7 @@
 #include "syncline/set.hpp"
 #include "syncline/syncer.hpp"
 #include "syncline/text_offsets.hpp"
+#include "syncline/tree.hpp"
 #include "syncline/undo_history.hpp"
 #include "syncline/value.hpp"
 #include "syncline/versions.hpp"

@@ -8,15 +8,18 @@ syncline_layer(object SOURCES
   delivery.cpp
   difference.cpp
   draft_base.cpp
+  hierarchy.cpp
   initial.cpp live_object.cpp
   live_text.cpp
   live_xml.cpp
   located.cpp
   net_changes.cpp
+  node_tree.cpp
   observer.cpp
   ordered_list.cpp
   orders.cpp
   places.cpp
+  positioned_map.cpp
   positions.cpp
   reapply.cpp
   record_marks.cpp

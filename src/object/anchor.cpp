@@ -37,6 +37,22 @@ bool knows_unit(const crdt::Doc& doc, ID id) {
   return unit && !unit->is_gc();
 }
 
+/// Returns the path of a live element or member, if it is in the root `root`.
+std::optional<Path> path_of_unit(crdt::Doc& doc, ID id, const std::string& root) {
+  Path path;
+  for (;;) {
+    const std::optional<crdt::UnitView> unit = crdt::unit_at(doc, id);
+    if (!unit || unit->is_gc() || unit->deleted) return std::nullopt;
+    path.push_back(unit->key ? Step(std::string(*unit->key))
+                             : Step(crdt::position_of_unit(doc, id)->index));
+    if (!unit->parent.holder) {
+      std::ranges::reverse(path);
+      return unit->parent.root == root ? std::optional(std::move(path)) : std::nullopt;
+    }
+    id = *unit->parent.holder;
+  }
+}
+
 /// Returns a record's key members.
 Value key_members_of(SharedType& record) {
   Value::Object members;
@@ -166,8 +182,10 @@ bool Anchor::find(crdt::Doc& doc) {
 
 std::optional<Path> Anchor::follow(crdt::Doc& doc, const Path& path) {
   if (!find(doc)) return std::nullopt;
-  Path now = path;
-  std::ranges::copy(path_, now.begin());
+  Path now;
+  now.reserve(path_.size() + path.size() - covered_);
+  now.insert(now.end(), path_.begin(), path_.end());
+  now.insert(now.end(), path.begin() + static_cast<std::ptrdiff_t>(covered_), path.end());
   return now;
 }
 
@@ -197,7 +215,8 @@ std::shared_ptr<Anchor> Anchors::make(crdt::Doc& doc, const std::string& root, c
   made.bind(doc);
   while (!made.links_.empty() && !made.links_.back().id) made.links_.pop_back();
   if (made.links_.empty()) return nullptr;
-  made.path_.resize(made.links_.size());
+  made.covered_ = made.links_.size();
+  made.path_.resize(made.covered_);
   if (all_.size() >= sweep_at_) {
     std::erase_if(all_, [](const auto& anchor) { return anchor.expired(); });
     sweep_at_ = 2 * all_.size() + 16;
@@ -212,6 +231,22 @@ void Anchors::follow_write(crdt::Doc& doc, const std::shared_ptr<Anchor>& anchor
   if (!anchor->links_.back().is_string && anchor->find(doc)) return;
   rebound_.emplace_back(anchor, *anchor);
   anchor->bind(doc);
+}
+
+void Anchors::follow_moves(crdt::Doc& doc, std::span<const crdt::Move> units) {
+  std::map<ID, ID> copies;
+  for (const auto [from, to] : units) copies.emplace(from, to);
+  for (const auto& weak : all_) {
+    const auto anchor = weak.lock();
+    if (!anchor || anchor->state_ != Anchor::State::kBound || !anchor->links_.back().id) continue;
+    const auto copy = copies.find(*anchor->links_.back().id);
+    std::optional<Path> path =
+        copy != copies.end() ? path_of_unit(doc, copy->second, anchor->root_) : std::nullopt;
+    if (!path) continue;
+    rebound_.emplace_back(anchor, *anchor);
+    anchor->path_ = *std::move(path);
+    anchor->bind(doc);
+  }
 }
 
 void Anchors::roll_back(crdt::Doc& doc) {

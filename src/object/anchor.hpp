@@ -7,11 +7,13 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "crdt/doc.hpp"
+#include "crdt/moves.hpp"
 
 namespace syncline::object {
 
@@ -24,7 +26,7 @@ class Anchor {
   /// Returns where `path` leads now, or nullopt if an element or record on the way was removed.
   /// REQUIRES: `path` starts with the path that this was made for.
   std::optional<Path> follow(crdt::Doc& doc, const Path& path);
-  /// The number of steps that it covers.
+  /// The number of steps that it covers now.
   std::size_t depth() const { return path_.size(); }
 
  private:
@@ -49,6 +51,8 @@ class Anchor {
   std::string root_;
   Path path_;
   std::vector<Link> links_;
+  /// How many steps of its targets' paths it stands for. A move may change the length of `path_`.
+  std::size_t covered_ = 0;
   State state_ = State::kBound;
 };
 
@@ -58,8 +62,12 @@ class Anchors {
   /// Returns null if no step of `path` needs to be bound.
   std::shared_ptr<Anchor> make(crdt::Doc& doc, const std::string& root, const Path& path);
 
+  bool empty() const { return all_.empty(); }
+
   /// A write through `anchor` may have replaced its element. Binds it to the new one.
   void follow_write(crdt::Doc& doc, const std::shared_ptr<Anchor>& anchor);
+  /// Takes the anchors that end in the source of one of `units` to its copy.
+  void follow_moves(crdt::Doc& doc, std::span<const crdt::Move> units);
   /// The local transaction stands.
   void commit() { rebound_.clear(); }
   /// It does not: `doc` is the document from before it.

@@ -13,14 +13,13 @@ namespace syncline {
 namespace {
 
 using content::Found;
-using content::Tree;
 using crdt::TypeKind;
 using object::Located;
 
 /// Returns `look` of the result of Tree::require.
 template <typename Look>
 auto read_found(const detail::Target& target, const Look& look) {
-  return object::read_at(target, [&](const Tree& tree, const Path& path) {
+  return object::read_at(target, [&](const content::Tree& tree, const Path& path) {
     return look(tree.require(path).take_or_throw());
   });
 }
@@ -69,6 +68,18 @@ std::size_t length_of_list(const Found& found) {
                                 : "a list: it has no elements");
 }
 
+/// Keeps a copy's source as it is until the write. Two objects' locks are never held together.
+Executor::Guard enter_if_same(const detail::Target& a, const detail::Target& b) {
+  return a.object == b.object ? a.object->enter() : Executor::Guard();
+}
+
+std::pair<Value, content::SourceAt> read_with_source(const detail::Target& target) {
+  return object::read_at(target, [&](const content::Tree& tree, const Path& at) {
+    return std::pair(tree.get(at).take_or_throw(),
+                     content::SourceAt{{}, tree.source_at(at, &target.object->move_log())});
+  });
+}
+
 }  // namespace
 
 void detail::append_any_key(Path& path, std::string_view key) {
@@ -111,19 +122,46 @@ const Node& Node::operator=(const Value& value) const {
     return *this;
   }
   object::write_at(target_, object::root_kind_for(path(), value),
-                   [&](Tree& tree, const Path& at) -> Result<void> {
+                   [&](content::Tree& tree, const Path& at) -> Result<void> {
                      SYNCLINE_TRY(target_.object->check_size(tree, at, value));
                      return tree.set(at, value);
                    });
   return *this;
 }
 
-const Node& Node::operator=(const Node& other) const&& { return *this = other.get(); }
+const Node& Node::operator=(const Node& other) const&& {
+  const Executor::Guard guard = enter_if_same(target_, other.target_);
+  const auto [value, source] = read_with_source(other.target_);
+  if (!source.source) return *this = value;
+  object::write_at(target_, object::root_kind_for(path(), value),
+                   [&](content::Tree& tree, const Path& at) {
+                     content::AssignOptions options{.sources = {&source, 1}};
+                     // Another element is another record, however similar it is.
+                     const content::Found old = tree.find(at);
+                     if (source.source->element && old.found() && old.holder != nullptr &&
+                         old.holder->kind() == TypeKind::kArray && to_json(old.element) != value)
+                       options.grain = content::Grain::kReplace;
+                     return target_.object->assign(tree, target_, at, value, options, nullptr);
+                   });
+  return *this;
+}
+
+void Node::insert_copy(std::optional<std::size_t> index, const Node& source) const {
+  const Executor::Guard guard = enter_if_same(target_, source.target_);
+  const auto [value, stored] = read_with_source(source.target_);
+  object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
+                   [&](content::Tree& tree, const Path& at) -> Result<void> {
+                     SYNCLINE_TRY(target_.object->check_size(tree, at, value));
+                     return index ? tree.insert(at, *index, value, {&stored, 1})
+                                  : tree.push_back(at, value, {&stored, 1});
+                   });
+}
 
 void Node::assign(const Value& value, const detail::Shape& shape, const void* holder) const {
-  object::write_at(target_, object::root_kind_for(path(), value), [&](Tree& tree, const Path& at) {
-    return target_.object->assign(tree, target_, at, value, {.shape = &shape}, holder);
-  });
+  object::write_at(
+      target_, object::root_kind_for(path(), value), [&](content::Tree& tree, const Path& at) {
+        return target_.object->assign(tree, target_, at, value, {.shape = &shape}, holder);
+      });
 }
 
 void Node::assign_parts(const Value& value) const {
@@ -131,10 +169,11 @@ void Node::assign_parts(const Value& value) const {
 }
 
 void Node::replace(const Value& value) const {
-  object::write_at(target_, object::root_kind_for(path(), value), [&](Tree& tree, const Path& at) {
-    return target_.object->assign(tree, target_, at, value, {.grain = content::Grain::kReplace},
-                                  nullptr);
-  });
+  object::write_at(target_, object::root_kind_for(path(), value),
+                   [&](content::Tree& tree, const Path& at) {
+                     return target_.object->assign(tree, target_, at, value,
+                                                   {.grain = content::Grain::kReplace}, nullptr);
+                   });
 }
 
 std::optional<Value> Node::copy(void* holder) const {
@@ -155,7 +194,7 @@ Value Node::get() const {
   }
   const Located at(target_);
   if (const auto found = at.look()) return target_.object->take(found);
-  return object::read_at(target_, [&](const Tree& tree, const Path& missing) {
+  return object::read_at(target_, [&](const content::Tree& tree, const Path& missing) {
     if (tree.root().kind() == TypeKind::kUntyped)
       throw Error(Code::kNotFound, "the root " + Value(root()).to_json() + " is empty");
     return tree.get(missing).take_or_throw();
@@ -201,7 +240,7 @@ Node::Iterator Node::end() const {
 
 void Node::push_back(const Value& value) const {
   object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
-                   [&](Tree& tree, const Path& at) -> Result<void> {
+                   [&](content::Tree& tree, const Path& at) -> Result<void> {
                      SYNCLINE_TRY(target_.object->check_size(tree, at, value));
                      return tree.push_back(at, value);
                    });
@@ -209,21 +248,22 @@ void Node::push_back(const Value& value) const {
 
 void Node::insert(std::size_t index, const Value& value) const {
   object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
-                   [&](Tree& tree, const Path& at) -> Result<void> {
+                   [&](content::Tree& tree, const Path& at) -> Result<void> {
                      SYNCLINE_TRY(target_.object->check_size(tree, at, value));
                      return tree.insert(at, index, value);
                    });
 }
 
 void Node::erase(std::size_t index, std::size_t count) const {
-  object::write_at(target_, TypeKind::kUntyped,
-                   [&](Tree& tree, const Path& at) { return tree.erase(at, index, count); });
+  object::write_at(target_, TypeKind::kUntyped, [&](content::Tree& tree, const Path& at) {
+    return tree.erase(at, index, count);
+  });
 }
 
 void Node::remove() const {
   const Located at(target_);
   if (at.is_removed()) return;
-  const auto erase = [&](Tree& tree, const Path& there) { return tree.remove(there); };
+  const auto erase = [&](content::Tree& tree, const Path& there) { return tree.remove(there); };
   // An anchor must not go on to the next element.
   if (target_.anchor && target_.anchor->depth() == path().size()) {
     object::write_at({target_.object, target_.root, at.path()}, TypeKind::kUntyped, erase);
@@ -236,15 +276,16 @@ LiveText Node::text() const {
   const Located at(target_);
   if (path().empty()) {
     object::read_at(
-        target_, [](const Tree& tree, const Path&) { tree.require_text({}).take_or_throw(); },
+        target_,
+        [](const content::Tree& tree, const Path&) { tree.require_text({}).take_or_throw(); },
         TypeKind::kText);
-  } else if (!object::read_at(target_, [](const Tree& tree, const Path& there) {
+  } else if (!object::read_at(target_, [](const content::Tree& tree, const Path& there) {
                return is_text_or_string(tree.find(there));
              })) {
     // Pinned first, because an observer of the write may move the record.
     detail::Target text = at.pinned();
     object::write_at(text, object::root_kind_for(path(), TypeKind::kText),
-                     [](Tree& tree, const Path& there) { return tree.make_text(there); });
+                     [](content::Tree& tree, const Path& there) { return tree.make_text(there); });
     return LiveText(std::move(text));
   }
   return LiveText(at.pinned());
@@ -260,20 +301,22 @@ LiveXml Node::xml() const {
   const Executor::Guard guard = target_.object->enter();
   if (path().empty()) {
     object::read_at(
-        target_, [](const Tree& tree, const Path&) { tree.require_xml({}).take_or_throw(); },
+        target_,
+        [](const content::Tree& tree, const Path&) { tree.require_xml({}).take_or_throw(); },
         TypeKind::kXmlFragment);
   } else if (!is_xml()) {
     object::write_at(target_, object::root_kind_for(path(), TypeKind::kXmlFragment),
-                     [](Tree& tree, const Path& at) { return tree.make_xml(at); });
+                     [](content::Tree& tree, const Path& at) { return tree.make_xml(at); });
   }
   return LiveXml(target_);
 }
 
 bool Node::is_xml() const {
   const Located at(target_);
-  return !at.is_removed() && object::read_at(target_, [](const Tree& tree, const Path& there) {
-    return tree.require_xml(there).ok();
-  });
+  return !at.is_removed() &&
+         object::read_at(target_, [](const content::Tree& tree, const Path& there) {
+           return tree.require_xml(there).ok();
+         });
 }
 
 DataObject Node::object() const { return DataObject(target_.object); }

@@ -36,6 +36,12 @@ bool is_rejection(const Error& error) {
   return error.code() == Code::kDenied || error.code() == Code::kTooLarge;
 }
 
+void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
+  units.add(update.deletes);
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& one : structs) units.add(client, one.id.clock, one.length);
+}
+
 /// Stands in for the syncer of a copy that has ended.
 class EndedEvents final : public LiveObjectEvents {
  public:
@@ -183,7 +189,10 @@ void LiveObject::transact(FunctionRef<void()> body) {
   }
   if (in_transaction() || (events_ == nullptr && !url().empty())) return body();
   if (events_ != nullptr) return attempt(body, false);
-  change([&] { doc_->transact([&](crdt::Transaction&) { body(); }); });
+  change([&] {
+    moves_.span_writes({doc_->client(), crdt::clock_of(*doc_, doc_->client())});
+    doc_->transact([&](crdt::Transaction&) { body(); });
+  });
 }
 
 void LiveObject::transact_or_roll_back(FunctionRef<void()> body) {
@@ -220,6 +229,7 @@ void LiveObject::attempt(FunctionRef<void()> body, bool is_strict) {
 
 void LiveObject::begin_attempt() {
   begin_change();
+  moves_.span_writes({doc_->client(), crdt::clock_of(*doc_, doc_->client())});
   attempt_ = std::make_unique<Attempt>(*doc_);
 }
 
@@ -275,6 +285,19 @@ void LiveObject::begin_change() {
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "a local change while a remote one is applied");
   phase_ = Phase::kLocal;
   allowed_ = false;
+  log_.tentative.lists_all_moves = true;
+}
+
+void LiveObject::follow_moves() {
+  std::vector<crdt::Move> units;
+  for (const content::MoveLog::Entry& entry : moves_.take_new()) {
+    if (anchors_.empty() || !entry.is_followed) continue;
+    units.push_back(entry.move);
+    units.insert(units.end(), entry.parts.begin(), entry.parts.end());
+  }
+  if (units.empty()) return;
+  anchors_.follow_moves(*doc_, units);
+  delivery_.relocate_all();
 }
 
 void LiveObject::end_change(std::exception_ptr thrown) {
@@ -288,9 +311,16 @@ void LiveObject::end_change(std::exception_ptr thrown) {
   copies_.commit();
   anchors_.commit();
   if (!delivery_.open().empty()) delivery_.close();
-  if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr)
+  crdt::Tentative& marks = log_.tentative;
+  if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr) {
+    if (const auto moves = moves_.finish(*doc_); !moves.empty() && log_.has_hub)
+      marks.moves = content::moves_of(moves);
+    // A copy that yielded to a rival would take the moved record along.
+    for (const crdt::Move& move : marks.moves) marks.units.remove(move.to.client, move.to.clock, 1);
     events_->on_local_update(std::move(made));
-  if (!log_.tentative.empty() || !log_.tentative.totals.empty()) log_.tentative = {};
+  }
+  if (!marks.empty() || !marks.totals.empty() || !marks.moves.empty()) marks = {};
+  moves_.clear();
   deliver();
   if (thrown) std::rethrow_exception(thrown);
 }
@@ -312,10 +342,12 @@ void LiveObject::write(std::string_view root, crdt::TypeKind fallback,
     // Records cost a copy of what was and what is: nobody makes them for nobody.
     Changes* const records = delivery_.wanted(root) ? &delivery_.open() : nullptr;
     const std::size_t before = records != nullptr ? records->size() : 0;
-    content::Tree tree(
-        root_named(root, fallback), records, std::move(gate),
-        events_ != nullptr ? content::Writer(&log_, events_->typed_forms()) : content::Writer());
+    content::Tree tree(root_named(root, fallback), records, std::move(gate),
+                       events_ != nullptr
+                           ? content::Writer(&log_, events_->typed_forms(), &moves_)
+                           : content::Writer(nullptr, content::TypedForms::kKinds, &moves_));
     const Result<void> done = edit(tree);
+    if (moves_.has_new()) follow_moves();
     if (records != nullptr) sign(std::span(*records).subspan(before));
     if (records != nullptr && root != kDataRoot)
       for (Change& change : std::span(*records).subspan(before)) change.root = root;
@@ -434,7 +466,8 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts,
     for (std::size_t i = 0; i < good.size(); ++i) authors_.add(good[i].by, updates[i]);
   }
   copies_.save_baselines(*doc_);
-  orders_.clear();
+  // What waits for a missing update may be applied now, too.
+  if (doc_->has_pending()) orders_.clear();
   phase_ = Phase::kRemote;
   // As with updates: events are made only for those who hear of them, and only now. Local changes
   // make their own records.
@@ -443,12 +476,15 @@ Result<bool> LiveObject::apply_remote(std::span<const RemotePart> parts,
   crdt::Update yielded;
   doc_->transact([&](crdt::Transaction&) {
     crdt::DeleteSet deleted;
+    crdt::IdSet changed;
     for (crdt::Update& update : updates) {
+      if (!orders_.empty()) add_changed_units(update, changed);
       if (!tentative.empty()) deleted.add(update.deletes);
       doc_->apply(std::move(update));
     }
     if (!deleted.empty()) yielded.deletes = crdt::outrun_replacements(*doc_, tentative, deleted);
     if (!yielded.empty()) doc_->apply(yielded);
+    if (!orders_.empty()) orders_.note_remote(*doc_, changed);
     // A root's first content decides its type, and with that the form of its events.
     if (watching.size() > std::size_t{delivery_.wanted()})
       for (const std::string& root : delivery_.roots()) open_root(*doc_, root);

@@ -20,6 +20,7 @@
 
 #include "base/executor.hpp"
 #include "base/function_ref.hpp"
+#include "content/move_log.hpp"
 #include "content/path_reader.hpp"
 #include "content/tree.hpp"
 #include "crdt/doc.hpp"
@@ -190,6 +191,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   std::optional<Value> copy(const detail::Target& target, const Path& path, const void* holder);
   /// The marks of the local transaction that is open or is being handed to on_local_update.
   crdt::Tentative& tentative() { return log_.tentative; }
+  /// Has the moves of that transaction.
+  content::MoveLog& move_log() { return moves_; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
   /// left to the room. Throws as write does, and kConflict "inside" in a transaction.
   void write_directly(FunctionRef<void()> body);
@@ -240,6 +243,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   /// Runs `body` as a transaction that can be rolled back. `is_strict`: by any exception.
   void attempt(FunctionRef<void()> body, bool is_strict);
   void begin_change();
+  /// Makes anchors and observers follow the moves that the last write has completed.
+  void follow_moves();
   /// Sends and reports the local transaction that has ended, or discards it. Rethrows `thrown`.
   void end_change(std::exception_ptr thrown);
   Result<void> ask_to_write() const;
@@ -285,6 +290,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   crdt::ID since_;
   SharedBytes made_;
   content::WriteLog log_;
+  content::MoveLog moves_;
   mutable Copies copies_{log_};
   /// Of the batch that is applied, and of earlier ones that wait.
   Authors authors_;

@@ -1,7 +1,7 @@
-// Fractional indexes: strings that sort between two others, for OrderedList.
+// Fractional indexes: strings that sort between two others, for OrderedList and Tree.
 //
 // A position is a fraction in base 62, written without the leading "0." in the digits 0-9, A-Z and
-// a-z, so byte order is numeric order. clients/js/src/ordered_list.ts has the same algorithm.
+// a-z, so byte order is numeric order. clients/js/src/collections/positions.ts does the same.
 #pragma once
 
 #include <cstdint>

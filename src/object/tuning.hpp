@@ -30,8 +30,10 @@ inline constexpr std::size_t kCopiesPerPlaceMax = 8;
 /// A new Node has room for so many further steps, so that `a["b"]["c"]` allocates once.
 inline constexpr std::size_t kPathRoom = 4;
 
-/// The OrderedLists of one object whose order is remembered. Past it: the next call on the list
-/// that was used longest ago reads all its positions.
+/// The OrderedLists and Trees of one object whose order is remembered. Past it: the next call on
+/// the list that was used longest ago reads all its positions.
 inline constexpr std::size_t kOrdersMax = 32;
+/// The changed entries that such an order notes, beyond its own size. Past it: it is dropped.
+inline constexpr std::size_t kStaleEntriesMin = 64;
 
 }  // namespace syncline::object

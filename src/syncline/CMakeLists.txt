@@ -3,6 +3,7 @@ syncline_layer(syncline SOURCES
   client.cpp
   late_shutdown.cpp
   local_peer.cpp
+  moves_back.cpp
   peer_commands.cpp
   runtime.cpp
   syncer.cpp

@@ -9,6 +9,7 @@
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
 #include "object/located.hpp"
+#include "syncline/moves_back.hpp"
 
 namespace syncline {
 
@@ -105,6 +106,10 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         .keeps_one_value = true,
         .on_replacement =
             [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); },
+        .around_step =
+            [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
+              return step.moves.empty() ? take_back() : move_back(step, take_back);
+            },
         .steps_max = options_.steps_max};
     if (all_roots_) {
       manager = std::make_unique<crdt::UndoManager>(live->doc(), std::move(options));
@@ -118,17 +123,27 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     if (continues) manager->take_steps_of(*earlier);
     added_ = manager->on_item_added([this](crdt::StackEvent& event) {
       has_changed_ = true;
-      note_creations(event.item);
+      note_marks(event.item);
     });
     cleared_ = manager->on_cleared([this](const crdt::ClearedEvent&) { has_changed_ = true; });
-    grown_ =
-        manager->on_item_updated([this](crdt::StackEvent& event) { note_creations(event.item); });
+    grown_ = manager->on_item_updated([this](crdt::StackEvent& event) { note_marks(event.item); });
     return {};
   }
 
-  /// Other clients write into the containers that a step made on its way, so those outlast it.
-  void note_creations(crdt::StackItem& step) {
-    const crdt::Doc& doc = live->doc();
+  bool move_back(crdt::StackItem& step, FunctionRef<bool()> take_back) {
+    moves_back_.emplace(live->doc(), step);
+    const bool changed = take_back();
+    for (const crdt::Move& move : moves_back_->finish()) live->move_log().note_move(move);
+    moves_back_.reset();
+    return changed;
+  }
+
+  /// Notes the moves of a step, and the containers that it made on its way. Other clients write
+  /// into those, so they outlast it.
+  void note_marks(crdt::StackItem& step) {
+    crdt::Doc& doc = live->doc();
+    for (const content::MoveLog::Entry& entry : live->move_log().finish(doc))
+      step.moves.push_back(entry.move);
     const crdt::Tentative& marks = live->tentative();
     for (const auto& [text, first, string] : marks.conversions) {
       const crdt::ID replaced = crdt::origins_at(doc, text).origin.value();
@@ -148,6 +163,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
 
   /// The step's own content in a container is deleted before the container.
   bool may_delete(const crdt::UndoneRun& run) const {
+    if (moves_back_ && moves_back_->spares(run)) return false;
     if (run.type == nullptr || !created_empty_.contains(run.type->id())) return true;
     return crdt::Array(*run.type).size() + crdt::Map(*run.type).size() == 0;
   }
@@ -156,6 +172,8 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   const bool all_roots_;
   const UndoHistoryOptions options_;
   crdt::IdSet created_empty_;
+  /// Set while a step with moves is undone.
+  std::optional<MovesBack> moves_back_;
   Handle replaced_;
   Handle added_;
   Handle grown_;

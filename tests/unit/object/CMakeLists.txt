@@ -4,8 +4,9 @@ syncline_test(unit_object LABEL unit
   LINK syncline::object)
 # Apart, because these must compile without described.hpp.
 syncline_test(unit_object_api LABEL unit
-  SOURCES everyday_test.cpp ordered_list_test.cpp rich_text_test.cpp
+  SOURCES everyday_test.cpp moves_test.cpp node_tree_test.cpp ordered_list_test.cpp rich_text_test.cpp
   LINK syncline::object)
+target_compile_definitions(unit_object_api PRIVATE SYNCLINE_TREES="${PROJECT_SOURCE_DIR}/tests/conformance/trees.json")
 syncline_test(unit_object_references LABEL unit
   SOURCES members_test.cpp pin_test.cpp reading_test.cpp rollback_test.cpp
   LINK syncline::object)
