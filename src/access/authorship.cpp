@@ -1,6 +1,7 @@
 #include "access/authorship.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "crdt/inspect.hpp"
 
@@ -37,6 +38,33 @@ void Authorship::record(crdt::ClientId client, crdt::Clock from, crdt::Clock to,
     }
   }
   ranges.emplace_hint(ranges.end(), from, Range{to, identities_.number_of(identity)});
+}
+
+void Authorship::reassign(const crdt::IdRange& units, std::string_view identity) {
+  const auto client = ranges_.find(units.client);
+  if (client == ranges_.end()) return;
+  std::map<crdt::Clock, Range>& ranges = client->second;
+  const crdt::Clock end = units.clock + units.length;
+  for (const crdt::Clock cut : {units.clock, end}) {
+    const auto after = ranges.lower_bound(cut);
+    if (after == ranges.begin() || std::prev(after)->second.to <= cut) continue;
+    Range& range = std::prev(after)->second;
+    ranges.emplace(cut, Range{std::exchange(range.to, cut), range.author});
+  }
+  auto at = ranges.lower_bound(units.clock);
+  for (auto inner = at; inner != ranges.end() && inner->first < end; ++inner)
+    inner->second.author = identities_.number_of(identity);
+  if (at != ranges.begin()) --at;
+  while (at != ranges.end() && at->first < end) {
+    const auto next = std::next(at);
+    if (next != ranges.end() && next->first == at->second.to &&
+        next->second.author == at->second.author) {
+      at->second.to = next->second.to;
+      ranges.erase(next);
+    } else {
+      at = next;
+    }
+  }
 }
 
 std::optional<std::string_view> Authorship::author_of(crdt::ID id) const {

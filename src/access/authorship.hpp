@@ -27,6 +27,9 @@ class Authorship final : public Authors {
   /// Records units [from, to) of a client. What was recorded before stays as it was.
   void record(crdt::ClientId client, crdt::Clock from, crdt::Clock to, std::string_view identity);
 
+  /// Gives recorded units another author.
+  void reassign(const crdt::IdRange& units, std::string_view identity);
+
   /// Whether nothing was recorded but what one identity wrote. Who has no name is nobody.
   bool is_all_of(std::string_view identity) const {
     return identities_.size() == 0 ||

@@ -127,16 +127,34 @@ class Search {
     for (std::size_t i = 0; i < found_.size(); ++i)
       if (const Touch& one = touches.touches[i]; !one.entry && one.needs.contains(Action::kAdd))
         insertions_.emplace(name_of_type(one.node.type), i);
+    if (write.marks == nullptr) return;
+    for (const crdt::Move& move : write.marks->moves)
+      sources_.add(move.from.client, move.from.clock, 1);
+    for (const NewStruct& added : touches.structs)
+      if (const crdt::Struct& item = *added.from;
+          item.origin && write.marks->units.contains(item.id))
+        replaced_.add(item.origin->client, item.origin->clock, 1);
   }
 
   std::vector<Blindness> run() && {
     for (std::size_t i = 0; i < found_.size(); ++i)
       if (const Touch& touch = touches_.touches[i]; !has_all_of(write_, touch.node.type))
         touch.entry ? check_entry(i) : check_elements(i);
+    for (std::size_t i = 0; i < found_.size() && !sources_.empty(); ++i) check_sources(i);
     return std::move(found_);
   }
 
  private:
+  /// The copy of a moved element lacks what its mover lacked.
+  void check_sources(std::size_t index) {
+    UnseenLoss loss(write_);
+    for (const crdt::IdRange& range : touches_.touches[index].deletes)
+      for (const crdt::IdSet::Range& source : sources_.intersection(range))
+        loss.add(*crdt::unit_at(write_.doc, {range.client, source.clock}),
+                 {range.client, source.clock, source.length});
+    if (loss.has_any()) found_[index] = Blindness::kAbsentParts;
+  }
+
   void check_entry(std::size_t index) {
     const Touch& touch = touches_.touches[index];
     const auto last = crdt::value_at(write_.doc, touch.node.type, touch.node.step->key);
@@ -153,7 +171,7 @@ class Search {
     } else if (!last->deleted) {
       UnseenLoss loss(write_);
       loss.add(*last, range_of(*last));
-      check_removal(index, loss, added != nullptr ? std::optional(index) : std::nullopt);
+      check_removal(index, loss, added != nullptr ? std::optional(index) : std::nullopt, true);
     }
   }
 
@@ -161,26 +179,31 @@ class Search {
     const Touch& touch = touches_.touches[index];
     const TypeName list = name_of_type(touch.node.type);
     UnseenLoss loss(write_);
-    for (const crdt::IdRange& range : touch.deletes)
-      if (const auto unit = crdt::unit_at(write_.doc, {range.client, range.clock});
-          name_of_type(unit->parent) == list)
-        loss.add(*unit, range);
+    bool may_hide_copy = write_.marks == nullptr || !write_.marks->lists_all_moves;
+    for (const crdt::IdRange& range : touch.deletes) {
+      const auto unit = crdt::unit_at(write_.doc, {range.client, range.clock});
+      if (name_of_type(unit->parent) != list) continue;
+      loss.add(*unit, range);
+      may_hide_copy = may_hide_copy || replaced_.intersects(range);
+    }
     // Any new element may stand for a record that has no name.
     const auto insertion = loss.are_named() ? insertions_.end() : insertions_.find(list);
     check_removal(index, loss,
-                  insertion != insertions_.end() ? std::optional(insertion->second) : std::nullopt);
+                  insertion != insertions_.end() ? std::optional(insertion->second) : std::nullopt,
+                  may_hide_copy);
   }
 
   /// A move or a replacement removes a value and adds a copy. Neither half may stay.
+  /// `may_hide_copy`: the update may have a copy that its sender has not declared as a move.
   void check_removal(std::size_t index, const UnseenLoss& loss,
-                     std::optional<std::size_t> replacement) {
+                     std::optional<std::size_t> replacement, bool may_hide_copy) {
     if (!loss.has_any()) return;
-    if (!new_records_) new_records_.emplace(touches_, write_.doc);
+    if (may_hide_copy && !new_records_) new_records_.emplace(touches_, write_.doc);
     std::vector<std::size_t> halves{index};
     if (replacement) halves.push_back(*replacement);
     bool is_blind = replacement || loss.is_forbidden();
     for (const RecordOutline& record : loss.records())
-      is_blind = new_records_->has_copy(record, halves) || is_blind;
+      is_blind = (may_hide_copy && new_records_->has_copy(record, halves)) || is_blind;
     if (!is_blind) return;
     for (const std::size_t half : halves) found_[half] = Blindness::kAbsentParts;
   }
@@ -190,6 +213,9 @@ class Search {
   std::vector<Blindness> found_;
   /// The first touch that inserts into each list.
   std::map<TypeName, std::size_t> insertions_;
+  /// The elements that the update declares as moved, and as replaced.
+  crdt::IdSet sources_;
+  crdt::IdSet replaced_;
   std::optional<NewRecords> new_records_;
 };
 

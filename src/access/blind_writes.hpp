@@ -9,6 +9,7 @@
 
 #include "access/mask.hpp"
 #include "access/touches.hpp"
+#include "crdt/tentative.hpp"
 
 namespace syncline::access {
 
@@ -43,6 +44,8 @@ struct PartialWrite {
   /// The view that it was made in, if that is another partial one. A room cannot evaluate it, so
   /// every value that the update destroys without naming it counts as absent.
   ViewMark earlier_view = kWholeView;
+  /// What its sender has declared, or null.
+  const crdt::Tentative* marks = nullptr;
 };
 
 /// Returns an entry for each of `touches.touches`. REQUIRES: the document as it was traced.

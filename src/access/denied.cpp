@@ -121,6 +121,7 @@ std::optional<Denial> Denials::of(const Touch& touch) {
     if (action == Action::kAdd) continue;
     if (action == Action::kRemove) way.remove();
     for (const ID holder : touch.holders) {
+      if (reordered_.contains(holder)) continue;
       Way into = way;
       if (!touch.node.step) verdict_.go(into, {.key = "*", .element = true, .item = holder});
       if (const auto denial = below(into, holder)) return *denial;

@@ -198,7 +198,7 @@ Result<void> Foresight::judge(const content::TreeTouch& touch, const Place& plac
   Result<void> done;
   // What stands in a text stays when that changes.
   const bool goes = action == Action::kRemove || (action == Action::kChange && touch.key);
-  if (!goes || !place.steps.back().item) return done;
+  if (!goes || touch.is_move || !place.steps.back().item) return done;
   if (action == Action::kRemove) way.remove();
   Place below = place;
   each_below(verdict_, way, *place.steps.back().item, touch.type->doc(), known,

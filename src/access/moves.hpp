@@ -1,4 +1,5 @@
-// Recognises moves. A client moves a record by removing it and adding a copy of what it has of it.
+// Recognises the moves of clients that do not declare them. Such a client removes a record, and
+// adds a copy of what it has of it.
 #pragma once
 
 #include <optional>

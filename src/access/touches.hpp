@@ -90,8 +90,10 @@ struct Denial {
 /// the other, is looked at once for all of them. REQUIRES: the document as it was traced.
 class Denials {
  public:
-  Denials(const PathVerdict& verdict, const crdt::Doc& doc, const Authors& authors)
-      : verdict_(verdict), doc_(doc), authors_(authors) {}
+  /// `reordered`: the elements that only change their place in a list, so nothing in them goes.
+  Denials(const PathVerdict& verdict, const crdt::Doc& doc, const Authors& authors,
+          crdt::IdSet reordered = {})
+      : verdict_(verdict), doc_(doc), authors_(authors), reordered_(std::move(reordered)) {}
 
   /// The first thing that a touch does and the rules forbid.
   std::optional<Denial> of(const Touch& touch);
@@ -103,6 +105,7 @@ class Denials {
   const PathVerdict& verdict_;
   const crdt::Doc& doc_;
   const Authors& authors_;
+  const crdt::IdSet reordered_;
   /// By what holds the type.
   std::map<crdt::ID, PathVerdict::Way> ways_;
   std::size_t ways_size_ = 0;  ///< of them all, for kWaysKept

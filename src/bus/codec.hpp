@@ -18,6 +18,8 @@ inline constexpr std::string_view kCompaction = "compaction";
 inline constexpr std::string_view kTentative = "tentative";
 /// The feature of a host that accepts `whole_update`.
 inline constexpr std::string_view kWhole = "whole";
+/// The feature of a host that checks the moves which a `whole_update` declares.
+inline constexpr std::string_view kMoves = "moves";
 
 Bytes encode(const Body& body);
 

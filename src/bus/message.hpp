@@ -102,12 +102,15 @@ struct Subscribe {
 };
 /// The reason for rejecting an update whose tentative creation has a rival.
 inline constexpr const char* kCreatedMeanwhile = "created_meanwhile";
+/// The reason for rejecting a move whose source is gone or has changed.
+inline constexpr const char* kMovedMeanwhile = "moved_meanwhile";
 struct Update {
   Channel channel = 0;
   std::uint64_t sequence = 0;  ///< counts this session's updates on this channel, from 1
   SharedBytes update;
   bool relayed = false;  ///< part of a step 2: others' structs may be in it
-  /// An encoded set of the units that yield to a rival (crdt/tentative.hpp); null: none.
+  /// An encoded set of the units that yield to a rival (crdt/tentative.hpp), which its
+  /// declared moves may follow; null: none.
   SharedBytes tentative = nullptr;
   /// The room applies all of the update or none. Ignored if `relayed`.
   bool whole = false;

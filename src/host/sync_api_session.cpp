@@ -252,7 +252,7 @@ void SyncApiSession::welcome(bus::RequestId request) {
                     .limits = std::move(limits),
                     .features = {std::string(bus::kUploads), std::string(bus::kCompaction),
                                  std::string(bus::kTentative), std::string(bus::kPartial),
-                                 std::string(bus::kWhole)}});
+                                 std::string(bus::kWhole), std::string(bus::kMoves)}});
 }
 
 void SyncApiSession::take(bus::Body body, std::size_t bytes) {

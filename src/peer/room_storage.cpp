@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "room/state/credits.hpp"
 
 namespace syncline::peer {
 
@@ -16,7 +17,7 @@ storage::Ticket RoomStorage::append(std::vector<storage::Record> records,
   for (storage::Record& record : records) {
     if (record.kind != storage::RecordKind::kUpdate) {
       take_head(*object, room::Head::decode(record.bytes).value());
-    } else if (!room::Holders::client_in(record.bytes)) {
+    } else if (!room::Holders::client_in(record.bytes) && !room::Credits::is_record(record.bytes)) {
       updates.push_back(std::move(record.bytes));
     }
   }

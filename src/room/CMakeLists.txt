@@ -1,8 +1,8 @@
 syncline_layer(room SOURCES
   room.cpp room_compaction.cpp room_lifecycle.cpp room_rights.cpp members/calls.cpp members/people.cpp
   members/presence_relay.cpp reads.cpp services.cpp write/write.cpp write/writes.cpp write/capacity.cpp creation.cpp
-  write/deletions.cpp write/edits.cpp write/judgement.cpp write/placement.cpp write/precondition.cpp
-  write/successors.cpp state/compaction_history.cpp state/encoded_state.cpp state/event_outbox.cpp gate.cpp
+  write/deletions.cpp write/edits.cpp write/equal_moves.cpp write/judgement.cpp write/placement.cpp write/precondition.cpp
+  write/successors.cpp state/compaction_history.cpp state/credits.cpp state/encoded_state.cpp state/event_outbox.cpp gate.cpp
   state/head.cpp inspection.cpp table/invitations.cpp job_queue.cpp state/object_state.cpp members/presence.cpp
   replication.cpp state/room_log.cpp state/state_chunks.cpp table/subdocuments.cpp members/subscribers.cpp
   state/tail.cpp state/templates.cpp members/views.cpp table/directory.cpp table/families.cpp table/table.cpp

@@ -70,6 +70,7 @@ enum class HistoryNote : std::uint8_t {
   kBaseline = 1,    ///< history starts here; the content is a room snapshot
   kCompaction = 2,  ///< the record before it is a room snapshot
   kNoVersion = 3,   ///< the record before it changed nothing in the room's document
+  kCredits = 4,     ///< the content is the Credits of the update before it; also without a history
 };
 
 /// A note starts with an empty update and its kind. No update goes on after these two bytes.

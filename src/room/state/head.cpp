@@ -26,7 +26,9 @@ constexpr std::uint64_t kTemplatesFormat = 11;
 /// Adds nothing. Only objects whose rules hide parts or name `self` have it, so that older versions
 /// refuse to open them.
 constexpr std::uint64_t kPartialFormat = 12;
-constexpr std::uint64_t kFormat = kPartialFormat;
+/// Adds `has_credits`. Only objects with that flag have it.
+constexpr std::uint64_t kCreditsFormat = 13;
+constexpr std::uint64_t kFormat = kCreditsFormat;
 
 bool needs_partial_format(const access::Rule& rule) {
   return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
@@ -161,6 +163,7 @@ Bytes Head::encode() const {
   if (history) format = kHistoryFormat;
   if (!templates.empty()) format = kTemplatesFormat;
   if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
+  if (has_credits) format = kCreditsFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -219,6 +222,7 @@ Bytes Head::encode() const {
   if (format >= kTemplatesFormat) writer.u8(history ? 1 : 0);
   if (history) history->write(writer);
   if (format >= kTemplatesFormat) templates.write(writer);
+  if (format >= kCreditsFormat) writer.u8(has_credits ? 1 : 0);
   return writer.take();
 }
 
@@ -301,6 +305,7 @@ Result<Head> Head::decode(ByteView bytes) {
   if (format >= kTemplatesFormat ? read_flag(reader) : format == kHistoryFormat)
     head.history = HistoryMark::read(reader);
   if (format >= kTemplatesFormat) head.templates = Templates::read(reader);
+  if (format >= kCreditsFormat) head.has_credits = read_flag(reader);
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

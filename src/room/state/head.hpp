@@ -101,6 +101,8 @@ struct Head {
   std::map<std::string, std::string> kicked;
   bool durable = true;
   bool auto_compact = false;
+  /// Its log may have Credits, which older versions cannot read.
+  bool has_credits = false;
   /// Log records up to this one belong to earlier incarnations.
   std::uint64_t base_seq = 0;
   /// Units that were refused while the rest of their update was taken (verdicts by path): refused

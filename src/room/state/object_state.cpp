@@ -6,6 +6,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/rewrite.hpp"
 #include "object/client_id.hpp"
+#include "room/state/credits.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
@@ -86,7 +87,8 @@ Result<void> check_sequence(const storage::Stored& stored, const Head& head) {
   for (const storage::Record& record : stored.tail) {
     if (record.kind != storage::RecordKind::kUpdate || record.seq <= head.base_seq) continue;
     if (record.seq == previous && Holders::client_in(record.bytes)) continue;
-    if (head.history && note_in(record.bytes)) continue;
+    if (head.history ? note_in(record.bytes).has_value() : Credits::is_record(record.bytes))
+      continue;
     if (record.seq <= std::exchange(previous, record.seq))
       return damaged(head, "update " + std::to_string(record.seq), "it is out of order");
   }
@@ -194,6 +196,12 @@ Result<ObjectState> load_state(const storage::Stored& stored, Random& random) {
   bool kept = false;  // from before the fold
   for (const storage::Record& record : stored.tail) {
     if (record.kind != storage::RecordKind::kUpdate || record.seq <= first) continue;
+    if (Credits::is_record(record.bytes)) {
+      const Result<Credits> credits = Credits::decode(record.bytes);
+      if (!credits.ok()) return damaged(state.head, "log", credits.error().message());
+      if (record.seq > stored.upto) credits->apply(state.authorship);
+      continue;
+    }
     if (state.head.history && note_in(record.bytes)) continue;
     if (const std::optional<crdt::ClientId> client = Holders::client_in(record.bytes)) {
       if (record.seq > stored.upto) state.head.holders.add_logged(*client, record.author);

@@ -35,13 +35,17 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
                        .bytes = update});
     state_.unfolded_bytes += bytes;
     record_change(records, HistoryChange::Kind::kUpdate);
-    for (const crdt::ClientId client : std::exchange(new_holders_, {}))
+    const auto attach = [&](Bytes attached) {
       records.push_back({.object = state_.head.url,
                          .seq = state_.seq,
                          .kind = storage::RecordKind::kUpdate,
                          .author = author,
                          .time_ms = records.front().time_ms,
-                         .bytes = Holders::record_for(client)});
+                         .bytes = std::move(attached)});
+    };
+    for (const crdt::ClientId client : std::exchange(new_holders_, {}))
+      attach(Holders::record_for(client));
+    if (!new_credits_.empty()) attach(std::exchange(new_credits_, {}));
     if (head_changed_ || state_.owner_changed || !state_.stored)
       records.push_back(head_record(author));
   }
@@ -83,6 +87,12 @@ void RoomLog::append_compaction(Bytes snapshot, const std::string& author) {
   record_change(records, HistoryChange::Kind::kCompaction);
   records.push_back(head_record(author));
   append(std::move(records), 0);
+}
+
+void RoomLog::add_credits(const Credits& credits) {
+  if (!state_.head.durable) return;
+  new_credits_ = credits.encode();
+  if (!std::exchange(state_.head.has_credits, true)) head_changed_ = true;
 }
 
 void RoomLog::add_holder(crdt::ClientId client, const std::string& author) {

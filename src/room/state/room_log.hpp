@@ -10,6 +10,7 @@
 
 #include "room/outputs.hpp"
 #include "room/ports.hpp"
+#include "room/state/credits.hpp"
 #include "room/state/object_state.hpp"
 
 namespace syncline::room {
@@ -50,6 +51,8 @@ class RoomLog {
   void append_compaction(Bytes snapshot, const std::string& author);
   /// Makes `author` the holder of `client`. REQUIRES: the next append is an update by `author`.
   void add_holder(crdt::ClientId client, const std::string& author);
+  /// Stores `credits`. REQUIRES: the next append is their update.
+  void add_credits(const Credits& credits);
   /// Adds a webhook event to the head, which the next append then includes. The appends record the
   /// creation and changes themselves.
   void record_event(EventKind kind, const std::string& author);
@@ -125,6 +128,8 @@ class RoomLog {
   Outputs outputs_;
   /// Client ids whose holder records go with the next update.
   std::vector<crdt::ClientId> new_holders_;
+  /// The record that goes with the next update, if any.
+  Bytes new_credits_;
   /// Appends that are durable, but whose outputs are not released yet.
   std::uint64_t unreleased_ = 0;
   bool lingered_ = false;

@@ -139,12 +139,14 @@ Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, const EditO
     if (const content::Found stored = content::Tree(root).find(path); stored.found())
       SYNCLINE_TRY(check_json_size(stored.element, options.memory_max, content::kValueCosts));
   if (sets || op.op == "replace" || op.op == "replace_data")
-    return content::Tree(root, nullptr, {}, content::Writer(nullptr, typed_forms))
+    return content::Tree(root, nullptr, {},
+                         content::Writer(options.log, typed_forms, options.moves))
         .set(path, op.value,
              {.grain = sets ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
   if (op.op == "delete") {
     SYNCLINE_TRY(content::Tree(root).require(path));
-    return content::Tree(root).remove(path);
+    return content::Tree(root, nullptr, {}, content::Writer(nullptr, typed_forms, options.moves))
+        .remove(path);
   }
   if (op.op == "text") return set_text(root, path, op.value);
   return Error(Code::kMalformed,
@@ -154,6 +156,8 @@ Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, const EditO
 
 Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
                        const EditOptions& options) {
+  if (const crdt::Doc& doc = root.doc(); ops.size() > 1 && options.moves != nullptr)
+    options.moves->span_writes({doc.client(), crdt::clock_of(doc, doc.client())});
   for (std::size_t i = 0; i < ops.size(); ++i) {
     const Result<void> done = apply_op(root, ops[i], options);
     if (done.ok()) continue;
@@ -168,10 +172,13 @@ Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
 
 /// Whether the operations can be carried out, without doing so.
 Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind,
-                      const EditOptions& options) {
+                      EditOptions options) {
   const std::unique_ptr<crdt::Doc> copy = copy_of(doc);
   SYNCLINE_TRY_ASSIGN(root, copy->root(edit.root, kind));
   Result<void> done;
+  content::MoveLog moves;
+  options.log = nullptr;
+  options.moves = &moves;
   copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, options); });
   return done;
 }

@@ -8,6 +8,8 @@
 
 #include "bus/message.hpp"
 #include "content/grain.hpp"
+#include "content/move_log.hpp"
+#include "content/writer.hpp"
 #include "crdt/doc.hpp"
 #include "room/tuning.hpp"
 
@@ -24,6 +26,9 @@ struct EditOptions {
   std::uint64_t memory_max = kConversionBytes;
   /// If set, gets the warnings about an editor's document.
   std::vector<std::string>* warnings = nullptr;
+  /// If set, these get the marks and the moves of a JSON edit.
+  content::WriteLog* log = nullptr;
+  content::MoveLog* moves = nullptr;
 };
 
 /// Carries out all operations in one transaction, or none. Returns the update, empty if nothing

@@ -12,6 +12,7 @@
 #include "room/table/subdocuments.hpp"
 #include "room/tuning.hpp"
 #include "room/write/deletions.hpp"
+#include "room/write/equal_moves.hpp"
 #include "room/write/placement.hpp"
 #include "room/write/successors.hpp"
 
@@ -166,24 +167,32 @@ bool may_take_rooms(const crdt::Update& update, const Head& head, const Writer& 
   });
 }
 
+/// What a writer has declared about an update.
+struct Declared {
+  crdt::Tentative marks;
+  /// The view that it was made in, if that is another partial one.
+  access::ViewMark earlier_view = access::kWholeView;
+  /// The elements that it only moves within their lists.
+  crdt::IdSet reordered = {};
+};
+
 /// The judgement of one update by path.
 class Partition {
  public:
   Partition(const crdt::Update& update, const crdt::Doc& doc, const Head& head,
-            const access::Authors& authors, const Writer& writer,
-            access::ViewMark earlier_view = access::kWholeView)
+            const access::Authors& authors, const Writer& writer, const Declared& declared)
       : head_(head),
         authors_(authors),
         writer_(writer),
         touches_(access::trace(update, doc, authors)) {
     std::vector<bool> refuse(touches_.touches.size());
     if (writer.verdict.verdict == access::Verdict::kByPath) {
-      access::Denials denials(*writer.verdict.by_path, doc, authors);
+      access::Denials denials(*writer.verdict.by_path, doc, authors, declared.reordered);
       for (std::size_t i = 0; i < refuse.size(); ++i)
         refuse[i] = !allowed(touches_.touches[i], denials, doc);
     }
-    if (writer.sight != nullptr || earlier_view != access::kWholeView)
-      refuse_blind_writes(update, doc, earlier_view, refuse);
+    if (writer.sight != nullptr || declared.earlier_view != access::kWholeView)
+      refuse_blind_writes(update, doc, declared, refuse);
     for (const access::NewStruct& added : touches_.structs) {
       if (added.touch == access::kNoTouch) continue;
       const Result<void> taken = may_take_room(*added.from, head, writer);
@@ -225,11 +234,12 @@ class Partition {
   }
 
   void refuse_blind_writes(const crdt::Update& update, const crdt::Doc& doc,
-                           access::ViewMark earlier_view, std::vector<bool>& refuse) {
+                           const Declared& declared, std::vector<bool>& refuse) {
     access::Mask mask(writer_.sight != nullptr ? *writer_.sight : access::Sight::everything(), doc,
                       authors_);
     const std::vector<access::Blindness> found = access::find_blind_writes(
-        {update, doc, authors_, mask, writer_.verdict, earlier_view}, touches_);
+        {update, doc, authors_, mask, writer_.verdict, declared.earlier_view, &declared.marks},
+        touches_);
     for (std::size_t i = 0; i < found.size(); ++i) {
       if (found[i] == access::Blindness::kNone || refuse[i]) continue;
       refuse[i] = true;
@@ -340,12 +350,12 @@ bool does_something(const crdt::Update& update) {
 /// The part that may be taken, and what is said about the rest.
 Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
                 const access::Authors& authors, const Writer& writer,
-                std::vector<crdt::ClientId> held, bool adds, access::ViewMark earlier_view) {
+                std::vector<crdt::ClientId> held, bool adds, const Declared& declared) {
   Judgement out;
   const crdt::IdSet again = refused_again(update, head);  // Not of what was cut.
   // A plain client's full delete set tells of refused changes for ever, whatever the rules are now.
   // So does a blind move that is sent again because its rejection was lost.
-  const bool is_partial = writer.sight != nullptr || earlier_view != access::kWholeView;
+  const bool is_partial = writer.sight != nullptr || declared.earlier_view != access::kWholeView;
   const auto kept_before = head.kept.find(std::string(writer.identity));
   if ((writer.plain ? writer.relayed : is_partial && !again.empty()) &&
       kept_before != head.kept.end())
@@ -359,7 +369,7 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
                    bounded.error().message(), {});
   if (writer.verdict.verdict == access::Verdict::kByPath || !head.refused.empty() || is_partial ||
       !may_take_rooms(update, head, writer)) {
-    Partition partition(update, doc, head, authors, writer, earlier_view);
+    Partition partition(update, doc, head, authors, writer, declared);
     if (partition.refuses()) {
       out.refusal = partition.refusal();
       crdt::IdSet kept = difference(replaced_by(update, doc), partition.rest().update.deletes);
@@ -539,17 +549,20 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
     return refused(
         Code::kConflict, "client_id_taken",
         "a partial copy cannot restore content of " + head.url + " that may have hidden parts", {});
-  crdt::IdSet tentative;
-  access::ViewMark earlier_view = access::kWholeView;
+  Declared declared;
+  crdt::IdSet& tentative = declared.marks.units;
+  std::vector<crdt::Move>& moves = declared.marks.moves;
   if (!writer.tentative.empty()) {
     encoding::Reader reader(writer.tentative);
     tentative = crdt::IdSet::read_v1(reader);
+    if (writer.whole && !reader.failed() && !reader.at_end())
+      declared.marks.read_declaration(reader);
     if (reader.failed())
       return refused(Code::kMalformed, {}, "invalid tentative units: " + reader.error().message(),
                      {});
     if (const access::ViewMark view = access::take_view_marks(tentative);
         view != access::mark_of(writer.sight))
-      earlier_view = view;
+      declared.earlier_view = view;
     if (!writer.relayed && is_superseded(update, doc))
       return refused(Code::kConflict, "depends_on_refused",
                      "another tab has reapplied this client's edits to " + head.url, {});
@@ -557,8 +570,22 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
   }
-  Judgement out = taken(std::move(update), doc, head, authors, writer, std::move(ids.held),
-                        ids.adds, earlier_view);
+  moves = crdt::unapplied_moves(doc, moves);
+  const bool is_outdated = crdt::has_outdated_source(doc, moves, update.deletes);
+  EqualMoves equal;
+  if (!moves.empty()) equal = find_equal_moves(update, doc, authors, moves);
+  declared.reordered = std::move(equal.sources);
+  Judgement out =
+      taken(std::move(update), doc, head, authors, writer, std::move(ids.held), ids.adds, declared);
+  // A hidden member is no change that the mover could have waited for, so that rejection comes
+  // first.
+  if (is_outdated && (!out.refusal || out.refusal->reason != "hidden"))
+    return refused(Code::kConflict, bus::kMovedMeanwhile,
+                   "another client has moved, changed or removed a list element of " + head.url +
+                       " that this edit moves",
+                   {});
+  if (Credits credits(equal.units, authors, writer.identity); !credits.empty())
+    out.credits = std::make_unique<Credits>(std::move(credits));
   if (writer.whole && is_partial_rejection(out)) {
     out.refusal->correction = bus::Correction::kRebuild;
     out.refusal->deletes.clear();
@@ -595,8 +622,12 @@ Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
 
 std::optional<bus::UpdateRefused> judge_edit(const crdt::Update& update, const crdt::Doc& doc,
                                              const Head& head, const access::Authors& authors,
-                                             const Writer& writer) {
-  const Partition partition(update, doc, head, authors, writer);
+                                             const Writer& writer, const crdt::Tentative& marks) {
+  const Partition partition(
+      update, doc, head, authors, writer,
+      {.marks = marks,
+       .reordered = find_equal_moves(update, doc, authors, crdt::unapplied_moves(doc, marks.moves))
+                        .sources});
   if (!partition.refuses()) return std::nullopt;
   return partition.refusal();
 }

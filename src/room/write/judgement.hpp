@@ -19,6 +19,8 @@
 #include "access/sight.hpp"
 #include "bus/message.hpp"
 #include "crdt/doc.hpp"
+#include "crdt/tentative.hpp"
+#include "room/state/credits.hpp"
 #include "room/state/head.hpp"
 
 namespace syncline::room {
@@ -74,6 +76,8 @@ struct Judgement {
   /// Replacements that came second. `update` deletes them, and their author must learn of that.
   /// Null in most judgements, which are moved several times.
   std::unique_ptr<crdt::IdSet> outrun;
+  /// Of the elements that it moves within their lists. Null if there are none.
+  std::unique_ptr<Credits> credits;
   /// Without channel, sequence and epoch.
   std::optional<bus::UpdateRefused> refusal;
 };
@@ -83,9 +87,10 @@ Judgement judge(crdt::Update update, const crdt::Doc& doc, const Head& head,
                 const access::Authors& authors, const Writer& writer);
 
 /// Of an edit that the room would make itself: why it is not allowed as a whole, if it is not.
-/// REQUIRES: the verdict is not "none".
+/// `marks` are those of the edit. REQUIRES: the verdict is not "none".
 std::optional<bus::UpdateRefused> judge_edit(const crdt::Update& update, const crdt::Doc& doc,
                                              const Head& head, const access::Authors& authors,
-                                             const Writer& writer);
+                                             const Writer& writer,
+                                             const crdt::Tentative& marks = {});
 
 }  // namespace syncline::room

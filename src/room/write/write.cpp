@@ -9,6 +9,7 @@
 #include "crdt/inspect.hpp"
 #include "room/services.hpp"
 #include "room/write/edits.hpp"
+#include "room/write/equal_moves.hpp"
 
 namespace syncline::room {
 namespace {
@@ -62,7 +63,9 @@ Result<Bytes> edit_visible(const bus::Edit& edit, const EditOptions& options,
 Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer& writer,
                        const ObjectState& state, std::uint64_t memory_max) {
   std::vector<std::string> warnings;
-  const EditOptions options{grain, memory_max, &warnings};
+  content::WriteLog log;
+  content::MoveLog moves;
+  const EditOptions options{grain, memory_max, &warnings, &log, &moves};
   SYNCLINE_TRY_ASSIGN(made, writer.sight != nullptr
                                 ? edit_visible(edit, options, *writer.sight, state)
                                 : rehearse_edit(*state.doc, edit, options));
@@ -70,11 +73,18 @@ Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer
   if (made.empty())
     return Write{.judgement = Write::unchanged().judgement, .warnings = std::move(warnings)};
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
-  if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer))
+  crdt::Tentative& marks = log.tentative;
+  marks.moves = content::moves_of(moves.entries());
+  // The operations of a longer edit may insert a record before they remove it.
+  marks.lists_all_moves = edit.ops.size() == 1;
+  if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer, marks))
     return rejected_by(*std::move(refusal));
-  if (writer.sight != nullptr)
-    return Write{.judgement = {.update = std::move(update)}, .warnings = std::move(warnings)};
-  return Write{.judgement = {}, .edit = &edit, .grain = grain};
+  if (writer.sight == nullptr) return Write{.judgement = {}, .edit = &edit, .grain = grain};
+  const EqualMoves equal = find_equal_moves(update, *state.doc, state.authorship,
+                                            crdt::unapplied_moves(*state.doc, marks.moves));
+  auto credits = std::make_unique<Credits>(equal.units, state.authorship, writer.identity);
+  return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
+               .warnings = std::move(warnings)};
 }
 
 }  // namespace

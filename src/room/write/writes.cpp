@@ -59,6 +59,16 @@ void keep_replaced_values(crdt::Update& update, std::string_view importer,
       update.deletes = difference(update.deletes, kept_of(update.deletes, values, *state.doc));
 }
 
+std::vector<crdt::Move> reordered_units(const content::MoveLog& moves) {
+  std::vector<crdt::Move> units;
+  for (const content::MoveLog::Entry& entry : moves.entries()) {
+    if (!entry.is_equal) continue;
+    units.push_back(entry.move);
+    units.insert(units.end(), entry.parts.begin(), entry.parts.end());
+  }
+  return units;
+}
+
 /// A job needs random numbers only to take back a schema violation.
 DrawnRandom random_for_job(const RoomServices& room) {
   return DrawnRandom(room.state.guard ? room.ports.random.next() : 0);
@@ -100,9 +110,15 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
   const crdt::StateVector before = crdt::clocks_of(*state.doc, update);
   if (write.edit != nullptr) {
     state.doc->use_hot_keys();
-    const EditOptions options{write.grain, room_.ports.conversion_bytes, &write.warnings};
+    content::MoveLog moves;
+    const EditOptions options{write.grain, room_.ports.conversion_bytes, &write.warnings, nullptr,
+                              &moves};
     SYNCLINE_TRY_ASSIGN(made, apply_edit(*state.doc, *write.edit, options));
     write.relay = std::move(made);
+    // In a longer edit, an earlier operation may have changed the source.
+    if (!moves.entries().empty() && write.edit->ops.size() == 1)
+      write.judgement.credits =
+          std::make_unique<Credits>(reordered_units(moves), state.authorship, author.identity);
   } else {
     write.subdocuments = rooms_of_subdocuments(update, room_.url(), author.token.get());
     crdt::Applied applied = state.doc->apply(std::move(update), {}, crdt::Relay::kYes);
@@ -129,6 +145,7 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
         crdt::wire::read_by_client(write.relay, crdt::UpdateFormat::kV1, Bounds::kOwn).value(), {},
         author.identity);
   }
+  if (write.judgement.credits) write.judgement.credits->apply(state.authorship);
   write.masked = room_.views.mask(write.relay, state);
   return {};
 }
@@ -155,6 +172,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
   if (changed) {
     if (!write.subdocuments.empty())
       on_subdocuments_(write.subdocuments, {author.identity, author.token});
+    if (judgement.credits && !judgement.credits->empty()) log.add_credits(*judgement.credits);
     log_update(std::move(write.relay), author.identity, author.member, std::move(write.masked));
     // Copies that have these units with content, including the author's, must delete them.
     crdt::IdSet& gone = write.collected;
