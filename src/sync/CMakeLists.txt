@@ -8,6 +8,7 @@ syncline_layer(sync SOURCES
   queue/outbox.cpp
   queue/pending_edits.cpp
   pending_creation.cpp
+  recovery/overtaken_writes.cpp
   recovery/rebase.cpp
   recovery/recovery.cpp
   recovery/rejected_amounts.cpp

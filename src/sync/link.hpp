@@ -61,6 +61,8 @@ class Link final : public transport::ConnectionEvents {
   /// Whether the host accepts `tentative_update`.
   bool takes_tentative() const { return takes_tentative_; }
   bool takes_whole() const { return takes_whole_; }
+  /// Whether the host checks declared moves.
+  bool takes_moves() const { return takes_moves_; }
   /// Has no reading if the host knows no deadlines.
   const HostClock& host_clock() const { return host_clock_; }
   /// Whether the first attempt to connect has come to an end, good or bad.
@@ -111,6 +113,7 @@ class Link final : public transport::ConnectionEvents {
   std::size_t upload_bytes_max_ = 0;
   bool takes_tentative_ = false;
   bool takes_whole_ = false;
+  bool takes_moves_ = false;
   HostClock host_clock_;
   /// When the first hello of this connection, or its last ping, was sent.
   Duration clock_asked_{0};

@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/recovery/overtaken_writes.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
 
@@ -52,10 +53,28 @@ bool may_pass(const Error& error, bool kept) {
          (kept && (error.code() == Code::kUnauthenticated || error.code() == Code::kNotFound));
 }
 
-SharedBytes encoded(const crdt::IdSet& units) {
+/// Returns the marks that the host knows, or null.
+SharedBytes encoded(const crdt::Tentative& marks, const ReplicaContext& host) {
+  const bool declares = marks.declares_moves() && host.takes_moves();
+  if (!declares && (marks.empty() || !host.takes_tentative())) return nullptr;
   encoding::Writer writer;
-  units.write_v1(writer);
+  marks.units.write_v1(writer);
+  if (declares) marks.write_declaration(writer);
   return share(writer.take());
+}
+
+/// Returns the queued writes inside the elements that `parts`, which `doc` lacks, may have moved.
+Changes overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& doc,
+                     const PendingEdits& edits) {
+  if (edits.empty()) return {};
+  crdt::IdSet records;
+  for (const bus::Part& part : parts)
+    if (const Result<crdt::Update> update = crdt::decode_update_v1(*part.update); update.ok())
+      records.add(maybe_moved_by(*update, doc));
+  if (records.empty()) return {};
+  return find_overtaken(
+      doc, [&] { return edits.confirmed(); }, edits.outbox().edits(),
+      [&](crdt::ID record) { return records.contains(record); });
 }
 
 }  // namespace
@@ -308,7 +327,7 @@ Result<void> Replica::adopt(const bus::Subscribed& subscribed, Want asked,
                             .rights = rights_,
                             .only = selection_.asked};
   using enum Recovery::Step;
-  const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_.tentative(), is_whole);
+  const Recovery::Step step = recovery_.plan(copy, subscribed, room, edits_, is_whole);
   if (step != kMerge && step != kRebase) {
     step == kAskLater ? subscribe_later(want_)
                       : subscribe(step == kAskWhole ? Want::kRebuild : want_);
@@ -383,7 +402,12 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
     for (const bus::Part& part : parts) edits_.note_arrival(*part.update);
   crdt::IdSet tentative = edits_.tentative();
   for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
-  return live_->apply_remote(remote, tentative);
+  Changes overtaken = overtaken_by(parts, live_->doc(), edits_);
+  if (overtaken.empty()) return live_->apply_remote(remote, tentative);
+  const auto self = shared_from_this();
+  Result<bool> pending = live_->apply_remote(remote, tentative);
+  report({.why = moved_meanwhile("writes were", url_), .changes = std::move(overtaken)});
+  return pending;
 }
 
 // ---- what the room says ----
@@ -391,7 +415,7 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
 void Replica::on_updated(const bus::Updated& updated) {
   if (!position_ || phase_ == Phase::kEnded) return;
   if (recovery_.has_rejected_restore() ||
-      recovery_.meets_rival(live_->doc(), edits_.tentative(), updated.parts))
+      recovery_.meets_rival(live_->doc(), edits_, updated.parts))
     return subscribe(Want::kRebuild);
   const bool gap = updated.first > position_->seq + 1;
   epoch_ = std::max(epoch_, updated.epoch);
@@ -534,6 +558,7 @@ Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) 
 }
 
 void Replica::on_local_update(SharedBytes update) {
+  if (!is_partial_) live_->tentative().lists_all_moves = false;
   edits_.add(resolver_.with_originals(std::move(update), live_->doc()), live_->tentative());
   pump();
 }
@@ -565,9 +590,7 @@ void Replica::pump() {
                                .sequence = entry->sequence,
                                .update = entry->update,
                                .relayed = entry->relayed,
-                               .tentative = entry->tentative.empty() || !context_->takes_tentative()
-                                                ? nullptr
-                                                : encoded(entry->tentative.units),
+                               .tentative = encoded(entry->tentative, *context_),
                                .whole = !entry->relayed && context_->takes_whole()});
   }
   watch_acks();

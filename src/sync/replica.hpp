@@ -55,6 +55,7 @@ class ReplicaContext {
   virtual bool takes_tentative() const = 0;
   /// Whether the host can reject an update whole.
   virtual bool takes_whole() const = 0;
+  virtual bool takes_moves() const = 0;
   virtual void send(const bus::Body& body) = 0;
   virtual void request(bus::Body body, Repeat repeat, Requests::Done done) = 0;
   /// The connection is of no use: begin anew.

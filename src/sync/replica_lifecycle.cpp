@@ -44,6 +44,7 @@ Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
 /// Makes all of the changes by value, as one edit, or none of them.
 Result<void> remake_changes(object::LiveObject& live, const Changes& changes) try {
   live.transact_or_roll_back([&] {
+    live.tentative().lists_all_moves = false;
     for (const Change& change : changes)
       live.write(change.root, object::root_kind_for(change),
                  [&](content::Tree& tree) -> Result<void> {

@@ -250,6 +250,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   bool may_send(Replica& replica) override;
   bool takes_tentative() const override { return link_.takes_tentative(); }
   bool takes_whole() const override { return link_.takes_whole(); }
+  bool takes_moves() const override { return link_.takes_moves(); }
   void send(const bus::Body& body) override;
   void request(bus::Body body, Repeat repeat, Requests::Done done) override;
   void give_up_connection(const std::string& why) override;

@@ -21,6 +21,13 @@ class KnownAuthors final : public access::Authors {
   const std::string_view identity_;
 };
 
+/// Whether `update` may remove a list element. `doc` may lack the updates before it.
+bool removes_element(const crdt::Update& update, const crdt::Doc& doc) {
+  return !crdt::all_parts(doc, update.deletes, [](const crdt::UnitView* unit, const auto&) {
+    return unit != nullptr && (unit->is_gc() || unit->parent.kind != crdt::TypeKind::kArray);
+  });
+}
+
 access::Place place_of(const crdt::Doc& doc, crdt::UnitView unit) {
   access::Place place;
   for (;; unit = *crdt::unit_at(doc, *unit.parent.holder)) {
@@ -53,7 +60,9 @@ void WriteRights::note_authors(const crdt::Doc& doc, const std::vector<bus::Part
   crdt::StateVector before = doc.state_vector();
   for (const bus::Part& part : parts) {
     if (part.by.empty()) continue;
-    if (const auto update = crdt::decode_update_v1(*part.update); update.ok())
+    // The elements that an update has moved keep their creators, whom only the hub knows.
+    if (const auto update = crdt::decode_update_v1(*part.update);
+        update.ok() && !removes_element(*update, doc))
       authors_.record(*update, before, part.by);
   }
 }

@@ -26,6 +26,8 @@ constexpr std::uint64_t kFormat = 5;
 constexpr std::uint64_t kSelectionFormat = 6;
 /// Adds the totals of counters to the queue of a snapshot. Only a queue with such totals has it.
 constexpr std::uint64_t kTotalsFormat = 7;
+/// Adds the declared moves as well. Only a queue that declares moves has it.
+constexpr std::uint64_t kMovesFormat = 8;
 
 constexpr std::string_view kMissing = "missing";
 
@@ -41,6 +43,7 @@ enum EntryKind : std::uint64_t {
   kLost = 9,
   kMadeTentative = 10,
   kMadeTotals = 11,
+  kMadeMoves = 12,
 };
 
 SharedBytes read_bytes(Reader& reader) {
@@ -179,7 +182,33 @@ void write_made(Writer& writer, const Made& made) {
   writer.var_bytes(*made.update);
 }
 
-bool has_totals(const Made& made) { return !made.tentative.totals.empty(); }
+/// Returns the first kind that holds all marks of `made`. Each adds to the one before.
+EntryKind kind_of(const Made& made) {
+  if (made.tentative.declares_moves()) return kMadeMoves;
+  if (!made.tentative.totals.empty()) return kMadeTotals;
+  return made.tentative.empty() ? kMade : kMadeTentative;
+}
+
+void write_marks(Writer& writer, const crdt::Tentative& marks, std::uint64_t kind) {
+  if (kind >= kMadeTentative) marks.write(writer);
+  if (kind >= kMadeTotals) marks.totals.write_v1(writer);
+  if (kind >= kMadeMoves) marks.write_declaration(writer);
+}
+
+crdt::Tentative read_marks(Reader& reader, std::uint64_t kind) {
+  crdt::Tentative marks =
+      kind >= kMadeTentative ? crdt::Tentative::read(reader) : crdt::Tentative();
+  if (kind >= kMadeTotals) marks.totals = crdt::IdSet::read_v1(reader);
+  if (kind >= kMadeMoves) marks.read_declaration(reader);
+  return marks;
+}
+
+/// The kind of the queued edits in a snapshot.
+EntryKind kind_in(std::uint64_t format) {
+  if (format >= kMovesFormat) return kMadeMoves;
+  if (format >= kTotalsFormat) return kMadeTotals;
+  return format >= kFormat ? kMadeTentative : kMade;
+}
 
 Made read_made(Reader& reader) {
   Made made;
@@ -200,13 +229,11 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
       entry = Confirmed{reader.var_uint()};
       break;
     case kMade:
-      entry = read_made(reader);
-      break;
     case kMadeTentative:
-    case kMadeTotals: {
+    case kMadeTotals:
+    case kMadeMoves: {
       Made made = read_made(reader);
-      made.tentative = crdt::Tentative::read(reader);
-      if (kind == kMadeTotals) made.tentative.totals = crdt::IdSet::read_v1(reader);
+      made.tentative = read_marks(reader, kind);
       entry = std::move(made);
       break;
     }
@@ -345,12 +372,9 @@ Bytes encode_entry(const JournalEntry& entry) {
           writer.var_uint(kConfirmed);
           writer.var_uint(one.position);
         } else if constexpr (std::is_same_v<E, Made>) {
-          const EntryKind marked = has_totals(one) ? kMadeTotals : kMadeTentative;
-          const EntryKind kind = one.tentative.empty() && !has_totals(one) ? kMade : marked;
-          writer.var_uint(kind);
+          writer.var_uint(kind_of(one));
           write_made(writer, one);
-          if (kind != kMade) one.tentative.write(writer);
-          if (kind == kMadeTotals) one.tentative.totals.write_v1(writer);
+          write_marks(writer, one.tentative, kind_of(one));
         } else if constexpr (std::is_same_v<E, Came>) {
           writer.var_uint(kCame);
           writer.var_uint(one.position);
@@ -481,8 +505,11 @@ std::deque<Made> shortened(const std::deque<Made>& queue) {
 
 Bytes Kept::encode_snapshot() const {
   Writer writer;
-  const bool with_totals = std::ranges::any_of(queue, has_totals);
-  writer.var_uint(with_totals ? kTotalsFormat : kFormat);
+  EntryKind kind = kMadeTentative;
+  for (const Made& one : queue) kind = std::max(kind, kind_of(one));
+  writer.var_uint(kind == kMadeMoves    ? kMovesFormat
+                  : kind == kMadeTotals ? kTotalsFormat
+                                        : kFormat);
   if (!base.empty()) {
     writer.var_bytes(fold_base(*this));
   } else {
@@ -496,8 +523,7 @@ Bytes Kept::encode_snapshot() const {
   writer.var_uint(queued.size());
   for (const Made& one : queued) {
     write_made(writer, one);
-    one.tentative.write(writer);
-    if (with_totals) one.tentative.totals.write_v1(writer);
+    write_marks(writer, one.tentative, kind);
   }
   writer.var_uint(last_parked);
   writer.var_uint(parked.size());
@@ -517,7 +543,7 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   if (!stored.snapshot.empty()) {
     Reader reader(stored.snapshot);
     const std::uint64_t format = reader.var_uint();
-    SYNCLINE_TRY(known_format(reader, format, kTotalsFormat));
+    SYNCLINE_TRY(known_format(reader, format, kMovesFormat));
     if (SharedBytes base = read_bytes(reader); format < 3 && !base->empty()) {
       kept.base.push_back(std::move(base));
     } else if (!base->empty()) {
@@ -530,9 +556,7 @@ Result<Kept> read_kept(const storage::Stored& stored) {
     const std::uint64_t queued = reader.var_uint();
     for (std::uint64_t i = 0; i < queued && !reader.failed(); ++i) {
       kept.queue.push_back(read_made(reader));
-      if (format >= 5) kept.queue.back().tentative = crdt::Tentative::read(reader);
-      if (format >= kTotalsFormat)
-        kept.queue.back().tentative.totals = crdt::IdSet::read_v1(reader);
+      kept.queue.back().tentative = read_marks(reader, kind_in(format));
     }
     kept.last_parked = reader.var_uint();
     const std::uint64_t parked = reader.var_uint();

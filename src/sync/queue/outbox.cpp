@@ -22,6 +22,7 @@ void pack(const Outbox::Entry& entry, encoding::Writer& edits) {
   edits.var_uint(entry.changes);
   entry.tentative.write(edits);
   entry.tentative.totals.write_v1(edits);
+  edits.u8(entry.tentative.lists_all_moves ? 1 : 0);
 }
 
 void unpack(const Outbox::Entry& entry, Queue& out) {
@@ -33,6 +34,7 @@ void unpack(const Outbox::Entry& entry, Queue& out) {
                    .sequence = entry.sequence,
                    .tentative = crdt::Tentative::read(reader)});
     out.back().tentative.totals = crdt::IdSet::read_v1(reader);
+    out.back().tentative.lists_all_moves = reader.u8() != 0;
   }
   out.back().arrived = entry.arrived;
 }
@@ -40,11 +42,13 @@ void unpack(const Outbox::Entry& entry, Queue& out) {
 /// Returns one entry that does what `entries` do, without their boundaries.
 Outbox::Entry merged(const std::ranges::range auto& entries) {
   Outbox::Entry one{.changes = 0};
+  one.tentative.lists_all_moves = true;
   std::vector<Bytes> updates;
   for (const Outbox::Entry& entry : entries) {
     updates.push_back(*entry.update);
     one.changes += entry.changes;
     one.tentative.add(entry.tentative);
+    if (!entry.tentative.lists_all_moves) one.tentative.lists_all_moves = false;
     one.arrived.add(entry.arrived);
   }
   Result<Bytes> update = crdt::merge_updates_v1(updates);
@@ -106,16 +110,18 @@ Queue squashed(const Queue& edits) {
 
 void Outbox::push(SharedBytes update, std::uint64_t changes, const crdt::Tentative& tentative) {
   may_have_marks_ = may_have_marks_ || !tentative.empty();
+  may_have_moves_ = may_have_moves_ || !tentative.moves.empty();
   bytes_ += update->size();
   changes_ += changes;
   const std::size_t bytes = update->size();
   unmerged_bytes_ = (unmerged_ > 0 ? unmerged_bytes_ : 0) + bytes;
-  unmerged_ = bytes < tuning::kMergeBytesMax / 4 ? unmerged_ + 1 : 0;
+  unmerged_ = bytes < tuning::kMergeBytesMax / 4 && tentative.moves.empty() ? unmerged_ + 1 : 0;
   // Most edits have no marks, and moving an entry's empty sets would cost more than all the rest.
   Entry& entry = entries_.emplace_back();
   entry.update = std::move(update);
   entry.changes = changes;
-  if (!tentative.empty() || !tentative.totals.empty()) entry.tentative = tentative;
+  if (!tentative.empty() || !tentative.totals.empty() || tentative.declares_moves())
+    entry.tentative = tentative;
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
     merge_unsent();
@@ -135,7 +141,8 @@ void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
 
 void Outbox::merge() {
   unmerged_ = 0;
-  for (auto entry = entries_.rbegin(); unmerged_ < entries_.size() - sent_ && !entry->relayed;
+  for (auto entry = entries_.rbegin();
+       unmerged_ < entries_.size() - sent_ && !entry->relayed && entry->tentative.moves.empty();
        ++entry)
     ++unmerged_;
   merge_unsent();
@@ -166,6 +173,16 @@ crdt::IdSet Outbox::tentative() {
     if (!entry.refused) units.add(entry.tentative.units);
   may_have_marks_ = !units.empty();
   return units;
+}
+
+std::vector<crdt::Move> Outbox::moves() {
+  std::vector<crdt::Move> all;
+  if (!may_have_moves_) return all;
+  for (const Entry& entry : entries_)
+    if (!entry.refused)
+      all.insert(all.end(), entry.tentative.moves.begin(), entry.tentative.moves.end());
+  may_have_moves_ = !all.empty();
+  return all;
 }
 
 const Outbox::Entry* Outbox::send_next(std::uint64_t sequence) {

@@ -40,7 +40,8 @@ class Outbox {
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue
-  /// loses the values that it overwrites itself.
+  /// loses the values that it overwrites itself. An edit with moves stays alone, since the hub
+  /// compares its copies with their sources.
   /// `changes`: how many local transactions are in it.
   void push(SharedBytes update, std::uint64_t changes = 1, const crdt::Tentative& tentative = {});
   /// Appends an entry that edits() has returned.
@@ -65,6 +66,8 @@ class Outbox {
   std::size_t in_flight() const { return sent_; }
   /// The tentative units of all entries that are not rejected.
   crdt::IdSet tentative();
+  /// The same for their moves.
+  std::vector<crdt::Move> moves();
   const std::deque<Entry>& entries() const { return entries_; }
 
   /// The oldest unsent entry, now counted as sent under `sequence`; nullptr when there is none.
@@ -97,6 +100,7 @@ class Outbox {
   std::size_t unmerged_ = 0;  // the last entries that were pushed and never merged
   std::size_t unmerged_bytes_ = 0;
   bool may_have_marks_ = false;
+  bool may_have_moves_ = false;
 };
 
 using Queue = std::deque<Outbox::Entry>;

@@ -31,6 +31,7 @@ class PendingEdits {
   const Outbox& outbox() const { return outbox_; }
   bool empty() const { return outbox_.empty(); }
   crdt::IdSet tentative() { return outbox_.tentative(); }
+  std::vector<crdt::Move> moves() { return outbox_.moves(); }
   /// The local changes so far, and how many of them are acknowledged, rejected or dropped.
   std::uint64_t made() const { return made_; }
   std::uint64_t settled() const { return made_ - outbox_.changes(); }

@@ -9,6 +9,7 @@
 #include "content/rival.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
+#include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -66,7 +67,8 @@ void mark_denied(Queue& queue, const crdt::Doc& hub, const RebaseOptions& option
     if (entry.needs_new_ids || !doc->unmet(update).empty()) continue;
     // A creation that merges with its rival becomes another update.
     if (crdt::has_rival_creation(*doc, update, entry.tentative.units)) return;
-    if (!entry.relayed && options.is_denied(update, *doc)) entry.refused = true;
+    if (!entry.relayed && entry.tentative.moves.empty() && options.is_denied(update, *doc))
+      entry.refused = true;
     doc->apply(std::move(update));
   }
 }
@@ -97,13 +99,17 @@ class Rebaser {
   /// Applies the entries that still fit, and appends them to `out`. Returns the others.
   std::vector<Outbox::Entry*> keep_fitting(Queue& queue, Queue& out) {
     std::vector<Outbox::Entry*> rest;
+    // Only the reapplier knows what becomes of the edits behind such a move.
+    bool has_open_move = false;
     for (Outbox::Entry& entry : queue) {
       const crdt::Update update = decoded(*entry.update);
-      if (!rejects(entry, update) && fits(entry, update)) {
+      if ((!has_open_move || entry.relayed) && !rejects(entry, update) && fits(entry, update)) {
         keep(out.emplace_back(entry), update);
       } else {
         rest.push_back(&entry);
-        has_misfit_ = has_misfit_ || !entry.refused;
+        const bool has_ids = options_.has_same_ids || options_.ids != nullptr;
+        has_open_move = has_open_move || (has_ids && !entry.tentative.moves.empty());
+        has_misfit_ = has_misfit_ || !entry.refused || has_open_move;
       }
     }
     return rest;
@@ -127,8 +133,13 @@ class Rebaser {
                               : minus(units_below(old_clocks_), units_below(known_));
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
+      const std::vector<crdt::Move>& moves = entry->tentative.moves;
+      if (!entry->refused && !has_reached(update, known_) &&
+          reapplier_->has_outdated_move(update, moves))
+        entry->refused = has_outdated_move_ = true;
       if (rejects(*entry, update)) {
         amounts_.reject(update, entry->tentative.totals);
+        return_to_sources(update, moves);
         reapplier_->skip(std::move(update), contents_);
         continue;
       }
@@ -139,10 +150,24 @@ class Rebaser {
                        .changes = entry->changes,
                        .tentative = reapplier_->translate(entry->tentative)});
     }
-    const crdt::IdSet lost = reapplier_->lost(minus(std::move(written), rejected_));
-    if (lost.empty()) return {};
-    return object::restorable_difference(*without(before_, lost), before_);
+    lost_ = reapplier_->lost(minus(std::move(written), rejected_));
+    if (lost_.empty()) return {};
+    return object::restorable_difference(*without(before_, lost_), before_);
   }
+
+  /// Returns the writes of `queue` inside removed elements that reapply() has not reported.
+  Changes overtaken(const Queue& queue) const {
+    // In another view, a hidden element looks removed.
+    if (view_ != old_view_ || (!options_.has_same_ids && options_.ids == nullptr)) return {};
+    const auto is_gone = [this](crdt::ID old) {
+      if (rejected_.contains(old)) return false;
+      const std::optional<crdt::ID> id = reapplier_ ? new_id(old) : old;
+      return !id || crdt::live_type_at(doc_, *id) == nullptr;
+    };
+    return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, lost_);
+  }
+
+  bool has_outdated_move() const { return has_outdated_move_; }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
   const RejectedAmounts& amounts() const { return amounts_; }
@@ -208,6 +233,20 @@ class Rebaser {
     return true;
   }
 
+  /// Lets later edits in the copies of a rejected update go to their sources.
+  void return_to_sources(const crdt::Update& update, std::span<const crdt::Move> moves) {
+    const crdt::IdSet returned = reapplier_->return_to_sources(update, moves);
+    if (returned.empty()) return;
+    for (crdt::IdSet* const units : {&rejected_, &contents_, &moved_})
+      *units = minus(std::move(*units), returned);
+    // A write beside a unit without a source, such as a format, still has its container.
+    crdt::all_parts(before_, units_of(update), [&](const crdt::UnitView* unit, const auto& part) {
+      if (unit != nullptr && is_among(unit->parent.holder, returned))
+        contents_.remove(part.client, part.clock, part.length);
+      return true;
+    });
+  }
+
   /// Whether `update` writes something, and removes one of `moved_` from a list that stays.
   bool moves_on(const crdt::Update& update) const {
     return !update.structs.empty() && overlap(update.deletes, moved_) &&
@@ -247,6 +286,9 @@ class Rebaser {
     // Edits stay in order. An import may overtake them, since other clients may have its IDs too.
     if (entry.relayed) return true;
     if (has_misfit_ || was_reapplied(update)) return false;
+    if (crdt::has_outdated_source(doc_, crdt::unapplied_moves(doc_, entry.tentative.moves),
+                                  update.deletes))
+      return false;
     // Deleting a rejected value must delete the one that it would have replaced.
     const crdt::DeleteSet deletes = minus(update.deletes, contents_);
     if (minus(deletes, rejected_) != deletes) return false;
@@ -313,7 +355,10 @@ class Rebaser {
   /// The list elements of rejected edits that also removed some. Those are back, so an edit that
   /// moves one of these again would double it.
   crdt::IdSet moved_;
+  /// The units that reapply() has found no place for.
+  crdt::IdSet lost_;
   bool has_misfit_ = false;
+  bool has_outdated_move_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
   RejectedAmounts amounts_{before_, doc_, [this](crdt::ID old) { return new_id(old); }};
@@ -336,6 +381,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.placeless = rebaser->reapply(rest, out.queue);
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
+  out.overtaken = rebaser->overtaken(queue);
+  out.has_outdated_move = rebaser->has_outdated_move();
   if (std::ranges::any_of(queue, &Outbox::Entry::refused))
     out.rejected =
         describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr);

@@ -47,11 +47,15 @@ struct Rebased {
   RejectedEdits rejected;
   /// The writes of other edits whose place is gone.
   Changes placeless;
+  /// Their further writes inside list elements that another client has moved or removed.
+  Changes overtaken;
+  /// Whether it has rejected a move whose source is gone or has changed.
+  bool has_outdated_move = false;
 };
 
 /// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits
 /// stays as it is, and any other is reapplied under new IDs. An edit that writes inside a rejected
-/// one is rejected too.
+/// one is rejected too, except that one in the copy of a rejected move goes to the source.
 Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
                const RebaseOptions& options);
 

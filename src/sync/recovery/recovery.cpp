@@ -5,6 +5,7 @@
 
 #include "access/view_mark.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/recovery/overtaken_writes.hpp"
 #include "sync/trees.hpp"
 
 namespace syncline::sync {
@@ -31,12 +32,21 @@ void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& wh
   not_taken_back_->add(entry.refused_units);
 }
 
-bool Recovery::meets_rival(const crdt::Doc& doc, const crdt::IdSet& tentative,
-                           const std::vector<bus::Part>& parts) {
-  if (has_rival_ || tentative.empty()) return has_rival_;
+bool Recovery::meets_rival(const crdt::Doc& doc, PendingEdits& edits,
+                           const std::vector<bus::Part>& parts, const crdt::StateVector& accepted) {
+  const crdt::IdSet tentative = edits.tentative();
+  const std::vector<crdt::Move> moves = edits.moves();
+  if (has_rival_ || (tentative.empty() && moves.empty())) return has_rival_;
   has_rival_ = std::ranges::any_of(parts, [&](const bus::Part& part) {
     const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
-    return update.ok() && crdt::has_rival_creation(doc, *update, tentative);
+    if (!update.ok()) return false;
+    // Until the hub's rejection, the record would be there twice.
+    const auto loses_source = [&](const crdt::Move& move) {
+      return update->deletes.contains(move.from) && !update->structs.empty() &&
+             move.to.clock >= accepted.get(move.to.client);
+    };
+    return std::ranges::any_of(moves, loses_source) ||
+           (!tentative.empty() && crdt::has_rival_creation(doc, *update, tentative));
   });
   return has_rival_;
 }
@@ -57,8 +67,7 @@ Result<void> Recovery::set_id_map(const Value& reply) {
 }
 
 Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
-                              const crdt::StateVector& hub, const crdt::IdSet& tentative,
-                              bool is_whole) {
+                              const crdt::StateVector& hub, PendingEdits& edits, bool is_whole) {
   const std::string& incarnation = answer.position.incarnation;
   const bool replaced = copy.position && copy.position->incarnation != incarnation;
   const bool has_asked =
@@ -73,7 +82,7 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
   }
   view_changed_ =
       !copy.is_empty && access::view_of_copy(hub) != access::view_of_copy(copy.doc.state_vector());
-  has_rival_ = !replaced && copy.position && meets_rival(copy.doc, tentative, answer.missing);
+  has_rival_ = !replaced && copy.position && meets_rival(copy.doc, edits, answer.missing, hub);
   if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
   return replaced || has_rival_ || view_changed_ ? Step::kAskWhole : Step::kMerge;
 }
@@ -138,7 +147,14 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
         .changes = find_unplaced(confirmed, queue, *hub)};
 
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
+  if (out.rebased.has_outdated_move && !refused_) {
+    out.why = moved_meanwhile("a move was", copy.url);
+    if (!remade_) out.verdict = Verdict::kAskHook;
+    if (!compacted_ && !view_changed_) out.cause = "refused";
+  }
   out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
+  out.losses.push_back({.why = moved_meanwhile("writes were", copy.url),
+                        .changes = std::move(out.rebased.overtaken)});
   // A hub whose log goes on has lost nothing.
   if (!answer.complete) add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
   std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });

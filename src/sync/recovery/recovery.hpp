@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bus/message.hpp"
+#include "sync/queue/pending_edits.hpp"
 #include "sync/recovery/rebase.hpp"
 #include "sync/write_rights.hpp"
 
@@ -54,10 +55,10 @@ class Recovery {
   void note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why, crdt::IdSet units);
   /// Whether rejected edits are on their way again. They are not tried a third time.
   void set_remade(bool remade) { remade_ = remade; }
-  /// Returns whether a creation among the `tentative` units of `doc` has a rival, in `parts` or
+  /// Returns whether a creation or a move among the `edits` of `doc` has a rival, in `parts` or
   /// earlier. No remote update may then be applied, since it would delete one of the two.
-  bool meets_rival(const crdt::Doc& doc, const crdt::IdSet& tentative,
-                   const std::vector<bus::Part>& parts);
+  bool meets_rival(const crdt::Doc& doc, PendingEdits& edits, const std::vector<bus::Part>& parts,
+                   const crdt::StateVector& accepted = {});
 
   bool expects_rejections() const { return refused_ || has_rival_; }
   /// Whether the hub has rejected content that it had lost. No remote update may then be applied,
@@ -79,7 +80,7 @@ class Recovery {
 
   /// `hub`: the clocks in `answer`. `is_whole`: the subscription asked for a rebuild.
   Step plan(const Copy& copy, const bus::Subscribed& answer, const crdt::StateVector& hub,
-            const crdt::IdSet& tentative, bool is_whole);
+            PendingEdits& edits, bool is_whole);
   /// Returns the hub's clocks in the old IDs if the coming rebase merges concurrent edits that the
   /// conflict hook has not seen, and otherwise null.
   const crdt::StateVector* clocks_to_weigh(const crdt::StateVector& hub) const;
