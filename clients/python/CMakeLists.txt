@@ -33,6 +33,7 @@ set(hot_sources
   native/lock.cpp
   native/log_queue.cpp
   native/place.cpp
+  native/popped.cpp
   native/session.cpp)
 set(warm_sources
   native/bind_collections.cpp

@@ -1,9 +1,10 @@
-// Binds Counter, Set, OrderedList and UndoHistory.
+// Binds Counter, Set, OrderedList, Tree and UndoHistory.
 #include "arguments.hpp"
 #include "part.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/ordered_list.hpp"
 #include "syncline/set.hpp"
+#include "syncline/tree.hpp"
 #include "syncline/undo_history.hpp"
 
 namespace syncline::python {
@@ -70,6 +71,55 @@ void bind_ordered_list(nb::module_& module) {
           kAny, kGiven);
 }
 
+Tree::Parent parent_of(nb::handle parent) {
+  return parent.is_none() ? Tree::Parent() : text_of(parent, "parent");
+}
+
+void bind_tree(nb::module_& module) {
+  using Nodes = Part<Tree>;
+  const auto of_node = [](auto look) {
+    return [look](const Nodes& part, nb::handle id) {
+      return part.read(
+          [&](const Tree& tree) { return std::invoke(look, tree, text_of(id, "id")); });
+    };
+  };
+  collection<Tree>(module, "Tree")
+      .def("size", reading<Tree>(&Tree::size))
+      .def("contains", of_node(&Tree::contains), kAny)
+      .def("index_of", of_node(&Tree::index_of), kAny)
+      .def("parent", of_node([](const Tree& tree, std::string_view id) {
+             const std::optional<std::string> parent = tree.parent(id);
+             return parent ? Value(*parent) : Value();
+           }),
+           kAny)
+      .def(
+          "children",
+          [](const Nodes& part, nb::handle parent) {
+            return part.read([&](const Tree& tree) { return tree.children(parent_of(parent)); });
+          },
+          kAny)
+      .def(
+          "insert",
+          [](const Nodes& part, nb::handle parent, std::optional<std::size_t> index,
+             nb::handle given) {
+            const Value value = from_python(given);
+            std::string id;
+            part.write([&](const Tree& tree) {
+              id = index ? tree.insert(parent_of(parent), *index, value)
+                         : tree.push_back(parent_of(parent), value);
+            });
+            return id;
+          },
+          kAny, kAny, kAny)
+      .def(
+          "move",
+          [](const Nodes& part, nb::handle id, nb::handle parent, std::size_t index) {
+            part.write(
+                [&](const Tree& tree) { tree.move(text_of(id, "id"), parent_of(parent), index); });
+          },
+          kAny, kAny, kGiven);
+}
+
 void bind_undo(nb::module_& module) {
   using History = Guarded<UndoHistory>;
   const auto calling = [](auto method) {
@@ -110,6 +160,7 @@ void bind_collections(nb::module_& module) {
   bind_counter(module);
   bind_set(module);
   bind_ordered_list(module);
+  bind_tree(module);
   bind_undo(module);
 }
 

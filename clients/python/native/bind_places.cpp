@@ -1,6 +1,7 @@
 // Binds Place: the reads and writes from which SharedDict and SharedList are made.
 #include "bindings.hpp"
 #include "edits.hpp"
+#include "popped.hpp"
 
 namespace syncline::python {
 namespace {
@@ -43,13 +44,16 @@ bool contains(Place& place, nb::handle key) {
   return step && place.has(*std::move(step));
 }
 
-/// Returns a plain copy of a member or element.
+/// Returns a plain copy of a member or element, which is about to be popped.
 nb::object copy_item(Place& place, nb::handle key) {
   const Session::Entry entry(place.session());
-  std::optional<Step> step = step_to_read(place, key);
-  const std::optional<Value> found = step ? place.copy(*std::move(step)) : std::nullopt;
+  const std::optional<Step> step = step_to_read(place, key);
+  const std::optional<Value> found = step ? place.copy(*step) : std::nullopt;
   if (!found) throw_key_error(key);
-  return to_python(*found);
+  nb::object copy = to_python(*found);
+  if (found->is_object() || found->is_array())
+    if (content::SharedSource source = place.source(*step)) note_popped(copy, std::move(source));
+  return copy;
 }
 
 nb::list all_values(Place& place) {
@@ -114,6 +118,8 @@ void replace_item(Place& place, nb::handle key, nb::handle value) {
   assign(place, step_in(place, key), value, true);
 }
 
+void remove_keys(Place& dict, const std::vector<std::string>& keys) { remove(dict, keys); }
+
 void rearrange_list(Place& list, const std::vector<std::ptrdiff_t>& sources, nb::handle values) {
   rearrange(list, sources, values);
 }
@@ -137,6 +143,7 @@ void bind_places(nb::module_& module) {
       .def("insert", editing(insert))
       .def("erase", editing(erase))
       .def("rearrange", editing(rearrange_list))
+      .def("remove", editing(remove_keys))
       .def("delete", delete_item, kAny)
       .def("clear", clear)
       .def("observe", observe);

@@ -7,6 +7,7 @@
 #include "classes.hpp"
 #include "encoding/tuning.hpp"
 #include "place.hpp"
+#include "popped.hpp"
 #include "tuning.hpp"
 
 namespace syncline::python {
@@ -25,7 +26,8 @@ nb::object number_to_python(double number) {
 /// Copies one Python object, and knows where in it it is.
 class Reader {
  public:
-  explicit Reader(std::vector<Occurrence>* views) : views_(views) {}
+  Reader(std::vector<Occurrence>* views, std::vector<content::SourceAt>* sources)
+      : views_(views), sources_(sources) {}
 
   Value read(nb::handle handle) {
     PyObject* const object = handle.ptr();
@@ -90,10 +92,15 @@ class Reader {
     return number;
   }
 
+  void add_source(content::SharedSource source) const {
+    if (source) sources_->push_back({path(), std::move(source)});
+  }
+
   Value read_view(nb::handle view) const {
     const std::shared_ptr<Place> place = Place::of(view);
     if (views_ != nullptr) views_->push_back({path(), place});
     const Session::Entry entry(place->session());
+    if (sources_ != nullptr) add_source(place->source());
     return place->value();
   }
 
@@ -104,6 +111,7 @@ class Reader {
     if (levels_.size() >= std::size_t{encoding::kMaxDepth})
       throw Error(Code::kTooLarge,
                   "the value nests deeper than " + std::to_string(encoding::kMaxDepth) + " levels");
+    if (sources_ != nullptr) add_source(source_of_popped(original));
     levels_.push_back({original.ptr()});
     Value value =
         PyDict_Check(container.ptr()) ? read_dict(container.ptr()) : read_sequence(container.ptr());
@@ -142,6 +150,7 @@ class Reader {
   }
 
   std::vector<Occurrence>* const views_;
+  std::vector<content::SourceAt>* const sources_;
   std::vector<Level> levels_;
   std::size_t count_ = 0;
 };
@@ -182,8 +191,9 @@ nb::object to_python(const Value& value) {
   return nb::none();
 }
 
-Value from_python(nb::handle object, std::vector<Occurrence>* views) {
-  return Reader(views).read(object);
+Value from_python(nb::handle object, std::vector<Occurrence>* views,
+                  std::vector<content::SourceAt>* sources) {
+  return Reader(views, sources).read(object);
 }
 
 std::string_view text_of(nb::handle object, const char* name) {

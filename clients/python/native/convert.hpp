@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "content/source.hpp"
 #include "gil.hpp"
 #include "syncline/value.hpp"
 
@@ -23,9 +24,11 @@ struct Occurrence {
 nb::object to_python(const Value& value);
 nb::object string_to_python(std::string_view text);
 
-/// Copies `object`, and adds the views in it to `views`. Throws TypeError; ValueError for NaN, an
+/// Copies `object`, and adds the views in it to `views`, and where they and popped values were
+/// stored to `sources`. Throws TypeError; ValueError for NaN, an
 /// infinity, a lone surrogate or a cycle; OverflowError; kTooLarge.
-Value from_python(nb::handle object, std::vector<Occurrence>* views = nullptr);
+Value from_python(nb::handle object, std::vector<Occurrence>* views = nullptr,
+                  std::vector<content::SourceAt>* sources = nullptr);
 
 /// Returns the UTF-8 of a str, which lives as long as `object`. `name` is for the TypeError.
 std::string_view text_of(nb::handle object, const char* name);

@@ -10,7 +10,6 @@
 namespace syncline::python {
 namespace {
 
-using content::Tree;
 using crdt::TypeKind;
 using ElementIds = std::vector<std::optional<crdt::ID>>;
 
@@ -18,7 +17,7 @@ using ElementIds = std::vector<std::optional<crdt::ID>>;
 struct Incoming {
   static Incoming of(nb::handle object) {
     Incoming incoming;
-    incoming.value = from_python(object, &incoming.views);
+    incoming.value = from_python(object, &incoming.views, &incoming.sources);
     return incoming;
   }
   /// Returns the view that is the whole value, or null.
@@ -29,10 +28,14 @@ struct Incoming {
   std::vector<Incoming> parts() && {
     std::vector<Incoming> split;
     auto view = views.begin();
+    auto source = std::ranges::find_if(sources, [](const auto& one) { return !one.path.empty(); });
     const auto add = [&](const Step& step, Value& part) {
-      split.push_back({std::move(part), {}});
+      split.push_back({std::move(part), {}, {}});
       for (; view != views.end() && view->path.front() == step; ++view)
         split.back().views.push_back({{view->path.begin() + 1, view->path.end()}, view->place});
+      for (; source != sources.end() && source->path.front() == step; ++source)
+        split.back().sources.push_back(
+            {{source->path.begin() + 1, source->path.end()}, source->source});
     };
     if (value.is_array()) {
       for (Value& item : value.items()) add(split.size(), item);
@@ -45,6 +48,7 @@ struct Incoming {
   Value value;
   /// In the order of the value's parts.
   std::vector<Occurrence> views;
+  std::vector<content::SourceAt> sources;
 };
 
 Path joined(Path path, const Path& rest) {
@@ -64,12 +68,13 @@ class Rehoming {
   void displace(const std::shared_ptr<Place>& place) {
     if (const auto moves = destinations_.find(place.get()); moves != destinations_.end())
       return move({place, nullptr, moves->second});
-    leaving_.emplace_back(place, std::make_shared<const Value>(place->value()));
+    leaving_.push_back({place, std::make_shared<const Value>(place->value()), place->source()});
     for (const auto& [step, child] : place->children()) displace(child);
   }
 
   void apply(Place& container) {
-    for (auto& [place, content] : leaving_) place->detach(std::move(content));
+    for (auto& [place, content, source] : leaving_)
+      place->detach(std::move(content), std::move(source));
     for (const Move& moved : moving_) moved.place->detach(nullptr);
     for (const Move& moved : moving_) {
       std::shared_ptr<Place> at = moved.from ? moved.from : container.shared_from_this();
@@ -80,6 +85,11 @@ class Rehoming {
   }
 
  private:
+  struct Leaving {
+    std::shared_ptr<Place> place;
+    std::shared_ptr<const Value> content;
+    content::SharedSource source;
+  };
   struct Move {
     std::shared_ptr<Place> place;
     /// Where `path` starts; null for the written container.
@@ -93,7 +103,7 @@ class Rehoming {
   }
 
   std::map<const Place*, Path> destinations_;
-  std::vector<std::pair<std::shared_ptr<Place>, std::shared_ptr<const Value>>> leaving_;
+  std::vector<Leaving> leaving_;
   /// Parents come first.
   std::vector<Move> moving_;
 };
@@ -156,7 +166,7 @@ void assign(Place& container, const Step& step, Incoming incoming, bool is_whole
   const Value& value = incoming.value;
   const std::shared_ptr<Place> old = container.find_child(step);
   if (!old && !is_whole && !value.is_object() && !value.is_array()) {
-    return write(container, step, [&](Tree& tree, const Path& at) -> Result<void> {
+    return write(container, step, [&](content::Tree& tree, const Path& at) -> Result<void> {
       SYNCLINE_TRY(live.check_size(tree, at, value));
       return tree.set(at, value);
     });
@@ -165,13 +175,14 @@ void assign(Place& container, const Step& step, Incoming incoming, bool is_whole
   if (old && old.get() == incoming.whole() && !is_whole) return;
 
   const ElementIds ids = old && !is_whole ? ids_of_views(*old, incoming) : ElementIds();
-  content::AssignOptions options{.is_same_record = !ids.empty(), .element_ids = ids};
+  content::AssignOptions options{
+      .is_same_record = !ids.empty(), .element_ids = ids, .sources = incoming.sources};
   if (is_whole || would_confuse_records(container, step, incoming))
     options.grain = content::Grain::kReplace;
   for (Occurrence& view : incoming.views) view.path.insert(view.path.begin(), step);
   Rehoming rehoming(incoming.views);
   if (old) rehoming.displace(old);
-  write(container, step, [&](Tree& tree, const Path& at) {
+  write(container, step, [&](content::Tree& tree, const Path& at) {
     return live.assign(tree, {}, at, value, options, nullptr);
   });
   rehoming.apply(container);
@@ -191,6 +202,7 @@ void rearrange(Place& list, std::span<const std::ptrdiff_t> sources, std::vector
   Value wanted = Value::Array(sources.size());
   ElementIds ids(sources.size());
   std::vector<Occurrence> kept;
+  std::vector<content::SourceAt> copied;
   std::vector<bool> is_used(old.size());
   const auto keep = [&](std::size_t from, std::size_t to) {
     is_used[from] = true;
@@ -213,6 +225,7 @@ void rearrange(Place& list, std::span<const std::ptrdiff_t> sources, std::vector
     if (from != indexes.end() && !is_used[from->second]) keep(from->second, to);
     for (const Occurrence& view : next->views)
       kept.push_back({joined({to}, view.path), view.place});
+    for (const auto& [path, source] : next->sources) copied.push_back({joined({to}, path), source});
     wanted.items()[to] = std::move(next++->value);
   }
   // Without an element that stays, a short list of numbers is one value, like a position.
@@ -220,9 +233,11 @@ void rearrange(Place& list, std::span<const std::ptrdiff_t> sources, std::vector
 
   Rehoming rehoming(kept);
   for (const auto& [step, child] : held) rehoming.displace(child);
-  const content::AssignOptions options{
-      .shape = &detail::Shape::container(), .is_same_record = true, .element_ids = ids};
-  write(list, [&](Tree& tree, const Path& at) {
+  const content::AssignOptions options{.shape = &detail::Shape::container(),
+                                       .is_same_record = true,
+                                       .element_ids = ids,
+                                       .sources = copied};
+  write(list, [&](content::Tree& tree, const Path& at) {
     return list.document()->live().assign(tree, {}, at, wanted, options, nullptr);
   });
   rehoming.apply(list);
@@ -269,26 +284,25 @@ void remove(Place& dict, std::span<const std::string> keys) {
     for (const Step key : keys) {
       Rehoming rehoming;
       if (const std::shared_ptr<Place> old = dict.find_child(key)) rehoming.displace(old);
-      write(dict, key, [](Tree& tree, const Path& at) { return tree.remove(at); });
+      write(dict, key, [](content::Tree& tree, const Path& at) { return tree.remove(at); });
       rehoming.apply(dict);
     }
   });
 }
 
 void insert(Place& list, std::size_t index, nb::handle values) {
-  Incoming incoming = Incoming::of(values);
-  const Value::Array& items = incoming.value.items();
+  std::vector<Incoming> items = Incoming::of(values).parts();
   list.target();
   index = std::min(index, list.size());
   if (shifts_views(list)) {
     const std::vector<std::ptrdiff_t> sources = splice_sources(list, index, 0, items.size());
-    return rearrange(list, sources, std::move(incoming).parts());
+    return rearrange(list, sources, std::move(items));
   }
   const auto insert_all = [&] {
-    for (const Value& item : items) {
-      write(list, [&](Tree& tree, const Path& at) -> Result<void> {
-        SYNCLINE_TRY(list.document()->live().check_size(tree, at, item));
-        return tree.insert(at, index++, item);
+    for (const Incoming& item : items) {
+      write(list, [&](content::Tree& tree, const Path& at) -> Result<void> {
+        SYNCLINE_TRY(list.document()->live().check_size(tree, at, item.value));
+        return tree.insert(at, index++, item.value, item.sources);
       });
     }
   };
@@ -302,7 +316,7 @@ void erase(Place& list, std::size_t index, std::size_t count) {
   Rehoming rehoming;
   for (std::size_t i = index; i < index + count && list.has_children(); ++i)
     if (const std::shared_ptr<Place> old = list.find_child(i)) rehoming.displace(old);
-  write(list, [&](Tree& tree, const Path& at) { return tree.erase(at, index, count); });
+  write(list, [&](content::Tree& tree, const Path& at) { return tree.erase(at, index, count); });
   rehoming.apply(list);
 }
 

@@ -30,6 +30,12 @@ const Value* part_of(const Value& container, const Step& step) {
   return index < container.items().size() ? &container.items()[index] : nullptr;
 }
 
+content::SharedSource source_at(const detail::Target& target) {
+  return object::read_at(target, [&](const content::Tree& tree, const Path& path) {
+    return tree.source_at(path, &target.object->move_log());
+  });
+}
+
 }  // namespace
 
 std::shared_ptr<Place> Place::root(const std::shared_ptr<Document>& document, std::string_view name,
@@ -128,6 +134,16 @@ std::optional<Value> Place::copy(Step step) {
 
 bool Place::has(Step step) { return static_cast<bool>(sight(std::move(step))); }
 
+content::SharedSource Place::source() {
+  if (is_in_tree_) return is_attached() ? source_at(target_) : nullptr;
+  const auto& [path, whole] = detached_source_;
+  return whole && !path.empty() ? content::part_of(*whole, path) : whole;
+}
+
+content::SharedSource Place::source(Step step) {
+  return is_in_tree_ ? below(std::move(step), source_at) : nullptr;
+}
+
 nb::object Place::get(Step step) {
   const Sighting found = sight(step);
   if (!found) return {};
@@ -137,7 +153,9 @@ nb::object Place::get(Step step) {
   if (is_in_tree_) return child(step)->view();
   const auto part = std::make_shared<Place>(document_, is_list);
   part->target_.path = target_.path;
-  part->target_.path.push_back(std::move(step));
+  part->target_.path.push_back(step);
+  part->detached_source_ = detached_source_;
+  part->detached_source_.path.push_back(std::move(step));
   part->detached_ = {detached_, found.plain};
   return part->view();
 }
@@ -182,6 +200,7 @@ void Place::link(std::shared_ptr<Place> parent, Key key) {
   key_ = std::move(key);
   is_in_tree_ = true;
   detached_ = nullptr;
+  detached_source_ = {};
 }
 
 void Place::unlink() {
@@ -244,7 +263,7 @@ std::shared_ptr<Place> Place::child(const Step& step, std::shared_ptr<Place> unl
   return made;
 }
 
-void Place::detach(std::shared_ptr<const Value> content) {
+void Place::detach(std::shared_ptr<const Value> content, content::SharedSource source) {
   if (parent_ && document_->may_roll_back())
     document_->on_roll_back(
         [self = shared_from_this(), parent = parent_, key = key_, target = target_] {
@@ -253,6 +272,7 @@ void Place::detach(std::shared_ptr<const Value> content) {
         });
   unlink();
   detached_ = std::move(content);
+  detached_source_ = {{}, std::move(source)};
 }
 
 }  // namespace syncline::python

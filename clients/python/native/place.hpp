@@ -55,6 +55,9 @@ class Place : public std::enable_shared_from_this<Place> {
   /// Returns a copy of a member or element, if there is one.
   std::optional<Value> copy(Step step);
   bool has(Step step);
+  /// Returns the source for a copy of it, or of a member or element. Null if it needs none.
+  content::SharedSource source();
+  content::SharedSource source(Step step);
 
   // ---- writing ----
 
@@ -88,7 +91,7 @@ class Place : public std::enable_shared_from_this<Place> {
   std::shared_ptr<Place> child(const Step& step, std::shared_ptr<Place> unlinked = nullptr);
   /// Takes it out of the tree. It then shows `content`, or counts as removed if that is null. A
   /// rollback puts it back.
-  void detach(std::shared_ptr<const Value> content);
+  void detach(std::shared_ptr<const Value> content, content::SharedSource source = nullptr);
 
  private:
   /// A member's name, an index in a plain list, or the ID of a shared list's element.
@@ -116,6 +119,8 @@ class Place : public std::enable_shared_from_this<Place> {
   bool is_plain_ = false;
   bool is_in_tree_ = false;
   std::shared_ptr<const Value> detached_;
+  /// `detached_` with its kinds is at `path` in `source`, if that is known.
+  content::SourceAt detached_source_;
   std::shared_ptr<Place> parent_;
   Key key_;
   std::map<Key, Place*> children_;

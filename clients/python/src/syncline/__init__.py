@@ -8,7 +8,7 @@ with syncline.Syncer(hub="ws://127.0.0.1:4455", identity="hyperty://example.org/
 
 from . import _native
 from ._async_syncer import AsyncSyncer
-from ._collections import Counter, OrderedList, SharedSet
+from ._collections import Counter, OrderedList, SharedSet, Tree
 from ._conflicts import Conflict, Resolution
 from ._containers import Container as _Container
 from ._containers import SharedDict, SharedList
@@ -109,6 +109,7 @@ __all__ = [
     "TimedOutError",
     "TooFastError",
     "TooLargeError",
+    "Tree",
     "UnauthenticatedError",
     "UnavailableError",
     "UndoHistory",

@@ -1,14 +1,17 @@
-"""Counter, SharedSet and OrderedList: members whose concurrent changes all count.
+"""Counter, SharedSet, OrderedList and Tree: members whose concurrent changes all count.
 
 Each is stored as an ordinary map, in the form that the C++ client uses, and creates it when needed.
 """
 
+import contextlib
 import operator
+import sys
 from collections.abc import Iterable, Iterator, MutableSet
 from typing import Any, SupportsIndex
 
 from . import _native
 from ._containers import SharedDict
+from ._errors import NotFoundError
 from ._no_mapping import NoMapping
 
 
@@ -126,3 +129,109 @@ class OrderedList(NoMapping):
 
     def __repr__(self) -> str:
         return f"<OrderedList {self.to_py()}>"
+
+
+class Tree(NoMapping):
+    """The member `key` as nodes that keep their concurrent edits when they move.
+
+    A parent is a node's ID, or None for the top level. `tree[id]` returns a node's live value.
+    An unknown ID raises KeyError, and an index past the end IndexError.
+    """
+
+    def __init__(self, parent: SharedDict, key: str) -> None:
+        self._tree = _native.Tree(_native.node_in(parent._place, key))
+        self._parent = parent
+        self._key = key
+        self._lock = parent._dispatcher.session
+
+    def children(self, parent: str | None = None) -> list[str]:
+        """Returns the IDs in order."""
+        with self._lock:
+            return self._tree.children(self._known_parent(parent))
+
+    def parent(self, node: str) -> str | None:
+        with self._lock:
+            return self._tree.parent(self._known(node))
+
+    def index(self, node: str) -> int:
+        """Returns a node's index among its siblings."""
+        with self._lock:
+            return self._tree.index_of(self._known(node))
+
+    def append(self, parent: str | None, value: Any) -> str:
+        """Returns the new node's ID."""
+        with self._lock:
+            return self._tree.insert(self._known_parent(parent), None, value)
+
+    def insert(self, parent: str | None, index: SupportsIndex, value: Any) -> str:
+        """Inserts before `index` of the children, and returns the new node's ID."""
+        with self._lock, _as_index_error():
+            return self._tree.insert(self._known_parent(parent), _unsigned(index), value)
+
+    def move(self, node: str, parent: str | None, index: SupportsIndex) -> None:
+        """Makes a node, with all below it, the child of `parent` at `index`.
+
+        Raises ConflictError with the reason "cycle" if `parent` is the node or lies below it.
+        """
+        with self._lock, _as_index_error():
+            self._tree.move(self._known(node), self._known_parent(parent), _unsigned(index))
+
+    def _known(self, node: str) -> str:
+        if node not in self:
+            raise KeyError(node)
+        return node
+
+    def _known_parent(self, parent: str | None) -> str | None:
+        return None if parent is None else self._known(parent)
+
+    def __contains__(self, node: object) -> bool:
+        return isinstance(node, str) and self._tree.contains(node)
+
+    def __getitem__(self, node: str) -> Any:
+        with self._lock:
+            name = self._known(node)
+            return self._parent[self._key][name]["value"]
+
+    def __setitem__(self, node: str, value: Any) -> None:
+        with self._lock:
+            name = self._known(node)
+            self._parent[self._key][name]["value"] = value
+
+    def __delitem__(self, node: str) -> None:
+        """Removes a node with all below it."""
+        with self._lock:
+            names = [self._known(node)]
+            for name in names:
+                names.extend(self._tree.children(name))
+            self._parent[self._key]._place.remove(names)
+
+    def __iter__(self) -> Iterator[str]:
+        """Yields the IDs of all nodes, each before its children."""
+        with self._lock:
+            names, waiting = [], self._tree.children(None)[::-1]
+            while waiting:
+                names.append(waiting.pop())
+                waiting.extend(reversed(self._tree.children(names[-1])))
+            return iter(names)
+
+    def __len__(self) -> int:
+        return self._tree.size()
+
+    def __repr__(self) -> str:
+        return f"<Tree of {len(self)} nodes>"
+
+
+def _unsigned(index: SupportsIndex) -> int:
+    if not 0 <= (number := operator.index(index)) <= sys.maxsize:
+        raise IndexError(f"index {number} is out of range for a tree")
+    return number
+
+
+@contextlib.contextmanager
+def _as_index_error() -> Iterator[None]:
+    try:
+        yield
+    except NotFoundError as error:
+        if error.reason == "removed":
+            raise
+        raise IndexError(str(error)) from None

@@ -322,12 +322,12 @@ class SharedList(Container, MutableSequence[Any]):
             self._place.delete(self.index(value))
 
     def reverse(self) -> None:
-        """Reverses the list. Concurrent edits inside the elements that move are lost."""
+        """Reverses the list, as moves of its elements."""
         with self._dispatcher.session:
             self._place.rearrange(list(reversed(range(len(self)))), [])
 
     def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
-        """Sorts by moving as few elements as possible. Concurrent edits inside those are lost."""
+        """Sorts by moving as few elements as possible."""
         with self._dispatcher.session:
             keys = self.to_py() if key is None else [key(element) for element in self]
             if len(keys) != len(self):
