@@ -309,7 +309,13 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),
       ignores: (transaction) => this.replica.ignores(transaction),
-      captured: (update, viaView, clients, isUndo) => this.replica.captured(update, clients, viaView ? this.tree!.edits.take() : undefined, isUndo),
+      captured: (update, clients, transaction) =>
+        this.replica.captured(update, {
+          clients,
+          wholes: transaction ? undefined : this.tree!.edits.take(),
+          knowsMoves: !transaction || transaction === this.viewed,
+          isUndo: transaction && transaction.origin instanceof Y.UndoManager,
+        }),
     });
     if (this.reporting) this.reportChanges();
     this.presence = new Presence(doc, presence, (awareness) => {

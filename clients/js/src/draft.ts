@@ -2,6 +2,7 @@
 // ends Yjs has told nobody, and has neither merged nor collected anything
 // (docs/internals/decisions/0019-javascript-checks-whole-transactions.md).
 import * as Y from "yjs";
+import { MoveLog } from "./moves/move_log.js";
 import { clientsOf } from "./single_writes.js";
 import { Marks } from "./tentative/marks.js";
 
@@ -42,6 +43,7 @@ export class Draft {
       if (first === 0) store.clients.delete(client);
     }
     Marks.of(transaction.doc).rolledBack();
+    MoveLog.of(transaction.doc).rolledBack();
     // These ids will be used again, so nothing may name them: no type that the caller still holds, nothing that was undone.
     for (const { content } of this.made) {
       if (content instanceof Y.ContentType) Object.assign(content.type, content.type._copy());

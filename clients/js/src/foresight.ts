@@ -5,8 +5,10 @@ import type { Json } from "./codec.js";
 import { parentOf } from "./draft.js";
 import type { Draft } from "./draft.js";
 import { SynclineError } from "./error.js";
+import { MoveLog } from "./moves/move_log.js";
 import { ANONYMOUS, Rules } from "./rules.js";
 import type { Action, Known, Place, Writer } from "./rules.js";
+import { structsIn, unitsIn } from "./updates.js";
 
 interface Touch {
   place: Place;
@@ -32,8 +34,9 @@ export class Foresight {
     this.rules = access !== null && typeof access === "object" ? new Rules(access, writer) : null;
   }
 
-  noteAuthor(update: Uint8Array, by: string): void {
-    if (!this.rules || !by) return;
+  /** The elements that an update has moved keep their creators, whom only the hub knows. */
+  noteAuthor(update: Uint8Array, by: string, doc: Y.Doc): void {
+    if (!this.rules || !by || removesElement(update, doc)) return;
     const ids = Y.parseUpdateMeta(update);
     for (const [client, to] of ids.to) {
       const last = this.authors.get(client);
@@ -108,7 +111,9 @@ export class Foresight {
   /** The removal of an item that stood in what was removed or replaced, where the room asks about it. */
   private takenAlong(item: Y.Item, draft: Draft): Touch | null {
     if (draft.made.has(item) || inText(item)) return null;
-    const top = this.touch(wayTo(item).find(({ deleted }) => deleted)!, draft);
+    const outermost = wayTo(item).find(({ deleted }) => deleted)!;
+    if (MoveLog.of(parentOf(item).doc!).isReordered(outermost)) return null;
+    const top = this.touch(outermost, draft);
     const place = this.placeOf(item);
     if (!top || !this.rules?.looksBelow(above(place))) return null;
     return { place, action: "remove", removed: top.action === "remove" ? top.place.steps.length : -1 };
@@ -124,6 +129,10 @@ export class Foresight {
     const run = this.authors.get(client);
     return run && run.from <= clock && clock < run.to ? run.by === this.identity : null;
   }
+}
+
+function removesElement(update: Uint8Array, doc: Y.Doc): boolean {
+  return unitsIn(Y.decodeUpdate(update).ds).some((units) => structsIn(doc, units).some((struct) => struct instanceof Y.Item && struct.parent instanceof Y.Array));
 }
 
 /** From what stands in a root down to the item. */

@@ -31,8 +31,8 @@ export interface UpdateSink {
   transacted(transaction: Y.Transaction): void;
   /** Whether a transaction stays local. Asked before its observers run. */
   ignores(transaction: Y.Transaction): boolean;
-  /** `clients`: the client IDs of the update's structs. */
-  captured(update: Uint8Array, viaView: boolean, clients: number[], isUndo?: boolean): void;
+  /** `clients`: the client IDs of the update's structs. Without a `transaction`, it has the view writes of a turn. */
+  captured(update: Uint8Array, clients: number[], transaction?: Y.Transaction): void;
 }
 
 /** The view writes of one turn: the clocks before them, and their deletions. */
@@ -112,7 +112,7 @@ export class LocalUpdates {
     if (quiet) this.hot.adoptMaps(tails);
     const deletions = batch.deletions.clients.size > 0 ? Y.mergeDeleteSets([batch.deletions, overwritten]) : overwritten;
     const update = updateOfTails(tails, deletions);
-    if (update) this.sink.captured(update, true, tails.map(({ client }) => client));
+    if (update) this.sink.captured(update, tails.map(({ client }) => client));
   };
 
   stop(): void {
@@ -168,7 +168,7 @@ export class LocalUpdates {
     if (!update) return;
     // An observer started this transaction, possibly after a view write, which must leave first.
     if (transaction !== this.doc._transactionCleanups[0]) this.seal();
-    this.sink.captured(update, false, tails.map(({ client }) => client), transaction.origin instanceof Y.UndoManager);
+    this.sink.captured(update, tails.map(({ client }) => client), transaction);
   };
 }
 

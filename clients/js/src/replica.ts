@@ -14,10 +14,12 @@ import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
+import { movedMeanwhile, overtakenBy } from "./moves/overtaken.js";
+import { editOf } from "./queue/capture.js";
+import type { Capture } from "./queue/capture.js";
 import { Outbox } from "./queue/outbox.js";
 import { beyond, deletedAlone, deletionOf, hasMore, incarnationOf, takesAway } from "./queue/queue.js";
 import type { Edit, Queued } from "./queue/queue.js";
-import type { Whole } from "./queue/wholes.js";
 import type { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
@@ -30,7 +32,7 @@ import { Selection } from "./selection.js";
 import { takeIn } from "./storage/intake.js";
 import type { Journal, StoredCopy } from "./storage/journal.js";
 import { successorsOf } from "./successors.js";
-import { creationsIn, Marks } from "./tentative/marks.js";
+import { creationsIn } from "./tentative/marks.js";
 import { losingReplacements } from "./tentative/rivals.js";
 import type { Trace } from "./trace.js";
 import { deleteUnits, documentOf, idsOf, tidiesUp, unitsIn, without } from "./updates.js";
@@ -323,18 +325,15 @@ export class Replica {
     return transaction.origin instanceof Remote || (this.applying && !this.mayWrite && tidiesUp(transaction));
   }
 
-  /** `wholes` is given if `update` has the view writes of a turn. */
-  captured(update: Uint8Array, clients: number[], wholes?: Whole[], isUndo?: boolean): void {
+  captured(update: Uint8Array, capture: Capture): void {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
-    if (this.position && isOfAnother(clients, this.url, this.position.incarnation)) return this.recreated();
-    const hot = HotKeys.of(this.doc);
-    const relayed = clients.some((client) => !hot.owns(client));
-    if (!relayed) this.rights.foresight.noteAuthor(update, this.wire.identity);
-    const marks = Marks.of(this.doc).take(update);
-    const viaView = wholes !== undefined;
-    this.enqueue({ update: viaView ? update : unmarked(update), marks, wholes, relayed, viaView, restores: false, isUndo, unaware: this.recovery.hidesEdits });
+    if (this.position && isOfAnother(capture.clients, this.url, this.position.incarnation)) return this.recreated();
+    const edit = editOf(update, this.doc, capture, this.selection.view !== "");
+    if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
+    edit.unaware = this.recovery.hidesEdits;
+    this.enqueue(edit);
   }
 
   private enqueue(edit: Edit): void {
@@ -437,6 +436,7 @@ export class Replica {
       return this.rebuild({ wait: false });
     } else {
       this.apply(message.parts);
+      this.reportRefusals();
     }
     this.advance(message.seq);
     // The position may include a queued edit whose acknowledgement is still to come.
@@ -470,7 +470,7 @@ export class Replica {
     for (const { by, update } of parts) {
       this.trace("bus", "syncer", "post report change", by);
       this.trace("syncer", "object", "change", by);
-      this.rights.foresight.noteAuthor(update, by);
+      this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
       this.applyRemote([content], by);
@@ -484,6 +484,8 @@ export class Replica {
       this.recovery.confirmed.add(update);
       if (this.selection.view) outbox.noteArrival(update);
     }
+    const overtaken = overtakenBy(updates, outbox.items, doc);
+    if (overtaken.length > 0) this.notices.add(movedMeanwhile("writes were", this.url), [], overtaken);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {

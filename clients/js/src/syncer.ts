@@ -448,6 +448,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       get wholeUpdates() {
         return link.features.includes("whole");
       },
+      get moves() {
+        return link.features.includes("moves");
+      },
       get tentative() {
         return link.features.includes("tentative");
       },

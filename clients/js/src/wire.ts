@@ -15,6 +15,8 @@ export interface Wire {
   readonly tentative: boolean;
   /** Whether the hub accepts `whole_update`. */
   readonly wholeUpdates: boolean;
+  /** Whether the hub checks the moves that an update declares. */
+  readonly moves: boolean;
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;

@@ -3,12 +3,15 @@ import * as Y from "yjs";
 import { isText, units } from "../difference.js";
 import { convert, isContainer, isPlain, plain, toPlain, unshareable } from "../json.js";
 import type { Conversion } from "../json.js";
+import { recordKey, RecordsByKey } from "../moves/record_keys.js";
 import type { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import type { ViewNode } from "../view/node.js";
-import { equal, isScalar } from "./content.js";
+import { readings } from "../view/readings.js";
+import { equal, isScalar, sameKey } from "./content.js";
 import { contentOfTyped, fromTyped, isTyped } from "./typed.js";
 import type { TypedForm } from "./typed.js";
+import { wordEdits } from "./words.js";
 
 /** How many siblings show the kinds of a new value. */
 export const SIBLINGS_MAX = 8;
@@ -82,6 +85,14 @@ export function textOf(delta: unknown[]): Y.Text {
 export class Kinds {
   /** The views that will contain the values, and the containers that are being converted. */
   readonly ancestors: Set<object>;
+  /** The list elements that were copied, each with its copy or that one's ID. */
+  readonly copies: [source: Y.ID, copy: Y.ID | Y.AbstractType<unknown>][] = [];
+  /** The new records that have a key, but no source. */
+  readonly fresh: object[] = [];
+  /** Finds the removed record that has the key of a new one. */
+  recordFor: ((given: object) => ViewNode | undefined) | null = null;
+  /** The list element whose copy is being made. */
+  private outer: Y.AbstractType<unknown> | null = null;
 
   constructor(private readonly holder: ViewNode) {
     this.ancestors = new Set(holder.lineage());
@@ -98,9 +109,10 @@ export class Kinds {
     if (typeof given === "string") return isText(siblings.find((each) => typeof each === "string" || isText(each))) ? new Y.Text(given) : given;
     if (!isContainer(given)) return convert(this.holder.tree.takePreserved(given), at, { ancestors: this.ancestors, part: this.part });
     if (isTypedOver(given, siblings[0])) return fromTyped(given, at);
-    const node = nodeOf(given);
-    // A view brings its own kinds.
-    if (node) return node.lastType ? this.parts(given, at, (value, _, path) => this.convert(value, path)) : this.plain(given, at);
+    // A view brings its own kinds, and so does a value that stands for one.
+    const source = this.sourceOf(given);
+    if (source) return this.copy(given, at, source);
+    if (this.recordFor && recordKey(given) !== undefined) this.fresh.push(given);
 
     const isList = Array.isArray(given);
     const alike = siblings.filter((each) => (isContainer(each) ? Array.isArray(each) === isList : each instanceof (isList ? Y.Array : Y.Map)));
@@ -110,6 +122,22 @@ export class Kinds {
       return this.parts(given, at, (value, _, path) => this.convert(value, path, elements));
     }
     return this.parts(given, at, (value, key, path) => this.convert(value, path, isScalar(value) && typeof value !== "string" ? [] : membersOf(alike, key as string)));
+  }
+
+  /** The node that `given` is the view or a snapshot of, or else the removed record with its key. */
+  sourceOf(given: object): ViewNode | undefined {
+    return nodeOf(given) ?? readings.sourceOf(given) ?? this.recordFor?.(given);
+  }
+
+  /** Runs `convert`, which copies the list element `stored`. What is inside that moves with it. */
+  copying<R>(stored: unknown, convert: () => R): R {
+    const { outer } = this;
+    if (stored instanceof Y.AbstractType) this.outer = stored;
+    try {
+      return convert();
+    } finally {
+      this.outer = outer;
+    }
   }
 
   /** Converts a value that takes over from `stored`, as the same record. */
@@ -129,6 +157,47 @@ export class Kinds {
   /** Converts a value that is stored as plain JSON, or inside it. */
   plain(given: unknown, at: string): unknown {
     return toPlain(given, at, nodeOf(given) !== undefined, this.ancestors);
+  }
+
+  private copy(given: object, at: string, source: ViewNode): unknown {
+    const { lastType } = source;
+    const isView = nodeOf(given) !== undefined;
+    if (!lastType && (isView || !hasSharedType(given, new Set()))) return this.plain(given, at);
+    const isInner = lastType !== null && this.outer !== null && (this.outer === (lastType as unknown) || Y.isParentOf(this.outer, lastType._item));
+    const element = lastType && !isInner ? source.elementIn(this.holder.type?.doc as Y.Doc) : null;
+    const copy = this.copying(element && lastType, () => (isView ? this.parts(given, at, (value, _, path) => this.convert(value, path)) : this.convertLike(given, at, source)));
+    if (element) this.copies.push([element, copy as Y.AbstractType<unknown>]);
+    return copy;
+  }
+
+  /** Converts `given`, which may differ from the content of `source`, with the kinds of that. */
+  private convertLike(given: object, at: string, source: ViewNode): unknown {
+    const records = new RecordsByKey<ViewNode>();
+    if (Array.isArray(given)) for (const child of source.children()) records.add(child.target, child);
+    return this.parts(given, at, (value, key, path) => {
+      const shown: unknown = Object.hasOwn(source.target, key) ? Reflect.get(source.target, key) : undefined;
+      if (typeof value === "string") return this.stringLike(value, path, shown, typeof shown === "string" ? source.member(key) : shown);
+      if (!isContainer(value) || isTyped(value) || nodeOf(value) || readings.sourceOf(value)) return this.convert(value, path);
+      const model = records.find(value) ?? nodeOf(shown);
+      const fits = model && Array.isArray(model.target) === Array.isArray(value) && sameKey(model.target, value) !== false;
+      return !fits ? this.convert(value, path) : model.lastType || hasSharedType(value, new Set()) ? this.convertLike(value, path, model) : this.plain(value, path);
+    });
+  }
+
+  /** Converts a string in the place of `stored`, which a view shows as `shown`. */
+  private stringLike(value: string, at: string, shown: unknown, stored: unknown): unknown {
+    if (isXml(stored)) {
+      const text = stored._item?.deleted ? this.holder.tree.preserved.get(stored)?.text : stored.toString();
+      return value === text ? this.convert(stored, at) : value;
+    }
+    if (!isText(stored)) return value;
+    const text = stored.doc ? stored.clone() : stored;
+    // A copy from toJSON() has no characters for embeds.
+    for (const { index, removed, inserted } of value === (shown as string).replaceAll("\ufffc", "") ? [] : wordEdits(shown as string, value)) {
+      text.delete(index, removed);
+      text.insert(index, inserted);
+    }
+    return text;
   }
 
   private parts(container: object, at: string, each: (value: unknown, key: string | number, at: string) => unknown): unknown {

@@ -1,7 +1,7 @@
 // Plans the edits that turn a range of a list into the assigned elements.
 import * as Y from "yjs";
 import { isText } from "../difference.js";
-import { element } from "../json.js";
+import { element, isContainer } from "../json.js";
 import type { Splice } from "../observe/splices.js";
 import type { ListNode } from "../view/list_node.js";
 import { nodeOf } from "../view/node.js";
@@ -52,6 +52,7 @@ export class ListPlan {
     this.sources = count === 0 || items.length === 0 || plan.explicit ? unpaired(items.length) : this.match();
     this.paired = new Uint8Array(count);
     for (const from of this.sources) if (from >= 0) this.paired[from] = 1;
+    this.noteRemoved();
     const chain = plan.replaces ? unpaired(items.length) : this.chain();
     for (let from = 0, to = 0, end = 0; end <= items.length; ++end) {
       const source = chain[end] ?? count;
@@ -65,6 +66,16 @@ export class ListPlan {
 
   get given(): unknown[] {
     return this.splice.items;
+  }
+
+  private noteRemoved(): void {
+    const { node, paired } = this;
+    const { index, count } = this.splice;
+    for (let from = 0; from < count; ++from) {
+      const old = nodeOf(node.target[index + from]);
+      if (old?.json) old.element = { doc: node.type!.doc!, id: { ...node.ids[index + from]! } };
+      if (old && !paired[from]) this.plan.removed.push(old);
+    }
   }
 
   private match(): Pairing {
@@ -128,13 +139,30 @@ export class ListPlan {
     const replaces = unrelated && (single || (isScalar(item) && isScalar(node.target[index])));
     const overText = replaces && !this.plan.replaces && typeof item === "string" && (isText(node.stored(index)) || isXml(node.stored(index)));
     if (overText) this.change(from, to);
-    else this.edit(from, from + 1, [this.convert(to, () => this.siblings(index))], replaces || (single && this.sources[to] === from));
+    else this.insert(from, from + 1, to, to + 1, () => this.siblings(index), replaces || (single && this.sources[to] === from));
   }
 
   private fillGap(from: number, fromEnd: number, to: number, toEnd: number): void {
     let siblings: unknown[] | undefined;
     const near = (): unknown[] => (siblings ??= this.siblings(this.splice.index + from - Number(from === fromEnd)));
-    this.edit(from, fromEnd, Array.from({ length: toEnd - to }, (_, n) => this.convert(to + n, near)), false);
+    this.insert(from, fromEnd, to, toEnd, near, false);
+  }
+
+  /** Puts new or moved elements in the place of old ones. */
+  private insert(from: number, fromEnd: number, to: number, toEnd: number, siblings: () => unknown[], replaces: boolean): void {
+    this.edit(from, fromEnd, Array.from({ length: toEnd - to }, (_, n) => this.convert(to + n, siblings)), replaces);
+    for (let at = to; at < toEnd; ++at) {
+      const source = replaces && this.sources[at] === from ? null : this.sourceOf(at);
+      if (source) this.plan.kinds.copies.push([source, this.ids[at]!]);
+    }
+  }
+
+  /** The element that an item continues. Equal numbers say nothing about a move, unless the program has made one. */
+  private sourceOf(to: number): Y.ID | null {
+    const { node, splice } = this;
+    const [item, from] = [this.item(to), this.sources[to]!];
+    if (from >= 0) return splice.moves || !isScalar(item) || typeof item === "string" ? { ...node.ids[splice.index + from]! } : null;
+    return isContainer(this.shared[to]) ? (this.plan.kinds.sourceOf(item as object)?.elementIn(node.type!.doc!) ?? null) : null;
   }
 
   private edit(from: number, fromEnd: number, values: unknown[], replaces: boolean): void {
@@ -153,7 +181,8 @@ export class ListPlan {
     const { node, splice } = this;
     const { kinds, explicit } = this.plan;
     const [item, at, from] = [this.item(to), this.pathOf(to), this.sources[to]!];
-    if (from >= 0) return element(kinds.convertOver(item, at, node.stored(splice.index + from)), at);
+    const stored = from >= 0 ? node.stored(splice.index + from) : null;
+    if (from >= 0) return element(kinds.copying(stored, () => kinds.convertOver(item, at, stored)), at);
     const text = typeof item === "string" && !explicit && node.removedText(item);
     const alone = explicit || splice.moves || (isScalar(item) && typeof item !== "string");
     return text || element(kinds.convert(item, at, alone ? [] : siblings()), at);

@@ -5,6 +5,8 @@ import * as Y from "yjs";
 import { isText, units } from "../difference.js";
 import type { Foresight } from "../foresight.js";
 import { isContainer, isPlain } from "../json.js";
+import type { MoveLog } from "../moves/move_log.js";
+import { RecordsByKey } from "../moves/record_keys.js";
 import type { Action } from "../rules.js";
 import type { ListNode } from "../view/list_node.js";
 import type { MapNode } from "../view/map_node.js";
@@ -50,6 +52,8 @@ export function editText(text: Y.Text, value: string): number {
 export class Plan {
   /** The lists that were assigned whole, with their elements afterwards. */
   readonly lists = new Map<object, ListPlan>();
+  /** The views of the values that it removes or replaces. */
+  readonly removed: ViewNode[] = [];
   /** Whether the program only adds one element to a list. */
   addsOneElement = false;
 
@@ -80,6 +84,7 @@ export class Plan {
     else if (this.replaces || (stored instanceof Y.Array && isOtherTuple(shown, given))) shared = this.kinds.convertOver(given, at, stored);
     else shared = this.value(stored, shown, given, at, base);
     if (had && Object.is(shared, stored)) return stored;
+    this.noteRemoved(shown);
     const run = (): void => {
       node.foreign?.delete(key);
       node.tree.hot.set(type, key, shared);
@@ -140,8 +145,31 @@ export class Plan {
   }
 
   /** Makes the edits, inside a write. */
-  run(): void {
+  run(moves: MoveLog): void {
     for (const step of this.steps) step.run();
+    for (const [from, copy] of this.kinds.copies) {
+      const to = copy instanceof Y.AbstractType ? copy._item?.id : copy;
+      if (to) moves.copied(from, to);
+    }
+    for (const node of this.removed) if (Array.isArray(node.parent?.target)) moves.noteRemoved(node);
+  }
+
+  noteRemoved(shown: unknown): void {
+    const node = nodeOf(shown);
+    if (node) this.removed.push(node);
+  }
+
+  /** The list elements in the removed values, if a new record has the key of one of them. */
+  recordsThatReturn(): RecordsByKey<ViewNode> | null {
+    const { fresh } = this.kinds;
+    if (fresh.length === 0 || this.removed.length === 0) return null;
+    const records = new RecordsByKey<ViewNode>();
+    const nodes = this.removed.slice();
+    for (const node of nodes) {
+      if (Array.isArray(node.parent?.target)) records.add(node.target, node);
+      for (const child of node.children()) nodes.push(child);
+    }
+    return fresh.some((given) => records.find(given)) ? records : null;
   }
 
   /** Gives the changed maps the key order of the assigned objects. It is not shared. */
@@ -174,6 +202,7 @@ export class Plan {
     const present = new Set(keys);
     for (const key of oldKeys) {
       if (present.has(key) || isTheirs(key)) continue;
+      this.noteRemoved(node.target[key]);
       const run = (): void => {
         node.foreign?.delete(key);
         type.delete(key);

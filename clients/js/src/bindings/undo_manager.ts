@@ -7,7 +7,9 @@ import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
 import { HotKeys } from "../hot_keys.js";
 import { idKey } from "../insertions.js";
 import { createdEmpty } from "../json.js";
-import { deletionsFrom, itemAt, tailsSince, unitsIn } from "../updates.js";
+import { MoveLog } from "../moves/move_log.js";
+import { MovesBack } from "../moves/moves_back.js";
+import { deletionsFrom, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
 type Step = Y.UndoManager["undoStack"][number];
@@ -16,33 +18,47 @@ type Step = Y.UndoManager["undoStack"][number];
 const conversions = new WeakMap<object, Units>();
 
 export class SharedUndoManager extends Y.UndoManager {
+  /** For the step that is being undone. */
+  private movesBack: MovesBack | null = null;
+
   constructor(data: Y.Map<unknown>) {
-    super(data, { captureTransaction: noteCreations, deleteFilter: (item) => !isInUse(item) });
+    super(data, { captureTransaction: noteCreations, deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item) });
     replacements.set(this.doc, new Set());
+    MoveLog.of(this.doc).history = new Map();
   }
 
   override undo(): Step | null {
-    return this.amending(this.undoStack, () => super.undo());
+    return this.amending("undoing", () => super.undo());
   }
 
   override redo(): Step | null {
-    return this.amending(this.redoStack, () => super.redo());
+    return this.amending("redoing", () => super.redo());
   }
 
   /** Yjs pops steps, inside its transaction, until one changes something. */
-  private amending(stack: Step[], body: () => Step | null): Step | null {
+  private amending(state: "undoing" | "redoing", body: () => Step | null): Step | null {
+    const stack = state === "undoing" ? this.undoStack : this.redoStack;
     stack.pop = () => {
       this.amend(stack.at(-1)!);
       return Array.prototype.pop.call(stack);
     };
     try {
-      return body();
+      return this.doc.transact(() => {
+        const step = body();
+        // Yjs reads this when the transaction ends.
+        this[state] = true;
+        this.movesBack?.finish();
+        return step;
+      }, this);
     } finally {
+      this[state] = false;
+      this.movesBack = null;
       Reflect.deleteProperty(stack, "pop");
     }
   }
 
   private amend(step: Step): void {
+    const { stuck } = (this.movesBack = new MovesBack(this.doc, step));
     const skipped: Units[] = [];
     const spared: Units[] = [];
     for (const item of itemsOf(this.doc, step.deletions)) {
@@ -60,7 +76,8 @@ export class SharedUndoManager extends Y.UndoManager {
       } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step), ...conversionOf(item));
       else if (item.parent instanceof Y.Array) skipped.push(...this.restoreElement(item, step));
     }
-    const insertions = deletionsFrom([...spared.reduce(without, unitsIn(step.insertions)), ...skipped]);
+    const kept = outside(spared.reduce(without, unitsIn(step.insertions)), deletionsFrom(stuck.map(({ to }) => ({ ...to, len: 1 }))));
+    const insertions = deletionsFrom([...kept, ...skipped, ...stuck.map(({ from }) => ({ ...from, len: 1 }))]);
     step.insertions = Y.mergeDeleteSets([insertions]);
   }
 

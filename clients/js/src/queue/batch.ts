@@ -2,6 +2,7 @@
 // so that it can be divided if the hub rejects it. docs/internals/decisions/0095-whole-edits.md has the reasons.
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
+import type { Move } from "../moves/move_log.js";
 import { marksIn, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
@@ -18,7 +19,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
     // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && mergeable(each));
+    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && !each.declared?.moves.length && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;
@@ -34,7 +35,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
 export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
   if (run.length === 1) return run[0]!;
   const marks = run.flatMap((item) => item.marks);
-  const all = run.flatMap(({ members, update, viaView, wholes, isUndo, blind }) => members ?? [{ update, viaView, wholes, blind, ...(isUndo && { isUndo }) }]);
+  const all = run.flatMap(({ members, update, viaView, wholes, isUndo, blind, declared }) => members ?? [{ update, viaView, wholes, blind, ...(isUndo && { isUndo }), ...(declared && { declared }) }]);
   const members = doc ? squashOverwritten(all, marks, doc) : all;
   const update = mergeUpdates((members.length < all.length ? members : run).map((each) => each.update));
   return {
@@ -42,6 +43,7 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
     update,
     members,
     wholes: undefined,
+    declared: declaredBy(run),
     isUndo: undefined,
     marks: mergeMarks(update, marks),
     arrived: run.flatMap(({ arrived }) => arrived ?? []),
@@ -52,6 +54,9 @@ export function batchOf(run: Queued[], doc?: Y.Doc): Queued {
   };
 }
 
+/** The declaration of several edits without moves. */
+const declaredBy = (edits: Member[]): Member["declared"] => (edits.every(({ declared }) => declared?.isComplete) ? edits[0]!.declared : undefined);
+
 /**
  * The members of a batch, or the edits of a turn. Null if `item`, which `doc` has applied, is one edit.
  * They share its records in the storage, until the rebuild replaces those.
@@ -61,7 +66,12 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
     edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, item.marks), ...edit }));
   if (item.members) return items(item.members, item.arrived ?? []);
   if (!item.viaView && !item.relayed) return null;
-  const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), doc) : partsOf(item.update, doc, item.viaView);
+  const { declared } = item;
+  const sources = deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []);
+  const movesFrom = new Map(declared?.moves.map((move) => [idKey(move.from), move]));
+  const movesIn = (deletes: Units[]): Move[] =>
+    inside(deletes, sources).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => movesFrom.get(idKey({ client, clock: clock + at }))!));
+  const parts = item.wholes ? editsOf(item.update, item.wholes, deletionsFrom(item.marks), sources, doc) : partsOf(item.update, doc, item.viaView);
   if (parts.filter(({ head, structs }) => head || structs.length === 0).length < 2) return null;
   // The elements of one struct have one recorded place.
   const places = item.places && new Map(item.places);
@@ -72,6 +82,7 @@ export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
   const edits = parts.map(({ structs, deletes, hollow }) => ({
     update: updateOf(structs, deletionsFrom(deletes)),
     wholes: [[...structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), ...deletes]],
+    declared: declared && { ...declared, moves: movesIn(deletes) },
     hollow: hollow && !item.restores,
     places,
     fixed: true,
@@ -117,10 +128,12 @@ function squashOverwritten(members: Member[], marks: Mark[], doc: Y.Doc): Member
 function squashed(run: Change[], marked: Deletions, doc: Y.Doc): Member {
   const update = squash(run.map((each) => each.update));
   const recorded = run.flatMap(({ wholes, added, removed }) => wholes ?? [[...added, ...removed]]);
-  if (recorded.length === 0 && marked.clients.size === 0) return { update, viaView: true, wholes: [] };
+  const declared = declaredBy(run);
+  const merged = { update, viaView: true, ...(declared && { declared }) };
+  if (recorded.length === 0 && marked.clients.size === 0) return { ...merged, wholes: [] };
   // The tombstones are left out, since their ranges would grow with each overwrite.
   const { added, removed } = changeOf({ update, viaView: true });
   const net = deletionsFrom([...added, ...removed]);
   const wholes = mergeWholes([...recorded, ...overwritesIn(update, marked, doc)]).map((whole) => inside(whole, net));
-  return { update, viaView: true, wholes: wholes.filter(hasSeveralUnits) };
+  return { ...merged, wholes: wholes.filter(hasSeveralUnits) };
 }

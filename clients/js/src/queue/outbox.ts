@@ -1,9 +1,10 @@
 // The local updates that the hub has not acknowledged, and their numbers on the current channel.
 import * as Y from "yjs";
+import type { Move } from "../moves/move_log.js";
 import { isReapplied, successorsOf } from "../successors.js";
 import type { Mark } from "../tentative/marks.js";
 import { bringsRival } from "../tentative/rivals.js";
-import { documentOf, idsOf, pieces, rangeOf } from "../updates.js";
+import { contains, documentOf, idsOf, pieces, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import { viewOfUpdate, withoutView } from "../view_mark.js";
 import type { Views } from "../view_mark.js";
@@ -25,6 +26,12 @@ const NEVER_ACKNOWLEDGED = Infinity;
 
 /** What an item may begin with, besides its edit. */
 type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
+
+function takesSource(update: Uint8Array, moves: Move[]): boolean {
+  if (moves.length === 0) return false;
+  const [ids, { ds }] = [idsOf(update), Y.decodeUpdate(update)];
+  return ids.length > 0 && moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to));
+}
 
 export class Outbox {
   /** The number of the last update that was added. */
@@ -62,12 +69,13 @@ export class Outbox {
   /**
    * Whether applying the hub's `update` to `doc` would harm a queued edit. It may bring the rival of a
    * creation, of which Yjs would delete one, a copy of the edit that another tab has reapplied, or
-   * the original of a reapplied edit.
+   * the original of a reapplied edit. Or it moves the source of a queued move, which would be there twice.
    */
   collides(update: Uint8Array, doc: Y.Doc): boolean {
     if (this.queue.length === 0) return false;
     const { marks } = this;
     if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
+    if (takesSource(update, this.queue.flatMap(({ declared }) => declared?.moves ?? []))) return true;
     if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
     const grown = idsOf(update).filter(({ client, to }) => to > Y.getState(doc.store, client));
     const copies = new Set(grown.flatMap(({ client }) => successorsOf(client, (each) => doc.store.clients.has(each))));
@@ -79,6 +87,7 @@ export class Outbox {
   /** Drops the marks of the units below `clocks`, which the hub has accepted. */
   confirm(clocks: Map<number, number>): void {
     for (const item of this.queue) {
+      if (item.declared?.moves.some(({ to }) => to.clock < (clocks.get(to.client) ?? 0))) item.declared = undefined;
       if (item.marks.length > 0) item.marks = item.marks.filter(({ client, clock, len }) => clock + len > (clocks.get(client) ?? 0));
     }
   }

@@ -1,6 +1,7 @@
 // The local edits that the hub has not acknowledged, and how they relate to what the hub has.
 import * as Y from "yjs";
 import { clocksOf, stateOf } from "../incarnation.js";
+import type { Declaration } from "../moves/move_log.js";
 import type { Places } from "../paths.js";
 import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../updates.js";
@@ -18,6 +19,8 @@ export interface Edit {
   viaView: boolean;
   /** Those of its view writes that change several values. Earlier releases stored them only under a schema. */
   wholes?: Whole[] | undefined;
+  /** An edit with moves is not merged with others, since the hub compares its copies with their sources. */
+  declared?: Declaration | undefined;
   /** If it is a batch: the transactions and turns that were merged into it, in order. */
   members?: Member[] | undefined;
   /** It holds content that the hub has lost. */
@@ -52,7 +55,7 @@ interface Original extends Edit {
   past: Edit[];
 }
 
-export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "isUndo" | "blind">;
+export type Member = Pick<Edit, "update" | "viaView" | "wholes" | "isUndo" | "blind" | "declared">;
 
 export interface Queued extends Edit {
   /** Counts the local changes; of merged ones the first. 0: it precedes all of them. */
@@ -75,8 +78,8 @@ export interface Queued extends Edit {
   setbacks: number;
 }
 
-export function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+export function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, declared, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, declared, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }
 
 /** The edit that deletes `units`. */

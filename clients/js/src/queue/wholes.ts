@@ -12,8 +12,8 @@ export type Whole = Units[];
 
 export const hasSeveralUnits = (whole: Whole): boolean => whole.length > 1 || (whole[0]?.len ?? 0) > 1;
 
-/** The edits of `update`, which `doc` has applied. `marked`: its tentative units. */
-export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions, doc: Y.Doc): Part[] {
+/** The edits of `update`, which `doc` has applied. `marked`: its tentative units. `sources`: the elements that it moves. */
+export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions, sources: Deletions, doc: Y.Doc): Part[] {
   const { structs, ds } = Y.decodeUpdate(update);
   const own = deletionsFrom(structs.map(rangeOf));
   const parts = partsOf(update, doc, null);
@@ -28,8 +28,9 @@ export function editsOf(update: Uint8Array, recorded: Whole[], marked: Deletions
   const edits = overlapping([...wholes.keys()], (at) => wholes[at]!).map((indexes) => {
     const whole = union(indexes.map((at) => wholes[at]!));
     // The removals lack the deletions inside deleted containers. Those stay out if the turn has also
-    // deleted the edit's new values, since alone they would leave their places empty.
-    return { indexes: indexes.filter((at) => at < values.length), deletes: inside(whole, inside(whole, dropped).length > 0 ? removed : unclaimed) };
+    // deleted the edit's new values, since alone they would leave their places empty. A move must name them.
+    const isHalf = inside(whole, dropped).length > 0 && inside(whole, sources).length === 0;
+    return { indexes: indexes.filter((at) => at < values.length), deletes: inside(whole, isHalf ? removed : unclaimed) };
   });
   const alone = outside(removals, deletionsFrom(wholes.flat())).map((units) => ({ indexes: [], deletes: [units] }));
   return joined([...edits, ...alone].filter(({ indexes, deletes }) => indexes.length + deletes.length > 0), values);

@@ -5,6 +5,8 @@ import * as Y from "yjs";
 import type { Foresight } from "../foresight.js";
 import { clocksOf } from "../incarnation.js";
 import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
+import { writesOvertaken } from "../moves/overtaken.js";
+import { Sources } from "../moves/sources.js";
 import { Paths } from "../paths.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
@@ -15,6 +17,7 @@ import { deleteUnits, deletionsFrom, idsOf, inOrder, inside, itemAt, needs, outs
 import type { Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
 import type { IdMap, Run } from "./id_map.js";
+import { RejectedAmounts } from "./rejected_amounts.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import { Translation } from "./translation.js";
@@ -73,6 +76,7 @@ export class Reapplier {
   readonly ids: Translation;
   private readonly doc: Y.Doc;
   private readonly targets: Targets;
+  private readonly amounts = new RejectedAmounts();
   /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
@@ -115,7 +119,8 @@ export class Reapplier {
     const remade = (changes: Partial<Edit>): Edit => {
       const { update, marks, relayed, viaView, restores, isUndo, blind } = edit;
       const wholes = edit.wholes?.map((whole) => this.translated(whole));
-      return { update, marks, relayed, viaView, restores, isUndo, blind, wholes, ...changes };
+      const moves = edit.declared?.moves.map(({ from, to }) => ({ from: this.ids.find(from)!, to: this.ids.find(to)! })).filter(({ from, to }) => from && to);
+      return { update, marks, relayed, viaView, restores, isUndo, blind, wholes, declared: moves && { ...edit.declared!, moves }, ...changes };
     };
     const transact = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
@@ -147,6 +152,19 @@ export class Reapplier {
     const made = update && remade({ update, marks, relayed: false, blind: edit.blind || this.blind.has(edit), madeIn });
     if (made) this.context.made.addEdit(made);
     return { edit: made, lost: [...this.lostOf(edit, structs), ...unmade], gaveWay };
+  }
+
+  /** Whether the hub lacks a move of `edit` whose source is gone, or has changes that the mover lacked. */
+  hasOutdatedMove(edit: Edit): boolean {
+    return this.sourcesOf(edit)?.isOutdated ?? false;
+  }
+
+  /** The writes of `edit` inside list elements that another client has moved or removed. */
+  overtaken(edit: Queued): Write[] {
+    const { views } = this.context;
+    const isGone = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && this.targets.item(id)?.deleted !== false;
+    // In another view, a hidden element looks removed.
+    return edit.unapplied || views.before !== views.now ? [] : writesOvertaken(edit, this.before, isGone);
   }
 
   /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */
@@ -189,14 +207,42 @@ export class Reapplier {
 
   /** Passes over an edit that was dealt with. `result`: what an earlier rebase on the same state has done with it. */
   skip(edit: Edit, result: Partial<Reapplied> = {}): void {
-    const { structs, ds } = this.read(edit);
+    if (this.pass(edit, result)) this.returnToSources(edit);
+  }
+
+  /** Returns whether the new document lacks a part of `edit`. */
+  private pass(edit: Edit, result: Partial<Reapplied>): boolean {
+    const { structs, ds, totals } = this.read(edit);
     if (result.edit) Y.applyUpdate(this.doc, result.edit.update);
     if (result.edit && result.edit.update !== edit.update) this.context.made.addEdit(result.edit);
     const absent = structs.filter((struct) => this.isAbsent(struct));
-    if (result.invalid) for (const { lastId } of absent) this.undone.add(idKey(lastId));
-    if (absent.length === 0) return;
+    if (result.invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
+    if (absent.length === 0) return false;
+    if (totals.some((total) => this.isAbsent(total))) this.amounts.reject(edit);
     this.noteAbsent(edit);
     this.noteMoved(edit, absent, ds);
+    return true;
+  }
+
+  /** Makes later edits in the copies of an absent edit go to their sources, if those exist. */
+  private returnToSources(edit: Edit): void {
+    const copies = new Set(edit.declared?.moves.map(({ to }) => idKey(to)));
+    // A copy replaces no neighbour.
+    for (const { to } of edit.declared?.moves ?? []) this.replaced.get(to.client)?.delete(to.clock);
+    const returned: Units[] = [];
+    for (const [copy, source] of this.sourcesOf(edit)?.pairs() ?? []) {
+      if (this.ids.find(copy)) continue;
+      this.ids.give(copy, source);
+      this.undone.delete(idKey(copy));
+      if (!copies.has(idKey(copy))) continue;
+      this.targets.returned.add(idKey(copy));
+      returned.push({ ...copy, len: 1 });
+    }
+    if (returned.length > 0) this.moved = deletionsFrom(outside(unitsIn(this.moved), deletionsFrom(returned)));
+  }
+
+  private sourcesOf({ update, declared }: Edit): Sources | null {
+    return declared?.moves.length ? new Sources(update, declared.moves, this.before, this.doc, this.ids) : null;
   }
 
   private noteMoved(edit: Edit, absent: Y.Item[], deleted: Deletions): void {
@@ -211,15 +257,17 @@ export class Reapplier {
 
   /** Passes over a rejected edit. Its writes are lost, except those that the hub has accepted. */
   undo(edit: Edit, { invalid }: { invalid: boolean }): Reapplied {
-    this.skip(edit, { invalid });
+    const isAbsent = this.pass(edit, { invalid });
     const isThere = (id: Y.ID): boolean => this.targets.item(id)?.deleted === false;
     const writes = this.describe(edit, { inserted: (id) => !isThere(id) && (isLive(this.before, id) || !this.ids.find(id)), deleted: (id) => isThere(id) || this.mayBeMasked(id) });
-    return { edit: null, invalid, lost: writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true }) };
+    const lost = writes.length > 0 ? writes : this.describe(edit, { inserted: () => true, deleted: () => true });
+    if (isAbsent) this.returnToSources(edit);
+    return { edit: null, invalid, lost };
   }
 
   /** The new ID for a unit that a view shows. A plain value that yielded to a different one has none, and keeps its old ID. */
   readonly shownAt = (old: Y.ID): Y.ID => {
-    const id = this.ids.find(old);
+    const id = this.targets.returned.has(idKey(old)) ? null : this.ids.find(old);
     if (!id || !this.ids.yields(old.client, old.clock)) return id ?? old;
     const [ours, theirs] = [valueAt(this.before, old), valueAt(this.doc, id)];
     return sameKind(ours, theirs) || equalityDeep(ours, theirs) ? id : old;
@@ -268,7 +316,7 @@ export class Reapplier {
   };
 
   /** Decodes an edit, and makes its tentative units yield to their rivals. */
-  private read(edit: Edit): { structs: Y.Item[]; ds: Deletions } {
+  private read(edit: Edit): { structs: Y.Item[]; ds: Deletions; totals: Y.Item[] } {
     const decoded = Y.decodeUpdate(edit.update);
     const structs = [...inOrder(decoded.structs)].filter((struct) => struct instanceof Y.Item);
     const creations = new Map(edit.marks.flatMap((mark) => (mark.kind === "creation" ? [[idKey(mark), mark] as const] : [])));
@@ -286,7 +334,7 @@ export class Reapplier {
       if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
-    return { structs, ds: decoded.ds };
+    return { structs, ds: decoded.ds, totals: this.amounts.correct(edit, structs, (struct) => this.targetOf(struct, struct.id, edit)) };
   }
 
   private merge(creation: Creation, edit: Edit, rival: Type): void {

@@ -4,6 +4,7 @@
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import { isMark } from "../incarnation.js";
+import { movedMeanwhile } from "../moves/overtaken.js";
 import { placesOf } from "../paths.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
@@ -217,8 +218,9 @@ class Run {
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
     if (!outcomes.has(item)) {
-      const rejection = this.foresees && !item.members && reapplier.foresee(item);
-      const edits = (item.members || rejection || (item.wholes?.length && reapplier.lacksPlace(item))) && divide(item, this.before);
+      const isOutdated = reapplier.hasOutdatedMove(item);
+      const rejection = isOutdated ? { error: movedMeanwhile("a move was", this.hub.url), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
+      const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item))) && divide(item, this.before);
       if (edits) {
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
         for (const edit of edits.reverse()) this.rest.push(edit);
@@ -257,7 +259,10 @@ class Run {
     }
     const whyUnrestored = new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back");
     const all = [...groups, { error: this.origin.whyLost, steps: unplaced, paths: [] }, { error: whyUnrestored, steps: unrestored, paths: [] }];
-    return all.filter(({ steps }) => steps.length > 0).map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: steps.flatMap(({ lost }) => lost) }));
+    const rejected = all.filter(({ steps }) => steps.length > 0).map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: steps.flatMap(({ lost }) => lost) }));
+    const isUnreported = ({ item, lost }: Step): boolean => lost.length === 0 && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted";
+    const writes = this.origin.initial ? [] : this.steps.filter(isUnreported).flatMap(({ item }) => this.reapplier(item).overtaken(item));
+    return writes.length > 0 ? [...rejected, { error: movedMeanwhile("writes were", this.hub.url), paths: [], writes }] : rejected;
   }
 
   /** The reapplier for the incarnation of an edit. Without one, that of the old document. */

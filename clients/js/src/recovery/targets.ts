@@ -1,6 +1,6 @@
 // Finds the place in a rebuilt document for a struct of an old one.
 import * as Y from "yjs";
-import { placeOf } from "../insertions.js";
+import { idKey, placeOf } from "../insertions.js";
 import type { Place } from "../insertions.js";
 import { firstEndingAfter, itemAt } from "../updates.js";
 import type { Translation } from "./translation.js";
@@ -17,6 +17,8 @@ export interface Target {
 export class Targets {
   /** The containers that stand for one of the old document's. */
   readonly rivals = new Set<Type>();
+  /** The copies of rejected moves, which stand for their sources. Those are elsewhere, so they are no neighbours. */
+  readonly returned = new Set<string>();
   /** By client and in the order of their clocks: the targets of structs that the old document lacks. They may not be made. */
   private readonly known = new Map<number, { clock: number; len: number; target: Target }[]>();
 
@@ -89,7 +91,8 @@ export class Targets {
       const from = item === start && side === "right" ? id.clock + 1 : item.id.clock;
       const to = item === start && side === "left" ? id.clock : item.id.clock + item.length;
       if (from === to) continue;
-      const runs = this.ids.runsIn({ client: item.id.client, clock: from, len: to - from }).filter((run) => itemAt(this.doc, run.to)!.parent === parent);
+      const { client } = item.id;
+      const runs = this.ids.runsIn({ client, clock: from, len: to - from }).filter((run) => itemAt(this.doc, run.to)!.parent === parent && !this.returned.has(idKey({ client, clock: run.clock })));
       const run = runs.at(side === "left" ? -1 : 0);
       yield run ? Y.createID(run.to.client, run.to.clock + (side === "left" ? run.len - 1 : 0)) : null;
     }

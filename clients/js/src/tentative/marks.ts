@@ -1,8 +1,10 @@
 // The tentative units of a document's local writes, until their update is queued.
 // docs/internals/decisions/0075-tentative-writes.md explains what they yield to.
+import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
-import { deletionsFrom, idsOf, itemAt, updateOf } from "../updates.js";
+import type { Declaration, Move } from "../moves/move_log.js";
+import { deletionsFrom, idsOf, itemAt, outside, updateOf } from "../updates.js";
 import type { Units } from "../updates.js";
 
 /** List elements that took the place of others. */
@@ -108,10 +110,22 @@ export function creationsIn(state: Uint8Array): Mark[] {
   );
 }
 
-/** The field `delete set` of `tentative_update`. */
-export function encodeMarks(marks: Mark[], more: Units[]): Uint8Array {
+/** The field `tentative` of an update. */
+export function encodeMarks(marks: Mark[], more: Units[], declared?: Declaration): Uint8Array {
   const units = marks.flatMap((mark) => (mark.kind === "creation" ? [mark, mark.content] : [mark]));
-  return updateOf([], deletionsFrom([...units, ...more])).subarray(1);
+  const set = updateOf([], deletionsFrom([...units, ...more])).subarray(1);
+  if (!declared) return set;
+  const numbers = declared.moves.flatMap(({ from, to }) => [from.client, from.clock, to.client, to.clock]);
+  return encoding.encode((encoder) => {
+    encoding.writeUint8Array(encoder, set);
+    for (const number of [Number(declared.isComplete), declared.moves.length, ...numbers]) encoding.writeVarUint(encoder, number);
+  });
+}
+
+/** Returns `marks` without the copies of `moves`. A copy that yielded to a rival would take the moved record along. */
+export function withoutCopies(marks: Mark[], moves: Move[]): Mark[] {
+  const copies = deletionsFrom(moves.map(({ to }) => ({ ...to, len: 1 })));
+  return marks.flatMap((mark): Mark[] => (mark.kind === "creation" ? [mark] : outside([mark], copies).map((units) => ({ ...mark, ...units }))));
 }
 
 function clipped(marks: Mark[], range: (client: number) => [number, number]): Mark[] {

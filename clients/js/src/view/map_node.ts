@@ -16,6 +16,8 @@ const SCANNED_KEYS_MAX = 64;
 export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   /** The keys that another client was the last to write or delete. */
   foreign: Set<string> | null = null;
+  /** Called with each member that changes, and with null if all may have. */
+  onMember: ((key: string | null) => void) | null = null;
   /** The keys of the target, from the first call of `keys()` on a map with many deleted ones. */
   private liveKeys: Set<string> | null = null;
   /** The formatted content of the live texts that this node held when it was removed. */
@@ -52,25 +54,39 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
   }
 
   erase(key: string): boolean {
+    this.eraseAll([key]);
+    return true;
+  }
+
+  /** Removes members as one edit. */
+  eraseAll(names: string[]): void {
     this.tree.catchUp();
-    if (!Object.hasOwn(this.target, key)) return true;
-    if (!this.attached) return this.drop(key);
+    const keys = names.filter((key) => Object.hasOwn(this.target, key));
+    const commit = (): void => keys.forEach((key) => this.drop(key));
+    if (keys.length === 0 || !this.attached) return commit();
     if (this.json) {
-      const { [key]: _, ...rest } = this.json as Members;
-      this.tree.writePlain(this, rest, () => this.drop(key));
-      return true;
+      const rest = { ...(this.json as Members) };
+      for (const key of keys) delete rest[key];
+      return this.tree.writePlain(this, rest, commit);
     }
     const change = (): void => {
-      nodeOf(this.target[key])?.preserve();
-      this.foreign?.delete(key);
-      this.type!.delete(key);
+      for (const key of keys) {
+        nodeOf(this.target[key])?.preserve();
+        this.foreign?.delete(key);
+        this.type!.delete(key);
+      }
     };
-    this.tree.write(change, () => this.drop(key), "several");
-    return true;
+    this.tree.write(change, commit, "several");
+  }
+
+  override swap(key: string, replacement: ViewNode): void {
+    this.onMember?.(key);
+    super.swap(key, replacement);
   }
 
   load(source: Y.Map<unknown> | object, given: Members | undefined): void {
     this.texts = this.liveKeys = null;
+    this.onMember?.(null);
     const { target } = this;
     const add = (shared: unknown, key: string): void => {
       const value = this.tree.mirror(shared, this, given?.[key]);
@@ -139,15 +155,16 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
 
   private store(key: string, value: unknown): void {
     this.put(key, value);
+    this.onMember?.(key);
     this.liveKeys?.add(key);
     this.changed();
   }
 
-  private drop(key: string): true {
+  private drop(key: string): void {
     this.release(this.target[key], key);
     this.remove(key);
     this.liveKeys?.delete(key);
+    this.onMember?.(key);
     this.changed();
-    return true;
   }
 }

@@ -9,6 +9,7 @@ import type { Shareable } from "../json.js";
 import { Recorder } from "../observe/recorder.js";
 import { subjects } from "../observe/subject.js";
 import type { ViewWrite } from "./edits.js";
+import type { ListNode } from "./list_node.js";
 import { readings } from "./readings.js";
 import type { ViewTree } from "./tree.js";
 
@@ -44,6 +45,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   lastType: C | null = null;
   /** Where this node was removed, and the element that replaced it in a list. */
   former: { parent: ViewNode; key: string | null; successor?: ViewNode | undefined } | null = null;
+  /** For plain JSON: the list element that it was at the last edit of its range. */
+  element: { doc: Y.Doc; id: Y.ID } | null = null;
   /** Marks the last assignment that left this node in its place. */
   keptBy: symbol | null = null;
   /** The writes that last removed this node, and that last inserted a copy of it. */
@@ -96,6 +99,14 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     this.changed();
   }
 
+  /** The ID of the list element of `doc` that this node is, or last was. */
+  elementIn(doc: Y.Doc): Y.ID | null {
+    const { lastType, parent, element } = this;
+    if (lastType) return lastType.doc === doc && lastType.parent instanceof Y.Array ? lastType._item!.id : null;
+    if (parent?.type instanceof Y.Array && parent.type.doc === doc) return (parent as ListNode).ids[parent.keyOf(this) as number] ?? null;
+    return element?.doc === doc ? element.id : null;
+  }
+
   /** The nodes directly below this one. */
   children(): ViewNode[] {
     const children = [];
@@ -110,7 +121,7 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   preserve(): void {
     if (this.tree.plan?.keeps(this)) return;
     for (const value of Array.isArray(this.target) ? this.target : Object.values(this.target)) {
-      if (value instanceof Y.AbstractType) this.tree.preserved.set(value, value.clone());
+      if (value instanceof Y.AbstractType) this.tree.preserved.set(value, { copy: value.clone(), text: String(value) });
     }
     this.preserveTexts();
     for (const child of this.children()) child.preserve();

@@ -11,6 +11,8 @@ import { logError, SynclineError } from "../error.js";
 import type { Foresight } from "../foresight.js";
 import { HotKeys } from "../hot_keys.js";
 import { isContainer } from "../json.js";
+import { MoveLog } from "../moves/move_log.js";
+import type { RecordsByKey } from "../moves/record_keys.js";
 import { clientsOf } from "../single_writes.js";
 import { itemAt, tailsSince, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";
@@ -73,8 +75,9 @@ const copies = new Map<ViewNode, ViewNode>();
 export class ViewTree {
   readonly root: ViewNode;
   hot: HotKeys;
+  moves: MoveLog;
   /** Copies of XML types whose holder was removed, for when it is inserted again. */
-  readonly preserved = new WeakMap<object, unknown>();
+  readonly preserved = new WeakMap<object, { copy: unknown; text: string }>();
   readonly edits = new Edits();
   readonly literals = new Literals(this);
   /** The index writes to a list that the document does not have yet. */
@@ -102,6 +105,7 @@ export class ViewTree {
     readonly writer: Writer,
   ) {
     this.hot = HotKeys.of(doc);
+    this.moves = MoveLog.of(doc);
     this.root = nodeOf(this.mirror(doc.getMap("data"), null))!;
   }
 
@@ -139,17 +143,21 @@ export class ViewTree {
   /** Plans and makes an assignment in `node`, which mirrors a shared type. */
   assign<R>(node: ViewNode, assignment: Assignment<R>): void {
     this.literals.pollRecent();
+    let removed: RecordsByKey<ViewNode> | null = null;
     const planFor = (replaces: boolean): [Plan, R] =>
       this.converted(node, assignment.given, (kinds, at) => {
+        if (!assignment.whole) kinds.recordFor = (given) => removed?.find(given) ?? this.moves.removedRecord(given);
         const plan = new Plan(kinds, replaces, assignment.whole);
         return [plan, assignment.plan(plan, at)];
       });
     let [plan, planned] = planFor(assignment.whole);
+    // Only the whole plan shows a record that changes its list.
+    if (!assignment.whole && (removed = plan.recordsThatReturn())) [plan, planned] = planFor(false);
     if (!assignment.whole && plan.mayBeDenied(this.writer.foresight, node.type!)) [plan, planned] = planFor(true);
     const change = (): void =>
       this.following(plan, () => {
         for (const value of assignment.old) nodeOf(value)?.preserve();
-        plan.run();
+        plan.run(this.moves);
       });
     const commit = (): void =>
       this.following(plan, () => {
@@ -259,6 +267,7 @@ export class ViewTree {
     this.remote = doc !== this.doc;
     this.doc = doc;
     this.hot = HotKeys.of(doc);
+    this.moves = MoveLog.of(doc);
     rebind(this.root, doc.getMap("data"));
     for (const node of bound.reverse()) if (node.type) node.refresh();
   }
@@ -311,7 +320,7 @@ export class ViewTree {
   /** Returns the copy that was preserved of a removed XML type, or else `value`. */
   takePreserved(value: unknown): unknown {
     const removed = value instanceof Y.AbstractType && value._item?.deleted;
-    return (removed && this.preserved.get(value)) || value;
+    return (removed && this.preserved.get(value)?.copy) || value;
   }
 
   /** The first half of a move cannot be taken back, so the hub must get the second and reject both. */

@@ -1,0 +1,46 @@
+// A number that many add to at once. It is a map with a total for each copy that has added something,
+// and shares that form with the C++ and Python Counter.
+import { SynclineError } from "../error.js";
+import { randomId } from "../random.js";
+import { nodeOf } from "../view/node.js";
+import { storedMap } from "./stored_map.js";
+
+/** The stored form of a counter. Use it as the member's type, and `{}` as its initial value. */
+export type CounterTotals = Record<string, number>;
+
+/** A recovery tells a running total by its key. */
+const KEY = /^counter:[0-9a-z]{12}$/;
+export const isTotal = (key: string | null | undefined): key is string => KEY.test(key ?? "");
+
+/** By document, since a rebuilt one may lack a total that is still on its way. */
+const keys = new WeakMap<object, string>();
+
+/** Wraps a member of a view: `new Counter(object.value.votes)`. Calls throw 422 if that is not an object of numbers. */
+export class Counter {
+  private readonly totals: CounterTotals;
+
+  constructor(totals: CounterTotals) {
+    this.totals = storedMap(totals, "a counter");
+  }
+
+  get value(): number {
+    return Object.values(this.totals).reduce((sum, total) => sum + checked(total), 0);
+  }
+
+  /** Adds an integer, which may be negative. */
+  add(amount = 1): void {
+    if (!Number.isInteger(amount)) throw new SynclineError(400, "malformed", `cannot add ${String(amount)} to a counter: expected an integer`);
+    const node = nodeOf(this.totals);
+    const owner = node?.tree.hot ?? this.totals;
+    if (!keys.has(owner)) keys.set(owner, `counter:${randomId().slice(0, 12)}`);
+    const key = keys.get(owner)!;
+    const total = checked(this.totals[key] ?? 0) + amount;
+    if (!Number.isSafeInteger(total)) throw new SynclineError(413, "too_large", "counter overflow: each replica's total is limited to 2^53");
+    this.totals[key] = total;
+  }
+}
+
+function checked(total: unknown): number {
+  if (typeof total !== "number") throw new SynclineError(422, "schema", `a counter holds numbers, not ${typeof total === "object" ? "an object" : `a ${typeof total}`}`);
+  return total;
+}

@@ -1,0 +1,124 @@
+// The map of an OrderedList or a Tree, with its hierarchy. For a view, that follows the changes of the entries.
+import type { Members } from "../assign/content.js";
+import { SynclineError } from "../error.js";
+import { isPlain } from "../json.js";
+import { randomId } from "../random.js";
+import { MapNode } from "../view/map_node.js";
+import { nodeOf } from "../view/node.js";
+import { Hierarchy, isWithin } from "./hierarchy.js";
+import type { Entry } from "./hierarchy.js";
+import { storedMap } from "./stored_map.js";
+
+/** The stored form of an ordered list or a tree. Use it as the member's type, and `{}` as its initial value. */
+export type OrderedEntries<T> = Record<string, { position: string; value: T }>;
+
+interface Index {
+  hierarchy: Hierarchy;
+  /** The IDs whose entries may have changed since `hierarchy` has read them. */
+  stale: Set<string>;
+}
+
+/** An index notes this many changed entries beyond its size, and is then dropped. */
+const STALE_MIN = 64;
+
+/** By the node of a view, or by a frozen map such as a snapshot, whose entries must not change either. */
+const indexes = new WeakMap<object, Index>();
+
+/** Null for what is no entry. One that has a value but no valid position gets "". */
+function positionIn(entry: unknown, hierarchy: Hierarchy): string | null {
+  if (!isPlain(entry)) return null;
+  const { position } = entry as Members;
+  if (typeof position === "string" && hierarchy.isValid(position)) return position;
+  return Object.hasOwn(entry, "value") ? "" : null;
+}
+
+function markStale(node: MapNode, id: string | null): void {
+  const index = indexes.get(node);
+  if (index && (id === null || index.stale.add(id).size > index.hierarchy.entries.size + STALE_MIN)) indexes.delete(node);
+}
+
+export class PositionedMap<T> {
+  readonly entries: OrderedEntries<T>;
+  private readonly name: string;
+
+  constructor(
+    entries: OrderedEntries<T>,
+    private readonly isList: boolean,
+  ) {
+    this.entries = storedMap(entries, isList ? "an ordered list" : "a tree");
+    this.name = isList ? "the ordered list" : "the tree";
+  }
+
+  get hierarchy(): Hierarchy {
+    const { entries, isList } = this;
+    // Any read brings in a linked literal, and makes a Vue or Svelte computation depend on the map.
+    Reflect.has(entries, "");
+    const node = nodeOf(entries) as MapNode | undefined;
+    const owner = node ?? (Object.isFrozen(entries) ? entries : {});
+    let index = indexes.get(owner);
+    if (index?.hierarchy.isList !== isList) {
+      indexes.set(owner, (index = { hierarchy: new Hierarchy(isList), stale: new Set(Object.keys(node?.target ?? entries)) }));
+      if (node) node.onMember = (id) => markStale(node, id);
+    }
+    const { hierarchy, stale } = index;
+    if (stale.size === 0) return hierarchy;
+    hierarchy.update(Array.from(stale, (id) => [id, positionIn(node ? watchedEntry(node, id) : entries[id], hierarchy)]));
+    stale.clear();
+    return hierarchy;
+  }
+
+  /** Throws 404 for an unknown ID. `shown` is how the caller has named the entry. */
+  require(id: string | undefined, shown: unknown = id): Entry {
+    const entry = this.hierarchy.entries.get(id!);
+    if (entry) return entry;
+    throw new SynclineError(404, "not_found", `${this.name} has no ${this.isList ? "element" : "node"} ${JSON.stringify(shown)}`);
+  }
+
+  /** Returns the new entry's ID. */
+  insert(parent: Entry | null, index: number, value: T): string {
+    const { hierarchy } = this;
+    this.requireIndex(index, hierarchy.children(parent).length + 1);
+    const id = randomId().slice(0, 16);
+    this.entries[id] = { position: hierarchy.positionFor(null, parent, index), value };
+    return id;
+  }
+
+  /** Makes `index` the entry's index among the children of `parent`. */
+  move(entry: Entry, parent: Entry | null, index: number): void {
+    const { hierarchy, entries } = this;
+    if (isWithin(parent, entry)) throw new SynclineError(409, "cycle", `cannot move the node ${JSON.stringify(entry.id)} of ${this.name} below itself`);
+    const isSibling = entry.parent === parent;
+    if (isSibling && hierarchy.indexOf(entry) === index) return;
+    this.requireIndex(index, hierarchy.children(parent).length + Number(!isSibling));
+    const position = hierarchy.positionFor(entry, parent, index);
+    // Opening a cycle would otherwise take a node from the top level, where its users see it.
+    const breaker = hierarchy.cycleBreaker(entry);
+    if (breaker && breaker !== entry) entries[breaker.id]!.position = breaker.fraction;
+    entries[entry.id]!.position = position;
+  }
+
+  /** Removes an entry with all below it, as one edit. */
+  delete(entry: Entry): void {
+    const all = [entry];
+    for (const { children } of all) for (const child of children) all.push(child);
+    const [ids, node] = [all.map(({ id }) => id), nodeOf(this.entries)];
+    if (node instanceof MapNode) node.eraseAll(ids);
+    else for (const id of ids) delete this.entries[id];
+  }
+
+  private requireIndex(index: number, end: number): void {
+    if (!Number.isInteger(index) || index < 0 || index >= end) throw new SynclineError(404, "not_found", `index ${index} is out of range for ${this.name}`);
+  }
+}
+
+/** The members of the entry `id` of `node`. From now on, a change of its position makes it stale. */
+function watchedEntry(node: MapNode, id: string): unknown {
+  const entry = Object.hasOwn(node.target, id) ? nodeOf(node.target[id]) : undefined;
+  if (!(entry instanceof MapNode)) return undefined;
+  entry.onMember = (key) => {
+    if (key !== null && key !== "position" && key !== "value") return;
+    markStale(node, id);
+    node.listeners?.forEach((listener) => listener());
+  };
+  return entry.target;
+}

@@ -1,0 +1,115 @@
+// Compares the moves of a queued edit with their sources in a rebuilt document.
+import { equalityDeep } from "lib0/function";
+import * as Y from "yjs";
+import { idKey, unitsOf } from "../insertions.js";
+import type { Translation } from "../recovery/translation.js";
+import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import type { Deletions } from "../updates.js";
+import type { Move } from "./move_log.js";
+
+type Type = Y.AbstractType<unknown>;
+
+/** An element or character. `value` is missing if it is deleted, and null for a shared type. */
+interface Unit {
+  id: Y.ID;
+  value?: unknown;
+}
+
+const typeIn = (item: Y.Item | null): Type | null => (item && !item.deleted && item.content instanceof Y.ContentType ? (item.content.type as Type) : null);
+
+function* itemsIn(type: Type): Generator<Y.Item> {
+  for (let item = type._start; item; item = item.right) yield item;
+  for (const last of type._map.values()) for (let item: Y.Item | null = last; item; item = item.left) yield item;
+}
+
+function valuesOf(item: Y.Item): Unit[] {
+  const values = item.content instanceof Y.ContentType ? [null] : item.content.getContent();
+  return unitsOf(item).map((id, at) => (item.content instanceof Y.ContentDeleted ? { id } : { id, value: values[at] }));
+}
+
+/** The first units of `all` that `some` can stand for in order, for as many of them as fit. */
+function earliestPlaces(some: Unit[], all: Unit[]): Unit[] {
+  const places: Unit[] = [];
+  for (const unit of all) {
+    const next = some[places.length];
+    if (next && (!("value" in next) || equalityDeep(next.value, unit.value))) places.push(unit);
+  }
+  return places;
+}
+
+export class Sources {
+  private readonly structs: Y.Item[];
+  private readonly deleted: Deletions;
+  /** The units of the new document that the mover had, and deleted. */
+  private readonly had: Deletions;
+
+  /** `before` has applied `update`, and `ids` leads from there to `doc`. */
+  constructor(
+    update: Uint8Array,
+    private readonly moves: Move[],
+    private readonly before: Y.Doc,
+    private readonly doc: Y.Doc,
+    private readonly ids: Translation,
+  ) {
+    const { structs, ds } = Y.decodeUpdate(update);
+    this.structs = structs.filter((struct) => struct instanceof Y.Item);
+    this.deleted = ds;
+    this.had = deletionsFrom(unitsIn(ds).flatMap((units) => ids.runsIn(units)).map(({ to, len }) => ({ ...to, len })));
+  }
+
+  /** Whether the hub lacks the moves, and a source is gone or has changes that the mover lacked. */
+  get isOutdated(): boolean {
+    const { ids } = this;
+    if (!this.moves.some(({ to }) => to.clock >= ids.end(to.client) && !ids.isDropped(to) && !ids.find(to))) return false;
+    const own = deletionsFrom(this.structs.map(rangeOf));
+    const sources = this.moves.filter(({ from }) => !Y.isDeleted(own, from)).map(({ from }) => this.sourceAt(from));
+    if (sources.some((source) => !source || this.hasChanged(typeIn(itemAt(this.doc, source))))) return true;
+    // A compaction drops what others have removed. Inside a source, the old unit has no place either.
+    const dropped = sources.length > 0 ? unitsIn(this.deleted).flatMap((units) => ids.absent(units)).filter((gap) => ids.isDropped(gap)) : [];
+    return dropped.some((gap) => structsIn(this.before, gap).some((old) => !(old instanceof Y.Item) || (old.parent as Type)._item?.deleted));
+  }
+
+  /**
+   * Pairs the units of each copy with those of its source, if that exists. An element or character gets a pair
+   * only if its place is certain. A member is paired with null if another client has overwritten it.
+   */
+  pairs(): [copy: Y.ID, source: Y.ID | null][] {
+    const made = new Map(this.structs.flatMap((struct) => (struct.content instanceof Y.ContentFormat ? [] : valuesOf(struct))).filter(({ id }) => !Y.isDeleted(this.deleted, id)).map((unit) => [idKey(unit.id), unit]));
+    const pairs = this.moves.flatMap(({ from, to }): [Y.ID, Y.ID | null][] => {
+      const source = this.sourceAt(from);
+      return source ? [[to, source]] : [];
+    });
+    for (const [to, from] of pairs) {
+      const [copy, source] = [typeIn(itemAt(this.before, to)), from && typeIn(itemAt(this.doc, from))];
+      if (!copy || source?.constructor !== copy.constructor) continue;
+      const ours: Unit[] = [];
+      for (const item of itemsIn(copy)) {
+        for (const unit of unitsOf(item).flatMap((id) => made.get(idKey(id)) ?? [])) {
+          const theirs = item.parentSub === null ? undefined : source._map.get(item.parentSub)?.lastId;
+          if (item.parentSub === null) ours.push(unit);
+          else pairs.push([unit.id, theirs && Y.isDeleted(this.had, theirs) ? theirs : null]);
+        }
+      }
+      const theirs = [...itemsIn(source)].filter(({ parentSub, content }) => parentSub === null && !(content instanceof Y.ContentFormat)).flatMap(valuesOf).filter(({ id }) => Y.isDeleted(this.had, id));
+      // A compaction drops the units that others have removed, so `theirs` may have gaps.
+      const first = earliestPlaces(theirs, ours);
+      if (first.length < theirs.length) continue;
+      const last = earliestPlaces([...theirs].reverse(), [...ours].reverse()).reverse();
+      theirs.forEach(({ id }, at) => first[at] === last[at] && pairs.push([first[at]!.id, id]));
+    }
+    return pairs;
+  }
+
+  /** The new ID of a source, or null if it is gone. */
+  private sourceAt(old: Y.ID): Y.ID | null {
+    const id = this.ids.find(old);
+    return id && itemAt(this.doc, id)?.deleted === false ? id : null;
+  }
+
+  private hasChanged(type: Type | null): boolean {
+    for (const item of type ? itemsIn(type) : []) {
+      if ((item.deleted ? inside : outside)([rangeOf(item)], this.had).length > 0 || this.hasChanged(typeIn(item))) return true;
+    }
+    return false;
+  }
+}

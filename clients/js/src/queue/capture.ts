@@ -1,0 +1,38 @@
+// Makes the edit for a local update, with the marks that its writes have left.
+import type * as Y from "yjs";
+import { replacements } from "../assign/list_edits.js";
+import { HotKeys } from "../hot_keys.js";
+import { unmarked } from "../incarnation.js";
+import { idKey } from "../insertions.js";
+import { joinChains, MoveLog } from "../moves/move_log.js";
+import { Marks, withoutCopies } from "../tentative/marks.js";
+import type { Edit } from "./queue.js";
+import type { Whole } from "./wholes.js";
+
+/** How an update was made. */
+export interface Capture {
+  /** The client IDs of its structs. */
+  clients: number[];
+  /** Given if it has the view writes of a turn. */
+  wholes?: Whole[] | undefined;
+  /** Views made it, so its moves are known. */
+  knowsMoves: boolean;
+  isUndo?: boolean | undefined;
+}
+
+/** `isPartial`: `doc` is a partial copy. */
+export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo }: Capture, isPartial: boolean): Edit {
+  const hot = HotKeys.of(doc);
+  const relayed = clients.some((client) => !hot.owns(client));
+  const moves = MoveLog.of(doc).take(update);
+  let marks = Marks.of(doc).take(update);
+  if (moves.length > 0) marks = withoutCopies(marks, moves);
+  for (const { from, to } of moves) {
+    wholes?.push([{ ...from, len: 1 }, { ...to, len: 1 }]);
+    replacements.get(doc)?.delete(idKey(to));
+  }
+  const isComplete = isPartial && knowsMoves;
+  const declared = moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;
+  const viaView = wholes !== undefined;
+  return { update: viaView ? update : unmarked(update), marks, wholes, declared, relayed, viaView, restores: false, isUndo };
+}

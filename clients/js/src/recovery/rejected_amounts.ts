@@ -1,0 +1,49 @@
+// Keeps the amounts of rejected edits out of a counter. A writer stores its part as a running total, so
+// each later addition also contains a rejected amount.
+import * as Y from "yjs";
+import { isTotal } from "../collections/counter.js";
+import type { Edit } from "../queue/queue.js";
+import { memberOf } from "../tentative/rivals.js";
+import type { Target, Type } from "./targets.js";
+
+/** One writer's member of one counter. */
+interface Part {
+  /** Its total as the last edit has made it, and the sum of the rejected amounts in that. */
+  total: number;
+  rejected: number;
+}
+
+/** Sees the edits of one rebase in their order. */
+export class RejectedAmounts {
+  private readonly parts = new Map<Type, Map<string, Part>>();
+  private readonly amounts = new Map<Edit, [Part, number][]>();
+
+  /** Subtracts the rejected amounts from the totals among `structs`, which are decoded from `edit`. Returns those totals. */
+  correct(edit: Edit, structs: Y.Item[], targetOf: (struct: Y.Item) => Target | null): Y.Item[] {
+    const isFirst = !this.amounts.has(edit);
+    if (isFirst) this.amounts.set(edit, []);
+    return structs.filter((struct) => {
+      const { content } = struct;
+      const total: unknown = content instanceof Y.ContentAny && content.arr.at(-1);
+      const target = typeof total === "number" ? targetOf(struct) : null;
+      if (!target || !isTotal(target.key)) return false;
+      const part = this.partAt(target.parent, target.key);
+      if (isFirst) {
+        this.amounts.get(edit)!.push([part, (total as number) - part.total]);
+        part.total = total as number;
+      }
+      struct.content = new Y.ContentAny(content.getContent().map((each: number) => each - part.rejected));
+      return true;
+    });
+  }
+
+  reject(edit: Edit): void {
+    for (const [part, amount] of this.amounts.get(edit)?.splice(0) ?? []) part.rejected += amount;
+  }
+
+  private partAt(counter: Type, key: string): Part {
+    const parts = this.parts.get(counter) ?? this.parts.set(counter, new Map()).get(counter)!;
+    if (!parts.has(key)) parts.set(key, { total: Number(memberOf(counter, key) ?? 0), rejected: 0 });
+    return parts.get(key)!;
+  }
+}
