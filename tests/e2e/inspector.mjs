@@ -8,7 +8,7 @@ import { createServer } from "node:https";
 import { connect } from "node:net";
 import { join } from "node:path";
 import test from "node:test";
-import { OrderedList, Syncer } from "@syncline/client";
+import { OrderedList, Syncer, Tree } from "@syncline/client";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { rest, startBrowser, who } from "./inspector_support.mjs";
@@ -187,6 +187,21 @@ test("an ordered list is shown in its order, follows moves, and is edited by ID"
 
   await view.row("cards").locator(".twisty").click();
   assert.equal(await view.row("cards").textContent(), 'cards["oil", "sand", "<b>nail</b>"]ordered list, 3 items');
+});
+
+test("a tree is shown as an outline, and follows moves", async (t) => {
+  const node = (position, value) => ({ position, value });
+  await alice.create("outline", { nodes: { a: node("c/V", "saw"), b: node("W", "done"), c: node("V", "to do") } });
+  const syncer = new Syncer({ url: hub.url, token: tokenOf("bob"), WebSocket });
+  t.after(() => syncer.close());
+  const tree = new Tree((await syncer.subscribe("yjs://local/outline")).value.nodes);
+  const view = await openAs(t, "alice", { object: "outline" });
+  const rows = view.page.locator('[role="treeitem"][aria-level="3"]');
+  const shows = (expected) => until(async () => String((await rows.allTextContents()).map((text) => text.replace(/ID .*/, ""))) === expected, expected);
+  await shows('0"to do",0.0"saw",1"done"');
+  tree.move("a", "b", 0);
+  await shows('0"to do",1"done",1.0"saw"');
+  assert.match(await view.row("nodes").textContent(), /tree, 3 nodes$/);
 });
 
 test("the size follows an object beyond a megabyte and back, also without a subscription", async (t) => {

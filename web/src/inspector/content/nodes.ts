@@ -1,6 +1,6 @@
 // A Yjs document as a tree of nodes. It reads Yjs's items directly: an update does not say of which
 // type a root is, and opening a root as the wrong type would hide its content.
-import { OrderedList } from "@syncline/client";
+import { Tree } from "@syncline/client";
 import type { OrderedEntries } from "@syncline/client";
 import * as Y from "yjs";
 
@@ -30,8 +30,8 @@ export interface TreeNode {
   readonly value: unknown;
   /** Of a run that starts one of several lines, from 1. */
   readonly line?: number;
-  /** Of an element of an ordered list: its index, and its value without the position. */
-  readonly ordered?: { index: number; value: unknown };
+  /** Of an element of an ordered list or a tree: its index, and its value without the position. */
+  readonly ordered?: { index: string; value: unknown };
 }
 
 export type SharedKind = "map" | "list" | "text" | "xml" | "element" | "empty";
@@ -109,15 +109,20 @@ export interface OrderedElement {
   /** The map that holds the position and the value. */
   entry: unknown;
   value: unknown;
+  /** "2" at the top level, and "2.0" for that node's first child. */
+  index: string;
 }
 
+/** A longer index keeps only its end. */
+const INDEX_LENGTH_MAX = 40;
+
 /**
- * The elements of an OrderedList in its order; null for other values. Nothing in a document marks
- * such a list, so it is any map whose members all have a `value`, at most a `position` beside it,
+ * The elements of an OrderedList or the nodes of a Tree, in their order; null for other values. Nothing
+ * in a document marks those, so it is any map whose members all have a `value`, at most a `position` beside it,
  * and at least one position among them.
  */
 export function orderedElements(list: unknown): OrderedElement[] | null {
-  const entries: OrderedEntries<OrderedElement> = Object.create(null);
+  const entries: OrderedEntries<Omit<OrderedElement, "index">> = Object.create(null);
   let hasPosition = false;
   for (const [id, entry] of membersOf(list) ?? []) {
     const fields = new Map<string, unknown>();
@@ -130,7 +135,18 @@ export function orderedElements(list: unknown): OrderedElement[] | null {
     hasPosition ||= position !== "";
     entries[id] = { position, value: { id, entry, value: fields.get("value") } };
   }
-  return hasPosition ? new OrderedList(entries).values() : null;
+  if (!hasPosition) return null;
+  const tree = new Tree(Object.freeze(entries));
+  const elements: OrderedElement[] = [];
+  const below = (id: string | null, prefix: string): OrderedElement[] =>
+    tree.children(id).map((child, at) => ({ ...tree.at(child), index: prefix + at })).reverse();
+  for (const waiting = below(null, ""); waiting.length > 0; ) {
+    const element = waiting.pop()!;
+    elements.push(element);
+    const prefix = element.index.length > INDEX_LENGTH_MAX ? `…${element.index.slice(-INDEX_LENGTH_MAX)}` : element.index;
+    for (const child of below(element.id, `${prefix}.`)) waiting.push(child);
+  }
+  return elements;
 }
 
 export function rootsOf(doc: Y.Doc): TreeNode[] {
@@ -212,7 +228,7 @@ export function childrenOf(node: TreeNode): TreeNode[] {
   const { value } = node;
   const elements = orderedElements(value);
   if (elements)
-    return elements.map(({ id, entry, value }, index) => ({ ...member(node, id, entry), ordered: { index, value } }));
+    return elements.map(({ id, entry, value, index }) => ({ ...member(node, id, entry), ordered: { index, value } }));
   if (Array.isArray(value)) return value.map((element, index) => member(node, index, element));
   if (isPlainContainer(value)) return Object.entries(value).map(([key, element]) => member(node, key, element));
   if (!isShared(value)) return [];

@@ -79,6 +79,7 @@ export function typeLabel(value: unknown): string {
   if (value instanceof Y.Doc) return "subdocument";
   if (value instanceof Uint8Array) return `binary, ${bytes(value.length)}`;
   const ordered = orderedElements(value);
+  if (ordered?.some(({ index }) => index.includes("."))) return `tree, ${count(ordered.length, "node")}`;
   if (ordered) return `ordered list, ${count(ordered.length, "item")}`;
   if (isPlainContainer(value)) return "JSON";
   if (!isShared(value)) return "";

@@ -51,7 +51,7 @@ function matches({ key, value }: TreeNode, filter: string): boolean {
 }
 
 function keyLabel({ key, value, line, parent, ordered }: TreeNode): string {
-  if (ordered) return String(ordered.index);
+  if (ordered) return ordered.index;
   if (value instanceof Run) return line === undefined ? "" : String(line);
   const isAttribute = typeof key === "string" && isShared(parent?.value) && kindOf(parent.value) !== "map";
   return (isAttribute ? "@" : "") + (key === "" ? '""' : clip(String(key), 200));
