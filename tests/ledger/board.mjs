@@ -48,6 +48,7 @@ export const LAYOUT = map({
   memo: optional(text),
   summary: { type: "string" }, // a plain string until its first edit as a text
   queue: { type: "ordered", kind: "map", of: record("id", { title: field }) },
+  outline: { type: "tree", kind: "map", of: record("id", { title: field, tags: list(tag) }) },
   votes: counter,
   likes: optional(counter),
   members: set,
@@ -83,6 +84,7 @@ export const INITIAL = {
   shapes: records("shapes", ["shape1", "shape2", "shape3"]),
   summary: "456",
   queue: Object.fromEntries(records("queue", ["job1", "job2"]).map((value, i) => [value.id, { position: `V${i + 1}`, value }])),
+  outline: Object.fromEntries(records("outline", ["node1", "node2", "node3"]).map((value, i) => [value.id, { position: `V${i + 1}`, value }])),
   votes: {},
   members: {},
   seats: ["seat1"],
@@ -115,12 +117,15 @@ export const nameOf = (layout, element) => (layout.name ? element?.[layout.name]
 export const inOrder = (entries) =>
   Object.entries(entries).sort(([a, x], [b, y]) => (`${x.position} ${a}` < `${y.position} ${b}` ? -1 : 1));
 
+/** The [id, entry] pairs of a Tree by their tokens, since a move changes no token's place. */
+const byToken = (entries) => Object.entries(entries).sort(([, x], [, y]) => (x.value?.id < y.value?.id ? -1 : 1));
+
 /** Lists the children of a value as [step of the place, steps of the path, layout, value]. */
 function childrenOf(layout, value) {
   const { type, members, of } = layout;
   if (type === "map") return Object.entries(members).map(([key, member]) => [key, [key], member, value[key]]);
   if (type === "list") return value.map((element, i) => [`#${nameOf(of, element)}`, [i], of, element]);
-  if (type === "ordered") return inOrder(value).map(([id, entry]) => [`#${entry.value?.id}`, [id, "value"], of, entry.value]);
+  if (type === "ordered" || type === "tree") return (type === "tree" ? byToken : inOrder)(value).map(([id, entry]) => [`#${entry.value?.id}`, [id, "value"], of, entry.value]);
   return [];
 }
 
@@ -172,7 +177,7 @@ export const tokensOf = cached((copy) =>
 
 /** Converts a value to the Yjs types that its layout names. */
 export function toYjs(layout, value) {
-  if (layout.type === "ordered") {
+  if (layout.type === "ordered" || layout.type === "tree") {
     const entry = map({ value: layout.of });
     return new Y.Map(Object.entries(value).map(([id, member]) => [id, toYjs(entry, member)]));
   }

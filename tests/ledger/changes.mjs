@@ -10,7 +10,8 @@
 //   special   assigning `next` does not express it, so the idioms under `any` do not apply
 //
 // A plan may list the elements that it `moves`, name the element that it `replaces`, or say that it
-// `destroys` the node. Concurrent edits of those are the documented exceptions to the promise.
+// `destroys` the node. Concurrent edits of those are the documented exceptions to the promise, unless
+// the move is declared.
 // It may name a record that it `archives`, which makes it an edit at two places.
 import { inOrder, isInvalid, nameOf, newRecord, PERMANENT } from "./board.mjs";
 
@@ -81,6 +82,7 @@ export const CHANGES = {
   },
   move: {
     on: freeList,
+    weight: 1.5,
     choose: (node, chance) => ({ target: chance.pick(names(node)), index: chance.below(node.value.length) }),
     plan(node, { target, index: to }) {
       const index = names(node).indexOf(target);
@@ -155,7 +157,6 @@ export const CHANGES = {
       return id && { id, next: without(node.value, id) };
     },
   },
-  // Unlike a move in a list, this excuses nothing.
   "move to front": {
     on: is("ordered"),
     special: true,
@@ -163,6 +164,35 @@ export const CHANGES = {
     plan(node, { target }) {
       const id = jobId(node, target);
       return id && { id, next: { ...node.value, [id]: { ...node.value[id], position: "" } } };
+    },
+  },
+  plant: {
+    on: is("tree"),
+    special: true,
+    choose: (node, chance) => ({ under: chance.pick([null, someJob(node, chance).target]) }),
+    plan(node, { token, under }) {
+      const [element, to] = [newElement(node, token), under ? jobId(node, under) : null];
+      return to !== undefined && { element, to, next: { ...node.value, [token]: { position: "V", value: element } } };
+    },
+  },
+  // The new parent is at the top level, so only concurrent moves make a cycle.
+  reparent: {
+    on: is("tree"),
+    special: true,
+    weight: 3,
+    choose: (node, chance) => ({ ...someJob(node, chance), under: chance.chance(0.8) ? someJob(node, chance).target : null }),
+    plan(node, { target, under }) {
+      const [id, to] = [jobId(node, target), under ? jobId(node, under) : null];
+      return id && id !== to && (to === null || node.value[to]?.position.includes("/") === false) && { id, to, next: node.value };
+    },
+  },
+  prune: {
+    on: is("tree"),
+    special: true,
+    choose: someJob,
+    plan(node, { target }) {
+      const id = jobId(node, target);
+      return id && !Object.values(node.value).some(({ position }) => position.startsWith(`${id}/`)) && { id, next: without(node.value, id) };
     },
   },
   vote: {

@@ -164,13 +164,17 @@ export async function performEdit(run, writer, step) {
     if (!idiom.fromCopy) await expectCopy(run, writer, before, "half of a failed call");
     return;
   }
-  const moved = halves.flatMap(({ edit }) => edit.moves?.map((name) => `${edit.place}/#${name}`) ?? []);
+  const movesOf = ({ edit }) => edit.moves?.map((name) => `${edit.place}/#${name}`) ?? [];
+  // Within a transaction, a record's removal and insertion are one edit.
+  const declares = ({ edit, idiom: its }) => !its?.copies || (edit.layout.of.name && (its.copies === "strings" || step.both));
+  const moved = halves.flatMap(movesOf);
+  const declared = run.ledger.hasHub && !writer.isStock ? halves.filter((half) => half.edit.moves && declares(half)).flatMap(movesOf) : [];
   const overwrote = halves.flatMap(({ edit }) => (edit.destroys ? [edit.place] : []));
   const [replaces] = halves.filter(({ edit }) => edit.replaces).map(({ step, edit, idiom }) =>
     ({ token: edit.replaces, by: `t${step.number}`, inPlace: idiom?.byIndex || !edit.layout.of.name }));
-  const effects = effectsOf(before, after, { moved, destroyed: overwrote });
+  const effects = effectsOf(before, after, { moved, declared, destroyed: overwrote });
   if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
-  const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn });
+  const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
   Object.assign(recorded, { moved, overwrote });
 
   await expectCopy(run, writer, !idiom.fromCopy && after, "wrong result");

@@ -23,8 +23,9 @@ function commonNodes(before, after) {
  * Returns the tokens that an edit `puts` and `takes`, and the places that it has `created` and `destroyed`.
  * A moved element is destroyed, and its tokens are taken and put again as a `copy`. So are the tokens
  * of a plain value or a counter that changes, except that concurrent writers leave only one of those.
+ * The same holds for the moves that are `declared`.
  */
-export function effectsOf(before, after, { moved = [], destroyed = [] } = {}) {
+export function effectsOf(before, after, { moved = [], declared = [], destroyed = [] } = {}) {
   const [old, now] = [countTokens(before), countTokens(after)];
   const common = commonNodes(before, after);
   const remaining = new Set(common.map(([node]) => node.place));
@@ -40,12 +41,13 @@ export function effectsOf(before, after, { moved = [], destroyed = [] } = {}) {
   return {
     puts: [...now.values()]
       .filter((found) => again(found) || found.count > count(old, found))
-      .map((found) => ({ ...found, copy: within(moved, found) || !again(found) })),
+      .map((found) => ({ ...found, copy: (within(moved, found) && !within(declared, found)) || !again(found), cause: within(declared, found) ? "move" : again(found) && "rewrite" })),
     takes: [...old.values()]
       .filter((found) => again(found) || found.count > count(now, found))
       .map((found) => ({ ...found, all: again(found) || count(now, found) === 0 })),
     created: nodesOf(after).filter(({ layout, value, place }) => layout.optional && value !== undefined && !remaining.has(place)).map(({ place }) => place),
     destroyed: [...removed.map(({ place }) => place), ...moved, ...destroyed],
+    declared,
   };
 }
 

@@ -41,7 +41,7 @@ async function undo(run, writer, direction) {
   run.copies.delete(writer);
   // YKeyValue removes one of two records with the same key.
   const doublesShape = run.setup.writers.yjs && effects.puts.some(({ place, count }) => isWithin(place, "shapes") && count > 1);
-  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true }).mayBeLost = doublesShape;
+  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true, isCompound: true }).mayBeLost = doublesShape;
 }
 
 /** Resuming is a new edit. It restores all of the rejected one, or fails and changes nothing. */
@@ -64,7 +64,7 @@ async function resume(run, writer) {
   run.copies.delete(writer);
   // A resumed record replaces the one that is there.
   const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);
-  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced] }), { dependent: true });
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced] }), { dependent: true, isCompound: true });
 }
 
 /** Whether two strings have a letter in common between their common start and end. */

@@ -2,6 +2,7 @@
 //
 // The model does not merge. It knows only that one edit precedes another if the same writer made
 // both, or if the hub had the first when the second's writer last synced. Other edits are concurrent.
+import { Tree } from "@syncline/client";
 import { INITIAL, isInvalid, isWithin, kindOf, nodesOf, SEATS_MAX, storedAt, tokensOf } from "./board.mjs";
 import { countTokens, effectsOf } from "./effects.mjs";
 
@@ -55,6 +56,10 @@ export class Ledger {
   /** Whether the point and a card have hidden members, so that replacing or moving them is rejected. */
   hasSecrets = false;
   hasSchema = false;
+  /** Peers declare no moves. */
+  hasHub = true;
+  /** A tab cannot divide another tab's turn, so it rejects all of one with an outdated move. */
+  hasTabs = false;
   /** By token: `{ token, place, register, puts, takes }`. Each put and take names its `edit`. */
   #entries = new Map();
   #syncedAt = new Map();
@@ -100,8 +105,9 @@ export class Ledger {
   /**
    * Adds an edit with the `effects` of effects.mjs. Events may later set two flags on it:
    * `mayBeLost` if the promise does not cover it, and `mayBeRejected` if a report excuses it.
+   * `isCompound`: it may do more than one change.
    */
-  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent, isUndo, turn } = {}) {
+  record(writer, effects, { basis = this.basisOf(writer), replaces, dependent, isUndo, turn, isStock, isCompound } = {}) {
     const touched = [...effects.puts, ...effects.takes];
     const invalid = effects.puts.some(({ token }) => isInvalid(token));
     const isRejectable = ({ token }) => this.#entries.get(token).puts.some(({ edit }) => edit.mayBeRejected);
@@ -109,15 +115,25 @@ export class Ledger {
     const meetsSecrets = this.hasSecrets && (effects.destroyed.includes("point") || touched.some(({ place }) => isWithin(place, "cards")));
     const unanswered = this.edits.filter((other) => other.mayBeRejected && other.delivered === Infinity && userOf(other.writer) === userOf(writer));
     const isInRejectable = touched.some(({ place }) => unanswered.some((other) => isInside(place, other))) || unanswered.some((other) => movesOn(effects, other));
+    // The hub rejects a move whose source has changed, with the rest of its edit and what has no place without it.
+    const moves = ({ puts, takes }) => puts.some(({ token, register }) => !register && has(takes, token) && !token.startsWith("vote"));
+    const isBehindMove = this.edits.some(
+      (other) => other.delivered === Infinity && userOf(other.writer) === userOf(writer) && moves(other) && touched.some(({ place }) => isInside(place, other)),
+    );
+    const goesWithMove = this.hasHub && (isBehindMove || (isCompound && moves(effects)));
     const mayBeRejected =
-      invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
-    const edit = { ...effects, writer, basis, replaces, isUndo, turn, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+      goesWithMove || invalid || meetsSecrets || isInRejectable || basis < this.restoredAt || touched.some(({ guarded }) => guarded) || (dependent && effects.takes.some(isRejectable));
+    const edit = { ...effects, writer, basis, replaces, isUndo, turn, isStock, invalid, mayBeRejected, time: ++this.time, delivered: Infinity };
+    const wholeTurn = turn && this.hasTabs ? [edit, ...this.edits.filter((other) => other.turn === turn)] : [];
+    const archives = ({ puts, takes }) => takes.length > 0 && puts.some(({ place }) => isWithin(place, "archive"));
+    if (wholeTurn.length > 1 && wholeTurn.some((each) => moves(each) || archives(each))) for (const each of wholeTurn) each.mayBeRejected = true;
     if (turn) this.#joinTurn(edit);
-    for (const { token, place, register, count, copy } of effects.puts) {
+    for (const { token, place, register, count, copy, cause } of effects.puts) {
       if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
       const { puts } = this.#entries.get(token);
-      // Rewriting one of two copies leaves two copies.
-      puts.push({ edit, count, copy: puts.length > 0 && (copy || puts.some((put) => put.copy)) });
+      // Rewriting one of two copies leaves two copies. So does rewriting a plain value that another writer moves.
+      const leavesTwo = (put) => put.copy || (cause && put.cause && put.cause !== cause && !precedes(put.edit, edit));
+      puts.push({ edit, count, cause, copy: puts.length > 0 && (copy || puts.some(leavesTwo)) });
     }
     for (const { token, all } of effects.takes) this.#entries.get(token).takes.push({ edit, all });
     // Creations merge, but an undo that restores a container is an ordinary write of its member.
@@ -193,6 +209,7 @@ export class Ledger {
     const copy = data.toJSON();
     this.inspect(copy, whose);
     this.#auditKinds(data, copy);
+    this.#auditTree(copy.outline, whose);
     this.auditDenied(copy);
     const present = countTokens(copy);
     for (const edit of this.edits) if (edit.mayBeRejected || edit.mayBeLost) this.#auditWhole(edit, present, whose);
@@ -232,6 +249,13 @@ export class Ledger {
     if (!done || !undone) return;
     const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
     throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
+  }
+
+  #auditTree(nodes, whose) {
+    const tree = new Tree(nodes);
+    const shown = tree.children();
+    for (const id of shown) shown.push(...tree.children(id));
+    if (shown.length !== Object.keys(nodes).length) throw new Fault("hidden node", `${whose} shows only ${shown} of ${JSON.stringify(nodes)}`);
   }
 
   #auditKinds(data, copy) {
@@ -294,11 +318,13 @@ export class Ledger {
     // A write over a rejected replacement replaces the original.
     if (other.takes.some((taken) => this.#replacedBy(taken.token).includes(token))) return true;
     if (has(other.puts, token)) return false;
+    // The author of an edit inside an element that a declared move has overtaken is told.
+    const mayBeUntold = edit.isStock || edit.isByOwner;
     // `edit` has seen the write that first put a token which it overwrote, but maybe not a later rewrite.
     const wasSeen = (rival) => has(edit.takes, rival.token) && this.#entries.get(rival.token).puts[0].edit === other;
     return (
       has(other.takes, token) ||
-      other.destroyed.some((container) => isWithin(place, container)) ||
+      other.destroyed.some((container) => isWithin(place, container) && (!other.declared.includes(container) || mayBeUntold || this.#reported.has(token))) ||
       (register && other.puts.some((rival) => rival.place === place && !wasSeen(rival)))
     );
   }

@@ -15,7 +15,7 @@ export const PROFILES = {
     steps: 40,
     writers: { ann: ["javascript", 0.6], bob: ["javascript", 0.3], ...WRITERS, dan: ["cpp", 0.2], pia: ["python", 0.2], yjs: ["yjs", 0.35] },
     features: { ...FEATURES, offline: 0.25, undo: 0.3, revert: 0.25, compaction: 0.25, restarts: 0.25, "hub restarts": 0.05, schema: 0.2, rules: 0.2, resuming: 0.4 },
-    members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells"],
+    members: [...ALL_MEMBERS, "cards", "cards", "cards", "rows", "rows", "shapes", "cells", "outline"],
   },
   partial: {
     steps: 50,

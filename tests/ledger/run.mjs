@@ -63,7 +63,7 @@ export class Run {
     await this.hub.create(doc, { schema: features.includes("schema") ? SCHEMA : undefined, rules: features.includes("rules") && RULES });
     this.hub.secrets = features.includes("hidden paths") ? new Secrets(this.hub) : null;
     await this.hub.secrets?.start();
-    Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema") });
+    Object.assign(this.ledger, { hasSecrets: Boolean(this.hub.secrets), hasSchema: features.includes("schema"), hasTabs: Object.values(writers).includes("second tab") });
     for (const [name, kind] of Object.entries(writers)) {
       const writer = this.#newWriter(name, kind);
       this.writers.push(writer);

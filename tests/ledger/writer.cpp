@@ -73,6 +73,19 @@ struct Write {
   Value value;
   std::size_t index = 0;
 
+  /// The second element of `value`.
+  syncline::Tree::Parent parent() const {
+    return value[1].is_null() ? syncline::Tree::Parent() : value[1].string();
+  }
+  /// Moves the element at `index` to the index `value`.
+  void move_element() const {
+    const auto to = value.as<std::size_t>();
+    node.object().transact([&] {
+      node.insert(to > index ? to + 1 : to, node[index]);
+      node.erase(to > index ? index : index + 1);
+    });
+  }
+
   template <typename T>
   T as() const {
     return DataObject::local(Value::object({{"value", value}}))["value"].as<T>();
@@ -108,6 +121,11 @@ const std::map<std::string, void (*)(Write&)> kWrites{
     {"ordered erase", [](Write& w) { syncline::OrderedList(w.node).erase(w.value.string()); }},
     {"ordered move",
      [](Write& w) { syncline::OrderedList(w.node).move(w.value.string(), w.index); }},
+    {"move", [](Write& w) { w.move_element(); }},
+    {"tree insert", [](Write& w) { syncline::Tree(w.node).insert(w.parent(), 0, w.value[0]); }},
+    {"tree move",
+     [](Write& w) { syncline::Tree(w.node).move(w.value[0].string(), w.parent(), 0); }},
+    {"tree erase", [](Write& w) { syncline::Tree(w.node).erase(w.value.string()); }},
     {"counter add", [](Write& w) { syncline::Counter(w.node).add(w.value.as<std::int64_t>()); }},
     {"set add", [](Write& w) { syncline::Set(w.node).add(w.value); }},
     {"set remove", [](Write& w) { syncline::Set(w.node).remove(w.value); }},

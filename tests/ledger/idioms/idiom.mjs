@@ -29,6 +29,9 @@ export const transaction = (idiom) => Object.assign(dependent(idiom), { isTransa
 /** Marks an idiom that cannot be a half of a transaction. */
 export const alone = (idiom) => Object.assign(idiom, { alone: true });
 
+/** Marks an idiom that removes an element and inserts a copy, without a declared move. `ofRecords`: also for a record. */
+export const copying = (idiom, { ofRecords = false } = {}) => Object.assign(idiom, { copies: ofRecords ? "all" : "strings" });
+
 /** The idioms of `table` for a change, by name. */
 export function idiomsFor(table, change) {
   const { like = change, special } = CHANGES[change];

@@ -1,9 +1,9 @@
 // The ways to write through a JavaScript view. `view` is the node's view, which is `parent[key]`.
-import { OrderedList, replace } from "@syncline/client";
+import { Counter, OrderedList, replace, SharedSet, Tree } from "@syncline/client";
 import { Immer, produce } from "immer";
 import _ from "lodash";
 import * as Y from "yjs";
-import { byIndex, dependent, only, transaction, valueAfter } from "./idiom.mjs";
+import { byIndex, copying, dependent, only, transaction, valueAfter } from "./idiom.mjs";
 
 const unfrozen = new Immer({ autoFreeze: false }); // a view cannot be frozen
 const isNested = ({ path }) => path.length > 1;
@@ -80,7 +80,11 @@ export const IDIOMS = {
     immer: immer((draft, { index }) => draft.splice(index, 1)),
   },
   move: {
-    "splice twice": ({ view, index, to }) => view.splice(to, 0, ...view.splice(index, 1)),
+    "splice twice": copying(({ view, index, to }) => view.splice(to, 0, ...view.splice(index, 1))),
+    sort: ({ view, index, to }) => {
+      const rank = new Map(view.map((element, at) => [element, at === index ? to + Math.sign(to - index) / 2 : at]));
+      view.sort((a, b) => rank.get(a) - rank.get(b));
+    },
     "_.sortBy": assigning(({ view, index, to }) =>
       _.sortBy(view, (element) => (element === view[index] ? to + Math.sign(to - index) / 2 : view.indexOf(element)))),
   },
@@ -120,4 +124,10 @@ export const IDIOMS = {
   enqueue: { OrderedList: ({ view, element }) => new OrderedList(view).push(element) },
   dequeue: { OrderedList: ({ view, id }) => new OrderedList(view).delete(id) },
   "move to front": { OrderedList: ({ view, id }) => new OrderedList(view).move(id, 0) },
+  plant: { Tree: ({ view, to, element }) => new Tree(view).insert(to, 0, element) },
+  reparent: { Tree: ({ view, id, to }) => new Tree(view).move(id, to, 0) },
+  prune: { Tree: ({ view, id }) => new Tree(view).delete(id) },
+  vote: { Counter: ({ parent, key, amount }) => new Counter((parent[key] ??= {})).add(amount) },
+  join: { SharedSet: ({ parent, key, name }) => new SharedSet((parent[key] ??= {})).add(name) },
+  leave: { SharedSet: ({ view, name }) => new SharedSet(view).delete(name) },
 };

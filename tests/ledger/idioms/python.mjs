@@ -1,6 +1,6 @@
 // The ways to write in Python. Each idiom is a statement that writer.py runs. In it, `view` is the
 // node's value, which is `parent[key]`. The other variables are those of the change's plan.
-import { alone, byIndex, dependent, only, transaction } from "./idiom.mjs";
+import { alone, byIndex, copying, dependent, only, transaction } from "./idiom.mjs";
 
 const isNested = ({ path }) => path.length > 1;
 const isInList = ({ path, place }) => typeof path[1] === "number" && path.length === 3 && !place.startsWith("cells");
@@ -58,7 +58,8 @@ export const IDIOMS = {
     comprehension: python("parent[key] = [one for at, one in enumerate(view) if at != index]"),
   },
   move: {
-    "insert and pop": python("view.insert(to, view.pop(index))"),
+    "insert and pop": copying(python("view.insert(to, view.pop(index))"), { ofRecords: true }),
+    transaction: copying(dependent(python("with board.transaction(): view.insert(to, view.pop(index))"))),
     sort: python("order = iter(range(len(view))); view.sort(key=lambda _: to + (to > index) - 0.5 if (at := order.__next__()) == index else at)"),
   },
   reverse: { reverse: python("view.reverse()"), "[::-1]": python("view[:] = view[::-1]") },
@@ -82,6 +83,9 @@ export const IDIOMS = {
   enqueue: { OrderedList: python("OrderedList(parent, key).append(element)") },
   dequeue: { OrderedList: python("del OrderedList(parent, key)[id]") },
   "move to front": { OrderedList: python("OrderedList(parent, key).move(id, 0)") },
+  plant: { Tree: python("Tree(parent, key).insert(to, 0, element)") },
+  reparent: { Tree: python("Tree(parent, key).move(id, to, 0)") },
+  prune: { Tree: python("del Tree(parent, key)[id]") },
   vote: { Counter: python("Counter(parent, key).add(amount)") },
   join: { SharedSet: python("SharedSet(parent, key).add(name)") },
   leave: { SharedSet: python("SharedSet(parent, key).remove(name)") },

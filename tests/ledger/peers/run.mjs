@@ -17,14 +17,14 @@ const STEPS = 90;
 const PATIENCE_MS = 60_000;
 /** The probability with which a run has each feature. */
 const FEATURES = { relay: 0.35, "co-owners": 0.6, restarts: 0.6, "open clients": 0.4, restores: 0.4, "lost stores": 0.25, pruning: 0.5 };
-const MEMBERS = ["title", "point", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue"];
+const MEMBERS = ["title", "point", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue", "outline"];
 /** Merging these needs a hub's order. */
 const UNSUPPORTED = new Set(["create list", "replace"]);
 
 const canWrite = ({ role }) => role === "writer" || role === "owner";
 
 export class PeerRun {
-  ledger = new Ledger();
+  ledger = Object.assign(new Ledger(), { hasHub: false });
   script = [];
   copies = new Map();
   /** The members, and then the relay. */

@@ -12,6 +12,8 @@ import { HUB_URL, socketClass } from "../world/socket.mjs";
 const COMPACTED = 4410;
 
 export class YjsWriter {
+  /** It declares no move, and is told of none. */
+  isStock = true;
   idioms = IDIOMS;
   #provider;
   #shapes;
