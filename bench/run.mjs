@@ -30,9 +30,10 @@ const historyJob = 'history'
 const partialJob = 'partial'
 // Measured by writes/run.sh, beside the built checkout that --baseline names.
 const writesJob = 'writes'
-// Measured by python/run.sh.
+// Measured by python/run.sh and tree/run.sh.
 const pythonJob = 'python'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob]
+const treeJob = 'tree'
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob, treeJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -155,7 +156,7 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, partialJob, writesJob, apiJob, pythonJob, treeJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
   const baseline = own === writesJob && given.baseline ? ['--baseline', given.baseline] : []
