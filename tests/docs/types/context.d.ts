@@ -1,5 +1,5 @@
 // The variables that the blocks of the JavaScript guide use without declaring them.
-import type { DataObject, OrderedEntries, Syncer } from "@syncline/client";
+import type { CounterTotals, DataObject, OrderedEntries, SetElements, Syncer } from "@syncline/client";
 
 declare global {
   interface Step {
@@ -14,6 +14,9 @@ declare global {
     done: (Step | undefined)[];
     tags?: string[];
     cards: OrderedEntries<{ title: string }>;
+    nodes: OrderedEntries<{ name: string }>;
+    likes: CounterTotals;
+    labels: SetElements<string>;
     ships: Record<string, { x: number; speed: number }>;
   }
 
