@@ -29,9 +29,9 @@ const ids = (cards) => cards.map(({ id }) => id);
 const cardsIn = ({ todo, done, later }) => [...todo, ...done, ...(later?.cards ?? [])];
 const reasons = ({ rejected }) => rejected.map(({ error }) => `${error.code} ${error.reason}`);
 
-async function share(access = "open") {
+async function share(access = "open", schema = undefined) {
   const url = unique();
-  const hers = await alice.create(url, { board: { todo: [1, 2, 3].map(card), done: [] } }, { access });
+  const hers = await alice.create(url, { board: { todo: [1, 2, 3].map(card), done: [] } }, { access, schema });
   const his = await bob.subscribe(url);
   for (const object of [hers, his]) object.on("refused", () => {});
   const sync = async () => {
@@ -156,6 +156,17 @@ for (const [name, edit] of Object.entries(EDITS)) {
     });
   }
 }
+
+test("a changed and moved card stays when the rest of its turn is rejected", async () => {
+  const { his, sync } = await share("open", { properties: { board: { properties: { count: { type: "number" } } } } });
+  const { board } = his.value;
+  board.todo[0].title = "his";
+  board.todo[0].tags.pop();
+  board.done.push(board.todo.shift());
+  board.count = "many";
+  const { done } = await sync();
+  assert.deepEqual([done.map(({ title, tags }) => `${title} ${tags}`), reasons(his)], [["his a"], ["422 schema"]]);
+});
 
 test("the author of an edit is told of a move, and not of a removal", async (t) => {
   const { url, hers } = await share();

@@ -52,7 +52,8 @@ function* suitesOf(commit, folder) {
   const filesIn = (path) => (existsSync(join(folder, path)) ? readdirSync(join(folder, path)) : []);
   const script = (path) => {
     const endless = Object.keys(differences[commit][path] ?? {}).filter((name) => isEndless(differences[commit][path][name]));
-    const selection = endless.length > 0 ? [`--test-name-pattern=^(?!${endless.join("|")})`] : [];
+    // Node also runs a test if the pattern matches the name of its parent.
+    const selection = endless.length > 0 ? [`--test-name-pattern=^(?!<root>|${endless.join("|")})`] : [];
     return [path, () => failuresOf([process.execPath, "--test-reporter=tap", ...selection, path, command], folder, /^not ok \d+ - (.*)$/gm)];
   };
   for (const name of filesIn("tests/e2e")) if (END_TO_END.test(name)) yield script(`tests/e2e/${name}`);

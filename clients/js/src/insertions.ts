@@ -80,6 +80,12 @@ export function unitsOf({ id, length }: Y.Item): Y.ID[] {
   return Array.from({ length }, (_, at) => Y.createID(id.client, id.clock + at));
 }
 
+/** The items of a type, with the deleted and overwritten ones. */
+export function* itemsIn(type: Y.AbstractType<unknown>): Generator<Y.Item> {
+  for (let item = type._start; item; item = item.right) yield item;
+  for (const last of type._map.values()) for (let item: Y.Item | null = last; item; item = item.left) yield item;
+}
+
 /** Whether the update carries the insertion's content. It does not if its own transaction deleted it. */
 export const hasContent = ({ struct }: Insertion): boolean => !(struct.content instanceof Y.ContentDeleted);
 

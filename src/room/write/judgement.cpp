@@ -406,6 +406,32 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   return out;
 }
 
+/// The same for an update that declares moves.
+Judgement taken_with_moves(crdt::Update update, const crdt::Doc& doc, const Head& head,
+                           const access::Authors& authors, const Writer& writer,
+                           std::vector<crdt::ClientId> held, bool adds, Declared declared) {
+  std::vector<crdt::Move>& moves = declared.marks.moves;
+  moves = crdt::unapplied_moves(doc, moves);
+  // Moving a record whose insertion was rejected only inserts it.
+  std::erase_if(moves, [&](const crdt::Move& move) { return head.refused.contains(move.from); });
+  const bool is_outdated = crdt::has_outdated_source(doc, moves, update.deletes);
+  EqualMoves equal;
+  if (!moves.empty()) equal = find_equal_moves(update, doc, authors, moves);
+  declared.reordered = std::move(equal.sources);
+  Judgement out =
+      taken(std::move(update), doc, head, authors, writer, std::move(held), adds, declared);
+  // A hidden member is no change that the mover could have waited for, so that rejection comes
+  // first.
+  if (is_outdated && (!out.refusal || out.refusal->reason != "hidden"))
+    return refused(Code::kConflict, bus::kMovedMeanwhile,
+                   "another client has moved, changed or removed a list element of " + head.url +
+                       " that this edit moves",
+                   {});
+  if (Credits credits(equal.units, authors, writer.identity); !credits.empty())
+    out.credits = std::make_unique<Credits>(std::move(credits));
+  return out;
+}
+
 /// Whether `judgement` rejects an update, but would still apply some of it. Recording the IDs of
 /// denied insertions does not count: it lets an editor delete them without a rebuild.
 bool is_partial_rejection(const Judgement& judgement) {
@@ -551,7 +577,6 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
         "a partial copy cannot restore content of " + head.url + " that may have hidden parts", {});
   Declared declared;
   crdt::IdSet& tentative = declared.marks.units;
-  std::vector<crdt::Move>& moves = declared.marks.moves;
   if (!writer.tentative.empty()) {
     encoding::Reader reader(writer.tentative);
     tentative = crdt::IdSet::read_v1(reader);
@@ -570,22 +595,11 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
   }
-  moves = crdt::unapplied_moves(doc, moves);
-  const bool is_outdated = crdt::has_outdated_source(doc, moves, update.deletes);
-  EqualMoves equal;
-  if (!moves.empty()) equal = find_equal_moves(update, doc, authors, moves);
-  declared.reordered = std::move(equal.sources);
-  Judgement out =
-      taken(std::move(update), doc, head, authors, writer, std::move(ids.held), ids.adds, declared);
-  // A hidden member is no change that the mover could have waited for, so that rejection comes
-  // first.
-  if (is_outdated && (!out.refusal || out.refusal->reason != "hidden"))
-    return refused(Code::kConflict, bus::kMovedMeanwhile,
-                   "another client has moved, changed or removed a list element of " + head.url +
-                       " that this edit moves",
-                   {});
-  if (Credits credits(equal.units, authors, writer.identity); !credits.empty())
-    out.credits = std::make_unique<Credits>(std::move(credits));
+  Judgement out = declared.marks.moves.empty()
+                      ? taken(std::move(update), doc, head, authors, writer, std::move(ids.held),
+                              ids.adds, declared)
+                      : taken_with_moves(std::move(update), doc, head, authors, writer,
+                                         std::move(ids.held), ids.adds, declared);
   if (writer.whole && is_partial_rejection(out)) {
     out.refusal->correction = bus::Correction::kRebuild;
     out.refusal->deletes.clear();

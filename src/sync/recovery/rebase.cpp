@@ -133,7 +133,11 @@ class Rebaser {
                               : minus(units_below(old_clocks_), units_below(known_));
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
-      const std::vector<crdt::Move>& moves = entry->tentative.moves;
+      std::vector<crdt::Move>& moves = entry->tentative.moves;
+      // Moving a record whose insertion was rejected only inserts it.
+      std::erase_if(moves, [&](const crdt::Move& move) {
+        return rejected_.contains(move.from) && !copies_.contains(move.from);
+      });
       if (!entry->refused && !has_reached(update, known_) &&
           reapplier_->has_outdated_move(update, moves))
         entry->refused = has_outdated_move_ = true;
@@ -227,6 +231,7 @@ class Rebaser {
         return true;
       });
     rejected_.add(minus(units_of(update), units_below(known_)));
+    if (!entry.tentative.moves.empty()) copies_.add(units_of(update));
     while (note_contents(update)) continue;
     if (!elements_among(update.deletes).empty())
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
@@ -352,6 +357,8 @@ class Rebaser {
   /// The rejected units that leave no place for a later write: the content of containers, and the
   /// members that the hub has denied by their path.
   crdt::IdSet contents_;
+  /// The units of the rejected edits that have moves.
+  crdt::IdSet copies_;
   /// The list elements of rejected edits that also removed some. Those are back, so an edit that
   /// moves one of these again would double it.
   crdt::IdSet moved_;

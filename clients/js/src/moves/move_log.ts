@@ -1,10 +1,14 @@
 // Finds the moves of a document's local writes, from the copies and removals that those report.
 // docs/internals/decisions/0098-declared-moves.md has the rules.
 import * as Y from "yjs";
-import { idKey } from "../insertions.js";
-import { contains, idsOf, itemAt } from "../updates.js";
+import { idKey, itemsIn } from "../insertions.js";
+import type { Whole } from "../queue/wholes.js";
+import { contains, idsOf, inside, itemAt, rangeOf } from "../updates.js";
+import type { Units } from "../updates.js";
 import type { ViewNode } from "../view/node.js";
 import { RecordsByKey } from "./record_keys.js";
+
+type Type = Y.AbstractType<unknown>;
 
 /** A list element that an edit removes, and the copy of it that the same edit inserts. */
 export interface Move {
@@ -30,6 +34,14 @@ export function joinChains(moves: Move[]): Move[] {
   return [...byCopy.values()];
 }
 
+function unitsWithin(type: Type, units: Units[]): Units[] {
+  for (const item of itemsIn(type)) {
+    units.push(rangeOf(item));
+    if (item.content instanceof Y.ContentType) unitsWithin(item.content.type as Type, units);
+  }
+  return units;
+}
+
 const instances = new WeakMap<Y.Doc, MoveLog>();
 
 export class MoveLog {
@@ -39,6 +51,9 @@ export class MoveLog {
   private readonly copies = new Map<string, Move>();
   /** The records that were removed since the last update, with the elements that they were. */
   private removed = new RecordsByKey<ViewNode>();
+
+  /** By such an element: all units in it. Yjs forgets their places at the end of the transaction. */
+  private readonly contents = new Map<string, Units[]>();
 
   private constructor(private readonly doc: Y.Doc) {}
 
@@ -55,6 +70,8 @@ export class MoveLog {
 
   noteRemoved(record: ViewNode): void {
     this.removed.add(record.target, record);
+    const { lastType } = record;
+    if (lastType?._item) this.contents.set(idKey(lastType._item.id), unitsWithin(lastType as Type, []));
   }
 
   /** The removed record that has the key of `given`. */
@@ -69,9 +86,12 @@ export class MoveLog {
     return copy !== undefined && itemAt(this.doc, copy.to)?.parent === item.parent;
   }
 
-  /** Removes the copies that `update` makes, and returns those whose source it deletes. */
-  take(update: Uint8Array): Move[] {
-    if (this.copies.size === 0 && this.removed.isEmpty) return [];
+  /**
+   * Removes the copies that `update` makes, and returns those whose source it deletes. Each is added to
+   * `wholes`, with all that `update` deletes in its source, since a move must name that.
+   */
+  take(update: Uint8Array, wholes: Whole[] = []): Move[] {
+    if (this.copies.size + this.contents.size === 0 && this.removed.isEmpty) return [];
     const [ids, { structs, ds }] = [idsOf(update), Y.decodeUpdate(update)];
     if (!this.removed.isEmpty) this.pairInserted(structs.filter((struct) => struct instanceof Y.Item));
     const moves = [];
@@ -80,7 +100,11 @@ export class MoveLog {
       this.copies.delete(key);
       if (Y.isDeleted(ds, copy.from)) moves.push(copy);
     }
-    for (const { from, to } of moves) this.history?.set(idKey(to), from);
+    for (const { from, to } of moves) {
+      this.history?.set(idKey(to), from);
+      wholes.push([{ ...from, len: 1 }, { ...to, len: 1 }, ...inside(this.contents.get(idKey(from)) ?? [], ds)]);
+    }
+    this.contents.clear();
     return moves;
   }
 

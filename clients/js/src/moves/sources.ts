@@ -1,7 +1,8 @@
 // Compares the moves of a queued edit with their sources in a rebuilt document.
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
-import { idKey, unitsOf } from "../insertions.js";
+import { idKey, insertionsOf, itemsIn, unitsOf } from "../insertions.js";
+import type { Insertion } from "../insertions.js";
 import type { Translation } from "../recovery/translation.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions } from "../updates.js";
@@ -16,11 +17,6 @@ interface Unit {
 }
 
 const typeIn = (item: Y.Item | null): Type | null => (item && !item.deleted && item.content instanceof Y.ContentType ? (item.content.type as Type) : null);
-
-function* itemsIn(type: Type): Generator<Y.Item> {
-  for (let item = type._start; item; item = item.right) yield item;
-  for (const last of type._map.values()) for (let item: Y.Item | null = last; item; item = item.left) yield item;
-}
 
 function valuesOf(item: Y.Item): Unit[] {
   const values = item.content instanceof Y.ContentType ? [null] : item.content.getContent();
@@ -45,7 +41,7 @@ export class Sources {
 
   /** `before` has applied `update`, and `ids` leads from there to `doc`. */
   constructor(
-    update: Uint8Array,
+    private readonly update: Uint8Array,
     private readonly moves: Move[],
     private readonly before: Y.Doc,
     private readonly doc: Y.Doc,
@@ -79,14 +75,17 @@ export class Sources {
       const source = this.sourceAt(from);
       return source ? [[to, source]] : [];
     });
+    const copies = this.containers();
     for (const [to, from] of pairs) {
-      const [copy, source] = [typeIn(itemAt(this.before, to)), from && typeIn(itemAt(this.doc, from))];
-      if (!copy || source?.constructor !== copy.constructor) continue;
+      const [copy, source] = [copies.get(idKey(to)), from && typeIn(itemAt(this.doc, from))];
+      if (!copy || source?.constructor !== copy.type.constructor) continue;
+      const shown = typeIn(itemAt(this.before, to));
       const ours: Unit[] = [];
-      for (const item of itemsIn(copy)) {
-        for (const unit of unitsOf(item).flatMap((id) => made.get(idKey(id)) ?? [])) {
-          const theirs = item.parentSub === null ? undefined : source._map.get(item.parentSub)?.lastId;
-          if (item.parentSub === null) ours.push(unit);
+      // A later edit may have removed the copy. Its parts are then taken in the order in which they were made.
+      for (const { struct, key } of shown ? Array.from(itemsIn(shown), (item) => ({ struct: item, key: item.parentSub })) : copy.parts) {
+        for (const unit of unitsOf(struct).flatMap((id) => made.get(idKey(id)) ?? [])) {
+          const theirs = key === null ? undefined : source._map.get(key)?.lastId;
+          if (key === null) ours.push(unit);
           else pairs.push([unit.id, theirs && Y.isDeleted(this.had, theirs) ? theirs : null]);
         }
       }
@@ -98,6 +97,17 @@ export class Sources {
       theirs.forEach(({ id }, at) => first[at] === last[at] && pairs.push([first[at]!.id, id]));
     }
     return pairs;
+  }
+
+  /** The containers that the update makes, by ID. */
+  private containers(): Map<string, { type: Type; parts: Insertion[] }> {
+    const containers = new Map<string, { type: Type; parts: Insertion[] }>();
+    for (const insertion of insertionsOf(this.update, this.before)) {
+      const { parent, struct } = insertion;
+      if (struct.content instanceof Y.ContentType) containers.set(idKey(struct.id), { type: struct.content.type as Type, parts: [] });
+      if (parent instanceof Y.ID) containers.get(idKey(parent))?.parts.push(insertion);
+    }
+    return containers;
   }
 
   /** The new ID of a source, or null if it is gone. */

@@ -24,13 +24,10 @@ export interface Capture {
 export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo }: Capture, isPartial: boolean): Edit {
   const hot = HotKeys.of(doc);
   const relayed = clients.some((client) => !hot.owns(client));
-  const moves = MoveLog.of(doc).take(update);
+  const moves = MoveLog.of(doc).take(update, wholes);
   let marks = Marks.of(doc).take(update);
   if (moves.length > 0) marks = withoutCopies(marks, moves);
-  for (const { from, to } of moves) {
-    wholes?.push([{ ...from, len: 1 }, { ...to, len: 1 }]);
-    replacements.get(doc)?.delete(idKey(to));
-  }
+  for (const { to } of moves) replacements.get(doc)?.delete(idKey(to));
   const isComplete = isPartial && knowsMoves;
   const declared = moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;
   const viaView = wholes !== undefined;

@@ -79,6 +79,8 @@ export class Reapplier {
   private readonly amounts = new RejectedAmounts();
   /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
+  /** The records of absent edits without moves. Moving such a record only inserts it. */
+  private readonly unmade = new Set<string>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
   private readonly replaced = new Map<number, Map<number, Units[]>>();
   /** The list elements of absent edits that also removed some. Those are back, so moving one of these again would double it. */
@@ -218,6 +220,7 @@ export class Reapplier {
     const absent = structs.filter((struct) => this.isAbsent(struct));
     if (result.invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
     if (absent.length === 0) return false;
+    if (!this.sourcesOf(edit)) for (const { id, content } of absent) if (content instanceof Y.ContentType) this.unmade.add(idKey(id));
     if (totals.some((total) => this.isAbsent(total))) this.amounts.reject(edit);
     this.noteAbsent(edit);
     this.noteMoved(edit, absent, ds);
@@ -242,7 +245,8 @@ export class Reapplier {
   }
 
   private sourcesOf({ update, declared }: Edit): Sources | null {
-    return declared?.moves.length ? new Sources(update, declared.moves, this.before, this.doc, this.ids) : null;
+    const moves = declared?.moves.filter(({ from }) => !this.unmade.has(idKey(from)));
+    return moves?.length ? new Sources(update, moves, this.before, this.doc, this.ids) : null;
   }
 
   private noteMoved(edit: Edit, absent: Y.Item[], deleted: Deletions): void {

@@ -219,7 +219,7 @@ class Run {
     const reapplier = this.reapplier(item);
     if (!outcomes.has(item)) {
       const isOutdated = reapplier.hasOutdatedMove(item);
-      const rejection = isOutdated ? { error: movedMeanwhile("a move was", this.hub.url), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
+      const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
       const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item))) && divide(item, this.before);
       if (edits) {
         for (const units of edits[0]!.arrived!) this.context.queue.arrived.push(units);
@@ -235,6 +235,13 @@ class Run {
     if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 }));
     reapplier.skip(item);
     return add({ edit: null, lost: outcome.sent?.lost ?? [] });
+  }
+
+  /** In another view, the parts that the mover lacked may have been hidden. */
+  private whyOutdated(): SynclineError {
+    const { views, url } = this.context;
+    if (views.before === views.now) return movedMeanwhile("a move was", url);
+    return new SynclineError(403, "hidden", `a move was undone because the list element in ${url} has parts that its author did not see`);
   }
 
   private add(step: Step): Step {
