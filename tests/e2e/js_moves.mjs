@@ -2,10 +2,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import test from "node:test";
-import { Counter } from "@syncline/client";
+import { Counter, UndoHistory } from "@syncline/client";
 import { fileStorage } from "@syncline/client/file-storage";
 import * as Y from "yjs";
-import { History } from "../../clients/js/dist/bindings/history.js";
 import { nodeOf } from "../../clients/js/dist/view/node.js";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
@@ -87,14 +86,13 @@ for (const [name, move] of Object.entries(MOVES)) {
 
   test(`${name}: an undo moves back, with later edits`, async () => {
     const { hers, his, sync } = await share();
-    History.watch(hers, () => {});
+    const history = new UndoHistory(hers);
     move(hers.value.board, hers);
     const moved = ids(cardsIn(await sync()));
     for (const each of cardsIn(his.value.board)) Object.assign(each, { due: each.id }).tags.push("his");
     await sync();
-    const { undo, redo } = History.find(hers).state;
-    for (const [step, order] of [[undo, [1, 2, 3]], [redo, moved], [undo, [1, 2, 3]]]) {
-      step();
+    for (const [step, order] of [["undo", [1, 2, 3]], ["redo", moved], ["undo", [1, 2, 3]]]) {
+      history[step]();
       assert.deepEqual(cardsIn(await sync()).map(({ id, due, tags }) => [id, due, tags.join()]), order.map((id) => [id, id, "a,b,his"]));
       assertKinds(his);
     }
@@ -104,8 +102,9 @@ for (const [name, move] of Object.entries(MOVES)) {
 
 test("an undo neither doubles nor loses a card that another user has dealt with", async () => {
   const { hers, his, sync } = await share();
+  const history = new UndoHistory(hers);
   hers.value.board.later = { cards: [card(4)] };
-  History.watch(hers, () => {});
+  history.endStep();
   await sync();
   const { todo, done, later } = hers.value.board;
   done.push(todo.shift(), later.cards.shift());
@@ -113,7 +112,7 @@ test("an undo neither doubles nor loses a card that another user has dealt with"
   his.value.board.todo.push(his.value.board.done.shift());
   delete his.value.board.later;
   await sync();
-  History.find(hers).state.undo();
+  history.undo();
   await sync();
   assert.deepEqual([ids(his.value.board.todo), ids(his.value.board.done), his.value.board.done[0].tags], [[2, 3, 1], [4], ["a", "b"]]);
 });

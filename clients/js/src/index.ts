@@ -31,3 +31,4 @@ export { replace } from "./view/node.js";
 export { liveText, toShared } from "./json.js";
 export type { Shareable } from "./json.js";
 export type { Participant, Trace } from "./trace.js";
+export { UndoHistory } from "./undo_history.js";

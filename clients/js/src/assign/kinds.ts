@@ -33,7 +33,9 @@ function cousinsOf({ _item: item }: Shared): unknown[] {
 }
 
 function membersOf(maps: readonly unknown[], key: string): unknown[] {
-  return maps.flatMap((map) => (map instanceof Y.Map && map.has(key) ? [map.get(key)] : []));
+  const members: unknown[] = [];
+  for (const map of maps) if (map instanceof Y.Map && map.has(key)) members.push(map.get(key));
+  return members;
 }
 
 function elementsOf(lists: readonly unknown[]): unknown[] {

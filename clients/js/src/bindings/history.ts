@@ -37,12 +37,23 @@ export class History {
     return histories.get(object);
   }
 
-  /** Starts recording if necessary. Returns the function that removes `listener`. */
-  static watch(object: DataObject<object>, listener: () => void): () => void {
+  /** Starts recording if necessary. */
+  static of(object: DataObject<object>): History {
     const history = History.find(object) ?? new History(object);
     histories.set(object, history);
+    return history;
+  }
+
+  /** Returns the function that removes `listener`. */
+  static watch(object: DataObject<object>, listener: () => void): () => void {
+    const history = History.of(object);
     history.listeners.add(listener);
     return () => void history.listeners.delete(listener);
+  }
+
+  endStep(): void {
+    this.object.seal();
+    this.manager.stopCapturing();
   }
 
   private start(): void {

@@ -40,6 +40,8 @@ function markStale(node: MapNode, id: string | null): void {
 export class PositionedMap<T> {
   readonly entries: OrderedEntries<T>;
   private readonly name: string;
+  private idPrefix = "";
+  private insertions = 0;
 
   constructor(
     entries: OrderedEntries<T>,
@@ -78,7 +80,9 @@ export class PositionedMap<T> {
   insert(parent: Entry | null, index: number, value: T): string {
     const { hierarchy } = this;
     this.requireIndex(index, hierarchy.children(parent).length + 1);
-    const id = randomId().slice(0, 16);
+    // Random bits are slow to draw, so the later IDs only count on.
+    this.idPrefix ||= randomId().slice(0, 16);
+    const id = this.insertions++ === 0 ? this.idPrefix : this.idPrefix + this.insertions.toString(36);
     this.entries[id] = { position: hierarchy.positionFor(null, parent, index), value };
     return id;
   }

@@ -13,7 +13,7 @@ import type { OrderedEntries } from "./positioned_map.js";
  * concurrent moves have made. Reading never writes. Calls throw 404 for an unknown ID or an index out of
  * range, and 422 if the member is not an object.
  */
-export class Tree<T = Record<string, any>> {
+export class Tree<T = unknown> {
   private readonly map: PositionedMap<T>;
 
   constructor(entries: OrderedEntries<T>) {

@@ -66,7 +66,7 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     traps: ProxyHandler<T>,
   ) {
     super(target);
-    this.traps = Object.create(traps, { node: { value: this } });
+    this.traps = Object.assign(Object.create(traps) as ProxyHandler<T>, { node: this });
     this.object = new Proxy(target, this.traps);
     subjects.set(this.object, this);
   }
