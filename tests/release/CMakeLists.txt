@@ -24,14 +24,15 @@ endforeach()
 syncline_release_test(6f027db.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/6f027db)
 syncline_release_test(6f027db.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/6f027db/api.py ${command})
 
-# The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves.
+# The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves,
+# and implement no executor.
 file(GLOB releases ${PROJECT_BINARY_DIR}/own_tests/*)
 foreach(release ${releases})
   cmake_path(GET release FILENAME commit)
   file(GLOB candidates ${release}/tests/unit/doc/*.cpp ${release}/tests/unit/object/*.cpp ${release}/tests/unit/syncline/*.cpp)
   set(sources)
   foreach(source ${candidates})
-    file(STRINGS ${source} internal REGEX "^#include \"(base|content|crdt|object|sync)/")
+    file(STRINGS ${source} internal REGEX "^#include \"(base|content|crdt|object|sync)/|Guard enter\\(\\) override")
     if(NOT internal)
       list(APPEND sources ${source})
     endif()

@@ -18,8 +18,13 @@ const tree = dirname(command);
 const selected = new RegExp(process.argv[3] ?? "");
 /** By release and suite: the reason for each test that fails. */
 const differences = JSON.parse(readFileSync(new URL("differences.json", import.meta.url)));
+/** The release whose command had other messages throughout. */
+const REWORDED = "2d07478";
+const escaped = (text) => text.replace(/[^\w ]/g, "\\$&");
 /** Such a test is not run. */
 const isEndless = (reason) => reason.startsWith("It never ends");
+/** Such a test may also pass. */
+const isRacy = (reason) => reason.startsWith("It has a race");
 
 /** The end-to-end scripts of the command, REST and the JavaScript client that need no browser or build. */
 const END_TO_END = /^(cli_(?!bench|demo)\w+|js_(?!support|todo|frameworks|reloads)\w+|rest|history|offline|partial|tokens|editor_formats)\.mjs$/;
@@ -53,8 +58,9 @@ function* suitesOf(commit, folder) {
   const script = (path) => {
     const endless = Object.keys(differences[commit][path] ?? {}).filter((name) => isEndless(differences[commit][path][name]));
     // Node also runs a test if the pattern matches the name of its parent.
-    const selection = endless.length > 0 ? [`--test-name-pattern=^(?!<root>|${endless.join("|")})`] : [];
-    return [path, () => failuresOf([process.execPath, "--test-reporter=tap", ...selection, path, command], folder, /^not ok \d+ - (.*)$/gm)];
+    const selection = endless.length > 0 ? [`--test-name-pattern=^(?!<root>|${endless.map(escaped).join("|")})`] : [];
+    const preload = commit === REWORDED && path.startsWith("tests/e2e") ? ["--import", join(root, "tests/release/any_wording.mjs")] : [];
+    return [path, () => failuresOf([process.execPath, "--test-reporter=tap", ...preload, ...selection, path, command], folder, /^not ok \d+ - (.*)$/gm)];
   };
   for (const name of filesIn("tests/e2e")) if (END_TO_END.test(name)) yield script(`tests/e2e/${name}`);
   for (const path of filesIn("clients/js/test").map((name) => `clients/js/test/${name}`)) {
@@ -79,7 +85,7 @@ for (const [commit, expected] of Object.entries(differences)) {
     await test(`${commit} ${suite}`, () => {
       const { names, output } = run();
       const listed = Object.keys(expected[suite] ?? {}).filter((name) => !isEndless(expected[suite][name]));
-      const [broken, stale] = [names.filter((name) => !listed.includes(name)), listed.filter((name) => !names.includes(name))];
+      const [broken, stale] = [names.filter((name) => !listed.includes(name)), listed.filter((name) => !names.includes(name) && !isRacy(expected[suite][name]))];
       assert.ok(broken.length === 0, `these fail, and are not in differences.json:\n${broken.join("\n")}\n\n${output}`);
       assert.ok(stale.length === 0, `these pass, so remove them from differences.json:\n${stale.join("\n")}`);
     });
