@@ -575,9 +575,12 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
     return refused(
         Code::kConflict, "client_id_taken",
         "a partial copy cannot restore content of " + head.url + " that may have hidden parts", {});
-  Declared declared;
-  crdt::IdSet& tentative = declared.marks.units;
+  // Most updates have no marks, and making an empty Declared would cost them 2 %.
+  static const Declared kUnmarked;
+  std::optional<Declared> marked;
   if (!writer.tentative.empty()) {
+    Declared& declared = marked.emplace();
+    crdt::IdSet& tentative = declared.marks.units;
     encoding::Reader reader(writer.tentative);
     tentative = crdt::IdSet::read_v1(reader);
     if (writer.whole && !reader.failed() && !reader.at_end())
@@ -595,6 +598,8 @@ Judgement judge(crdt::Update update, const crdt::IdSet& again, const crdt::Doc& 
       return refused(Code::kConflict, bus::kCreatedMeanwhile,
                      "another client has created the same map, list or text in " + head.url, {});
   }
+  const Declared& declared = marked ? *marked : kUnmarked;
+  const crdt::IdSet& tentative = declared.marks.units;
   Judgement out = declared.marks.moves.empty()
                       ? taken(std::move(update), doc, head, authors, writer, std::move(ids.held),
                               ids.adds, declared)
