@@ -98,6 +98,13 @@ struct Write {
     copy = as<T>();
     view = copy;
   }
+
+  template <typename T>
+  void commit_draft() const {
+    auto draft = syncline::view<T>(node).draft();
+    *draft = as<T>();
+    draft.commit();
+  }
 };
 
 const std::map<std::string, void (*)(Write&)> kWrites{
@@ -108,6 +115,8 @@ const std::map<std::string, void (*)(Write&)> kWrites{
     {"assign Card", [](Write& w) { w.copy_and_assign<Card>(); }},
     {"assign cards", [](Write& w) { w.node = w.as<std::vector<Card>>(); }},
     {"assign Board", [](Write& w) { w.copy_and_assign<Board>(); }},
+    {"set Board", [](Write& w) { syncline::view<Board>(w.node).set(w.as<Board>()); }},
+    {"draft Board", [](Write& w) { w.commit_draft<Board>(); }},
     {"replace", [](Write& w) { w.node.replace(w.value); }},
     {"push_back", [](Write& w) { w.node.push_back(w.value); }},
     {"insert", [](Write& w) { w.node.insert(w.index, w.value); }},

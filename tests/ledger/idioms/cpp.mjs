@@ -31,6 +31,8 @@ export const IDIOMS = {
     "assign nlohmann::json": assign("assign json", 1),
     "assign std::vector": only(isStrings, assign("assign vector")),
     "assign the struct": only(isInStruct, assign("assign Board", 0)),
+    "View::set": only(isInStruct, assign("set Board", 0)),
+    "commit a draft": only(isInStruct, assign("draft Board", 0)),
     "assign std::vector<Card>": only(({ path }) => path[0] === "cards", assign("assign cards", 1)),
     "assign one Card": only(isInCard, assign("assign Card", 2)),
     // A move copies the element as it is now, which the ledger cannot tell from the older copy.
