@@ -78,6 +78,16 @@ for (const framework of ["vue", "svelte"]) {
       await eventually(async () => (await page.locator("input").inputValue()) === "Plan B", "Bob's title");
     }));
 
+  test(`${framework}: the copy follows the component's selection`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const { url } = await bob.create(unique(), { steps: [], a: 1, b: 2 }, { access: "open" });
+      for (const [label, text, keys] of [["Only", "/steps", ""], ["URL", url, "steps"], ["Only", "/steps /b", "b,steps"], ["Only", "/a /steps", "a,steps"]]) {
+        await page.getByLabel(label).fill(text);
+        await page.getByLabel(label).blur();
+        await eventually(async () => (await page.locator("h1").textContent()) === keys, `the members "${keys}"`);
+      }
+    }));
+
   test(`${framework}: lists, component state, presence and undo follow a shared object`, () =>
     withPage(framework, "Steps", async (page) => {
       const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));

@@ -6,7 +6,8 @@
   let url = $state(null);
   let name = $state("Ann");
   let selected = $state(null);
-  const opened = useObject(syncer, () => url);
+  let only = $state(null);
+  const opened = useObject(syncer, () => url, () => ({ only }));
   const board = $derived(opened.value);
   const peers = usePresence(() => opened.object, () => ({ name }));
   const snapshot = useValue(() => board);
@@ -16,6 +17,8 @@
 </script>
 
 <input aria-label="URL" onchange={(event) => (url = event.target.value || null)} />
+<input aria-label="Only" onchange={(event) => (only = event.target.value.split(" "))} />
+<h1>{Object.keys(board ?? {}).sort().join()}</h1>
 <input aria-label="Name" bind:value={name} />
 <p>{connection.current}, {pending.current} pending, with {peers.current.map((peer) => peer.state.name).join()}, {snapshot.current?.steps.length} steps</p>
 {#if board}

@@ -7,7 +7,8 @@ import { syncer } from "./syncer.js";
 const url = ref(null);
 const name = ref("Ann");
 const selected = ref(null);
-const { object, value: board } = useObject(syncer, url);
+const only = ref(null);
+const { object, value: board } = useObject(syncer, url, () => ({ only: only.value }));
 const peers = usePresence(object, () => ({ name: name.value }));
 const snapshot = useValue(board);
 const history = useUndo(object);
@@ -17,6 +18,8 @@ const state = useConnectionState(syncer);
 
 <template>
   <input aria-label="URL" @change="url = $event.target.value || null" />
+  <input aria-label="Only" @change="only = $event.target.value.split(' ')" />
+  <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
   <input aria-label="Name" v-model="name" />
   <p>{{ state }}, {{ pending }} pending, with {{ peers.map((peer) => peer.state.name).join() }}, {{ snapshot?.steps.length }} steps</p>
   <template v-if="board">
