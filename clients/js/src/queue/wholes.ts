@@ -43,6 +43,8 @@ export function overwritesIn(update: Uint8Array, marked: Deletions, doc: Y.Doc):
     const { id, origin, length } = insertion.struct;
     if (insertion.key === null && !Y.isDeleted(marked, id)) return [];
     const value = { ...id, len: hasContent(insertion) ? 1 : length };
+    // A hot element's struct keeps the content of its overwritten values.
+    while (value.len < length && Y.isDeleted(ds, Y.createID(id.client, id.clock + value.len - 1))) ++value.len;
     return [origin && Y.isDeleted(ds, origin) ? [{ ...origin, len: 1 }, value] : [value]];
   });
 }
