@@ -17,9 +17,8 @@ double total_in(const crdt::Struct& item) { return item.content().values.back().
 
 }  // namespace
 
-std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct& item,
-                                                              const crdt::IdSet& totals) const {
-  if (item.kind != crdt::StructKind::kAny || !totals.contains(item.id)) return std::nullopt;
+std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct& item) const {
+  if (item.kind != crdt::StructKind::kAny) return std::nullopt;
   const std::optional<crdt::UnitView> unit = crdt::unit_at(before_, item.id);
   if (!unit || !unit->key || !item.content().values.back().is_number()) return std::nullopt;
   Part part{.root = std::string(unit->parent.root), .key = std::string(*unit->key)};
@@ -31,12 +30,15 @@ std::optional<RejectedAmounts::Part> RejectedAmounts::part_of(const crdt::Struct
 void RejectedAmounts::reject(const crdt::Update& update, const crdt::IdSet& totals) {
   for (const auto& [client, structs] : update.structs)
     for (const crdt::Struct& item : structs) {
-      const std::optional<Part> part = part_of(item, totals);
+      const std::optional<Part> part = totals.contains(item.id) ? part_of(item) : std::nullopt;
       crdt::SharedType* const counter = part ? counter_of(*part, doc_) : nullptr;
       if (counter == nullptr) continue;
       const std::optional<crdt::Element> stored = crdt::Map(*counter).get(part->key);
       const Value accepted = stored ? crdt::to_json(*stored) : Value();
-      amounts_[*part] = {total_in(item) - (accepted.is_number() ? accepted.number() : 0)};
+      Amount& amount = amounts_[*part];
+      amount.rejected = total_in(item) - (accepted.is_number() ? accepted.number() : 0);
+      amount.is_subtracted = false;
+      amount.shares[total_in(item)] = amount.rejected;
     }
 }
 
@@ -44,13 +46,17 @@ void RejectedAmounts::correct(crdt::Update& update, const crdt::IdSet& totals) {
   if (amounts_.empty()) return;
   for (auto& [client, structs] : update.structs)
     for (crdt::Struct& item : structs) {
-      const std::optional<Part> part = part_of(item, totals);
+      const std::optional<Part> part = part_of(item);
       const auto found = part ? amounts_.find(*part) : amounts_.end();
       if (found == amounts_.end()) continue;
+      Amount& amount = found->second;
+      // Only an undo or a redo writes a part without adding to it.
+      double& share = amount.shares[total_in(item)];
+      totals.contains(item.id) ? share = amount.rejected : amount.rejected = share;
       std::vector<Value> values = item.content().values;
-      values.back() = values.back().number() - found->second.rejected;
+      values.back() = values.back().number() - share;
       item.set_values(values);
-      found->second.is_subtracted = true;
+      amount.is_subtracted = share != 0;
     }
 }
 

@@ -43,9 +43,11 @@ class RejectedAmounts {
   struct Amount {
     double rejected = 0;
     bool is_subtracted = false;
+    /// The rejected share of each total so far, for an undo or a redo that restores one.
+    std::map<double, double> shares = {};
   };
 
-  std::optional<Part> part_of(const crdt::Struct& item, const crdt::IdSet& totals) const;
+  std::optional<Part> part_of(const crdt::Struct& item) const;
 
   const crdt::Doc& before_;
   crdt::Doc& doc_;

@@ -11,6 +11,8 @@ interface Part {
   /** Its total as the last edit has made it, and the sum of the rejected amounts in that. */
   total: number;
   rejected: number;
+  /** That sum for each total so far, for an undo or a redo that restores one. */
+  shares: Map<number, number>;
 }
 
 /** Sees the edits of one rebase in their order. */
@@ -31,6 +33,8 @@ export class RejectedAmounts {
       if (isFirst) {
         this.amounts.get(edit)!.push([part, (total as number) - part.total]);
         part.total = total as number;
+        if (edit.isUndo) part.rejected = part.shares.get(part.total) ?? 0;
+        part.shares.set(part.total, part.rejected);
       }
       struct.content = new Y.ContentAny(content.getContent().map((each: number) => each - part.rejected));
       return true;
@@ -38,12 +42,12 @@ export class RejectedAmounts {
   }
 
   reject(edit: Edit): void {
-    for (const [part, amount] of this.amounts.get(edit)?.splice(0) ?? []) part.rejected += amount;
+    for (const [part, amount] of this.amounts.get(edit)?.splice(0) ?? []) part.shares.set(part.total, (part.rejected += amount));
   }
 
   private partAt(counter: Type, key: string): Part {
     const parts = this.parts.get(counter) ?? this.parts.set(counter, new Map()).get(counter)!;
-    if (!parts.has(key)) parts.set(key, { total: Number(memberOf(counter, key) ?? 0), rejected: 0 });
+    if (!parts.has(key)) parts.set(key, { total: Number(memberOf(counter, key) ?? 0), rejected: 0, shares: new Map() });
     return parts.get(key)!;
   }
 }
