@@ -127,6 +127,9 @@ export class Ledger {
     const wholeTurn = turn && this.hasTabs ? [edit, ...this.edits.filter((other) => other.turn === turn)] : [];
     const archives = ({ puts, takes }) => takes.length > 0 && puts.some(({ place }) => isWithin(place, "archive"));
     if (wholeTurn.length > 1 && wholeTurn.some((each) => moves(each) || archives(each))) for (const each of wholeTurn) each.mayBeRejected = true;
+    // A turn's earlier writes in a moved element are sent only as a part of its copy.
+    const isMovedAlong = (other) => other.turn === turn && other.puts.some(({ place }) => edit.declared.some((element) => isWithin(place, element)));
+    if (turn && this.hasHub) for (const other of this.edits.filter(isMovedAlong)) other.mayBeRejected = true;
     if (turn) this.#joinTurn(edit);
     for (const { token, place, register, count, copy, cause } of effects.puts) {
       if (!this.#entries.has(token)) this.#entries.set(token, { token, place, register, puts: [], takes: [] });
