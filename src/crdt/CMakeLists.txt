@@ -45,7 +45,7 @@ syncline_layer(crdt SOURCES
   format_index.cpp
   formats.cpp
   delta.cpp
-  inspect.cpp
+  excerpt.cpp inspect.cpp
   doc.cpp
   awareness.cpp
   memory_estimate.cpp

@@ -47,6 +47,14 @@ const TypeState* find_type(Engine& engine, const TypeView& type) {
   return &engine.type(static_cast<TypeIndex>(holder.content()));
 }
 
+const Item& item_at(const StructStore& store, ID id) {
+  return store[store.find(store.index_of(id.client), id.clock)];
+}
+
+void visit_chain(Engine& engine, Ref first, FunctionRef<void(const UnitView&)> visit) {
+  for (Ref ref = first; ref != kNone; ref = engine.store[ref].right) visit(describe(engine, ref));
+}
+
 /// The kind that the live items of a list show, from `first` on; kUntyped if there are none.
 TypeKind kind_of_sequence(Engine& engine, Ref first) {
   // Nested maps, arrays and texts occur in arrays and as embeds in texts, so look past a few.
@@ -161,6 +169,39 @@ void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const Uni
   });
   for (Ref ref = found->first; ref != kNone; ref = engine.store[ref].right)
     if (!engine.store[ref].deleted) visit(describe(engine, ref));
+}
+
+void each_struct_in(const Doc& doc, const TypeView& type,
+                    FunctionRef<void(const UnitView&)> visit) {
+  Engine& engine = inside(doc);
+  const TypeState* found = find_type(engine, type);
+  if (found == nullptr) return;
+  for (const KeyMap::Entry& entry : found->map.entries()) visit_chain(engine, entry.first, visit);
+  visit_chain(engine, found->first, visit);
+}
+
+void each_struct_at(const Doc& doc, const TypeView& type, std::string_view key,
+                    FunctionRef<void(const UnitView&)> visit) {
+  Engine& engine = inside(doc);
+  const TypeState* found = find_type(engine, type);
+  const KeyIndex index = engine.find_key(key);
+  if (found != nullptr && index != kNone) visit_chain(engine, found->map.first(index), visit);
+}
+
+std::optional<ID> unit_after(const Doc& doc, const TypeView& list, std::optional<ID> unit) {
+  const StructStore& store = inside(doc).store;
+  const Item* const item = unit ? &item_at(store, *unit) : nullptr;
+  if (item != nullptr && unit->clock + 1 < item->end()) return ID{unit->client, unit->clock + 1};
+  const Ref next = item != nullptr ? item->right : find_type(inside(doc), list)->first;
+  return next != kNone ? std::optional(store.id_of(store[next])) : std::nullopt;
+}
+
+std::optional<ID> unit_before(const Doc& doc, const TypeView& list, std::optional<ID> unit) {
+  const StructStore& store = inside(doc).store;
+  const Item* const item = unit ? &item_at(store, *unit) : nullptr;
+  if (item != nullptr && unit->clock > item->clock()) return ID{unit->client, unit->clock - 1};
+  const Ref next = item != nullptr ? item->left : find_type(inside(doc), list)->last;
+  return next != kNone ? std::optional(store.id_of(store[next].last())) : std::nullopt;
 }
 
 TypeView root_at(const Doc& doc, std::string_view name) {

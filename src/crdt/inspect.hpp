@@ -71,6 +71,14 @@ std::optional<UnitView> value_at(const Doc& doc, const TypeView& type, std::stri
 /// Visits what stands in a type and is not deleted: the value of each key, each struct of a list.
 /// A type that is not here has nothing in it.
 void each_value(const Doc& doc, const TypeView& type, FunctionRef<void(const UnitView&)> visit);
+/// Visits each struct of a type, deleted or not: those of its list, and all values of its keys.
+void each_struct_in(const Doc& doc, const TypeView& type, FunctionRef<void(const UnitView&)> visit);
+/// The same for the values of one key.
+void each_struct_at(const Doc& doc, const TypeView& type, std::string_view key,
+                    FunctionRef<void(const UnitView&)> visit);
+/// The neighbour of `unit` in `list`, deleted or not. Without a `unit`, the first or the last one.
+std::optional<ID> unit_after(const Doc& doc, const TypeView& list, std::optional<ID> unit);
+std::optional<ID> unit_before(const Doc& doc, const TypeView& list, std::optional<ID> unit);
 /// A root that somebody named; untyped for one that nobody did.
 TypeView root_at(const Doc& doc, std::string_view name);
 /// What a root is: as somebody opened it, else what its content shows. Untyped where nothing is.
