@@ -265,6 +265,26 @@ void drop_masked_deletions(crdt::Update& update, const crdt::Doc& doc, Mask& mas
   update.deletes = crdt::IdSet::of(std::move(kept));
 }
 
+void follow_hidden_tombstones(crdt::Update& update, const crdt::Doc& doc, const Authors& authors,
+                              Mask& mask) {
+  const Touches touches = trace(update, doc, authors);
+  for (const Touch& touch : touches.touches) {
+    if (!touch.entry || touch.structs.empty()) continue;
+    const NewStruct& added = touches.structs[touch.structs.front()];
+    const auto last = crdt::value_at(doc, touch.node.type, touch.node.step->key);
+    if (!last || !last->deleted || follows_value(added, *last) || !mask.is_collected(*last) ||
+        mask.absence(*last) != Absence::kHidden)
+      continue;
+    std::vector<crdt::Struct>& structs = update.structs.at(added.from->id.client);
+    crdt::Struct& item = structs[static_cast<std::size_t>(added.from - structs.data())];
+    item.origin = crdt::ID{last->id.client, last->end() - 1};
+    item.right_origin.reset();
+    item.holder.reset();
+    item.set_root(std::nullopt);
+    item.set_key(std::nullopt);
+  }
+}
+
 bool shows_unchanged(const crdt::IdRange& units, const crdt::Doc& doc, Mask& mask) {
   return crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
     if (unit == nullptr || unit->deleted) return true;

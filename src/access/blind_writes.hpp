@@ -20,6 +20,11 @@ ViewMark take_view_marks(crdt::IdSet& units);
 /// Removes from a resent state the deletions of units that `mask` makes absent.
 void drop_masked_deletions(crdt::Update& update, const crdt::Doc& doc, Mask& mask);
 
+/// Makes a new value of a hidden key follow the key's deleted last value, which its writer lacks.
+/// It could otherwise be ordered before that, and vanish. REQUIRES: as for trace().
+void follow_hidden_tombstones(crdt::Update& update, const crdt::Doc& doc, const Authors& authors,
+                              Mask& mask);
+
 /// Whether the reader gets all of these units unchanged, as far as `doc` has them.
 bool shows_unchanged(const crdt::IdRange& units, const crdt::Doc& doc, Mask& mask);
 

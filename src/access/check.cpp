@@ -7,10 +7,13 @@
 #include "access/sight.hpp"
 #include "access/standing.hpp"
 #include "crdt/inspect.hpp"
+#include "encoding/json.hpp"
 #include "syncline/path.hpp"
 
 namespace syncline::access {
 namespace {
+
+constexpr std::size_t kExplainedElements = 5;
 
 std::optional<std::uint64_t> list_index(const std::string& token) {
   std::uint64_t index = 0;
@@ -48,33 +51,83 @@ FoundStep find_step(const crdt::Doc& doc, const crdt::TypeView& type, const std:
   return {.step = {.key = token, .item = crdt::ID{unit->id.client, unit->end() - 1}}, .unit = unit};
 }
 
-/// The basic writes that `asked` amounts to at `target`.
-ActionSet writes_at(ActionSet asked, const Target& target) {
-  // A plain value is replaced as a whole.
-  if (target.inside && target.place.steps.back().element) return {Action::kAdd, Action::kRemove};
-  if (target.inside) return {Action::kChange};
-  if (asked != kWrite || target.place.steps.empty()) return asked;
-  return {target.exists ? Action::kChange : Action::kAdd};
+/// Returns the member or element of `value` that a token of a pointer names.
+Stored part_of(const Stored& value, const std::string& token) {
+  if (value.kind() != Stored::Kind::kList) return value.member(token);
+  const std::vector<Stored> elements = value.elements();
+  const std::optional<std::uint64_t> index = list_index(token);
+  return index && *index < elements.size() ? elements[*index] : Stored();
 }
 
+/// Asks the rules about the writes at one target.
+class WriteCheck {
+ public:
+  WriteCheck(const PathVerdict& verdict, const Authors& authors, const CheckedData& data)
+      : verdict_(verdict), authors_(authors), data_(data) {}
+
+  Check run(ActionSet asked, const Target& target) && {
+    const bool exists = target.inside.empty() ? target.exists : target.exists_inside;
+    if (asked == kWrite && !target.place.steps.empty())
+      asked = {exists ? Action::kChange : Action::kAdd};
+    if (!target.inside.empty()) {
+      // A plain value is replaced as a whole.
+      const bool is_element = target.place.steps.back().element;
+      const PathVerdict::Way holder = way_to({target.place, true}, Action::kChange);
+      ask(holder, is_element ? Action::kRemove : Action::kChange);
+      if (is_element) ask(holder, Action::kAdd);
+    }
+    for (const Action action : {Action::kAdd, Action::kChange, Action::kRemove}) {
+      if (!asked.contains(action)) continue;
+      const PathVerdict::Way way = way_to(target, action);
+      result_.rules_below = exists && action != Action::kAdd && way.looks_below();
+      if (is_allowed_) result_.readings = verdict_.readings(way);
+      ask(way, action);
+    }
+    return std::move(result_);
+  }
+
+ private:
+  void ask(const PathVerdict::Way& way, Action action) {
+    if (!is_allowed_) return;
+    const PathVerdict::Ruling ruling = verdict_.decide(way, action, authors_);
+    result_.decision = {ruling.allow, verdict_.name_of(ruling)};
+    is_allowed_ = ruling.allow;
+  }
+
+  PathVerdict::Way way_to(const Target& target, Action action) const {
+    PathVerdict::Way way = verdict_.way_into(target.place.root, data_.doc);
+    std::size_t left = target.place.steps.size() + target.inside.size();
+    Stored value;
+    const auto go = [&](const Step& step) {
+      verdict_.go(way, step, --left == 0 && action == Action::kAdd ? data_.added : value);
+    };
+    for (const Step& step : target.place.steps) {
+      value = step.item && data_.doc != nullptr ? Stored::at(*data_.doc, *step.item) : Stored();
+      go(step);
+    }
+    if (!target.inside.empty() && target.place.steps.back().element) way.enter(Action::kRemove);
+    for (const Step& step : target.inside) {
+      value = part_of(value, step.key);
+      go(step);
+    }
+    return way;
+  }
+
+  const PathVerdict& verdict_;
+  const Authors& authors_;
+  const CheckedData& data_;
+  Check result_;
+  bool is_allowed_ = true;
+};
+
 Check check_write(const Rules& rules, Subject subject, const Circumstances& now, ActionSet asked,
-                  const Target& target, const Authors& authors) {
+                  const Target& target, const Authors& authors, const CheckedData& data) {
   // With any other role, the grant alone decides about writes.
   if (subject.grant != Role::kWriter && subject.grant != Role::kOwner)
     return {.decision = decide(rules, subject, Action::kChange, {}, now)};
   subject.owner = subject.acts_as_owner();
   const PathVerdict verdict(rules, subject, now);
-  const PathVerdict::Way way = verdict.way_to(target.place);
-  const ActionSet actions = writes_at(asked, target);
-  Check result;
-  result.rules_below = target.exists && actions != ActionSet{Action::kAdd} && way.looks_below();
-  for (const Action action : {Action::kAdd, Action::kChange, Action::kRemove}) {
-    if (!actions.contains(action)) continue;
-    const PathVerdict::Ruling ruling = verdict.decide(way, action, authors);
-    result.decision = {ruling.allow, verdict.name_of(ruling)};
-    if (!ruling.allow) break;
-  }
-  return result;
+  return WriteCheck(verdict, authors, data).run(asked, target);
 }
 
 Check check_read(const Rules& rules, Subject subject, const Circumstances& now,
@@ -124,13 +177,21 @@ Result<Target> Target::find(const crdt::Doc& doc, const std::string& root,
   crdt::TypeView type{.root = root, .kind = crdt::kind_of_root(doc, root)};
   Target target{.place = {.root = root}, .exists = true};
   bool is_type = true;
+  Stored plain;
   for (const std::string& token : tokens) {
     if (!target.exists) {
       target.place.steps.push_back({.key = token, .element = token == "*" || token == "-"});
       continue;
     }
-    target.inside = !is_type;
-    if (target.inside) break;
+    if (!is_type) {
+      if (target.inside.empty()) plain = Stored::at(doc, *target.place.steps.back().item);
+      target.inside.push_back({.key = token,
+                               .element = plain.kind() == Stored::Kind::kList,
+                               .item = target.place.steps.back().item});
+      plain = part_of(plain, token);
+      target.exists_inside = plain.exists();
+      continue;
+    }
     const FoundStep found = find_step(doc, type, token);
     // Characters and embedded values are no nodes: an edit there changes the text.
     if (found.unit && found.step.element && found.unit->kind != crdt::StructKind::kType &&
@@ -145,9 +206,10 @@ Result<Target> Target::find(const crdt::Doc& doc, const std::string& root,
 }
 
 Check check(const Rules& rules, const Subject& subject, const Circumstances& now,
-            const NamedActions& asked, const Target& target, const Authors& authors) {
+            const NamedActions& asked, const Target& target, const Authors& authors,
+            const CheckedData& data) {
   if (!(asked.actions & kWrite).empty())
-    return check_write(rules, subject, now, asked.actions, target, authors);
+    return check_write(rules, subject, now, asked.actions, target, authors, data);
   if (asked.actions.contains(Action::kRead))
     return check_read(rules, subject, now, target, authors);
   if (asked.actions.contains(Action::kHistory) && Sight::of(rules, subject, now))
@@ -156,6 +218,23 @@ Check check(const Rules& rules, const Subject& subject, const Circumstances& now
     if (const auto action = static_cast<Action>(i); asked.actions.contains(action))
       return {.decision = decide(rules, subject, action, asked.method, now)};
   return {.decision = {false, "default"}};
+}
+
+std::string explain(const PathVerdict::Reading& reading) {
+  const auto text = [](const Stored& value) -> std::string {
+    if (const std::optional<Value> scalar = value.scalar())
+      return encoding::write_json_short(*scalar);
+    return value.exists() ? "an object or a list" : "no value";
+  };
+  std::string shown = text(reading.value);
+  if (reading.value.kind() == Stored::Kind::kList) {
+    const std::vector<Stored> elements = reading.value.elements();
+    shown = "[";
+    for (std::size_t i = 0; i < std::min(elements.size(), kExplainedElements); ++i)
+      shown += (i > 0 ? ", " : "") + text(elements[i]);
+    shown += elements.size() > kExplainedElements ? ", ...]" : "]";
+  }
+  return reading.rule + " reads " + reading.pointer + " and finds " + shown;
 }
 
 std::map<std::string, bool> memberships(const Rules& rules, const Subject& subject,

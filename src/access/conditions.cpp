@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <compare>
 #include <optional>
 
 #include "access/tuning.hpp"
@@ -93,6 +94,13 @@ bool is_date(std::string_view text) {
       .ok();
 }
 
+/// Only two strings, or two numbers, have an order.
+std::partial_ordering order(const Value& a, const Value& b) {
+  if (a.is_string() && b.is_string()) return a.string() <=> b.string();
+  if (a.is_number() && b.is_number()) return a.number() <=> b.number();
+  return std::partial_ordering::unordered;
+}
+
 }  // namespace
 
 Error malformed(const std::string& where, const std::string& why) {
@@ -111,12 +119,13 @@ struct Condition::Parser {
   bool timed = false;
   bool asks_schema = false;
   std::size_t nodes = 0;
+  std::vector<DataPointer> pointers;
 
   Result<Node> all_of(const Value& value, const std::string& where, int depth) {
     if (!value.is_object() || value.members().empty())
       return malformed(where,
-                       "must be an object with time, weekday, date, schema, domain, all, "
-                       "any or not",
+                       "must be an object with time, weekday, date, schema, domain, at:POINTER, "
+                       "all, any or not",
                        value);
     if (depth > kConditionDepthMax)
       return malformed(where, "is nested too deeply; the limit is " +
@@ -153,11 +162,17 @@ struct Condition::Parser {
       }
       return node;
     }
+    if (name.starts_with(kDataPrefix) && name.size() <= kRuleTextBytesMax) {
+      Result<DataPointer> pointer = DataPointer::parse(name);
+      if (!pointer.ok()) return malformed(where, pointer.error().message());
+      pointers.push_back(*std::move(pointer));
+      return tests(Attribute::kData, value, here);
+    }
     const auto attribute = index_in(kAttributes, name);
     if (!attribute)
       return malformed(where, "unknown condition \"" + name.substr(0, 40) +
                                   "\"; expected one of time, weekday, date, schema, domain, "
-                                  "all, any, not");
+                                  "at:POINTER, all, any, not");
     return tests(static_cast<Attribute>(*attribute), value, here);
   }
 
@@ -186,6 +201,7 @@ struct Condition::Parser {
   Result<Node> test(Attribute attribute, Operator op, const Value& value,
                     const std::string& where) {
     Node node{.kind = Kind::kTest, .attribute = attribute, .op = op};
+    if (attribute == Attribute::kData) node.pointer = pointers.size() - 1;
     const bool list = op == Operator::kIn || op == Operator::kBetween;
     if (list != value.is_array())
       return malformed(where, list ? "must be a list" : "must be a single value", value);
@@ -208,8 +224,22 @@ struct Condition::Parser {
     return node;
   }
 
-  static Result<std::string> operand(Attribute attribute, Operator op, const Value& value,
-                                     const std::string& where) {
+  static Result<Value> operand(Attribute attribute, Operator op, const Value& value,
+                               const std::string& where) {
+    if (attribute != Attribute::kData || value.is_string() || op == Operator::kLike) {
+      SYNCLINE_TRY_ASSIGN(text, text_operand(attribute, op, value, where));
+      return Value(std::move(text));
+    }
+    const bool is_equality = op == Operator::kEquals || op == Operator::kIn;
+    if (value.is_number() || (is_equality && (value.is_bool() || value.is_null()))) return value;
+    return malformed(where,
+                     is_equality ? "must be a string, a number, true, false or null"
+                                 : "must be a string or a number",
+                     value);
+  }
+
+  static Result<std::string> text_operand(Attribute attribute, Operator op, const Value& value,
+                                          const std::string& where) {
     if (attribute == Attribute::kWeekday) {
       if (auto day = weekday_digit(value); day && op != Operator::kLike) return *day;
       return malformed(where, "must be a weekday: monday or mon, or 1 (Monday) to 7", value);
@@ -236,17 +266,23 @@ Result<Condition> Condition::parse(const Value& value, const std::string& where)
   SYNCLINE_TRY_ASSIGN(root, parser.all_of(value, where, 0));
   out.root_ = std::move(root);
   out.source_ = value;
+  out.pointers_ = std::move(parser.pointers);
   out.timed_ = parser.timed;
   out.asks_schema_ = parser.asks_schema;
   return out;
 }
 
 bool Condition::holds(const Circumstances& now, const Subject& subject) const {
-  return holds(root_, now, subject);
+  return holds(now, subject, [](const DataPointer&) { return Stored(); });
 }
 
-bool Condition::holds(const Node& node, const Circumstances& now, const Subject& subject) {
-  const auto child_holds = [&](const Node& child) { return holds(child, now, subject); };
+bool Condition::holds(const Circumstances& now, const Subject& subject, ReadData read) const {
+  return holds(root_, now, subject, read);
+}
+
+bool Condition::holds(const Node& node, const Circumstances& now, const Subject& subject,
+                      ReadData read) const {
+  const auto child_holds = [&](const Node& child) { return holds(child, now, subject, read); };
   switch (node.kind) {
     case Kind::kAll:
       return std::ranges::all_of(node.children, child_holds);
@@ -273,33 +309,38 @@ bool Condition::holds(const Node& node, const Circumstances& now, const Subject&
       return test(node, now.schema);
     case Attribute::kDomain:
       return test(node, domain_of(subject.identity));
+    case Attribute::kData: {
+      const std::optional<Value> value = read(pointers_[node.pointer]).scalar();
+      return value && test(node, *value);
+    }
   }
   return false;
 }
 
-bool Condition::test(const Node& node, const std::string& actual) {
-  const std::vector<std::string>& operands = node.operands;
+bool Condition::test(const Node& node, const Value& actual) {
+  const std::vector<Value>& operands = node.operands;
   switch (node.op) {
     case Operator::kEquals:
       return actual == operands[0];
     case Operator::kIn:
       return std::find(operands.begin(), operands.end(), actual) != operands.end();
     case Operator::kGreater:
-      return actual > operands[0];
+      return order(actual, operands[0]) > 0;
     case Operator::kLess:
-      return actual < operands[0];
+      return order(actual, operands[0]) < 0;
     case Operator::kBetween: {
       // The end of a span of time is outside it; days are whole. What begins later than it ends
       // goes through midnight, or the weekend.
-      const bool before_end =
-          node.attribute == Attribute::kTime ? actual < operands[1] : actual <= operands[1];
+      const bool from_start = order(actual, operands[0]) >= 0;
+      const bool before_end = node.attribute == Attribute::kTime ? order(actual, operands[1]) < 0
+                                                                 : order(actual, operands[1]) <= 0;
       const bool cyclic =
           node.attribute == Attribute::kTime || node.attribute == Attribute::kWeekday;
-      if (cyclic && operands[0] > operands[1]) return actual >= operands[0] || before_end;
-      return actual >= operands[0] && before_end;
+      if (cyclic && order(operands[0], operands[1]) > 0) return from_start || before_end;
+      return from_start && before_end;
     }
     case Operator::kLike:
-      return glob_match(operands[0], actual);
+      return actual.is_string() && glob_match(operands[0].string(), actual.string());
   }
   return false;
 }

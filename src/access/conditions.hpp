@@ -1,4 +1,5 @@
-// Conditions: the `when` of a rule, a tree of tests of time, weekday, date, schema and domain.
+// Conditions: the `when` of a rule, a tree of tests of time, weekday, date, schema, domain and
+// data.
 //
 // Times are UTC. A condition is asked with the circumstances handed in: nothing here reads a clock.
 #pragma once
@@ -8,7 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "access/data_pointer.hpp"
 #include "access/identity.hpp"
+#include "base/function_ref.hpp"
 #include "base/result.hpp"
 #include "syncline/value.hpp"
 
@@ -42,7 +45,12 @@ class Condition {
   /// What parse read.
   const Value& print() const { return source_; }
 
+  using ReadData = FunctionRef<Stored(const DataPointer&)>;
+  bool holds(const Circumstances& now, const Subject& subject, ReadData read) const;
+  /// The same where every value is missing.
   bool holds(const Circumstances& now, const Subject& subject) const;
+  /// Of its attributes `at:POINTER`.
+  const std::vector<DataPointer>& pointers() const { return pointers_; }
   bool depends_on_time() const { return timed_; }
   bool asks_schema() const { return asks_schema_; }
 
@@ -50,7 +58,7 @@ class Condition {
 
  private:
   enum class Kind : std::uint8_t { kAll, kAny, kNot, kTest };
-  enum class Attribute : std::uint8_t { kTime, kWeekday, kDate, kSchema, kDomain };
+  enum class Attribute : std::uint8_t { kTime, kWeekday, kDate, kSchema, kDomain, kData };
   enum class Operator : std::uint8_t { kEquals, kIn, kGreater, kLess, kBetween, kLike };
 
   /// A node of the tree. Texts compare as they are: times and dates are written so that they may,
@@ -60,15 +68,19 @@ class Condition {
     std::vector<Node> children = {};
     Attribute attribute = Attribute::kTime;
     Operator op = Operator::kEquals;
-    std::vector<std::string> operands = {};
+    std::vector<Value> operands = {};
+    /// For kData: an index of `pointers_`.
+    std::size_t pointer = 0;
   };
   struct Parser;
 
-  static bool holds(const Node& node, const Circumstances& now, const Subject& subject);
-  static bool test(const Node& node, const std::string& actual);
+  bool holds(const Node& node, const Circumstances& now, const Subject& subject,
+             ReadData read) const;
+  static bool test(const Node& node, const Value& actual);
 
   Node root_;
   Value source_;
+  std::vector<DataPointer> pointers_;
   bool timed_ = false;
   bool asks_schema_ = false;
 };

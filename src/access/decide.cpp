@@ -29,11 +29,15 @@ Decision answer(const Rules& rules, const Subject& subject, Action action, std::
 
 }  // namespace
 
+bool Standing::may_hold(const Rule& rule) const {
+  return !rule.when || rule.when_reads_data() || rule.when->holds(now_, subject_);
+}
+
 Standing::Match Standing::match(const Rule& rule, Action action) const {
-  if (rule.when && !rule.when->holds(now_, subject_)) return Match::kNo;
+  if (!may_hold(rule)) return Match::kNo;
   bool creator = false;
   for (const Who& who : rule.who) {
-    if (who.kind == Who::Kind::kCreator) {
+    if (who.kind == Who::Kind::kCreator || who.kind == Who::Kind::kAt) {
       creator = !is_anonymous(subject_.identity);
     } else if (is(who, action)) {
       return Match::kYes;
@@ -43,8 +47,7 @@ Standing::Match Standing::match(const Rule& rule, Action action) const {
 }
 
 bool Standing::matches_self(const Rule& rule) const {
-  return rule.asks(Who::Kind::kSelf) && !is_anonymous(subject_.identity) &&
-         (!rule.when || rule.when->holds(now_, subject_));
+  return rule.asks(Who::Kind::kSelf) && !is_anonymous(subject_.identity) && may_hold(rule);
 }
 
 bool Standing::overrides(const Rules& rules, std::size_t index, std::size_t other) {
@@ -77,6 +80,7 @@ bool Standing::is(const Who& who, Action action) const {
       return subject_.owner;
     case Who::Kind::kCreator:
     case Who::Kind::kSelf:
+    case Who::Kind::kAt:
       return false;
     case Who::Kind::kSubscriber:
       return action != Action::kSubscribe && may_subscribe();
@@ -104,7 +108,8 @@ std::optional<std::size_t> Standing::decide(Action action, std::string_view meth
   const auto decide_as = [&](Action asked) {
     return deciding(rules_, [&](std::size_t i) {
       const Rule& rule = rules_.rules()[i];
-      if (!rule.actions.contains(asked) || !rule.everywhere()) return false;
+      if (!rule.actions.contains(asked) || !rule.everywhere() || rule.when_reads_data())
+        return false;
       if (asked == Action::kExecute && !rule.methods.empty() &&
           std::find(rule.methods.begin(), rule.methods.end(), method) == rule.methods.end())
         return false;

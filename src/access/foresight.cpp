@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "access/touches.hpp"
+#include "access/denials.hpp"
 #include "access/tuning.hpp"
 #include "content/rich_values.hpp"
 #include "crdt/inspect.hpp"
@@ -17,8 +17,8 @@ using crdt::SharedType;
 
 /// Whether the rule turns on what only the room knows.
 bool turns_on_the_room(const Rule& rule) {
-  return rule.when || rule.asks(Who::Kind::kInvited) || rule.asks(Who::Kind::kGroup) ||
-         rule.asks(Who::Kind::kRole);
+  return rule.when || rule.reads_data() || rule.asks(Who::Kind::kInvited) ||
+         rule.asks(Who::Kind::kGroup) || rule.asks(Who::Kind::kRole);
 }
 
 Place place_of(SharedType& type) {
@@ -107,7 +107,8 @@ class Consulted final : public Authors {
 
 bool tells_change_from_removal(const Value& rules) {
   const Result<Rules> parsed = Rules::parse(rules);
-  return parsed.ok() && std::ranges::any_of(parsed->rules(), [](const Rule& rule) {
+  return parsed.ok() && parsed->version() == 1 &&
+         std::ranges::any_of(parsed->rules(), [](const Rule& rule) {
            return rule.actions.contains(Action::kChange) != rule.actions.contains(Action::kRemove);
          });
 }
@@ -161,12 +162,12 @@ bool Foresight::denies(const std::string& rule, const crdt::Update& update, cons
                        const Authors& known) const {
   const Touches touches = trace(update, doc, known);
   const Consulted authors(known);
-  Denials denials(verdict_, doc, authors);
-  const auto is_denied = [&](const Touch& touch) {
-    const std::optional<Denial> denial = denials.of(touch);
+  const auto is_denied = [&](const std::optional<DeniedTouch>& denial) {
     return denial && verdict_.name_of(denial->ruling) == rule;
   };
-  return std::ranges::any_of(touches.touches, is_denied) && !authors.has_met_unknown();
+  return std::ranges::any_of(find_denials({update, doc, authors, verdict_, {}}, touches),
+                             is_denied) &&
+         !authors.has_met_unknown();
 }
 
 std::optional<PathVerdict::Ruling> Foresight::refusal(const Place& place,
@@ -183,34 +184,70 @@ std::optional<PathVerdict::Ruling> Foresight::refusal(const Place& place,
   return ruling;
 }
 
+Error Foresight::error_of(const PathVerdict::Ruling& ruling, const Place& place, Action action,
+                          const std::string& url) const {
+  Subject subject;
+  subject.identity = identity_;
+  const std::string path = place.print();
+  return {Code::kDenied, explain({false, verdict_.name_of(ruling)}, subject, name(action),
+                                 (path.empty() ? "the root" : path) + " of " + url)};
+}
+
+bool Foresight::may_replace(const Place& place, Action action, const Authors& known) const {
+  if (verdict_.judges_new_members()) return false;
+  PathVerdict::Way above = verdict_.way_into(place.root);
+  for (auto step = place.steps.begin(); step != place.steps.end();) {
+    verdict_.go(above, *step);
+    const bool is_last = std::next(step) == place.steps.end();
+    if (!step++->element || (is_last && action != Action::kChange)) continue;
+    const auto change = refusal(place, above, Action::kChange, known);
+    if (change && verdict_.denies_only_change(*change)) continue;
+    PathVerdict::Way way = above;
+    way.enter(Action::kRemove);
+    for (auto inner = step; inner != place.steps.end(); ++inner) verdict_.go(way, *inner);
+    if (is_last || !refusal(place, way, action, known)) return true;
+  }
+  return false;
+}
+
 Result<void> Foresight::judge(const content::TreeTouch& touch, const Place& place,
                               const Authors& known, const std::string& url) const {
   const Action action = action_of(touch.kind);
-  const auto told = [&](const PathVerdict::Ruling& ruling, const Place& at, Action what) {
-    Subject subject;
-    subject.identity = identity_;
-    const std::string path = at.print();
-    return Error(Code::kDenied, explain({false, verdict_.name_of(ruling)}, subject, name(what),
-                                        (path.empty() ? "the root" : path) + " of " + url));
-  };
   PathVerdict::Way way = verdict_.way_to(place);
-  if (const auto ruling = refusal(place, way, action, known)) return told(*ruling, place, action);
-  Result<void> done;
+  if (const auto ruling = refusal(place, way, action, known);
+      ruling && !(touch.is_replacement && may_replace(place, action, known)))
+    return error_of(*ruling, place, action, url);
   // What stands in a text stays when that changes.
   const bool goes = action == Action::kRemove || (action == Action::kChange && touch.key);
-  if (!goes || touch.is_move || !place.steps.back().item) return done;
-  if (action == Action::kRemove) way.remove();
+  if (!goes || touch.is_move || touch.is_replacement || !place.steps.back().item) return {};
+  if (action == Action::kRemove) way.enter(Action::kRemove);
   Place below = place;
-  each_below(verdict_, way, *place.steps.back().item, touch.type->doc(), known,
-             [&](const Node& node, const PathVerdict::Way& here, bool /*holds_type*/) {
-               below.steps.resize(here.depth() - 1);
-               below.steps.push_back(*node.step);
-               if (node.is_embed()) return Walk::kBelow;
-               const auto ruling = refusal(below, here, Action::kRemove, known);
-               if (ruling) done = told(*ruling, below, Action::kRemove);
-               return ruling ? Walk::kStop : Walk::kBelow;
-             });
-  return done;
+  return judge_parts(below, way, Stored::at(touch.type->doc(), *place.steps.back().item), known,
+                     url);
+}
+
+Result<void> Foresight::judge_parts(Place& place, const PathVerdict::Way& way, const Stored& value,
+                                    const Authors& known, const std::string& url) const {
+  if (!way.looks_below() || !value.is_type() || way.depth() > kJudgedDepthMax) return {};
+  const auto visit = [&](Step step, const Stored& part) -> Result<void> {
+    PathVerdict::Way inner = way;
+    verdict_.go(inner, step);
+    const bool is_embed = step.element && value.kind() == Stored::Kind::kText;
+    place.steps.push_back(std::move(step));
+    if (!is_embed) {
+      if (const auto ruling = refusal(place, inner, Action::kRemove, known))
+        return error_of(*ruling, place, Action::kRemove, url);
+      inner.enter(Action::kRemove);
+    }
+    SYNCLINE_TRY(judge_parts(place, inner, part, known, url));
+    place.steps.pop_back();
+    return {};
+  };
+  for (const auto& [key, part] : value.members())
+    SYNCLINE_TRY(visit({.key = key, .item = part.item()}, part));
+  for (const Stored& part : value.elements())
+    SYNCLINE_TRY(visit({.key = "*", .element = true, .item = part.item()}, part));
+  return {};
 }
 
 }  // namespace syncline::access

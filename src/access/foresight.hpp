@@ -35,6 +35,13 @@ class Foresight {
   /// A touch at its place, and all that goes along with what stands there.
   Result<void> judge(const content::TreeTouch& touch, const Place& place, const Authors& known,
                      const std::string& url) const;
+  /// The same for the items in `value`, which goes. `place` and `way` lead to it.
+  Result<void> judge_parts(Place& place, const PathVerdict::Way& way, const Stored& value,
+                           const Authors& known, const std::string& url) const;
+  /// Whether replacing a list element at or above `place` may do what `action` does there.
+  bool may_replace(const Place& place, Action action, const Authors& known) const;
+  Error error_of(const PathVerdict::Ruling& ruling, const Place& place, Action action,
+                 const std::string& url) const;
   /// Whether the action can be allowed there; else the last no. `way`: to the place.
   std::optional<PathVerdict::Ruling> refusal(const Place& place, const PathVerdict::Way& way,
                                              Action action, const Authors& known) const;
@@ -44,7 +51,7 @@ class Foresight {
 };
 
 /// Whether a rule treats changing a value and removing it differently, so that it may forbid
-/// editing a record that it lets a writer replace, or the reverse.
+/// editing a record that it lets a writer replace, or the reverse. Never for version 2.
 bool tells_change_from_removal(const Value& rules);
 
 }  // namespace syncline::access

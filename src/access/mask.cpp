@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "content/rich_values.hpp"
+#include "crdt/excerpt.hpp"
 #include "crdt/update_stream.hpp"
 #include "encoding/json.hpp"
 
@@ -14,6 +15,9 @@ using crdt::StructKind;
 
 /// The types whose ways a mask keeps. Past it, they are found again.
 constexpr std::size_t kMaskWaysMax = 100'000;
+
+/// small_state() gives up once it has met this share of the items.
+constexpr std::size_t kSmallStateShare = 8;
 
 Step step_to(const crdt::UnitView& unit, crdt::ID item) {
   return {.key = std::string(unit.key.value_or("*")), .element = !unit.key, .item = item};
@@ -98,6 +102,7 @@ Mask::Verdict Mask::verdict_of(const crdt::UnitView& unit, const crdt::StructVie
   Sight::Way way = sight_.below(parent, step_to(unit, {unit.id.client, end - 1}), authors_);
   // All values of the key are collected then, so none that is shown follows a GC struct.
   if (way.by_selection() == Shown::kNone) return {Fate::kCollected, Absence::kNotSelected};
+  if (way.is_always_hidden()) return {Fate::kCollected, Absence::kHidden};
   if (way.shown() == Shown::kPassage &&
       !holds_nodes(item != nullptr ? *item : crdt::structs_of(doc_, unit.id, end).front().view()))
     way.end_here();
@@ -195,6 +200,30 @@ Mask::Masked Mask::apply(ByteView update, Marked marked) {
   // The author of an absent unit has its content, and learns here that it must drop it.
   deletes->add(crdt::IdSet::of(std::move(absent)));
   return {out.finish(*deletes), differs};
+}
+
+std::optional<Bytes> Mask::small_state(Marked marked) {
+  crdt::Excerpt excerpt(doc_);
+  std::vector<crdt::TypeView> open;
+  for (const auto& [name, kind] : doc_.roots()) open.push_back(crdt::root_at(doc_, name));
+  const auto visit = [&](const crdt::UnitView& unit) {
+    excerpt.add(unit);
+    if (unit.kind == StructKind::kType) open.push_back({.holder = unit.id});
+  };
+  while (!open.empty()) {
+    if (excerpt.size() > crdt::items_in(doc_) / kSmallStateShare) return std::nullopt;
+    const crdt::TypeView type = open.back();
+    open.pop_back();
+    const Sight::Way& way = way_into(type);
+    if (way.shown() == Shown::kNone) continue;
+    const auto keys = sight_.selected_keys(way);
+    if (!keys || crdt::unit_after(doc_, type, std::nullopt)) {
+      crdt::each_struct_in(doc_, type, visit);
+    } else {
+      for (const std::string_view key : *keys) crdt::each_struct_at(doc_, type, key, visit);
+    }
+  }
+  return apply(excerpt.encode(doc_.state_vector()), marked).update;
 }
 
 Mask::Absence Mask::absence(const crdt::UnitView& unit) { return verdict_of(unit, nullptr).why; }

@@ -2,8 +2,9 @@
 //
 // Every unit keeps its ID, and no list changes its length.
 //
-//   a map entry that rules hide     a deleted item, which later values of the key can follow
-//   any other absent unit           a GC struct: nothing that is shown depends on it
+//   an absent unit                  a GC struct, which has no key: nothing shown depends on it
+//   a hidden value of a key whose   a deleted item, which that value can follow
+//     next value may be shown
 //   a hidden list element           stays, without its content: {}, [], "" or null
 //   a plain value                   loses its hidden members
 //
@@ -36,6 +37,10 @@ class Mask {
   /// Returns what the reader gets of `update`, which the document has applied. A damaged update
   /// gives an empty one.
   Masked apply(ByteView update, Marked marked = Marked::kYes);
+
+  /// Returns what the reader gets of the whole document, in time that follows the size of that.
+  /// Returns nullopt if it is a large share of the document, so that apply() is faster.
+  std::optional<Bytes> small_state(Marked marked = Marked::kYes);
 
   /// Why the reader lacks something. Where both hold, it is the selection.
   enum class Absence : std::uint8_t { kPresent, kHidden, kNotSelected };

@@ -54,6 +54,23 @@ Pattern Pattern::with_last_wildcard(std::string key) const {
   return out;
 }
 
+std::size_t Pattern::fixed_steps() const {
+  return static_cast<std::size_t>(std::countr_zero(many_ | end()));
+}
+
+std::vector<std::size_t> Pattern::fixed_wildcards() const {
+  std::vector<std::size_t> steps;
+  for (std::size_t step = 0; step < fixed_steps(); ++step)
+    if (is_wildcard(step)) steps.push_back(step);
+  return steps;
+}
+
+bool Pattern::next_keys(Met met, std::vector<std::string_view>& keys) const {
+  for (Met left = met & (end() - 1); left != 0; left &= left - 1)
+    keys.push_back(keys_[static_cast<std::size_t>(std::countr_zero(left))]);
+  return (met & (any_ | many_)) == 0;
+}
+
 void Pattern::write(encoding::Writer& writer) const {
   writer.var_uint(keys_.size());
   for (std::size_t i = 0; i < keys_.size(); ++i) {

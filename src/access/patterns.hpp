@@ -53,6 +53,15 @@ class Pattern {
   bool has_wildcard() const { return any_ != 0; }
   /// Returns the pattern with `key` in place of its last `*`. REQUIRES: has_wildcard().
   Pattern with_last_wildcard(std::string key) const;
+  /// The key that each step must have; empty for `*` and `**`.
+  const std::vector<std::string>& keys() const { return keys_; }
+  bool is_wildcard(std::size_t step) const { return (any_ >> step & 1) != 0; }
+  /// The steps before the first `**`, which each match at one depth.
+  std::size_t fixed_steps() const;
+  /// The fixed steps that are `*`.
+  std::vector<std::size_t> fixed_wildcards() const;
+  /// Appends the keys by which a node that has `met` can lead further. Returns false if any can.
+  bool next_keys(Met met, std::vector<std::string_view>& keys) const;
   /// Appends bytes that only an equal pattern has.
   void write(encoding::Writer& writer) const;
 

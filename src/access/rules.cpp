@@ -85,6 +85,7 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
     if (text == word.text) return Who{word.kind, {}};
   if (text.starts_with("group:") && text.size() > 6) return Who{Who::Kind::kGroup, text.substr(6)};
   if (text.starts_with("role:") && text.size() > 5) return Who{Who::Kind::kRole, text.substr(5)};
+  if (text.starts_with(kDataPrefix)) return Who{Who::Kind::kAt, text};
   if (text.find("://") != std::string::npos || text == "**") {
     const bool glob = text.find('*') != std::string::npos;
     Result<std::string> spelt = glob ? bus::url_glob(text) : bus::identity_url(text);
@@ -94,7 +95,7 @@ Result<Who> read_who(const std::string& text, const std::string& where) {
   return malformed(where,
                    "unknown subject \"" + text +
                        "\"; expected owner, creator, self, subscriber, invited, anonymous, *, "
-                       "group:NAME, role:NAME or an identity (hyperty://DOMAIN/NAME, "
+                       "group:NAME, role:NAME, at:POINTER or an identity (hyperty://DOMAIN/NAME, "
                        "with * and ** as wildcards)");
 }
 
@@ -122,6 +123,12 @@ Result<void> read_field(const std::string& field, const Value& value, Rule& rule
   } else if (field == "who") {
     SYNCLINE_TRY_ASSIGN(who, parse_who(value, where));
     rule.who = std::move(who);
+    for (const Who& one : rule.who) {
+      if (one.kind != Who::Kind::kAt) continue;
+      Result<DataPointer> pointer = DataPointer::parse(one.text);
+      if (!pointer.ok()) return malformed(where, pointer.error().message());
+      rule.who_at.push_back(*std::move(pointer));
+    }
   } else if (field == "path") {
     SYNCLINE_TRY_ASSIGN(texts, texts_of(value, where));
     for (const std::string& text : texts) {
@@ -153,7 +160,31 @@ Result<void> read_field(const std::string& field, const Value& value, Rule& rule
   return {};
 }
 
-Result<Rule> read_rule(const Value& value, std::size_t number) {
+Result<void> check_pointers(const Rule& rule, int version, const std::string& rule_name) {
+  for (const DataPointer& pointer : rule.pointers()) {
+    const std::string quoted = "\"" + pointer.text() + "\" ";
+    if (version < 2) return malformed(rule_name, quoted + "needs \"version\": 2 in the rule set");
+    if ((rule.actions & kWrite) != rule.actions)
+      return malformed(rule_name, quoted +
+                                      "applies to add, change, remove and write only; reading and "
+                                      "the other actions cannot depend on data");
+    const auto fits = [&](const Pattern& path) { return pointer.fits(path); };
+    if (rule.patterns.empty() ? !fits(Pattern()) : !std::ranges::all_of(rule.patterns, fits))
+      return malformed(rule_name, quoted +
+                                      "has more * than a path of the rule has before any **; each "
+                                      "stands for what that path's * has matched");
+  }
+  return {};
+}
+
+Result<int> read_version(const Value& rules) {
+  const Value* const version = rules.find("version");
+  if (version == nullptr || *version == Value(1)) return 1;
+  if (*version == Value(2)) return 2;
+  return malformed("version", "must be 1 or 2", *version);
+}
+
+Result<Rule> read_rule(const Value& value, std::size_t number, int version) {
   const std::string rule_name = "rule " + std::to_string(number);
   if (!value.is_object()) return malformed(rule_name, "must be an object", value);
   Rule rule;
@@ -174,6 +205,7 @@ Result<Rule> read_rule(const Value& value, std::size_t number) {
     return malformed(rule_name,
                      "the subject self needs a path with * where the identity is the key, as in "
                      "/hands/*");
+  SYNCLINE_TRY(check_pointers(rule, version, rule_name));
   // What names every node of every root says no more than a rule without path and root.
   if (rule.paths == std::vector<std::string>{"/**"} && rule.root == "*") {
     rule.paths.clear();
@@ -288,6 +320,7 @@ Result<Rules> Rules::parse(const Value& value) {
     return Error(Code::kMalformed,
                  "access must be a preset (owner, open, private) or an object with rules, got " +
                      encoding::write_json_short(value));
+  SYNCLINE_TRY_ASSIGN(version, read_version(value));
   Combine combine = Combine::kDenyOverrides;
   std::vector<Rule> rules;
   for (const auto& [field, member] : value.members()) {
@@ -304,22 +337,22 @@ Result<Rules> Rules::parse(const Value& value) {
         return malformed("rules", "has more than " + std::to_string(kRulesMax) + " rules");
       std::size_t patterns = 0;
       for (const Value& item : member.items()) {
-        SYNCLINE_TRY_ASSIGN(rule, read_rule(item, rules.size() + 1));
-        patterns += rule.patterns.size();
+        SYNCLINE_TRY_ASSIGN(rule, read_rule(item, rules.size() + 1, version));
+        patterns += rule.patterns.size() + rule.pointers().size();
         if (patterns > kPatternsMax)
           return malformed("rules",
                            "have more than " + std::to_string(kPatternsMax) + " paths in total");
         rule.number = rules.size() + 1;
         rules.push_back(std::move(rule));
       }
-    } else {
+    } else if (field != "version") {
       return malformed("the rule set",
-                       "unknown field \"" + field + "\"; expected combine or rules");
+                       "unknown field \"" + field + "\"; expected combine or rules, or version");
     }
   }
   if (!value.find("rules")) return malformed("the rule set", "missing required field \"rules\"");
   std::ranges::stable_sort(rules, {}, &Rule::priority);
-  return Rules("", combine, std::move(rules));
+  return Rules("", combine, std::move(rules), version);
 }
 
 Result<void> Rules::check_subjects() const {
@@ -341,25 +374,34 @@ Value Rules::print() const {
   if (!preset_.empty()) return preset_;
   Value::Array rules(rules_->size());
   for (const Rule& rule : *rules_) rules[rule.number - 1] = print_rule(rule);
-  return Value::object(
-      {{"combine", kCombines[static_cast<std::size_t>(combine_)]}, {"rules", std::move(rules)}});
+  Value out = version_ > 1 ? Value::object({{"version", version_}}) : Value::object();
+  out.set("combine", kCombines[static_cast<std::size_t>(combine_)]);
+  out.set("rules", std::move(rules));
+  return out;
 }
 
 Value Rules::expand() const {
   std::vector<Rule> named = *rules_;
   for (std::size_t i = 0; i < named.size(); ++i) named[i].name = name_of(i);
-  return Rules("", combine_, std::move(named)).print();
+  return Rules("", combine_, std::move(named), version_).print();
 }
 
 bool Rule::asks(Who::Kind kind) const {
   return std::ranges::any_of(who, [kind](const Who& one) { return one.kind == kind; });
 }
 
+std::vector<DataPointer> Rule::pointers() const {
+  std::vector<DataPointer> all = who_at;
+  if (when) all.insert(all.end(), when->pointers().begin(), when->pointers().end());
+  return all;
+}
+
 bool Rules::needs_paths() const {
   return std::ranges::any_of(*rules_, [](const Rule& rule) {
     const ActionSet writes = rule.actions & kWrite;
     if (writes.empty()) return false;
-    return writes != kWrite || rule.asks(Who::Kind::kCreator) || !rule.everywhere();
+    return writes != kWrite || rule.asks(Who::Kind::kCreator) || !rule.everywhere() ||
+           rule.reads_data();
   });
 }
 
@@ -372,7 +414,7 @@ bool Rules::depends_on_time() const {
 
 Rules Rules::for_subdocuments() const {
   const auto is_elsewhere_too = [](const Rule& rule) {
-    return rule.everywhere() && !(rule.when && rule.when->asks_schema());
+    return rule.everywhere() && !rule.reads_data() && !(rule.when && rule.when->asks_schema());
   };
   if (std::ranges::all_of(*rules_, is_elsewhere_too)) return *this;
   // Subscribing alone shows everything, unless reading is denied.
@@ -388,8 +430,10 @@ Rules Rules::for_subdocuments() const {
       one.actions.remove(Action::kSubscribe);
     if (one.actions.empty()) kept.pop_back();
     if (whole) continue;
-    if (rule.asks(Who::Kind::kSelf) || (rule.reads_part() && rule.asks(Who::Kind::kCreator)))
+    if (rule.asks(Who::Kind::kSelf) || rule.asks(Who::Kind::kAt) ||
+        (rule.reads_part() && rule.asks(Who::Kind::kCreator)))
       one.who = {Who{}};
+    one.who_at.clear();
     one.paths.clear();
     one.patterns.clear();
     one.root.clear();
@@ -399,7 +443,7 @@ Rules Rules::for_subdocuments() const {
   std::ranges::sort(kept, {}, &Rule::number);
   for (std::size_t i = 0; i < kept.size(); ++i) kept[i].number = i + 1;
   std::ranges::stable_sort(kept, {}, &Rule::priority);
-  return Rules("", combine_, std::move(kept));
+  return Rules("", combine_, std::move(kept), version_);
 }
 
 std::string Rules::name_of(std::size_t index) const {

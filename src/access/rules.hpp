@@ -78,9 +78,10 @@ struct Who {
     kIdentity,    ///< an identity, or a glob of identities
     kGroup,       ///< "group:NAME"
     kRole,        ///< "role:NAME"
+    kAt,          ///< "at:POINTER"
   };
   Kind kind = Kind::kAnyone;
-  std::string text;  ///< the glob or NAME
+  std::string text;  ///< the glob, the NAME, or all of "at:POINTER"
 
   friend bool operator==(const Who&, const Who&) = default;
 };
@@ -101,6 +102,8 @@ struct Rule {
   /// A root's name or "*"; empty: not given, which is "data" with a path and every root without.
   std::string root;
   std::optional<Condition> when;
+  /// Of the subjects "at:POINTER".
+  std::vector<DataPointer> who_at;
   std::int64_t priority = 0;  ///< for first-applicable: smaller comes first
 
   /// About every node of every root.
@@ -110,6 +113,11 @@ struct Rule {
     return root == "*" || root == of;
   }
   bool asks(Who::Kind kind) const;
+  /// Whether its condition, or else also a subject, looks at the object.
+  bool when_reads_data() const { return when && !when->pointers().empty(); }
+  bool reads_data() const { return when_reads_data() || !who_at.empty(); }
+  /// All that its subjects and its condition read.
+  std::vector<DataPointer> pointers() const;
   /// Whether it allows or denies reading a part of the object.
   bool reads_part() const { return actions.contains(Action::kRead) && !everywhere(); }
 
@@ -140,7 +148,7 @@ class Rules {
   Value expand() const;
 
   /// Whether deciding on writes takes more than "all or none": rules with paths or a root, rules
-  /// about creators, and rules that tell add, change and remove apart.
+  /// about creators or data, and rules that tell add, change and remove apart.
   bool needs_paths() const;
   /// Whether some rule allows or denies reading a part of the object.
   bool reads_parts() const;
@@ -153,23 +161,28 @@ class Rules {
   Rules for_subdocuments() const;
 
   Combine combine() const { return combine_; }
+  /// 1 or 2. Version 2 judges the members of added values, and may read data.
+  int version() const { return version_; }
   /// In the order in which first-applicable asks them.
   const std::vector<Rule>& rules() const { return *rules_; }
   /// "owner: rule 2", "rule 3", or the name the rule was given.
   std::string name_of(std::size_t index) const;
 
   friend bool operator==(const Rules& a, const Rules& b) {
-    return a.preset_ == b.preset_ && a.combine_ == b.combine_ && *a.rules_ == *b.rules_;
+    return a.preset_ == b.preset_ && a.combine_ == b.combine_ && a.version_ == b.version_ &&
+           *a.rules_ == *b.rules_;
   }
 
  private:
-  Rules(std::string preset, Combine combine, std::vector<Rule> rules)
+  Rules(std::string preset, Combine combine, std::vector<Rule> rules, int version = 1)
       : preset_(std::move(preset)),
         combine_(combine),
+        version_(version),
         rules_(std::make_shared<const std::vector<Rule>>(std::move(rules))) {}
 
   std::string preset_;
   Combine combine_ = Combine::kDenyOverrides;
+  int version_ = 1;
   std::shared_ptr<const std::vector<Rule>> rules_;
 };
 

@@ -104,6 +104,7 @@ void Sight::Way::end_here() {
 
 void Sight::settle_rules(Way& way, const Authors& authors) const {
   way.by_rules_ = hides() ? reads_.shown(way.rules_, authors) : Shown::kAll;
+  way.is_always_hidden_ = way.by_rules_ == Shown::kNone && !way.rules_.asks_creator();
   if (is_final(way.by_rules_)) way.rules_ = {};
 }
 
@@ -133,6 +134,7 @@ Sight::Way Sight::way_into(std::string_view root, const Authors& authors) const 
 Sight::Way Sight::below(const Way& way, const Step& step, const Authors& authors) const {
   Way next;
   next.by_rules_ = way.by_rules_;
+  next.is_always_hidden_ = way.by_rules_ == Shown::kNone;
   if (!is_final(way.by_rules_)) {
     next.rules_ = way.rules_;
     reads_.go(next.rules_, step);
@@ -151,12 +153,23 @@ Sight::Way Sight::way_to(const Place& place, const Authors& authors) const {
   return way;
 }
 
-Place Sight::visible_part(Place place, const Authors& authors) const {
+std::optional<std::vector<std::string_view>> Sight::selected_keys(const Way& way) const {
+  if (way.by_selection_ == Shown::kAll) return std::nullopt;
+  std::vector<std::string_view> keys;
+  for (const Way::Lead& lead : way.leads_)
+    if (!(*selection_)[lead.path].pattern.next_keys(lead.met, keys)) return std::nullopt;
+  std::ranges::sort(keys);
+  keys.erase(std::ranges::unique(keys).begin(), keys.end());
+  return keys;
+}
+
+Place Sight::visible_part(Place place, std::size_t known, const Authors& authors) const {
   Way way = way_into(place.root, authors);
   std::size_t steps = 0;
   while (steps < place.steps.size() && way.by_rules() != Shown::kNone)
     way = below(way, place.steps[steps++], authors);
   place.steps.resize(steps);
+  if (steps > known && way.by_rules() < Shown::kSome) place.steps.back().element = true;
   return place;
 }
 

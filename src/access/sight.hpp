@@ -40,6 +40,8 @@ class Sight {
     Shown shown() const { return std::min(by_rules_, by_selection_); }
     Shown by_rules() const { return by_rules_; }
     Shown by_selection() const { return by_selection_; }
+    /// Whether rules hide the node whoever has created it, and whatever it holds.
+    bool is_always_hidden() const { return is_always_hidden_; }
     /// Notes that the node has no nodes below it, so that a passage shows nothing.
     void end_here();
 
@@ -52,6 +54,7 @@ class Sight {
     };
     Shown by_rules_ = Shown::kNone;
     Shown by_selection_ = Shown::kAll;
+    bool is_always_hidden_ = true;
     /// Empty once `by_rules_` is kNone or kAll, which then holds for all nodes below.
     PathVerdict::Way rules_;
     std::vector<Lead> leads_;
@@ -60,12 +63,16 @@ class Sight {
   Way below(const Way& way, const Step& step, const Authors& authors) const;
   Way way_to(const Place& place, const Authors& authors) const;
 
+  /// Returns the only keys below `way` that are selected, or nullopt if any may be.
+  std::optional<std::vector<std::string_view>> selected_keys(const Way& way) const;
+
   /// Whether rules may hide something, and not only the selection.
   bool hides() const { return reads_.verdict() != Verdict::kAll; }
   const Selection& selection() const { return selection_; }
   bool asks_creators() const { return reads_.asks_creators(); }
-  /// Returns `place` without the steps inside a value that rules hide.
-  Place visible_part(Place place, const Authors& authors) const;
+  /// Returns `place` without the steps inside a value that rules hide. The reader knows the first
+  /// `known` steps. After those, the key of a hidden entry becomes `*`.
+  Place visible_part(Place place, std::size_t known, const Authors& authors) const;
   /// Whether the rules show all of the value at `path` in the root "data", for any creator.
   bool may_read_all(const Path& path) const;
 

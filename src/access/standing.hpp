@@ -19,11 +19,11 @@ class Standing {
 
   enum class Match : std::uint8_t {
     kNo,
-    kCreator,  ///< of the nodes this subject created
+    kCreator,  ///< of the nodes this subject created, or for which a value names it
     kYes,
   };
   /// Whether a rule is about this subject, now. `action`: what is being asked; while it is asked
-  /// who may subscribe, nobody is a subscriber.
+  /// who may subscribe, nobody is a subscriber. A condition that reads data is left to the caller.
   Match match(const Rule& rule, Action action) const;
 
   /// Whether a rule is about this subject, now, at the keys that are its identity.
@@ -57,6 +57,7 @@ class Standing {
   std::optional<std::size_t> decide(Action action, std::string_view method = {}) const;
 
  private:
+  bool may_hold(const Rule& rule) const;
   bool may_subscribe() const;
   /// Returns a rule that allows reading a part, although `whole` denies it or no rule applies.
   std::optional<std::size_t> opening_part(std::optional<std::size_t> whole, Action action) const;

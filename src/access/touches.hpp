@@ -8,14 +8,11 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "access/verdict.hpp"
-#include "base/function_ref.hpp"
 #include "crdt/inspect.hpp"
 
 namespace syncline::access {
@@ -25,11 +22,6 @@ namespace syncline::access {
 struct Node {
   crdt::TypeView type;
   std::optional<Step> step;  ///< none: the type itself
-
-  /// A shared type that stands in a text: part of the text, though it has nodes in it.
-  bool is_embed() const {
-    return step && step->element && crdt::in_text(type.kind, crdt::StructKind::kType);
-  }
 };
 
 /// One node that an update touches, and what of the update does it.
@@ -79,49 +71,9 @@ Touches trace(const crdt::Update& update, const crdt::Doc& doc, const Authors& a
 
 Place place_of(const crdt::Doc& doc, const Node& node);
 
-/// Something that a writer may not do.
-struct Denial {
-  Node node;
-  Action action = Action::kChange;
-  PathVerdict::Ruling ruling;
-};
-
-/// Asks the rules about the touches of one update. What stands in several nodes that go, one within
-/// the other, is looked at once for all of them. REQUIRES: the document as it was traced.
-class Denials {
- public:
-  /// `reordered`: the elements that only change their place in a list, so nothing in them goes.
-  Denials(const PathVerdict& verdict, const crdt::Doc& doc, const Authors& authors,
-          crdt::IdSet reordered = {})
-      : verdict_(verdict), doc_(doc), authors_(authors), reordered_(std::move(reordered)) {}
-
-  /// The first thing that a touch does and the rules forbid.
-  std::optional<Denial> of(const Touch& touch);
-
- private:
-  PathVerdict::Way way_into(const crdt::TypeView& type);
-  std::shared_ptr<const Denial> below(const PathVerdict::Way& way, crdt::ID holder);
-
-  const PathVerdict& verdict_;
-  const crdt::Doc& doc_;
-  const Authors& authors_;
-  const crdt::IdSet reordered_;
-  /// By what holds the type.
-  std::map<crdt::ID, PathVerdict::Way> ways_;
-  std::size_t ways_size_ = 0;  ///< of them all, for kWaysKept
-  /// What below a holder may not go; null: all may. Also by Way::removed, on which it may turn.
-  std::map<std::pair<crdt::ID, std::size_t>, std::shared_ptr<const Denial>> below_;
-};
-
-/// How a walk goes on from a node.
-enum class Walk : std::uint8_t { kBelow, kPast, kStop };
-/// Visits what stands below a node, each before what is in it, as far down as the rules can name
-/// something. `way`: to the node; `holder`: what holds its type. `visit` is told whether there can
-/// be anything in the one it gets. Of a text it gets only what may hold more: types in it, which
-/// are no question themselves (Node::is_embed), and attributes.
-void each_below(const PathVerdict& verdict, const PathVerdict::Way& way, crdt::ID holder,
-                const crdt::Doc& doc, const Authors& authors,
-                FunctionRef<Walk(const Node&, const PathVerdict::Way&, bool holds_type)> visit);
+/// Whether `copies`, which crdt::copies_in() has made of the traced update, has all that the update
+/// puts into its types. It leaves out a struct with forged origins.
+bool has_all_structs(const crdt::Doc& copies, const Touches& touches);
 
 /// What of an update is left when some of its touches are refused.
 struct Remainder {

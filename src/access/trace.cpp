@@ -362,4 +362,30 @@ Touches trace(const crdt::Update& update, const crdt::Doc& doc, const Authors& a
   return Tracer(update, doc, authors).run();
 }
 
+Place place_of(const crdt::Doc& doc, const Node& node) {
+  Place place;
+  TypeView type = node.type;
+  while (type.holder) {
+    const auto held = crdt::unit_at(doc, *type.holder);
+    SYNCLINE_CHECK(held && !held->is_gc(), "a type of the document stands somewhere");
+    place.steps.push_back({.key = std::string(held->key.value_or("*")),
+                           .element = !held->key.has_value(),
+                           .item = type.holder});
+    type = held->parent;
+  }
+  std::ranges::reverse(place.steps);
+  place.root = type.root;
+  if (node.step) place.steps.push_back(*node.step);
+  return place;
+}
+
+bool has_all_structs(const crdt::Doc& copies, const Touches& touches) {
+  return std::ranges::all_of(touches.structs, [&](const NewStruct& added) {
+    if (added.gc || !added.holder || crdt::live_type_at(copies, *added.holder) == nullptr)
+      return true;
+    const std::optional<UnitView> unit = crdt::unit_at(copies, added.from->id);
+    return unit && !unit->is_gc() && unit->parent.holder == added.holder;
+  });
+}
+
 }  // namespace syncline::access

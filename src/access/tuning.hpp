@@ -33,6 +33,9 @@ inline constexpr std::size_t kSuppositionsMax = 6;
 /// the patterns that reach them, of 48 bytes each; the deepest types (kTypeSteps of src/room) fit
 /// with most of them. Past it: found anew.
 inline constexpr std::size_t kWaysKept = 3'000'000;
+/// The deepest node that rules are asked about: a plain value of the greatest depth in the deepest
+/// type. Past it: the write is denied.
+inline constexpr std::size_t kJudgedDepthMax = 2100;
 /// Levels of all, any and not in a condition.
 inline constexpr int kConditionDepthMax = 16;
 

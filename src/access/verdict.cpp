@@ -32,7 +32,7 @@ std::string_view name(Verdict verdict) {
 }
 
 PathVerdict::PathVerdict(const Rules& rules, const Subject& subject, const Circumstances& now)
-    : identity_(subject.identity) {
+    : identity_(subject.identity), now_{.now_ms = now.now_ms, .schema = now.schema} {
   if (now.hub != nullptr) add_layer(now.hub->rules(), rules, subject, now, kWrite);
   add_layer(rules, rules, subject, now, kWrite);
   settle({Action::kAdd, Action::kChange, Action::kRemove});
@@ -91,8 +91,12 @@ void PathVerdict::add_layer(const Rules& rules, const Rules& object, const Subje
 void PathVerdict::add_clauses(Layer& layer, Relevant relevant,
                               const std::vector<Pattern>& patterns) {
   layer.relevant.push_back(relevant);
-  for (const Pattern& pattern : patterns)
-    clauses_.push_back({&layer.rules.rules()[relevant.rule], &pattern, layers_.size(), relevant});
+  const Rule& rule = layer.rules.rules()[relevant.rule];
+  reads_data_ = reads_data_ || rule.reads_data();
+  for (std::size_t i = 0; i < patterns.size(); ++i) {
+    clauses_.push_back({&rule, &patterns[i], &patterns_of(rule)[i], layers_.size(), relevant});
+    if (rule.reads_data()) trail_depth_ = std::max(trail_depth_, patterns[i].fixed_steps());
+  }
 }
 
 /// What a layer says about an action wherever it happens.
@@ -110,8 +114,8 @@ PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) {
     const bool possible = rule.actions.contains(action) ||
                           (!rule.everywhere() && rule.actions.contains(Action::kChange));
     if (!possible) continue;
-    const bool certain =
-        rule.everywhere() && !relevant.creator_only && rule.actions.contains(action);
+    const bool certain = rule.everywhere() && !relevant.by_node && !rule.when_reads_data() &&
+                         rule.actions.contains(action);
     (allow ? may_allow : may_deny) = true;
     if (!certain) continue;
     (allow ? allows : denies) = true;
@@ -125,14 +129,18 @@ PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) {
   return Status::kDepends;
 }
 
-PathVerdict::Way PathVerdict::way_into(std::string_view root) const {
+PathVerdict::Way PathVerdict::way_into(std::string_view root, const crdt::Doc* doc) const {
   Way way;
+  if (reads_data_)
+    way.trail_ = std::make_shared<const Trail>(
+        Trail{doc != nullptr ? Stored::root(*doc, "data") : Stored(), root == "data", {}});
   way.leads_.reserve(clauses_.size());
   for (std::uint32_t i = 0; i < clauses_.size(); ++i) {
     if (!clauses_[i].rule->covers_root(root)) continue;
     const Pattern& pattern = *clauses_[i].pattern;
     Way::Lead& lead = way.leads_.emplace_back();
     lead.clause = i;
+    lead.by_node = clauses_[i].relevant.by_node;
     lead.met = pattern.at_root();
     lead.names = pattern.names(lead.met);
     way.looks_below_ = way.looks_below_ || pattern.reaches_below(lead.met);
@@ -140,8 +148,12 @@ PathVerdict::Way PathVerdict::way_into(std::string_view root) const {
   return way;
 }
 
-void PathVerdict::go(Way& way, const Step& step) const {
-  ++way.depth_;
+void PathVerdict::go(Way& way, const Step& step, const Stored& value) const {
+  if (++way.depth_ <= trail_depth_) {
+    auto longer = std::make_shared<Trail>(*way.trail_);
+    longer->nodes.push_back({step, value});
+    way.trail_ = std::move(longer);
+  }
   if (!std::exchange(way.looks_below_, false)) return;
   for (Way::Lead& lead : way.leads_) {
     const Pattern& pattern = *clauses_[lead.clause].pattern;
@@ -149,7 +161,7 @@ void PathVerdict::go(Way& way, const Step& step) const {
     way.looks_below_ = way.looks_below_ || pattern.reaches_below(lead.met);
     if (!pattern.names(lead.met)) continue;
     lead.names = true;
-    lead.removed = false;
+    lead.below = Action::kChange;
     lead.depth = way.depth_;
     lead.item = step.item;
   }
@@ -165,14 +177,34 @@ PathVerdict::Way PathVerdict::way_to(const Place& place) const {
 bool PathVerdict::applies(const Way::Lead& lead, const Way& way, Action action,
                           const Authors& authors) const {
   const Clause& clause = clauses_[lead.clause];
-  const bool itself = lead.depth == way.depth_;
-  if (!itself && action != Action::kRead) action = lead.removed ? Action::kRemove : Action::kChange;
-  if (!clause.rule->actions.contains(action)) return false;
-  if (!clause.relevant.creator_only) return true;
-  if (itself && action == Action::kAdd) return true;
+  const Rule& rule = *clause.rule;
+  if (lead.depth != way.depth_ && action != Action::kRead) action = lead.below;
+  if (!rule.actions.contains(action)) return false;
+  if (rule.when_reads_data()) {
+    Subject subject;
+    subject.identity = identity_;
+    const auto read = [&](const DataPointer& at) { return at.read(*clause.written, *way.trail_); };
+    if (!rule.when->holds(now_, subject, read)) return false;
+  }
+  if (!clause.relevant.by_node) return true;
+  if (!rule.who_at.empty() && is_named(clause, *way.trail_)) return true;
+  if (!rule.who_at.empty() && !rule.asks(Who::Kind::kCreator)) return false;
+  if (action == Action::kAdd) return true;
   if (!lead.item) return false;
   const auto author = authors.author_of(*lead.item);
   return author && *author == identity_;
+}
+
+bool PathVerdict::is_named(const Clause& clause, const Trail& trail) const {
+  const auto is_identity = [this](const Stored& value) {
+    const std::optional<Value> scalar = value.scalar();
+    return scalar && scalar->is_string() && scalar->string() == identity_;
+  };
+  return std::ranges::any_of(clause.rule->who_at, [&](const DataPointer& at) {
+    const Stored value = at.read(*clause.written, trail);
+    return value.kind() == Stored::Kind::kList ? std::ranges::any_of(value.elements(), is_identity)
+                                               : is_identity(value);
+  });
 }
 
 std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action action,
@@ -183,8 +215,9 @@ std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action act
     const Clause& clause = clauses_[lead->clause];
     const auto of_this_rule = [&](const Clause& it) {
       return it.layer == clause.layer && it.rule == clause.rule &&
-             it.relevant.creator_only == clause.relevant.creator_only;
+             it.relevant.by_node == clause.relevant.by_node;
     };
+    const auto first = lead;
     const Way::Lead* deepest = nullptr;
     for (; lead != way.leads_.end() && of_this_rule(clauses_[lead->clause]); ++lead) {
       if (lead->names && (deepest == nullptr || lead->depth > deepest->depth)) deepest = &*lead;
@@ -193,7 +226,11 @@ std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action act
     const bool allow = clause.rule->effect == Effect::kAllow;
     const bool settles =
         combine == Combine::kFirstApplicable || (combine == Combine::kAllowOverrides) == allow;
-    if ((!settles && other >= 0) || !applies(*deepest, way, action, authors)) continue;
+    // Paths of one depth may give the `*` of a pointer different keys.
+    const auto has_effect = [&](const Way::Lead& one) {
+      return one.names && one.depth == deepest->depth && applies(one, way, action, authors);
+    };
+    if ((!settles && other >= 0) || std::none_of(first, lead, has_effect)) continue;
     other = static_cast<std::int32_t>(clause.relevant.rule);
     if (settles) break;
   }
@@ -202,9 +239,10 @@ std::int32_t PathVerdict::deciding(std::size_t layer, const Way& way, Action act
 
 PathVerdict::Ruling PathVerdict::decide(const Way& way, Action action,
                                         const Authors& authors) const {
-  Ruling ruling;
+  Ruling ruling{.allow = true};
   for (std::size_t i = 0; i < layers_.size(); ++i) {
     const Layer& layer = layers_[i];
+    if (way.is_in_added_ && layer.rules.version() < 2) continue;
     ruling.layer = static_cast<std::int32_t>(i);
     ruling.rule = deciding(i, way, action, authors);
     ruling.allow =
@@ -214,6 +252,31 @@ PathVerdict::Ruling PathVerdict::decide(const Way& way, Action action,
     if (!ruling.allow) break;
   }
   return ruling;
+}
+
+bool PathVerdict::denies_only_change(const Ruling& ruling) const {
+  if (ruling.allow || ruling.rule < 0) return false;
+  const Rules& rules = layers_[static_cast<std::size_t>(ruling.layer)].rules;
+  const ActionSet actions = rules.rules()[static_cast<std::size_t>(ruling.rule)].actions;
+  return actions.contains(Action::kChange) && !actions.contains(Action::kRemove);
+}
+
+bool PathVerdict::judges_new_members() const {
+  return std::ranges::any_of(layers_, [](const Layer& one) { return one.rules.version() > 1; });
+}
+
+std::vector<PathVerdict::Reading> PathVerdict::readings(const Way& way) const {
+  std::vector<Reading> all;
+  const Rule* previous = nullptr;
+  for (const Way::Lead& lead : way.leads_) {
+    const Clause& clause = clauses_[lead.clause];
+    if (!lead.names || std::exchange(previous, clause.rule) == clause.rule) continue;
+    const std::string rule = name_of({.layer = static_cast<std::int32_t>(clause.layer),
+                                      .rule = static_cast<std::int32_t>(clause.relevant.rule)});
+    for (const DataPointer& at : clause.rule->pointers())
+      all.push_back({rule, at.text(), at.read(*clause.written, *way.trail_)});
+  }
+  return all;
 }
 
 Shown PathVerdict::shown(const Way& way, const Authors& authors) const {
@@ -226,7 +289,7 @@ Shown PathVerdict::shown(const Way& way, const Authors& authors) const {
     const bool may_change = std::ranges::any_of(way.leads_, [&](const Way::Lead& lead) {
       const Clause& clause = clauses_[lead.clause];
       if (clause.layer != i || !clause.pattern->reaches_below(lead.met)) return false;
-      if (found >= 0 && clause.relevant.rule == index) return clause.relevant.creator_only;
+      if (found >= 0 && clause.relevant.rule == index) return clause.relevant.by_node;
       return (clause.rule->effect == Effect::kAllow) != allow &&
              (found < 0 || Standing::overrides(rules, clause.relevant.rule, index));
     });
@@ -238,7 +301,7 @@ Shown PathVerdict::shown(const Way& way, const Authors& authors) const {
 }
 
 bool PathVerdict::asks_creators() const {
-  return std::ranges::any_of(clauses_, [](const Clause& one) { return one.relevant.creator_only; });
+  return std::ranges::any_of(clauses_, [](const Clause& one) { return one.relevant.by_node; });
 }
 
 void PathVerdict::write(encoding::Writer& writer) const {
@@ -253,7 +316,7 @@ void PathVerdict::write(encoding::Writer& writer) const {
     // Rule numbers are left out, since they change with rules that do not matter here.
     for (const bool flag :
          {clause.layer > 0, std::exchange(previous, &rule) == &rule, rule.effect == Effect::kAllow,
-          clause.relevant.creator_only, rule.paths.empty()})
+          clause.relevant.by_node, rule.paths.empty()})
       writer.u8(flag ? 1 : 0);
     writer.var_bytes(view_of(rule.root));
     clause.pattern->write(writer);

@@ -43,7 +43,7 @@ enum class Shown : std::uint8_t {
 /// A rule is asked at the deepest node that one of its own patterns names: that node added, changed
 /// or removed, or, where something below it is touched, changed. `creator` is then who made what
 /// the node holds; whoever adds a node is its creator. A root has none. Whoever removes or replaces
-/// a node removes all that stands in it, and needs to be allowed to (touches.hpp, Denials).
+/// a node removes all that stands in it, and needs to be allowed to (denials.hpp).
 class PathVerdict {
  public:
   PathVerdict(const Rules& rules, const Subject& subject, const Circumstances& now);
@@ -74,15 +74,25 @@ class PathVerdict {
     std::size_t depth() const { return depth_; }
     /// Whether a rule can name a node below.
     bool looks_below() const { return looks_below_; }
-    /// The node is removed, and all below it: there, a rule that names nothing further down is
-    /// asked about that.
-    void remove() {
-      for (Lead& lead : leads_) lead.removed = lead.names && lead.depth == depth_;
+    /// Notes that the node is added or removed with all below it. The rules that name it are then
+    /// asked about that action for the nodes below, instead of about a change.
+    void enter(Action action) {
+      is_in_added_ = is_in_added_ || action == Action::kAdd;
+      for (Lead& lead : leads_)
+        if (lead.names && lead.depth == depth_) lead.below = action;
     }
-    /// The depth of that node, as long as some rule is asked about it; else 0.
-    std::size_t removed() const {
-      const auto found = std::ranges::find(leads_, true, &Lead::removed);
-      return found == leads_.end() ? 0 : found->depth;
+    /// Notes that the nodes below are part of an added value, which only version 2 judges.
+    void enter_new_value() { is_in_added_ = true; }
+    /// How many patterns name a node that enter() has noted.
+    std::size_t entered() const {
+      return leads_.size() -
+             static_cast<std::size_t>(std::ranges::count(leads_, Action::kChange, &Lead::below));
+    }
+    /// Whether a rule about creators names the node.
+    bool asks_creator() const {
+      return std::ranges::any_of(leads_, [this](const Lead& lead) {
+        return lead.by_node && lead.names && lead.depth == depth_;
+      });
     }
     /// How many patterns it follows.
     std::size_t size() const { return leads_.size(); }
@@ -93,7 +103,9 @@ class PathVerdict {
     struct Lead {
       std::uint32_t clause = 0;
       bool names = false;
-      bool removed = false;
+      bool by_node = false;
+      /// What a write below the named node counts as.
+      Action below = Action::kChange;
       Pattern::Met met = 0;
       /// Of the deepest node that it names, and what holds that.
       std::size_t depth = 0;
@@ -101,12 +113,33 @@ class PathVerdict {
     };
     std::size_t depth_ = 0;
     bool looks_below_ = false;
+    bool is_in_added_ = false;
     std::vector<Lead> leads_;  ///< in the order of their clauses
+    /// Null unless rules read data. It ends at the last step that a pointer can need.
+    std::shared_ptr<const Trail> trail_;
   };
-  Way way_into(std::string_view root) const;
+  /// Rules read their data from `doc`. Without one, every value is missing.
+  Way way_into(std::string_view root, const crdt::Doc* doc = nullptr) const;
   Way way_to(const Place& place) const;
-  void go(Way& way, const Step& step) const;
+  /// `value`: what the node held before the edit, or else what the edit adds. Only rules that read
+  /// data need it.
+  void go(Way& way, const Step& step, const Stored& value = {}) const;
   Ruling decide(const Way& way, Action action, const Authors& authors) const;
+  /// Whether `ruling` comes from a rule that denies changing a value, but not removing it. Such a
+  /// rule would be void if the value could be replaced.
+  bool denies_only_change(const Ruling& ruling) const;
+
+  bool reads_data() const { return reads_data_; }
+  /// Whether some rule set judges the members of added values.
+  bool judges_new_members() const;
+  /// What one rule has read for a node.
+  struct Reading {
+    std::string rule;
+    std::string pointer;
+    Stored value;
+  };
+  /// Returns what the rules that match the node read for it.
+  std::vector<Reading> readings(const Way& way) const;
 
   // For a verdict on reads.
   Shown shown(const Way& way, const Authors& authors) const;
@@ -120,7 +153,8 @@ class PathVerdict {
 
   struct Relevant {
     std::uint32_t rule = 0;
-    bool creator_only = false;
+    /// It is about the session only for some nodes: by their creator, or by `at:`.
+    bool by_node = false;
   };
   struct Layer {
     Rules rules;
@@ -132,6 +166,8 @@ class PathVerdict {
   struct Clause {
     const Rule* rule = nullptr;
     const Pattern* pattern = nullptr;
+    /// The same before `self` was put in.
+    const Pattern* written = nullptr;
     std::size_t layer = 0;
     Relevant relevant;
   };
@@ -145,10 +181,17 @@ class PathVerdict {
   static Status status(const Layer& layer, Action action);
   /// Whether a rule applies, given its lead that names the deepest node.
   bool applies(const Way::Lead& lead, const Way& way, Action action, const Authors& authors) const;
+  /// Whether a subject `at:POINTER` names the session.
+  bool is_named(const Clause& clause, const Trail& trail) const;
   std::int32_t deciding(std::size_t layer, const Way& way, Action action,
                         const Authors& authors) const;
 
   std::string identity_;
+  /// For the conditions that read data.
+  Circumstances now_;
+  bool reads_data_ = false;
+  /// The most steps that a pointer can share with a path, or take from it.
+  std::size_t trail_depth_ = 0;
   std::vector<Layer> layers_;
   std::vector<Clause> clauses_;  ///< by layer and rule
   /// The patterns of rules for `self`, with the identity as the key.

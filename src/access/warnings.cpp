@@ -163,6 +163,13 @@ void check_condition(const Value& condition, const std::string& where, WarningLi
   }
 }
 
+/// Whether version 2 would apply `rule` to more: a value above `path` can be added with it inside.
+bool misses_new_members(const Rules& rules, const Rule& rule, const Pattern& path) {
+  return rules.version() < 2 && rule.effect == Effect::kDeny &&
+         rule.actions.contains(Action::kAdd) && path.keys().size() > 1 &&
+         (path.fixed_steps() + 1 != path.keys().size() || path.keys().size() > 2);
+}
+
 void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
   for (const Rule& rule : rules.rules()) {
     const std::string where = "rule " + std::to_string(rule.number) + ", ";
@@ -170,6 +177,10 @@ void check_rules(const Rules& rules, const Policy* policy, WarningList& out) {
       out.add(where + "actions", "execute:" + method, name_problem(method));
     for (const Who& who : rule.who) check_subject(who, rule, policy, where + "who", out);
     for (const std::string& path : rule.paths) out.add(where + "path", path, path_problem(path));
+    for (std::size_t i = 0; i < rule.paths.size(); ++i)
+      if (misses_new_members(rules, rule, rule.patterns[i]) && !path_problem(rule.paths[i]))
+        out.add(where + "path", rule.paths[i],
+                "is not denied inside a newly added value; add \"version\": 2 to the rule set");
     out.add(where + "root", rule.root, root_problem(rule.root));
     if (rule.when) check_condition(rule.when->print(), where + "when", out);
   }

@@ -432,6 +432,12 @@ Result<void> Tree::assign(const Slot* slot, const Value& value, const AssignOpti
     if (allowed.ok()) continue;
     // A coarser write has no baseline, and would undo the changes of others.
     if (options.is_draft) return allowed.error();
+    if (options.coarse() == Grain::kWhole) {
+      for (TreeTouch effect : diff.touches()) {
+        effect.is_replacement = true;
+        SYNCLINE_TRY(ask(effect));
+      }
+    }
     AssignOptions coarser = options;
     coarser.grain = options.coarse();
     return options.grain == Grain::kFine && assign(slot, value, coarser).ok() ? Result<void>()

@@ -15,7 +15,8 @@ Warnings rule_warnings(const std::string& fields) {
       Policy::parse(Value::parse(R"({"groups": {"interns": []}, "roles": {"editor": []}})"))
           .value();
   const Value rules = Value::parse(
-      R"({"rules": [{"effect": "deny", "actions": "write", "who": "*", )" + fields + "}]}");
+      R"({"version": 2, "rules": [{"effect": "deny", "actions": "write", "who": "*", )" + fields +
+      "}]}");
   return warnings_of(Rules::parse(rules).take_or_throw(), &policy);
 }
 
