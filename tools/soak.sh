@@ -29,7 +29,7 @@ make --no-print-directory dev release
 packaging/wheel.sh build/release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
 cmake --preset test >/dev/null
-cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object
+cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object unit_room
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 cmake --preset tsan >/dev/null
@@ -53,6 +53,7 @@ done >>"$plan"
 printf 'differ node tests/conformance/differ.mjs build/release/syncline --groups format,xml,v2,undo,position,snapshot,subdoc\n' >>"$plan"
 printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --timeout %d\n' $((minutes * 60 + 600)) >>"$plan"
 printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/release/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
+printf 'RulesModel build/release/tests/unit/room/unit_room --gtest_filter=RulesModelTest.*\n' >>"$plan"
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"

@@ -30,8 +30,8 @@ Result<void> get_rules(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> post_check(RestCall& call, const RestRequest& request) {
-  SYNCLINE_TRY_ASSIGN(
-      fields, request.fields({"identity", "action", "root", "path", "grant", "groups", "roles"}));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"identity", "action", "root", "path", "value",
+                                              "grant", "groups", "roles"}));
   return send_inspect(call, request, "check", std::move(fields));
 }
 

@@ -101,6 +101,7 @@ Result<Inspection> Inspection::parse(const bus::Inspect& request) {
     SYNCLINE_TRY_ASSIGN(canonical, bus::identity_url(text));
     asked.identity = std::move(canonical);
   }
+  if (const Value* const value = arguments.find("value")) asked.value = *value;
   const auto has = [&](std::string_view field) { return arguments.find(field) != nullptr; };
   if (has("grant") || has("groups") || has("roles")) {
     SYNCLINE_TRY_ASSIGN(assumed, assumed_token(arguments));
@@ -129,7 +130,7 @@ Value list_subscribers(Subscribers& subscribers, const Presence* presence,
 
 Result<Value> check_access(const ObjectState& state, const access::Circumstances& now,
                            const bus::Message& message, const Inspection& asked,
-                           const access::Target& target) {
+                           const access::Target& target, bool reads_all) {
   const Head& head = state.head;
   const access::Subject subject = inspected_subject(head, message, asked, now.hub);
   const bool kicked =
@@ -138,10 +139,12 @@ Result<Value> check_access(const ObjectState& state, const access::Circumstances
   const std::string node = (path.empty() ? "the root" : path) + " of " + head.url;
   Value::Array decisions;
   bool rules_below = false;
+  const access::CheckedData data{state.doc.get(),
+                                 asked.value ? access::Stored(*asked.value) : access::Stored()};
   for (const std::string& word : inspected_actions(asked)) {
     SYNCLINE_TRY_ASSIGN(actions, access::NamedActions::parse(word, "action"));
     const access::Check result =
-        access::check(head.rules, subject, now, actions, target, state.authorship);
+        access::check(head.rules, subject, now, actions, target, state.authorship, data);
     rules_below = rules_below || result.rules_below || result.hides_below;
     const bool by_path = !(actions.actions & access::kWrite).empty() ||
                          (actions.actions.contains(access::Action::kRead) && !path.empty() &&
@@ -153,6 +156,10 @@ Result<Value> check_access(const ObjectState& state, const access::Circumstances
                                        {"allow", result.decision.allow},
                                        {"rule", kicked ? "kicked" : result.decision.rule},
                                        {"message", text}}));
+    if (!reads_all || result.readings.empty()) continue;
+    Value::Array readings;
+    for (const auto& reading : result.readings) readings.emplace_back(access::explain(reading));
+    decisions.back().set("data", std::move(readings));
   }
   Value::Object groups;
   for (const auto& [group, is_member] : access::memberships(head.rules, subject, now))

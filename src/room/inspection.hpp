@@ -31,15 +31,17 @@ struct Inspection {
   std::string action;                   ///< empty: every action
   std::string root = "data";
   std::string path;
+  std::optional<Value> value = {};  ///< what `add` puts there
 };
 
 /// Lists all sessions if `all` is set, and otherwise those of `caller`. `presence` may be null.
 Value list_subscribers(Subscribers& subscribers, const Presence* presence,
                        const std::string& caller, bool all);
 
-/// REQUIRES: the sender of `message` may ask this; see is_hypothetical().
+/// The values that rules read are named only if the sender `reads_all`. REQUIRES: it may ask this;
+/// see is_hypothetical().
 Result<Value> check_access(const ObjectState& state, const access::Circumstances& now,
                            const bus::Message& message, const Inspection& asked,
-                           const access::Target& target);
+                           const access::Target& target, bool reads_all);
 
 }  // namespace syncline::room

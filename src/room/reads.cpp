@@ -8,6 +8,7 @@
 #include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
 #include "room/inspection.hpp"
+#include "room/request_copy.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
 
@@ -61,6 +62,26 @@ Value description_of(const RoomServices& room, const std::string& identity, Exte
   return out;
 }
 
+Result<Value> read_as(const access::Sight* sight, const ObjectState& state, const bus::Read& read,
+                      std::uint64_t memory_max) {
+  if (sight == nullptr) return read_reply(*state.doc, read, memory_max);
+  if (const auto copy = PathCopy::of(state, sight, {read.root, read.kind, read.pointer})) {
+    bus::Read inside = read;
+    inside.pointer = copy->pointer();
+    Result<Value> value = read_reply(copy->doc(), inside, memory_max);
+    if (value.ok() || copy->has_same_errors()) return value;
+  }
+  return read_reply(*visible_copy(state, *sight), read, memory_max);
+}
+
+/// The sizes of the whole object would reveal hidden values.
+Extent visible_extent(const ObjectState& state, const access::Sight& sight) {
+  const std::unique_ptr<crdt::Doc> copy = visible_copy(state, sight);
+  return {.bytes = copy->encode_state_as_update_v1().size(),
+          .content_bytes = crdt::usage_of(*copy).content_bytes,
+          .roots = describe_roots(*copy)};
+}
+
 }  // namespace
 
 void Reads::reply(const bus::Message& request, Result<Value> value, std::string version) const {
@@ -73,9 +94,7 @@ void Reads::reply(const bus::Message& request, Result<Value> value, std::string 
 void Reads::read(const bus::Message& message) {
   const auto read_within = [this, sight = sight_of(message)](std::uint64_t memory_max) {
     return [this, sight, memory_max](const bus::Message& request) {
-      return read_visible(room_.state, sight.get(), [&](crdt::Doc& doc) {
-        return read_reply(doc, std::get<bus::Read>(request.body), memory_max);
-      });
+      return read_as(sight.get(), room_.state, std::get<bus::Read>(request.body), memory_max);
     };
   };
   const auto answer = [this](const bus::Message& request, Result<Value> value) {
@@ -94,9 +113,10 @@ void Reads::describe(const bus::Message& message, bool has_history) {
   room_.jobs.run(
       room_.jobs.is_large(), message,
       [this, sight = sight_of(message)](const bus::Message&) {
+        if (sight) return visible_extent(room_.state, *sight);
         return Extent{.bytes = whole_state()->size(),
                       .content_bytes = crdt::usage_of(*room_.state.doc).content_bytes,
-                      .roots = read_visible(room_.state, sight.get(), describe_roots)};
+                      .roots = describe_roots(*room_.state.doc)};
       },
       [this, has_history](const bus::Message& request, Extent extent) {
         keep_whole_state();
@@ -138,7 +158,8 @@ void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
       },
       [this, check = *asked](const bus::Message& to, const Result<access::Target>& target) {
         if (!target.ok()) return reply(to, target.error());
-        reply(to, check_access(room_.state, room_.gate.circumstances(), to, check, *target));
+        reply(to, check_access(room_.state, room_.gate.circumstances(), to, check, *target,
+                               !sight_of(to)));
       });
 }
 
@@ -162,9 +183,11 @@ Result<std::shared_ptr<const access::Sight>> Reads::sight_of_subscriber(
 std::vector<bus::Part> Reads::missing(const crdt::StateVector& theirs,
                                       std::optional<std::uint64_t> after,
                                       const access::Sight* sight) {
-  std::vector<bus::Part> parts = all_missing(theirs, after);
-  if (sight == nullptr) return parts;
+  if (sight == nullptr) return all_missing(theirs, after);
   access::Mask mask(*sight, *room_.state.doc, room_.state.authorship);
+  if (!after && theirs.empty())
+    if (std::optional<Bytes> small = mask.small_state()) return {{{}, share(*std::move(small))}};
+  std::vector<bus::Part> parts = all_missing(theirs, after);
   for (bus::Part& part : parts) part.update = share(mask.apply(*part.update).update);
   return parts;
 }

@@ -274,5 +274,9 @@ inline constexpr std::size_t kEventsPerReceiver = 16;
 /// Types and keys of which a room remembers whether all partial subscribers get them. Past it, they
 /// are found again.
 inline constexpr std::size_t kOpenSpots = 10'000;
+/// Changes, and their bytes, that wait for a change which a partial subscriber sees. Past either:
+/// it gets their IDs at once, so that the tail need not keep them.
+inline constexpr std::size_t kWithheldUpdates = 256;
+inline constexpr std::size_t kWithheldBytes = std::size_t{1} << 20;
 
 }  // namespace syncline::room

@@ -15,7 +15,7 @@ Result<void> HistoryCheck::add_part(const std::string& key, const storage::Store
   SYNCLINE_TRY_ASSIGN(part, HistoryPart::decode(stored));
   if (!part) return {};
   if (part->label.kind == HistoryLabel::Kind::kSnapshot)
-    SYNCLINE_TRY(document_of_snapshot(part->content));
+    SYNCLINE_TRY(past_of_snapshot(part->content));
   if (part->label.kind == HistoryLabel::Kind::kSegment)
     SYNCLINE_TRY(
         scan_changes(part->content, 0, [](const HistoryChange&, std::uint64_t) { return true; }));

@@ -430,10 +430,10 @@ void History::read(const HistoryQuery& query, PastVersion past) {
   if (query.op == HistoryQuery::Op::kRevert) return finish(Answer{.target = std::move(past)});
   const auto job = [query, past = std::move(past),
                     memory_max = ports_.conversion_bytes]() -> Result<Result<Value>> {
-    SYNCLINE_TRY_ASSIGN(doc, past.rebuild());
+    SYNCLINE_TRY_ASSIGN(state, past.rebuild());
     if (query.op == HistoryQuery::Op::kExport)
-      return Result<Value>(Value(doc->encode_state_as_update_v1()));
-    return read_reply(*doc, query.read, memory_max);
+      return Result<Value>(Value(state.doc->encode_state_as_update_v1()));
+    return read_reply(*state.doc, query.read, memory_max);
   };
   on_worker<Result<Value>>(job, [this](Result<Value> value) {
     value.ok() ? finish(Answer{.value = *std::move(value)}) : finish(value.error());
@@ -463,14 +463,14 @@ void History::set_name(std::uint64_t version, const std::string& name) {
 void History::add_name(const PastVersion& past, const std::string& name) {
   using Pinned = std::pair<HistoryIndex::Named, Bytes>;
   const auto job = [past, name]() -> Result<Pinned> {
-    SYNCLINE_TRY_ASSIGN(doc, past.rebuild());
+    SYNCLINE_TRY_ASSIGN(state, past.rebuild());
     HistoryIndex::Named named{.name = name};
     SYNCLINE_TRY(scan_changes(*past.changes, past.base, [&](const auto& change, auto version) {
       named.by = change.by;
       named.time_ms = change.time_ms;
       return version < past.version;
     }));
-    return Pinned(std::move(named), snapshot_of_document(*doc));
+    return Pinned(std::move(named), snapshot_of_past(state));
   };
   on_worker<Pinned>(job, [this, version = past.version](Pinned pinned) {
     HistoryIndex index = *index_;

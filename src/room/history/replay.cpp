@@ -2,19 +2,20 @@
 
 #include "crdt/inspect.hpp"
 #include "room/history/changes.hpp"
-#include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
 namespace {
 
-Result<void> replay_change(const HistoryChange& change, std::unique_ptr<crdt::Doc>& doc) {
+Result<void> replay_change(const HistoryChange& change, PastState& past) {
   if (change.kind == HistoryChange::Kind::kUpdate) {
-    SYNCLINE_TRY(doc->apply_update_v1(change.bytes));
+    SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(change.bytes));
+    past.authorship.record(update, crdt::clocks_of(*past.doc, update), change.by);
+    past.doc->apply(std::move(update));
     return {};
   }
-  SYNCLINE_TRY_ASSIGN(replaced, document_of_snapshot(change.bytes));
-  doc = std::move(replaced);
+  SYNCLINE_TRY_ASSIGN(replaced, past_of_snapshot(change.bytes));
+  past = std::move(replaced);
   return {};
 }
 
@@ -30,14 +31,14 @@ bool PastVersion::needs_checkpoint() const {
   return needed;
 }
 
-Result<std::unique_ptr<crdt::Doc>> PastVersion::rebuild() const {
+Result<PastState> PastVersion::rebuild() const {
   ByteView snapshot = checkpoint ? ByteView(*checkpoint) : ByteView();
-  std::vector<ByteView> updates;
+  std::vector<HistoryChange> updates;
   std::uint64_t reached = base;
   if (changes) {
     SYNCLINE_TRY(scan_changes(*changes, base, [&](const HistoryChange& change, std::uint64_t now) {
       if (change.kind == HistoryChange::Kind::kUpdate) {
-        updates.push_back(change.bytes);
+        updates.push_back(change);
       } else {
         snapshot = change.bytes;
         updates.clear();
@@ -49,10 +50,10 @@ Result<std::unique_ptr<crdt::Doc>> PastVersion::rebuild() const {
   const Error incomplete(Code::kMalformed,
                          "a change up to version " + std::to_string(version) + " is missing");
   if (reached != version) return incomplete;
-  SYNCLINE_TRY_ASSIGN(doc, document_of_snapshot(snapshot));
-  for (const ByteView update : updates) SYNCLINE_TRY(doc->apply_update_v1(update));
-  if (!updates.empty() && doc->has_pending()) return incomplete;
-  return std::move(doc);
+  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(snapshot));
+  for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
+  if (!updates.empty() && past.doc->has_pending()) return incomplete;
+  return std::move(past);
 }
 
 bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t snapshot_bytes) {
@@ -61,7 +62,7 @@ bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t 
 
 Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
   const ByteView start = whole.checkpoint ? ByteView(*whole.checkpoint) : ByteView();
-  SYNCLINE_TRY_ASSIGN(doc, document_of_snapshot(start));
+  SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(start));
   std::size_t snapshot_bytes = start.size();
   std::vector<SegmentPiece> pieces;
   RecentChanges open({.versions = whole.base}, {});
@@ -73,14 +74,14 @@ Result<std::vector<SegmentPiece>> split_segment(const PastVersion& whole) {
   };
   Result<void> replayed;
   SYNCLINE_TRY(scan_changes(*whole.changes, whole.base, [&](const auto& change, auto version) {
-    replayed = replay_change(change, doc);
+    replayed = replay_change(change, past);
     open.add(0, change);
     const std::uint64_t versions = version - open.base();
     const std::size_t bytes = open.bytes().size();
     if (versions >= kFoldUpdates && version < whole.version &&
         pays_for_checkpoint(versions, bytes, snapshot_bytes) &&
-        bytes + versions * kFoldBytesPerUpdate >= crdt::items_in(*doc) * kFoldBytesPerStruct)
-      close_piece(snapshot_of_document(*doc));
+        bytes + versions * kFoldBytesPerUpdate >= crdt::items_in(*past.doc) * kFoldBytesPerStruct)
+      close_piece(snapshot_of_past(past));
     return replayed.ok();
   }));
   if (!replayed.ok()) return replayed.error();

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "crdt/doc.hpp"
+#include "room/state/object_state.hpp"
 
 namespace syncline::room {
 
@@ -22,7 +22,7 @@ struct PastVersion {
   bool needs_checkpoint() const;
   /// The document has only the content of that version, without what was deleted before it. Error:
   /// kMalformed if the bytes are damaged.
-  Result<std::unique_ptr<crdt::Doc>> rebuild() const;
+  Result<PastState> rebuild() const;
 };
 
 /// Whether changes of this size are worth a checkpoint of `snapshot_bytes`.

@@ -1,10 +1,55 @@
 #include "room/members/subscribers.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "crdt/update_stream.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
+namespace {
+
+bool is_blank(std::span<const TailEntry> batch, const Member& member) {
+  return std::ranges::all_of(batch, [&](const TailEntry& entry) {
+    const MaskedUpdate* const masked = entry.masked_for(member.sight.get());
+    return masked != nullptr && masked->is_blank;
+  });
+}
+
+/// Makes one part of each run of blank ones, which name no author and have only GC structs.
+std::vector<bus::Part> with_blanks_joined(std::vector<bus::Part> parts) {
+  const auto has_author = [](const bus::Part& part) { return !part.by.empty(); };
+  std::vector<bus::Part> joined;
+  for (auto part = parts.begin(); part != parts.end();) {
+    const auto end = std::find_if(part, parts.end(), has_author);
+    if (end - part < 2) {
+      joined.push_back(std::move(*part++));
+      continue;
+    }
+    crdt::IdSet units;
+    crdt::IdSet deletes;
+    for (; part != end; ++part)
+      deletes.add(crdt::each_struct(*part->update, [&](const crdt::StructView& gc) {
+                    units.add(gc.id.client, gc.id.clock, gc.length);
+                  }).value());
+    crdt::Update update{.structs = {}, .deletes = std::move(deletes)};
+    for (const auto& [client, ranges] : units.ranges()) {
+      std::vector<crdt::Struct>& structs = update.structs[client];
+      for (const crdt::IdSet::Range& range : ranges) {
+        // The member's own updates may lie between.
+        if (const crdt::Clock from =
+                structs.empty() ? 0 : structs.back().id.clock + structs.back().length;
+            from > 0)
+          structs.push_back({{client, from}, range.clock - from, crdt::StructKind::kSkip});
+        structs.push_back({.id = {client, range.clock}, .length = range.length});
+      }
+    }
+    joined.push_back({{}, share(crdt::encode_update_v1(update))});
+  }
+  return joined;
+}
+
+}  // namespace
 
 Subscribers::Subscribers(const ObjectState& state)
     : state_(state),
@@ -72,13 +117,19 @@ void Subscribers::deliver() {
 void Subscribers::fan_out(std::uint64_t base) {
   std::size_t batch_bytes = 0;
   bool is_masked = false;
-  for (const TailEntry& entry : state_.tail.since(base)) {
-    if (entry.seq > released_) break;
+  std::span<const TailEntry> batch = state_.tail.since(base);
+  batch = {batch.begin(), std::ranges::upper_bound(batch, released_, {}, &TailEntry::seq)};
+  for (const TailEntry& entry : batch) {
     batch_bytes += entry.update->size();
     is_masked = is_masked || entry.masked;
     if (Member* const author = find(entry.member)) author->batch_bytes += entry.update->size();
   }
+  Withheld withheld = std::exchange(withheld_, std::nullopt).value_or(Withheld{.after = base});
+  withheld.updates += batch.size();
+  withheld.bytes += batch_bytes;
+  const bool may_withhold = withheld.updates < kWithheldUpdates && withheld.bytes < kWithheldBytes;
   std::vector<bus::Address> recipients;
+  std::vector<Member*> partial;
   for (auto& [session, member] : members_) {
     const std::size_t own_bytes = std::exchange(member.batch_bytes, 0);
     if (!member.active || member.congested) continue;
@@ -88,15 +139,45 @@ void Subscribers::fan_out(std::uint64_t base) {
       if (recipients.empty()) recipients.reserve(members_.size());
       recipients.push_back(session);
       member.position = member.told = released_;
-    } else {
+    } else if (!member.sight || own_bytes > 0) {
       deliver_to(member);
+    } else if (may_withhold && member.position >= withheld.after && is_blank(batch, member)) {
+      withheld_ = withheld;
+    } else if (member.position < released_) {
+      partial.push_back(&member);
     }
   }
+  if (!partial.empty()) fan_out_parts(partial);
   if (recipients.empty()) return;
   multicast(std::move(recipients), bus::Updated{.seq = released_,
                                                 .first = base + 1,
                                                 .epoch = released_epoch_,
                                                 .parts = state_.tail.parts(base, released_)});
+}
+
+void Subscribers::fan_out_parts(const std::vector<Member*>& members) {
+  struct Group {
+    std::vector<bus::Part> parts;
+    std::vector<bus::Address> recipients;
+  };
+  std::map<std::pair<std::uint64_t, std::vector<const Bytes*>>, Group> groups;
+  for (Member* const member : members) {
+    std::vector<bus::Part> parts = state_.tail.parts(std::exchange(member->position, released_),
+                                                     released_, member->id, member->sight.get());
+    if (parts.empty()) continue;
+    std::vector<const Bytes*> updates;
+    updates.reserve(parts.size());
+    for (const bus::Part& part : parts) updates.push_back(part.update.get());
+    Group& group = groups[{std::exchange(member->told, released_), std::move(updates)}];
+    if (group.parts.empty()) group.parts = std::move(parts);
+    group.recipients.push_back(member->session);
+  }
+  for (auto& [key, group] : groups)
+    multicast(std::move(group.recipients),
+              bus::Updated{.seq = released_,
+                           .first = key.first + 1,
+                           .epoch = released_epoch_,
+                           .parts = with_blanks_joined(std::move(group.parts))});
 }
 
 void Subscribers::deliver_to(Member& member) {
@@ -105,6 +186,7 @@ void Subscribers::deliver_to(Member& member) {
       state_.tail.parts(member.position, released_, member.id, member.sight.get());
   member.position = released_;
   if (parts.empty()) return;
+  if (member.sight) parts = with_blanks_joined(std::move(parts));
   const std::uint64_t first = std::exchange(member.told, released_) + 1;
   send(member.session,
        bus::Updated{

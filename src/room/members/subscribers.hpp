@@ -40,6 +40,8 @@ class Subscribers {
 
   /// The newest sequence number that members may see.
   std::uint64_t released() const { return released_; }
+  /// The newest sequence number that no member still waits for, unless it is congested.
+  std::uint64_t delivered_to_all() const { return withheld_ ? withheld_->after : released_; }
   /// The newest epoch that members may see.
   std::uint64_t released_epoch() const { return released_epoch_; }
   void release_epoch(std::uint64_t epoch) { released_epoch_ = epoch; }
@@ -51,7 +53,10 @@ class Subscribers {
   /// Sends the changes that were released since the last call, then the acknowledgements.
   void deliver();
   /// Releases the changes up to `seq` without sending them. REQUIRES: no member is active.
-  void skip_to(std::uint64_t seq) { released_ = delivered_ = seq; }
+  void skip_to(std::uint64_t seq) {
+    released_ = delivered_ = seq;
+    withheld_.reset();
+  }
 
   /// Starts the fan-out to `member`, which has everything up to `position`.
   static void activate(Member& member, std::uint64_t position);
@@ -71,8 +76,17 @@ class Subscribers {
   std::vector<bus::Message> take_outbox() { return std::exchange(outbox_, {}); }
 
  private:
+  /// The changes that some partial members have not been sent, because they are blank for them.
+  struct Withheld {
+    std::uint64_t after = 0;
+    std::size_t updates = 0;
+    std::size_t bytes = 0;
+  };
+
   /// Sends the changes after `base` in one message to all members that stand there.
   void fan_out(std::uint64_t base);
+  /// The same for partial members. Those who get equal parts share a message.
+  void fan_out_parts(const std::vector<Member*>& members);
   void deliver_to(Member& member);
   void multicast(std::vector<bus::Address> recipients, bus::Body body);
   void schedule_ack(Member& member);
@@ -85,6 +99,7 @@ class Subscribers {
   std::uint64_t released_;
   /// The value of `released_` at the last deliver().
   std::uint64_t delivered_;
+  std::optional<Withheld> withheld_;
   std::uint64_t released_epoch_;
   std::vector<MemberId> acks_due_;
   std::vector<bus::Message> outbox_;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "access/sight.hpp"
 #include "crdt/inspect.hpp"
@@ -26,29 +27,28 @@ class Views {
   }
 
  private:
+  /// How much of a spot one sight shows, whatever is written there.
+  enum class Share : char { kAll, kNone, kMixed };
+  struct Shares {
+    /// In the order of `sights_`.
+    std::vector<Share> by_sight;
+    bool is_open = true;
+    bool has_mixed = false;
+  };
   /// A root or a nested type, and perhaps one key of it.
   using Spot = std::tuple<std::string, std::optional<crdt::ID>, std::optional<std::string>>;
 
   std::unique_ptr<const MaskedUpdates> mask_for_each(ByteView update, const ObjectState& state);
-  /// Whether every sight is known to show all of `update`.
-  bool is_open(ByteView update, const ObjectState& state);
-  /// Whether every sight shows all that `type` may ever hold, or hold under `key`.
-  bool is_open(const crdt::TypeView& type, std::optional<std::string_view> key,
-               const ObjectState& state);
+  /// Drops the sights that are not in use any more.
+  void forget_unused();
+  const Shares& shares_of(const crdt::UnitView& unit, const ObjectState& state);
+  const Shares& shares_of(const crdt::TypeView& type, std::optional<std::string_view> key,
+                          const ObjectState& state);
 
   /// By Sight::key().
   std::map<std::string, std::weak_ptr<const access::Sight>> sights_;
-  /// Answers of is_open(), so that most changes cost the same for any number of sights.
-  std::map<Spot, bool> spots_;
+  /// Sights that agree on the spots of an update share one masked copy of it.
+  std::map<Spot, Shares> spots_;
 };
-
-/// Returns a document with what `sight` shows of the object.
-std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::Sight& sight);
-
-/// Runs `read` on the document, or on its visible copy if there is a `sight`.
-template <typename Read>
-auto read_visible(const ObjectState& state, const access::Sight* sight, Read read) {
-  return sight != nullptr ? read(*visible_copy(state, *sight)) : read(*state.doc);
-}
 
 }  // namespace syncline::room

@@ -26,7 +26,8 @@ constexpr std::uint64_t kTemplatesFormat = 11;
 /// Adds nothing. Only objects whose rules hide parts or name `self` have it, so that older versions
 /// refuse to open them.
 constexpr std::uint64_t kPartialFormat = 12;
-/// Adds `has_credits`. Only objects with that flag have it.
+/// Adds `has_credits`. Only objects with that flag have it, and those with rules of version 2,
+/// which older versions must refuse to open.
 constexpr std::uint64_t kCreditsFormat = 13;
 constexpr std::uint64_t kFormat = kCreditsFormat;
 
@@ -163,7 +164,7 @@ Bytes Head::encode() const {
   if (history) format = kHistoryFormat;
   if (!templates.empty()) format = kTemplatesFormat;
   if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
-  if (has_credits) format = kCreditsFormat;
+  if (has_credits || rules.version() > 1) format = kCreditsFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);

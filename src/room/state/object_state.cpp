@@ -241,21 +241,21 @@ Bytes encode_snapshot(const ObjectState& state) {
   return writer.take();
 }
 
-Bytes snapshot_of_document(const crdt::Doc& doc) {
+Bytes snapshot_of_past(const PastState& past) {
   encoding::Writer writer;
   writer.var_uint(kPlainSnapshotFormat);
-  access::Authorship().write(writer);
+  past.authorship.write(writer);
   Holders().write_all(writer);
-  writer.var_bytes(doc.encode_stored_state());
+  writer.var_bytes(past.doc->encode_stored_state());
   return writer.take();
 }
 
-Result<std::unique_ptr<crdt::Doc>> document_of_snapshot(ByteView snapshot) {
+Result<PastState> past_of_snapshot(ByteView snapshot) {
   ObjectState state;
   state.head.url = "a version";
   state.doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.cleanup = false});
   if (!snapshot.empty()) SYNCLINE_TRY(read_snapshot(snapshot, state));
-  return std::move(state.doc);
+  return PastState{std::move(state.doc), std::move(state.authorship)};
 }
 
 }  // namespace syncline::room

@@ -79,9 +79,15 @@ std::uint64_t last_seq(const storage::Stored& stored);
 
 /// The snapshot that a fold stores: authorship, holders of client ids, compactions, and document.
 Bytes encode_snapshot(const ObjectState& state);
-/// A snapshot that has only a document.
-Bytes snapshot_of_document(const crdt::Doc& doc);
-/// The document of a snapshot, for reading; an empty one for no bytes. Errors: as load_state().
-Result<std::unique_ptr<crdt::Doc>> document_of_snapshot(ByteView snapshot);
+
+/// What a history keeps of one version.
+struct PastState {
+  std::unique_ptr<crdt::Doc> doc;
+  /// Empty for some versions that earlier releases have archived.
+  access::Authorship authorship;
+};
+Bytes snapshot_of_past(const PastState& past);
+/// Returns an empty document for no bytes. Errors: as load_state().
+Result<PastState> past_of_snapshot(ByteView snapshot);
 
 }  // namespace syncline::room

@@ -23,8 +23,14 @@ bool any_deleted(const crdt::Doc& doc, crdt::ID from, crdt::Clock end) {
 std::size_t TailEntry::bytes() const {
   std::size_t all = update->size();
   if (masked)
-    for (const auto& [sight, other] : *masked) all += other->size();
+    for (const auto& [sight, other] : *masked) all += other.update->size();
   return all;
+}
+
+const MaskedUpdate* TailEntry::masked_for(const access::Sight* sight) const {
+  if (!masked) return nullptr;
+  const auto found = masked->find(sight);
+  return found != masked->end() ? &found->second : nullptr;
 }
 
 void Tail::push(TailEntry entry) {
@@ -49,8 +55,8 @@ std::vector<bus::Part> Tail::parts(std::uint64_t after, std::uint64_t upto, Memb
   std::vector<bus::Part> out;
   for (const TailEntry& entry : entries) {
     if (entry.seq > upto) break;
-    if (entry.masked && entry.masked->contains(sight)) {
-      out.push_back({entry.by, entry.masked->at(sight)});
+    if (const MaskedUpdate* const masked = entry.masked_for(sight)) {
+      out.push_back({masked->is_blank ? std::string() : entry.by, masked->update});
       continue;
     }
     if (except != 0 && entry.member == except) continue;

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "base/fifo.hpp"
@@ -22,9 +22,15 @@ namespace syncline::room {
 /// Numbers a member for as long as it is one; 0 for none.
 using MemberId = std::uint64_t;
 
-/// What partial subscribers get in place of an update. The keys are only compared, and only with
-/// the sights of members that were subscribed when the update was applied.
-using MaskedUpdates = std::map<const access::Sight*, SharedBytes>;
+/// What partial subscribers get in place of an update.
+struct MaskedUpdate {
+  SharedBytes update;
+  /// It changes nothing in their part, so it can wait for an update that does.
+  bool is_blank = false;
+};
+/// The keys are only compared, and only with the sights of members that were subscribed when the
+/// update was applied.
+using MaskedUpdates = std::unordered_map<const access::Sight*, MaskedUpdate>;
 
 /// One integrated update.
 struct TailEntry {
@@ -36,6 +42,8 @@ struct TailEntry {
   std::shared_ptr<const MaskedUpdates> masked = nullptr;
 
   std::size_t bytes() const;
+  /// Returns null if subscribers with `sight` get `update`.
+  const MaskedUpdate* masked_for(const access::Sight* sight) const;
 };
 
 /// Sequence numbers ascend; they jump after each load. Value type.
@@ -53,7 +61,7 @@ class Tail {
   /// The number before the oldest entry.
   std::uint64_t after() const { return after_; }
   /// What numbers `after` + 1 to `upto` brought, as `sight` shows it, and without what `except`
-  /// sent and may keep. REQUIRES: covers(after).
+  /// sent and may keep. A blank part names no author. REQUIRES: covers(after).
   std::vector<bus::Part> parts(std::uint64_t after, std::uint64_t upto, MemberId except = 0,
                                const access::Sight* sight = nullptr) const;
 

@@ -52,16 +52,6 @@ class NewElements {
   std::map<crdt::ID, Run> lists_;
 };
 
-/// Whether `copies` has all that the update puts into its types. A forged struct may be left out.
-bool is_complete(const crdt::Doc& copies, const access::Touches& touches) {
-  return std::ranges::all_of(touches.structs, [&](const access::NewStruct& added) {
-    if (added.gc || !added.holder || crdt::live_type_at(copies, *added.holder) == nullptr)
-      return true;
-    const std::optional<crdt::UnitView> unit = crdt::unit_at(copies, added.from->id);
-    return unit && !unit->is_gc() && unit->parent.holder == added.holder;
-  });
-}
-
 }  // namespace
 
 EqualMoves find_equal_moves(const crdt::Update& update, const crdt::Doc& doc,
@@ -81,7 +71,7 @@ EqualMoves find_equal_moves(const crdt::Update& update, const crdt::Doc& doc,
   }
   if (within.empty()) return equal;
   const std::unique_ptr<crdt::Doc> copies = crdt::copies_in(update, within);
-  if (!is_complete(*copies, touches)) return equal;
+  if (!access::has_all_structs(*copies, touches)) return equal;
   for (const crdt::Move& move : within) {
     const std::optional<crdt::Element> source = crdt::live_element_at(doc, move.from);
     const std::optional<crdt::Element> copy = crdt::live_element_at(*copies, move.to);

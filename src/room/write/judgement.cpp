@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "access/blind_writes.hpp"
+#include "access/denials.hpp"
 #include "access/same_units.hpp"
 #include "access/touches.hpp"
 #include "crdt/inspect.hpp"
@@ -186,13 +187,12 @@ class Partition {
         writer_(writer),
         touches_(access::trace(update, doc, authors)) {
     std::vector<bool> refuse(touches_.touches.size());
-    if (writer.verdict.verdict == access::Verdict::kByPath) {
-      access::Denials denials(*writer.verdict.by_path, doc, authors, declared.reordered);
-      for (std::size_t i = 0; i < refuse.size(); ++i)
-        refuse[i] = !allowed(touches_.touches[i], denials, doc);
-    }
-    if (writer.sight != nullptr || declared.earlier_view != access::kWholeView)
+    if (writer.sight != nullptr || declared.earlier_view != access::kWholeView) {
+      // A comparison with hidden content would let the writer test guesses, so it comes last.
+      refuse_denied(update, doc, declared, false, refuse);
       refuse_blind_writes(update, doc, declared, refuse);
+    }
+    refuse_denied(update, doc, declared, true, refuse);
     for (const access::NewStruct& added : touches_.structs) {
       if (added.touch == access::kNoTouch) continue;
       const Result<void> taken = may_take_room(*added.from, head, writer);
@@ -227,10 +227,14 @@ class Partition {
   bool has_blind_writes() const { return has_blind_writes_; }
 
  private:
-  std::string path_of(const crdt::Doc& doc, const access::Node& node) const {
-    access::Place place = access::place_of(doc, node);
-    if (writer_.sight != nullptr) place = writer_.sight->visible_part(std::move(place), authors_);
+  std::string path_of(access::Place place, std::size_t known) const {
+    if (writer_.sight != nullptr)
+      place = writer_.sight->visible_part(std::move(place), known, authors_);
     return place.print();
+  }
+  std::string path_of(const crdt::Doc& doc, const access::Node& node) const {
+    const access::Place place = access::place_of(doc, node);
+    return path_of(place, place.steps.size());
   }
 
   void refuse_blind_writes(const crdt::Update& update, const crdt::Doc& doc,
@@ -259,17 +263,24 @@ class Partition {
     }
   }
 
-  bool allowed(const access::Touch& touch, access::Denials& denials, const crdt::Doc& doc) {
-    const auto denial = denials.of(touch);
-    if (!denial) return true;
-    if (paths_.size() < kRefusedPaths) paths_.push_back(path_of(doc, touch.node));
-    if (!rule_.empty()) return false;
-    const access::Subject subject = head_.subject(writer_.identity, writer_.token);
-    rule_ = writer_.verdict.by_path->name_of(denial->ruling);
-    const std::string path = path_of(doc, denial->node);
-    message_ = access::explain({false, rule_}, subject, access::name(denial->action),
-                               (path.empty() ? "the root" : path) + " of " + head_.url);
-    return false;
+  void refuse_denied(const crdt::Update& update, const crdt::Doc& doc, const Declared& declared,
+                     bool compares, std::vector<bool>& refuse) {
+    if (writer_.verdict.verdict != access::Verdict::kByPath) return;
+    const access::PathVerdict& verdict = *writer_.verdict.by_path;
+    const std::vector<std::optional<access::DeniedTouch>> found = access::find_denials(
+        {update, doc, authors_, verdict, declared.reordered, compares}, touches_);
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      if (!found[i] || refuse[i]) continue;
+      refuse[i] = true;
+      const access::Node& node = touches_.touches[i].node;
+      if (paths_.size() < kRefusedPaths) paths_.push_back(path_of(doc, node));
+      if (!rule_.empty()) continue;
+      rule_ = verdict.name_of(found[i]->ruling);
+      const std::string path = path_of(found[i]->place, access::place_of(doc, node).steps.size());
+      message_ = access::explain({false, rule_}, head_.subject(writer_.identity, writer_.token),
+                                 access::name(found[i]->action),
+                                 (path.empty() ? "the root" : path) + " of " + head_.url);
+    }
   }
 
   const Head& head_;
@@ -364,6 +375,10 @@ Judgement taken(crdt::Update update, const crdt::Doc& doc, const Head& head,
   // The document would still cut texts, and make roots, where that says so; and nobody else's
   // would.
   crdt::drop_known(update, doc);
+  if (writer.sight != nullptr && writer.sight->hides()) {
+    access::Mask mask(*writer.sight, doc, authors);
+    access::follow_hidden_tombstones(update, doc, authors, mask);
+  }
   if (const Result<void> bounded = check_subdocuments(update); !bounded.ok())
     return refused(bounded.error().code(), std::string(bounded.error().reason()),
                    bounded.error().message(), {});

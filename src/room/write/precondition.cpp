@@ -3,7 +3,7 @@
 #include "bus/precondition.hpp"
 #include "content/budget.hpp"
 #include "crdt/inspect.hpp"
-#include "room/members/views.hpp"
+#include "room/request_copy.hpp"
 #include "room/write/edits.hpp"
 
 namespace syncline::room {

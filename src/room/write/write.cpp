@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "access/blind_writes.hpp"
-#include "content/assign.hpp"
 #include "crdt/inspect.hpp"
+#include "room/request_copy.hpp"
 #include "room/services.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/equal_moves.hpp"
@@ -46,40 +46,102 @@ std::set<crdt::ClientId> reserve_shown_ids(const crdt::Update& update, std::stri
   return connected;
 }
 
-/// Returns the update that `edit` makes in a copy of what `sight` shows.
-Result<Bytes> edit_visible(const bus::Edit& edit, const EditOptions& options,
-                           const access::Sight& sight, const ObjectState& state) {
+/// An edit, made in a copy of the document.
+struct Rehearsal {
+  crdt::Update update = {};
+  crdt::Tentative marks = {};
+  std::vector<std::string> warnings = {};
+  /// Whether the copy lacked hidden content, so that the document must get `update` instead.
+  bool is_masked = false;
+};
+
+/// `make` makes the edit with the given options, and returns its update.
+Result<Rehearsal> record(EditOptions options, FunctionRef<Result<Bytes>(const EditOptions&)> make) {
+  Rehearsal out;
+  content::WriteLog log;
+  content::MoveLog moves;
+  options.warnings = &out.warnings;
+  options.log = &log;
+  options.moves = &moves;
+  SYNCLINE_TRY_ASSIGN(made, make(options));
+  if (made.empty()) return out;
+  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
+  out.update = std::move(update);
+  out.marks = std::move(log.tentative);
+  out.marks.moves = content::moves_of(moves.entries());
+  return out;
+}
+
+/// Makes `edit` in `copy`, under a client ID that the object leaves to the room.
+Result<Rehearsal> rehearse_in(crdt::Doc& copy, const bus::Edit& edit, const EditOptions& options,
+                              const ObjectState& state) {
   // The document would give up its own client ID if an update used it.
   crdt::ClientId client = state.doc->client() ^ 0x80000000U;
   while (state.is_retired(client) || state.head.holders.find(client) != nullptr) ++client;
-  const std::unique_ptr<crdt::Doc> copy = visible_copy(state, sight);
-  copy->continue_client(client);
-  SYNCLINE_TRY_ASSIGN(made, apply_edit(*copy, edit, options));
-  if (!made.empty()) SYNCLINE_TRY(crdt::check_root_kinds(*state.doc, made));
+  if (const crdt::Clock has = crdt::clock_of(copy, client),
+      end = crdt::clock_of(*state.doc, client);
+      has < end)
+    copy.apply(
+        {.structs = {{client, {{.id = {client, has}, .length = end - has}}}}, .deletes = {}});
+  copy.continue_client(client);
+  return record(options, [&](const EditOptions& all) -> Result<Bytes> {
+    SYNCLINE_TRY_ASSIGN(made, apply_edit(copy, edit, all));
+    if (!made.empty()) SYNCLINE_TRY(crdt::check_root_kinds(*state.doc, made));
+    return std::move(made);
+  });
+}
+
+bool creates_type(const crdt::Update& update) {
+  return std::ranges::any_of(update.structs, [](const auto& of) {
+    return std::ranges::count(of.second, crdt::StructKind::kType, &crdt::Struct::kind) > 0;
+  });
+}
+
+/// Copies only the path of the edit's one operation. Returns nullopt if that does not do.
+std::optional<Result<Rehearsal>> rehearse_on_path(const bus::Edit& edit, const EditOptions& options,
+                                                  const Writer& writer, const ObjectState& state) {
+  if (edit.ops.size() != 1) return std::nullopt;
+  const auto copy = PathCopy::of(state, writer.sight, {edit.root, edit.kind, edit.ops[0].pointer});
+  if (!copy) return std::nullopt;
+  bus::Edit inside = edit;
+  inside.ops[0].pointer = copy->pointer();
+  Result<Rehearsal> made = rehearse_in(copy->doc(), inside, options, state);
+  if (!made.ok()) return copy->has_same_errors() ? std::optional(std::move(made)) : std::nullopt;
+  // A new container takes the kinds of its neighbours, which the copy lacks.
+  if (copy->is_masked() && creates_type(made->update)) return std::nullopt;
+  copy->restore_neighbours(made->update);
+  made->is_masked = copy->is_masked();
+  return made;
+}
+
+Result<Rehearsal> rehearse(const bus::Edit& edit, const EditOptions& options, const Writer& writer,
+                           const ObjectState& state) {
+  if (auto made = rehearse_on_path(edit, options, writer, state)) return *std::move(made);
+  if (writer.sight == nullptr)
+    return record(options,
+                  [&](const EditOptions& all) { return rehearse_edit(*state.doc, edit, all); });
+  SYNCLINE_TRY_ASSIGN(made, rehearse_in(*visible_copy(state, *writer.sight), edit, options, state));
+  made.is_masked = true;
   return std::move(made);
 }
 
 /// Judges `edit` by making it in a copy of the document.
-Result<Write> rehearse(const bus::Edit& edit, content::Grain grain, const Writer& writer,
-                       const ObjectState& state, std::uint64_t memory_max) {
-  std::vector<std::string> warnings;
-  content::WriteLog log;
-  content::MoveLog moves;
-  const EditOptions options{grain, memory_max, &warnings, &log, &moves};
-  SYNCLINE_TRY_ASSIGN(made, writer.sight != nullptr
-                                ? edit_visible(edit, options, *writer.sight, state)
-                                : rehearse_edit(*state.doc, edit, options));
+Result<Write> write_in_grain(const bus::Edit& edit, content::Grain grain, const Writer& writer,
+                             const ObjectState& state, std::uint64_t memory_max) {
+  SYNCLINE_TRY_ASSIGN(made, rehearse(edit, {grain, memory_max}, writer, state));
+  auto& [update, marks, warnings, is_masked] = made;
   // Even an empty edit would open its root, which fixes the root's kind for all clients.
-  if (made.empty())
+  if (update.empty())
     return Write{.judgement = Write::unchanged().judgement, .warnings = std::move(warnings)};
-  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
-  crdt::Tentative& marks = log.tentative;
-  marks.moves = content::moves_of(moves.entries());
   // The operations of a longer edit may insert a record before they remove it.
   marks.lists_all_moves = edit.ops.size() == 1;
+  if (is_masked) {
+    access::Mask mask(*writer.sight, *state.doc, state.authorship);
+    access::follow_hidden_tombstones(update, *state.doc, state.authorship, mask);
+  }
   if (auto refusal = judge_edit(update, *state.doc, state.head, state.authorship, writer, marks))
     return rejected_by(*std::move(refusal));
-  if (writer.sight == nullptr) return Write{.judgement = {}, .edit = &edit, .grain = grain};
+  if (!is_masked) return Write{.judgement = {}, .edit = &edit, .grain = grain};
   const EqualMoves equal = find_equal_moves(update, *state.doc, state.authorship,
                                             crdt::unapplied_moves(*state.doc, marks.moves));
   auto credits = std::make_unique<Credits>(equal.units, state.authorship, writer.identity);
@@ -141,13 +203,14 @@ Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool ma
                             const ObjectState& state, std::uint64_t memory_max) {
   if (writer.verdict.verdict != access::Verdict::kByPath && writer.sight == nullptr)
     return Write{.judgement = {}, .edit = &edit};
-  Result<Write> write = rehearse(edit, content::Grain::kFine, writer, state, memory_max);
+  Result<Write> write = write_in_grain(edit, content::Grain::kFine, writer, state, memory_max);
   const auto is_rejected = [](const Result<Write>& one) {
     return one.ok() && one->is(Judgement::Outcome::kRefused);
   };
   // The rules may allow replacing a value, but not editing its parts.
-  if (is_rejected(write))
-    if (Result<Write> whole = rehearse(edit, content::Grain::kWhole, writer, state, memory_max);
+  if (is_rejected(write) && state.head.rules.version() == 1)
+    if (Result<Write> whole =
+            write_in_grain(edit, content::Grain::kWhole, writer, state, memory_max);
         !is_rejected(whole))
       write = std::move(whole);
   if (may_read || (write.ok() && write->is(Judgement::Outcome::kTaken))) return write;
@@ -156,25 +219,6 @@ Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool ma
                           std::string(writer.identity) + " may not write this to " +
                               state.head.url +
                               ", or the value is already there; details require read access"});
-}
-
-Result<Write> write_of_revert(const crdt::Doc& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state) {
-  const crdt::Doc& doc = *state.doc;
-  while (crdt::clock_of(doc, client) > 0 || doc.writes_under(client) || state.is_retired(client))
-    ++client;
-  crdt::Doc copy({.client = client, .cleanup = false});
-  copy.load_own_state(doc.encode_state_as_update_v1());
-  Bytes made;
-  const Handle listening =
-      copy.on_update([&made](const Bytes& bytes, crdt::Transaction&) { made = bytes; });
-  SYNCLINE_TRY(content::assign_roots(copy, target));
-  if (made.empty()) return Write::unchanged();
-  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
-  if (writer.verdict.verdict == access::Verdict::kByPath)
-    if (auto refusal = judge_edit(update, doc, state.head, state.authorship, writer))
-      return rejected_by(*std::move(refusal));
-  return Write{.judgement = {.update = std::move(update)}};
 }
 
 }  // namespace syncline::room

@@ -56,8 +56,5 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
 /// `edit` must outlive the write. If the writer `may_read` not, no result reveals content.
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,
                             const ObjectState& state, std::uint64_t memory_max);
-/// The change that gives the object the content of `target`, under `client` or the next unused ID.
-Result<Write> write_of_revert(const crdt::Doc& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state);
 
 }  // namespace syncline::room

@@ -17,6 +17,7 @@
 #include "room/write/deletions.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
+#include "room/write/revert.hpp"
 
 namespace syncline::room {
 namespace {
@@ -193,7 +194,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
 void Writes::log_update(Bytes update, const std::string& author, MemberId from,
                         std::unique_ptr<const MaskedUpdates> masked) {
   room_.log.append_update(std::move(update), author, from, std::move(masked));
-  room_.state.tail.trim(room_.subscribers.released());
+  room_.state.tail.trim(room_.subscribers.delivered_to_all());
   written_ = true;
 }
 
@@ -300,10 +301,10 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
       true, message,
       [this, target, is_unreadable, client = object::draw_client_id(room_.ports.random)](
           const bus::Message&, const Writer& writer) -> Result<Write> {
-        const Result<std::unique_ptr<crdt::Doc>> past = target.rebuild();
+        const Result<PastState> past = target.rebuild();
         *is_unreadable = !past.ok();
         if (!past.ok()) return past.error();
-        return write_of_revert(**past, client, writer, room_.state);
+        return write_of_revert(*past, client, writer, room_.state);
       },
       [this, is_unreadable, damaged = std::move(damaged), seq = room_.state.seq](
           const bus::Message& request, const Result<Write>& write) {
@@ -386,7 +387,7 @@ void Writes::apply_remote(std::vector<bus::Part> updates, std::function<void(Unm
         room_.jobs.mark_read();
         for (bus::Part& change : merged.first) room_.log.add_remote_update(std::move(change));
         if (!merged.first.empty()) {
-          room_.state.tail.trim(room_.subscribers.released());
+          room_.state.tail.trim(room_.subscribers.delivered_to_all());
           room_.log.outputs().push(ChangeOutput{.seq = room_.state.seq});
           retry_parked();
         }

@@ -99,6 +99,82 @@ TEST_F(HiddenTest, ASlowReaderCatchesUpWithoutHiddenValues) {
   }
 }
 
+TEST_F(HiddenTest, ChangesOutsideThePartWaitAndArriveWithoutKeyOrAuthor) {
+  for (int i = 0; i < 10; ++i) {
+    alice_.set("card", i);
+    run();
+  }
+  EXPECT_EQ(bob_.names(), "");
+  alice_.set("open", 1);
+  run();
+  const auto parts = bob_.take_one<bus::Updated>().parts;
+  ASSERT_EQ(parts.size(), 2U);
+  EXPECT_EQ(parts[0].by, "");
+  EXPECT_EQ(bob_.json(), R"({"open":1})");
+  EXPECT_EQ(text_of(bob_.doc().encode_state_as_update_v1()).find("card"), std::string_view::npos);
+
+  for (std::size_t i = 0; i < kTailUpdates + 10; ++i) {
+    alice_.set("card", i);
+    run();
+  }
+  EXPECT_EQ(bob_.take_all<bus::Updated>().size(), (kTailUpdates + 10) / kWithheldUpdates);
+  alice_.set("open", 2);
+  run();
+  EXPECT_EQ(bob_.json(), R"({"open":2})");
+}
+
+TEST_F(HiddenTest, TheSizesOfAnObjectAreThoseOfThePart) {
+  const auto sizes = [&](std::string card) {
+    alice_.set("card", std::move(card));
+    bob_.send(kBoard, bus::Describe{.request = 5, .url = kBoard});
+    run();
+    const Value about = bob_.take_one<bus::ValueReply>().value;
+    return std::pair(about["bytes"], about["content_bytes"]);
+  };
+  EXPECT_EQ(sizes("two"), sizes(std::string(100, 'x')));
+}
+
+TEST_F(HiddenTest, AKeyWhoseHiddenValueWasRemovedCanBeWrittenAgain) {
+  alice_.send(kBoard,
+              bus::SetAccess{.request = 2, .url = kBoard, .access = Value::parse(R"({"rules": [
+      {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
+      {"effect": "deny", "actions": "read", "who": "hyperty://example.org/carol", "path": "/card"}]})")});
+  // Yjs would order a value of client 3 before that of client 9.
+  Session dealer(bus_, "session:9", kAlice, 9);
+  subscribe(dealer);
+  Session carol(bus_, "session:3", kCarol, 3);
+  carol.send(kBoard, bus::Subscribe{.request = 1, .url = kBoard, .takes_partial = true});
+  for (const bool is_edit : {false, true, false}) {
+    dealer.set("card", "king");
+    dealer.update(dealer.make([](crdt::Map data) { data.remove("card"); }));
+    run();
+    is_edit ? carol.send(kBoard,
+                         bus::Edit{.request = 2, .url = kBoard, .ops = {{"set", "/card", "hers"}}})
+            : carol.set("card", "hers");
+    run();
+    EXPECT_EQ(dealer.json(), R"({"card":"hers"})");
+    EXPECT_EQ(carol.json(), "{}");
+  }
+}
+
+TEST_F(HiddenTest, AGuessInsideAPlainValueGetsTheSameAnswerIfItIsRight) {
+  alice_.send(kBoard,
+              bus::SetAccess{.request = 2, .url = kBoard, .access = Value::parse(R"({"rules": [
+      {"effect": "allow", "actions": ["read", "subscribe", "write"], "who": "*"},
+      {"effect": "deny", "actions": ["read", "write"], "who": "hyperty://example.org/carol", "path": "/staff/pay"}]})")});
+  alice_.set("staff", Value::object({{"pay", 5}}));
+  std::vector<std::string> answers;
+  for (const unsigned guess : {5U, 6U}) {
+    Session carol(bus_, "session:" + std::to_string(guess), kCarol, guess);
+    carol.send(kBoard, bus::Subscribe{.request = 1, .url = kBoard, .takes_partial = true});
+    run();
+    carol.set("staff", Value::object({{"pay", guess}}));
+    run();
+    answers.push_back(carol.take_one<bus::UpdateRefused>().message);
+  }
+  EXPECT_EQ(answers[0], answers[1]);
+}
+
 TEST_F(HiddenTest, ASessionWithoutTheFeatureIsRejected) {
   Session old(bus_, "session:3", kCarol, 3);
   old.subscribe();

@@ -375,6 +375,32 @@ TEST_F(HistoryTest, ARevertThatTheRulesForbidInPartChangesNothing) {
   EXPECT_EQ(ask(bob_, "revert", Value::object({{"at", 2}}))["changed"], true);
 }
 
+TEST_F(HistoryTest, ARevertGivesValuesBackToTheirCreators) {
+  create(Value::parse(R"({"combine": "first-applicable", "rules": [
+      {"effect": "allow", "actions": ["read", "subscribe", "write", "administer"], "who": "owner"},
+      {"effect": "allow", "actions": ["read", "write"], "who": "creator", "path": "/*"}]})"));
+  Session carol(bus_, "session:30", kCarol, 30);
+  const auto edit = [&](Session& session, bus::EditOp op) {
+    session.send(kBoard, bus::Edit{.request = 2, .url = kBoard, .ops = {std::move(op)}});
+    run();
+    session.take_one<bus::Done>();
+  };
+  const Value his = Value::parse(R"({"ticket": {"text": "his"}})");
+  edit(bob_, {"set", "/ticket", his["ticket"]});
+  const std::uint64_t version = last_version();
+  for (const bool is_compacted : {false, true}) {
+    edit(admin_, {"delete", "/ticket"});
+    edit(carol, {"set", "/ticket", Value::object({{"text", "hers"}})});
+    if (is_compacted) admin_.send(kBoard, bus::Compact{.request = 3, .url = kBoard});
+    run();
+    admin_.inbox.clear();
+    EXPECT_EQ(ask_at("revert", version)["changed"], true);
+    restart();
+    EXPECT_EQ(read(bob_), his);
+    EXPECT_EQ(read(carol), Value::object());
+  }
+}
+
 TEST_F(HistoryTest, ARevertWorksUnderASchemaAndKeepsToTheSizeLimit) {
   alice_.send(
       kBoard,

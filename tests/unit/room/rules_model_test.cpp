@@ -1,0 +1,373 @@
+// Random rules, stored kinds and ways to write: a room accepts what a model accepts, which decides
+// from the JSON before and after the edit.
+#include <random>
+#include <set>
+
+#include "content/tree.hpp"
+#include "support.hpp"
+#include "support/seeds.hpp"
+
+namespace syncline::room::testing {
+namespace {
+
+// The model keeps a list as an object whose keys start with #, so that its elements have names.
+using Keys = std::vector<std::string>;
+
+bool is_element_key(const std::string& key) { return key.starts_with('#'); }
+bool is_list_at(const Keys& at) {
+  return !at.empty() && (at.back() == "list" || at.back() == "mods");
+}
+
+Keys with_key(Keys at, const std::string& key) {
+  at.push_back(key);
+  return at;
+}
+
+const Value* value_under(const Value& root, std::span<const std::string> at) {
+  const Value* value = &root;
+  for (const std::string& key : at)
+    value = value != nullptr && value->is_object() ? value->find(key) : nullptr;
+  return value;
+}
+
+/// Decides about one edit by Bob.
+struct RuleModel {
+  Value rules;
+  Value before;
+  Value after;
+  /// The containers that are stored as plain values.
+  std::set<Keys> plain;
+
+  /// `replaced`: the container that the writer replaces, if any.
+  bool allows(const std::optional<Keys>& replaced) const {
+    Marks gone;
+    if (replaced && is_element_key(replaced->back())) gone[replaced->size()] = "remove";
+    return (!replaced || may_drop_items(*replaced, gone)) && may_differ({}, replaced, false, {});
+  }
+
+  /// By depth: what a write below the node there counts as, if not as a change.
+  using Marks = std::map<std::size_t, std::string>;
+
+  bool may_differ(const Keys& at, const std::optional<Keys>& replaced, bool is_rewritten,
+                  Marks marks) const {
+    const Value* const old = value_under(before, at);
+    const Value* const now = value_under(after, at);
+    if (old == nullptr || now == nullptr)
+      return may_all(at, old != nullptr ? *old : *now, old != nullptr ? "remove" : "add", marks);
+    if (*old == *now) return true;
+    if (!old->is_object()) return may(at, "change", marks);
+    const bool starts = !is_rewritten && (at == replaced || plain.contains(at));
+    if ((starts || is_rewritten) && is_element_key(at.back())) {
+      const Value* const change = deciding(at, "change", marks);
+      if (change != nullptr && (*change)["effect"] == "deny" && !covers(*change, "remove"))
+        return false;
+      if (!may(at, "remove", marks) || !may(at, "add", marks)) return false;
+      marks[at.size()] = "remove";
+    } else if (starts && !may(at, "change", marks)) {
+      return false;
+    }
+    for (const Value* const side : {old, now})
+      for (const auto& [key, member] : side->members())
+        if (!may_differ(with_key(at, key), replaced, is_rewritten || starts, marks)) return false;
+    return true;
+  }
+
+  bool may_all(const Keys& at, const Value& value, const std::string& action, Marks marks) const {
+    if (!may(at, action, marks)) return false;
+    if (!value.is_object() || (action == "add" && rules["version"] == Value(1))) return true;
+    marks[at.size()] = action;
+    return std::ranges::all_of(value.members(), [&](const Value::Member& member) {
+      return may_all(with_key(at, member.first), member.second, action, marks);
+    });
+  }
+
+  /// Replacing a shared container removes its members, whatever comes in their place.
+  bool may_drop_items(const Keys& at, const Marks& marks) const {
+    const Value& value = *value_under(before, at);
+    if (!value.is_object() || plain.contains(at)) return true;
+    Marks inner = marks;
+    inner[at.size() + 1] = "remove";
+    return std::ranges::all_of(value.members(), [&](const Value::Member& member) {
+      const Keys part = with_key(at, member.first);
+      return may(part, "remove", marks) && may_drop_items(part, inner);
+    });
+  }
+
+  bool may(const Keys& at, const std::string& action, const Marks& marks) const {
+    const Value* const rule = deciding(at, action, marks);
+    return rule != nullptr && (*rule)["effect"] == "allow";
+  }
+
+  const Value* deciding(const Keys& at, const std::string& action, const Marks& marks) const {
+    const Value* first = nullptr;
+    for (const Value& rule : rules["rules"].items()) {
+      if (!applies(rule, at, action, marks)) continue;
+      if (rules["combine"] == rule["effect"].string() + "-overrides") return &rule;
+      if (first == nullptr) first = &rule;
+    }
+    return first;
+  }
+
+  static bool covers(const Value& rule, const std::string& action) {
+    return rule["actions"] == "write" || rule["actions"] == action;
+  }
+
+  bool applies(const Value& rule, const Keys& at, const std::string& action,
+               const Marks& marks) const {
+    const Value* const path = rule.find("path");
+    const Keys pattern = path != nullptr ? parse_pointer(path->string()) : Keys();
+    const std::size_t depth = path != nullptr ? pattern.size() : at.size();
+    if (depth > at.size()) return false;
+    for (std::size_t i = 0; i < pattern.size(); ++i)
+      if (pattern[i] != "*" && pattern[i] != at[i]) return false;
+    const auto mark = marks.find(depth);
+    if (!covers(rule, depth == at.size() ? action : mark != marks.end() ? mark->second : "change"))
+      return false;
+    std::size_t added = action == "add" ? at.size() : at.size() + 1;
+    for (const auto& [above, counts_as] : marks)
+      if (counts_as == "add") added = std::min(added, above);
+    const auto read = [&](const std::string& subject) {
+      Keys pointer = parse_pointer(subject.substr(3));
+      const auto shared = std::ranges::mismatch(pointer, pattern).in1 - pointer.begin();
+      for (std::size_t i = 0; i < pointer.size(); ++i)
+        if (pointer[i] == "*") pointer[i] = at[i];
+      return value_under(std::cmp_less_equal(added, shared) ? after : before, pointer);
+    };
+    if (const Value* const when = rule.find("when")) {
+      const Value* const state = read(when->members().front().first);
+      if (state == nullptr || *state != when->members().front().second) return false;
+    }
+    const std::string& who = rule["who"].string();
+    const Value* const named = who.starts_with("at:") ? read(who) : nullptr;
+    return who == kBob ||
+           (named != nullptr && (*named == kBob || (named->is_object() && named->find("#bob"))));
+  }
+};
+
+/// A new room with one rule set.
+class RulesGame final : public RoomTest {
+ public:
+  explicit RulesGame(std::uint64_t seed) : dice_(seed) {}
+
+  void TestBody() override {
+    model_.rules = draw_rules();
+    SCOPED_TRACE(model_.rules.to_json());
+    create(model_.rules);
+    for (int edit = 0; edit < 20; ++edit) ASSERT_NO_FATAL_FAILURE(play_edit());
+  }
+
+ private:
+  enum class Way : std::uint8_t { kSet, kReplace, kUpdate, kWholeState, kImport, kCount };
+
+  std::size_t pick(std::size_t below) { return dice_() % below; }
+  std::string one_of(const Keys& all) { return all[pick(all.size())]; }
+
+  Value draw_rules() {
+    const bool reads_data = pick(2) == 0;
+    Value::Array rules{Value::parse(R"({"effect": "allow", "actions": "write", "who": "owner"})")};
+    for (std::size_t n = 1 + pick(3); n > 0; --n) {
+      const std::string records = one_of({"/map/*", "/list/*"});
+      const std::string member = records + one_of({"", "", "/ok", "/state", "/meta/x", "/*"});
+      Value rule =
+          Value::object({{"effect", one_of({"allow", "deny", "deny"})},
+                         {"actions", one_of({"write", "write", "add", "change", "remove"})},
+                         {"who", kBob},
+                         {"path", member}});
+      if (pick(5) == 0) {
+        rule.set("path", one_of({"/map", "/list", "/mods", "/mods/*", "/*", "/*/*/ok"}));
+        if (reads_data && pick(2) == 0) rule.set("who", "at:/mods");
+      } else if (reads_data) {
+        rule.set("who", one_of({kBob, "at:/mods", "at:" + records + "/author"}));
+        if (pick(3) == 0) rule.set("when", Value::object({{"at:" + records + "/state", "draft"}}));
+      }
+      rules.push_back(std::move(rule));
+    }
+    if (pick(4) > 0)
+      rules.push_back(Value::object({{"effect", "allow"}, {"actions", "write"}, {"who", kBob}}));
+    for (const char* const action : {"read", "subscribe", "administer"})
+      rules.push_back(Value::object({{"effect", "allow"}, {"actions", action}, {"who", "*"}}));
+    return Value::object(
+        {{"version", reads_data || pick(3) == 0 ? 2 : 1},
+         {"combine", one_of({"deny-overrides", "first-applicable", "allow-overrides"})},
+         {"rules", std::move(rules)}});
+  }
+
+  Value draw_member(const std::string& key) {
+    if (key == "author") return one_of({kBob, kCarol});
+    if (key == "state") return one_of({"draft", "sent"});
+    return key == "meta" ? Value::object({{"x", ++count_}}) : Value(++count_);
+  }
+
+  Value draw_record() {
+    Value record = Value::object({{"id", ++count_}});
+    for (const char* const key : {"author", "state", "ok", "meta"})
+      if (pick(4) > 0) record.set(key, draw_member(key));
+    return record;
+  }
+
+  Value draw_object() {
+    Value mods = Value::object({{"#carol", kCarol}});
+    if (pick(2) == 0) mods.set("#bob", kBob);
+    return Value::object({{"mods", std::move(mods)},
+                          {"map", Value::object({{"a", draw_record()}, {"b", draw_record()}})},
+                          {"list", Value::object({{"#a", draw_record()}, {"#b", draw_record()}})}});
+  }
+
+  /// Adds, changes or removes one value, and returns its path.
+  Keys mutate(Value& object) {
+    const bool in_list = pick(2) == 0;
+    Keys at{in_list ? "list" : "map", (in_list ? "#" : "") + one_of({"a", "b", "a", "b", "new"})};
+    if (pick(8) == 0) at = {"mods", "#bob"};
+    if (at[0] != "mods" && !at[1].ends_with("new") && pick(4) > 0)
+      at.push_back(one_of({"author", "state", "ok", "meta"}));
+    if (at.back() == "meta" && value_under(object, at) != nullptr && pick(2) == 0)
+      at.push_back("x");
+    Value* parent = &object;
+    for (std::size_t i = 0; i + 1 < at.size(); ++i) parent = &(*parent)[at[i]];
+    const Value* const old = parent->find(at.back());
+    if (old != nullptr && (old->is_object() || at.size() == 2 || pick(3) == 0)) {
+      std::erase_if(parent->members(),
+                    [&](const auto& member) { return member.first == at.back(); });
+    } else {
+      Value now = at[0] == "mods" ? kBob : at.size() == 2 ? draw_record() : draw_member(at.back());
+      while (old != nullptr && now == *old) now = draw_member(at.back());
+      parent->set(at.back(), std::move(now));
+    }
+    return at;
+  }
+
+  static Value real(const Value& value, const Keys& at) {
+    if (!value.is_object()) return value;
+    Value out = is_list_at(at) ? Value::array() : Value::object();
+    Value::Object members = value.members();
+    if (!is_list_at(at)) std::ranges::sort(members, {}, &Value::Member::first);
+    for (const auto& [key, member] : members) {
+      Value part = real(member, with_key(at, key));
+      is_list_at(at) ? out.items().push_back(std::move(part)) : void(out.set(key, std::move(part)));
+    }
+    return out;
+  }
+
+  /// Stores each container as a shared type or as a plain value, and notes the latter.
+  crdt::Input with_kinds(const Value& value, const Keys& at, std::set<Keys>& plain) {
+    if (!value.is_object()) return value;
+    if (pick(4) == 0) return plain.insert(at), real(value, at);
+    crdt::NewType type{.kind = is_list_at(at) ? crdt::TypeKind::kArray : crdt::TypeKind::kMap};
+    for (const auto& [key, member] : value.members()) {
+      crdt::Input part = with_kinds(member, with_key(at, key), plain);
+      is_list_at(at) ? type.values.push_back(std::move(part))
+                     : void(type.entries.emplace_back(key, std::move(part)));
+    }
+    return type;
+  }
+
+  /// A new element has the index "-".
+  Keys real_keys(const Keys& at) const {
+    Keys out = at;
+    for (std::size_t i = 0; i < at.size(); ++i) {
+      if (!is_element_key(at[i])) continue;
+      const Value::Object& list = value_under(model_.before, std::span(at).first(i))->members();
+      const auto found = std::ranges::find(list, at[i], &Value::Member::first);
+      out[i] = found == list.end() ? "-" : std::to_string(found - list.begin());
+    }
+    return out;
+  }
+
+  /// Writes the value at `at` as a Yjs program does. REQUIRES: its parent is a shared type.
+  void write_directly(crdt::Map data, const Keys& at) {
+    Keys keys = real_keys(at);
+    const std::string last = keys.back();
+    keys.pop_back();
+    crdt::SharedType& parent = *content::Tree(data.type()).find(content::to_path(keys)).type();
+    const Value* const now = value_under(model_.after, at);
+    std::set<Keys> plain;
+    if (!is_element_key(at.back()))
+      return now != nullptr ? void(crdt::Map(parent).set(last, with_kinds(*now, at, plain)))
+                            : void(crdt::Map(parent).remove(last));
+    crdt::Array list(parent);
+    const std::size_t index = last == "-" ? list.size() : std::stoul(last);
+    if (last != "-") list.remove(index, 1).or_throw();
+    if (now != nullptr) list.insert(index, {with_kinds(*now, at, plain)}).or_throw();
+  }
+
+  void send_edit(Session& bob, Way way, const Keys& at) {
+    bus::Edit edit{.request = 1, .url = kBoard};
+    if (way == Way::kSet || way == Way::kReplace) {
+      const Value* const now = value_under(model_.after, at);
+      edit.ops = {{.op = now == nullptr     ? "delete"
+                         : way == Way::kSet ? "set"
+                                            : "replace",
+                   .pointer = to_pointer(content::to_path(real_keys(at))),
+                   .value = now != nullptr ? real(*now, at) : Value()}};
+      return bob.send(kBoard, std::move(edit));
+    }
+    const Bytes update = bob.make([&](crdt::Map data) { write_directly(data, at); });
+    if (way == Way::kUpdate) return bob.update(update);
+    if (way == Way::kWholeState) return bob.update(bob.doc().encode_state_as_update_v1(), true);
+    edit.import = share(bob.doc().encode_state_as_update_v1());
+    bob.send(kBoard, std::move(edit));
+  }
+
+  void play_edit() {
+    model_.before = model_.after = draw_object();
+    model_.plain.clear();
+    alice_.update(alice_.make([&](crdt::Map data) {
+      for (const auto& [key, value] : model_.before.members())
+        data.set(key, with_kinds(value, {key}, model_.plain));
+    }));
+    run();
+    const auto way = static_cast<Way>(pick(static_cast<std::size_t>(Way::kCount)));
+    const Keys changed = mutate(model_.after);
+    Keys at = changed;
+    at.resize(1 + pick(at.size() + 1) % at.size());
+    // Only an edit by the room can point into a plain value, and only "set" keeps it one.
+    for (auto end = at.begin() + 1; way != Way::kSet && end < at.end(); ++end)
+      if (model_.plain.contains(Keys(at.begin(), end))) at.erase(end, at.end());
+    const std::optional<Keys> whole = at != changed ? std::optional(at) : std::nullopt;
+
+    const auto number = static_cast<std::uint64_t>(100 + ++count_);
+    Session bob(bus_, "session:" + std::to_string(number), kBob, number);
+    subscribe(bob);
+    send_edit(bob, way, at);
+    run();
+    const bool is_accepted = !bob.has<bus::Refused>() && !bob.has<bus::UpdateRefused>();
+    bob.leave();
+    run();
+    SCOPED_TRACE("way " + std::to_string(static_cast<int>(way)) + " at " +
+                 ::testing::PrintToString(at) + ", plain " +
+                 ::testing::PrintToString(model_.plain) + "\nbefore " + model_.before.to_json() +
+                 "\nafter " + model_.after.to_json());
+    ASSERT_EQ(sorted(read(alice_)), real(is_accepted ? model_.after : model_.before, {}));
+    const bool is_allowed = model_.allows(way == Way::kSet ? std::nullopt : whole);
+    // In version 1, "set" replaces what it may not edit.
+    const bool may_replace = way == Way::kSet && model_.rules["version"] == Value(1) && whole &&
+                             !is_inside_plain(at) && model_.allows(whole);
+    ASSERT_EQ(is_accepted, is_allowed || may_replace);
+  }
+
+  bool is_inside_plain(Keys at) const {
+    for (at.pop_back(); !at.empty(); at.pop_back())
+      if (model_.plain.contains(at)) return true;
+    return false;
+  }
+
+  static Value sorted(Value value) {
+    if (value.is_array())
+      for (Value& item : value.items()) item = sorted(item);
+    if (!value.is_object()) return value;
+    for (Value::Member& member : value.members()) member.second = sorted(member.second);
+    std::ranges::sort(value.members(), {}, &Value::Member::first);
+    return value;
+  }
+
+  std::mt19937_64 dice_;
+  RuleModel model_;
+  int count_ = 0;
+};
+
+TEST(RulesModelTest, ARoomJudgesEachWayToWriteByItsEffect) {
+  test::for_each_seed(1, [](std::uint64_t seed) { RulesGame(seed).TestBody(); });
+}
+
+}  // namespace
+}  // namespace syncline::room::testing
