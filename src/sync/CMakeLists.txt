@@ -9,7 +9,7 @@ syncline_layer(sync SOURCES
   queue/pending_edits.cpp
   pending_creation.cpp
   recovery/overtaken_writes.cpp
-  recovery/rebase.cpp
+  recovery/rebase.cpp recovery/unseen_parts.cpp
   recovery/recovery.cpp
   recovery/rejected_amounts.cpp
   recovery/rejected_edits.cpp

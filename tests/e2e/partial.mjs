@@ -240,7 +240,7 @@ async function afterOffline({ initial, access = "open", only, edit, meanwhile })
   const his = await bob.subscribe(url, { only });
   await bob.goOffline();
   his.transact(() => edit(his.value));
-  await meanwhile?.(url, bob);
+  await meanwhile?.(url, bob, his);
   await bob.goOnline();
   await current(bob, his);
   const rejected = his.rejected.flatMap(({ writes }) => writes.map(({ type, path }) => `${type} ${path.join("/")}`));
@@ -265,5 +265,29 @@ test("deletions in a path that leaves the copy are applied or reported", async (
     assert.deepEqual(left, { stored: { a: { items: [] }, b: 0 }, rejected: [] });
     const hidden = await afterOffline({ ...room, meanwhile: (url) => dealer.setAccess(url, rules(hide("/a", ["read", "write"]))).then(() => then(url)) });
     assert.deepEqual(hidden, { stored: room.initial, rejected: ["delete a/old", "splice a/items"] });
+  }
+});
+
+test("an edit from before a grant or a wider selection keeps the members of a plain value", async () => {
+  const note = { title: "Draft", body: "ten pages" };
+  const initial = { notes: { one: { $type: "value", value: note } }, list: [{ $type: "value", value: note }], n: 0 };
+  const widenings = [
+    { only: ["/*/*/title", "/n"], widen: (url, bob) => bob.subscribe(url) },
+    { access: rules(hide("/*/*/body")), widen: (url) => dealer.setAccess(url, "open") },
+  ];
+  for (const { widen, ...start } of widenings) {
+    for (const isCompacted of [false, true]) {
+      for (const place of [({ notes }) => notes.one, ({ list }) => list[0]]) {
+        const meanwhile = async (url, bob, his) => {
+          his.transact(() => (place(his.value).title = "Last"));
+          his.transact(() => (his.value.n = 1));
+          await widen(url, bob);
+          if (isCompacted) await dealer.compact(url);
+        };
+        const { stored, rejected } = await afterOffline({ ...start, initial, edit: (value) => (place(value).title = "Final"), meanwhile });
+        assert.deepEqual(stored, { notes: { one: note }, list: [note], n: 1 });
+        assert.notDeepEqual(rejected, []);
+      }
+    }
   }
 });

@@ -67,6 +67,29 @@ TEST_F(PartialSim, AssigningTheParentKeepsHiddenMembers) {
   EXPECT_EQ(alice_->refused, Reasons{"hidden"});
 }
 
+TEST_F(PartialSim, AnEditFromBeforeAGrantKeepsTheMembersOfAPlainValue) {
+  share(R"({"note": {"$type": "value", "value": {"name": "a", "pay": 1}}, "n": 0})",
+        hiding("/note/pay"));
+  go_offline();
+  board()["note"]["name"] = "b";
+  board()["note"]["name"] = "c";
+  board()["n"] = 1;
+  set_access("open");
+  const char* const all = R"({"note": {"name": "a", "pay": 1}, "n": 1})";
+  expect(all, all);
+  EXPECT_EQ(alice_->refused, Reasons{"hidden"});
+}
+
+TEST_F(PartialSim, AForbiddenEditDoesNotBecomeAReplacement) {
+  const char* const all = R"({"map": {"a": {"sum": 1}}, "list": [{"sum": 1}]})";
+  share(all, rules(R"({"effect": "deny", "who": "*", "actions": "write", "path": "/*/*/ok"})"));
+  const Value approved = Value::object({{"sum", 1}, {"ok", true}});
+  EXPECT_THROW(board()["map"]["a"] = approved, Error);
+  EXPECT_THROW(board()["list"][0] = approved, Error);
+  expect(all, all);
+  EXPECT_EQ(alice_->refused, Reasons{});
+}
+
 TEST_F(PartialSim, CreatingAKeyThatIsHiddenDoesNotReplaceItsValue) {
   share(R"({"secret": ["kept"]})", hiding("/secret"));
   board()["secret"] = Value::array({"mine"});

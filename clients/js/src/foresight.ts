@@ -1,5 +1,5 @@
 // What a writer can tell about a transaction before a room judges it: the nodes that it touches are
-// found as the room finds them (src/access/trace.cpp, denied.cpp), and the rules are asked about each.
+// found as the room finds them (src/access/trace.cpp, denials.cpp), and the rules are asked about each.
 import * as Y from "yjs";
 import type { Json } from "./codec.js";
 import { parentOf } from "./draft.js";
@@ -13,7 +13,7 @@ import { structsIn, unitsIn } from "./updates.js";
 interface Touch {
   place: Place;
   action: Action;
-  /** The depth of the node whose removal takes it along. */
+  /** The depth from which the nodes on its way are removed. */
   removed?: number;
 }
 
@@ -67,6 +67,11 @@ export class Foresight {
     return !!this.rules?.forbidding(this.placeIn(type, key), action);
   }
 
+  /** Whether the rules may let a replacement of a value around it do what they forbid. */
+  mayReplace(type: Y.AbstractType<unknown>, key: string | null, action: Action): boolean {
+    return !!this.rules?.mayReplace(this.placeIn(type, key), action);
+  }
+
   /** As `forbids`, but returns the rejection that the hub would send. */
   rejection(type: Y.AbstractType<unknown>, key: string | null, action: Action, url: string): { error: SynclineError; paths: string[] } | null {
     const place = this.placeIn(type, key);
@@ -116,7 +121,7 @@ export class Foresight {
     const top = this.touch(outermost, draft);
     const place = this.placeOf(item);
     if (!top || !this.rules?.looksBelow(above(place))) return null;
-    return { place, action: "remove", removed: top.action === "remove" ? top.place.steps.length : -1 };
+    return { place, action: "remove", removed: top.place.steps.length + (top.action === "remove" ? 0 : 1) };
   }
 
   private placeOf(item: Y.Item): Place {

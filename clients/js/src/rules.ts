@@ -52,37 +52,52 @@ export class Rules {
   /** Some rule needs the hub's data, and some rule treats a removal better than a change. */
   readonly mayFavourReplacing: boolean;
   private readonly combine: string;
+  private readonly version: number;
   /** Those about this writer's writes, in the order in which they are asked. */
   private readonly rules: Rule[];
 
   /** `access`: a rule set as a room told it; no preset. */
   constructor(access: Json, writer: Writer) {
-    const { combine, rules } = access as unknown as { combine: string; rules: Written[] };
+    const { combine, rules, version = 1 } = access as unknown as { combine: string; rules: Written[]; version?: number };
     this.combine = combine;
+    this.version = version;
     this.rules = rules.flatMap((rule, i) => read(rule, i + 1, writer) ?? []).sort((a, b) => a.priority - b.priority);
     const needsHub = ({ when, who }: Written): boolean => !!when || who.some((each) => each === "creator" || is(writer, each) === null);
     const favours = ({ effect, actions }: Written): boolean => {
       const [has, lacks] = effect === "allow" ? ["remove", "change"] : ["change", "remove"];
       return actions.includes(has) && !actions.includes(lacks) && !actions.includes("write");
     };
-    this.mayFavourReplacing = rules.some(needsHub) && rules.some(favours);
+    this.mayFavourReplacing = version === 1 && rules.some(needsHub) && rules.some(favours);
   }
 
   /**
    * The name of the rule that forbids it, "default" where none allows it, null where it may be allowed.
-   * `removed`: the depth of a node on the way that is removed, and takes this one along.
+   * `removed`: the depth from which the nodes on the way are removed, and take this one along.
    */
-  forbidding(place: Place, action: Action, removed = -1): string | null {
-    const applying = this.rules.filter((rule) => applies(rule, place, action, removed));
-    const overriding = applying.find(({ allows }) => this.combine === (allows ? "allow-overrides" : "deny-overrides"));
-    const deciding = overriding ?? applying[0];
-    return deciding?.allows ? null : (deciding?.name ?? "default");
+  forbidding(place: Place, action: Action, removed = Infinity): string | null {
+    const rule = this.deciding(place, action, (depth) => depth >= removed);
+    return rule?.allows ? null : (rule?.name ?? "default");
+  }
+
+  /** Whether replacing a list element at or above `place` may do what `action` does there. */
+  mayReplace(place: Place, action: Action): boolean {
+    const mayReplaceAt = (depth: number): boolean => {
+      const change = this.deciding({ root: place.root, steps: place.steps.slice(0, depth) }, "change", () => false);
+      if (change && !change.allows && !change.actions.includes("remove")) return false;
+      return depth === place.steps.length ? action === "change" : !!this.deciding(place, action, (each) => each === depth)?.allows;
+    };
+    return this.version === 1 && place.steps.some(({ key }, at) => key === null && mayReplaceAt(at + 1));
   }
 
   /** Whether the room is sure to ask about what stands in a node that goes: a rule can name something there. */
   looksBelow(place: Place): boolean {
     const goesOn = (pattern: string[]): boolean => along(pattern, place).at(-1)!.slice(0, -1).includes(true);
     return this.rules.some((rule) => rule.certain && patternsIn(rule, place).some(goesOn));
+  }
+
+  private deciding(place: Place, action: Action, isRemoved: (depth: number) => boolean): Rule | undefined {
+    const applying = this.rules.filter((rule) => applies(rule, place, action, isRemoved));
+    return applying.find(({ allows }) => this.combine === (allows ? "allow-overrides" : "deny-overrides")) ?? applying[0];
   }
 }
 
@@ -113,7 +128,7 @@ function is(writer: Writer, who: string): Known {
   if (who === "creator") return false; // asked node by node
   if (who === "owner" || who === "subscriber") return writer[who];
   if (who === "anonymous") return writer.identity === ANONYMOUS;
-  if (!/^[^:]*:\/\//.test(who) || /^(group|role):/.test(who)) return null;
+  if (!/^[^:]*:\/\//.test(who) || /^(group|role|at):/.test(who)) return null;
   const glob = who.match(/\*+|[^*]/gu)!;
   const repeats = (part: string): boolean => part.startsWith("*");
   const fits = (part: string, letter: string): boolean => (part === "*" ? letter !== "/" : repeats(part) || part === letter);
@@ -121,11 +136,11 @@ function is(writer: Writer, who: string): Known {
 }
 
 /** A rule is asked at the deepest node that it names; what happens below is a change of that. */
-function applies(rule: Rule, place: Place, action: Action, removed: number): boolean {
+function applies(rule: Rule, place: Place, action: Action, isRemoved: (depth: number) => boolean): boolean {
   const deepest = (pattern: string[]): number => along(pattern, place).map((row) => row.at(-1)).lastIndexOf(true);
   const depth = Math.max(...patternsIn(rule, place).map(deepest));
   if (depth < 0) return false;
-  const asked = depth === place.steps.length ? action : depth === removed ? "remove" : "change";
+  const asked = depth === place.steps.length ? action : isRemoved(depth) ? "remove" : "change";
   if (!rule.actions.includes(asked)) return false;
   if (!rule.creatorOnly || asked === "add") return true;
   return depth > 0 && (place.steps[depth - 1]!.own ?? rule.allows);

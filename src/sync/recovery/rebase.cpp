@@ -11,6 +11,7 @@
 #include "crdt/reapply.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
+#include "sync/recovery/unseen_parts.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -382,6 +383,10 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
         has_taken_id(decoded(*entry.update), before, *out.doc))
       entry.needs_new_ids = true;
   if (options.has_same_ids && options.is_denied) mark_denied(queue, *out.doc, options);
+  if (const access::ViewMark view = access::view_of_copy(before.state_vector());
+      view != access::kWholeView && view != access::view_of_copy(out.doc->state_vector()) &&
+      (options.has_same_ids || options.ids != nullptr))
+    out.has_unseen_parts = reject_unseen_parts(queue, options.confirmed, *out.doc, options.ids);
   const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
   const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
   if (rebaser->must_reapply()) {

@@ -51,6 +51,8 @@ struct Rebased {
   Changes overtaken;
   /// Whether it has rejected a move whose source is gone or has changed.
   bool has_outdated_move = false;
+  /// Whether it has rejected an edit of a plain value that the old view had in part.
+  bool has_unseen_parts = false;
 };
 
 /// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits

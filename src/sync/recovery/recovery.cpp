@@ -147,12 +147,13 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
         .changes = find_unplaced(confirmed, queue, *hub)};
 
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
-  if (out.rebased.has_outdated_move && !refused_) {
+  if ((out.rebased.has_outdated_move || out.rebased.has_unseen_parts) && !refused_) {
     // In another view, the parts that the mover lacked may have been hidden.
-    out.why = view_changed_ ? Error(Code::kDenied, "hidden",
-                                    "a move was undone because the list element in " + copy.url +
-                                        " has parts that its author did not see")
-                            : moved_meanwhile("a move was", copy.url);
+    out.why = view_changed_
+                  ? Error(Code::kDenied, "hidden",
+                          "an edit was undone because the value that it moves or replaces in " +
+                              copy.url + " has parts that its author did not see")
+                  : moved_meanwhile("a move was", copy.url);
     if (!remade_) out.verdict = Verdict::kAskHook;
     if (!compacted_ && !view_changed_) out.cause = "refused";
   }

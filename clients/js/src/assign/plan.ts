@@ -135,7 +135,8 @@ export class Plan {
   mayBeDenied(foresight: Foresight, top: Container): boolean {
     if (!foresight.judges || this.steps.every(({ type }) => type === top)) return false;
     if (foresight.mayFavourReplacing && this.steps.some(({ type }) => type !== top && !(type instanceof Y.Array && type.parent === top && top instanceof Y.Map))) return true;
-    return this.steps.some(({ type, key, actions }) => actions.some((action) => foresight.forbids(type, key, action)));
+    const denied = this.steps.flatMap(({ type, key, actions }) => actions.filter((action) => foresight.forbids(type, key, action)).map((action) => ({ type, key, action })));
+    return denied.length > 0 && denied.every(({ type, key, action }) => foresight.mayReplace(type as Y.AbstractType<unknown>, key, action));
   }
 
   /** Whether the steps only overwrite values, and nothing observes the types between them and `top`. */

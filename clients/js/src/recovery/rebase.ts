@@ -16,6 +16,7 @@ import type { Crossing, IdMap } from "./id_map.js";
 import { Made, Reapplier } from "./reapply.js";
 import type { Context, Reapplied } from "./reapply.js";
 import { keptAgainst } from "./unnoticed.js";
+import { UnseenParts } from "./unseen_parts.js";
 import type { Write } from "./writes.js";
 
 /** The hub's state, as the hub has sent it or the storage has kept it. */
@@ -34,6 +35,8 @@ export interface Origin {
   maps: Map<string, IdMap>;
   /** Content that the old document began with, and that the hub's object has under other IDs. */
   initial?: Y.Doc;
+  /** The hub's state in the old document's view, if that is another partial one. */
+  former?: readonly Uint8Array[] | undefined;
   /** Describes the writes that have no place in the hub's state. */
   whyLost: SynclineError;
 }
@@ -109,6 +112,7 @@ class Run {
   private seen = 0;
   /** Each denial by the hub costs an attempt, so after the first one the client applies the rules itself. */
   private foresees = false;
+  private readonly unseen: UnseenParts | undefined;
 
   constructor(
     private readonly before: Y.Doc,
@@ -126,6 +130,7 @@ class Run {
       arrived: items.flatMap(({ arrived }) => arrived ?? []),
     };
     this.context = { doc, queue, made: new Made(), views: { before: viewOfDocument(before), now: viewOfDocument(doc) }, rules: hub.rules, url: hub.url };
+    this.unseen = origin.former && items.length > 0 ? new UnseenParts(origin.former, items) : undefined;
     if (origin.initial) mergeContent(origin.initial.getMap("data"), doc.getMap("data"), this.reapplier().ids.give);
   }
 
@@ -218,7 +223,8 @@ class Run {
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
     if (!outcomes.has(item)) {
-      const isOutdated = reapplier.hasOutdatedMove(item);
+      const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
+      const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
       const rejection = isOutdated ? { error: this.whyOutdated(), paths: [] } : this.foresees && !item.members && reapplier.foresee(item);
       const edits = (item.members || (rejection && !(isOutdated && item.unapplied)) || (item.wholes?.length && reapplier.lacksPlace(item))) && divide(item, this.before);
       if (edits) {
@@ -226,6 +232,7 @@ class Run {
         for (const edit of edits.reverse()) this.rest.push(edit);
         return this.next();
       }
+      if (dropsParts) this.unseen!.noteRejected(item);
       if (rejection) outcomes.set(item, { kind: "rejected", ...rejection, partly: false });
     }
     const outcome = outcomes.get(item);
@@ -241,7 +248,7 @@ class Run {
   private whyOutdated(): SynclineError {
     const { views, url } = this.context;
     if (views.before === views.now) return movedMeanwhile("a move was", url);
-    return new SynclineError(403, "hidden", `a move was undone because the list element in ${url} has parts that its author did not see`);
+    return new SynclineError(403, "hidden", `an edit was undone because the value that it moves or replaces in ${url} has parts that its author did not see`);
   }
 
   private add(step: Step): Step {

@@ -66,6 +66,8 @@ export class Recovery {
   /** The rebuild waits until the hub has answered the edits up to this number. */
   private awaited = -1;
   private attempt: Attempt | null = null;
+  /** The confirmed state before the view changed, until the rebuild ends. */
+  private former: Uint8Array[] | null = null;
   private outcomes = new Map<Queued, Outcome>();
   /** The step that was last sent for each edit. */
   private readonly sent = new Map<Queued, Step>();
@@ -119,13 +121,15 @@ export class Recovery {
     const { position, complete } = message;
     const origin = this.originOf(copy, message);
     const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
+    const view = viewOfDocument(copy.doc);
+    if (view !== "" && view !== viewOf(clocks) && !origin.initial) origin.former = this.former ??= confirmed.updates;
     if (complete) confirmed.extend(missing, position);
     else confirmed.reset(missing, position);
     const hub = { incarnation: position.incarnation, updates: confirmed.updates, clocks: complete ? clocks : undefined };
     this.active = true;
     const result = complete && confirmed.hasLostDeletions() ? null : this.attemptOn(copy.doc, hub, viewOf(clocks), origin);
     // The next attempt may get another view, which cannot continue this one.
-    if (!result || viewOf(clocks) !== viewOfDocument(copy.doc)) confirmed.drop();
+    if (!result || viewOf(clocks) !== view) confirmed.drop();
     return result;
   }
 
@@ -180,7 +184,7 @@ export class Recovery {
     this.active = this.hidesEdits = false;
     this.cause = "refused";
     this.awaited = -1;
-    this.attempt = null;
+    this.attempt = this.former = null;
     this.outcomes.clear();
     this.sent.clear();
     return cause;

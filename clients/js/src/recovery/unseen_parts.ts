@@ -1,0 +1,42 @@
+// Finds the queued edits that would cost a plain value the parts which an earlier view had stripped.
+// Such a value has one ID in all views, so only its content shows what its writer lacked.
+import { equalityDeep } from "lib0/function";
+import * as Y from "yjs";
+import type { Queued } from "../queue/queue.js";
+import { deletionsFrom, idsOf, inside, itemAt, unitsIn } from "../updates.js";
+import type { Units } from "../updates.js";
+
+/** The plain value with this ID, in a list of one. The list is empty if `doc` has none there. */
+function plainAt(doc: Y.Doc, id: Y.ID | null): unknown[] {
+  const item = id && itemAt(doc, id);
+  return item?.content instanceof Y.ContentAny ? [item.content.arr[id!.clock - item.id.clock]] : [];
+}
+
+export class UnseenParts {
+  /** The old view's state with the queue, and with all that those have deleted. */
+  private readonly seen = new Y.Doc({ gc: false });
+  private readonly rejected: Units[] = [];
+
+  /** `former`: the hub's state in the old view, as far as it is known. */
+  constructor(former: readonly Uint8Array[], queue: readonly Queued[]) {
+    this.seen.transact(() => [...former, ...queue.map(({ update }) => update)].forEach((update) => Y.applyUpdate(this.seen, update)));
+  }
+
+  /** Whether `edit` replaces or removes a plain value that is different in `doc`, or one that such an edit has written. */
+  areDroppedBy(edit: Queued, doc: Y.Doc, newId: (old: Y.ID) => Y.ID | null): boolean {
+    const deleted = unitsIn(Y.decodeUpdate(edit.update).ds);
+    const differs = ({ client, clock, len }: Units): boolean => {
+      for (let at = clock; at < clock + len; ++at) {
+        const old = Y.createID(client, at);
+        const [before, [now]] = [plainAt(this.seen, old), plainAt(doc, newId(old))];
+        if (before.length > 0 ? now !== undefined && !equalityDeep(before[0], now) : typeof now === "object" && now !== null) return true;
+      }
+      return false;
+    };
+    return deleted.some(differs) || inside(deleted, deletionsFrom(this.rejected)).length > 0;
+  }
+
+  noteRejected({ update }: Queued): void {
+    for (const { client, from, to } of idsOf(update)) this.rejected.push({ client, clock: from, len: to - from });
+  }
+}
