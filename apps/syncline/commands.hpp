@@ -307,6 +307,8 @@ struct PolicyCheck {
   std::string config;
   std::string schema;
   std::string at;
+  std::string data;
+  std::string value;
   bool invited = false;
   bool exists = false;
   bool json = false;

@@ -5,6 +5,7 @@
 
 #include "access/check.hpp"
 #include "commands.hpp"
+#include "content/stored_kind.hpp"
 #include "encoding/json.hpp"
 #include "forms.hpp"
 #include "server/configuration.hpp"
@@ -67,6 +68,22 @@ access::Place place_of(const PolicyCheck& arguments) {
   return place;
 }
 
+/// Null without --data.
+std::unique_ptr<crdt::Doc> document_of(const std::string& data) {
+  if (data.empty()) return nullptr;
+  const Value json = json_of("--data", data);
+  if (!json.is_object()) throw Usage{"invalid --data: expected a JSON object"};
+  auto doc = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 1});
+  content::fill_map(crdt::Map(*doc->root("data", crdt::TypeKind::kMap).value()), json).or_throw();
+  return doc;
+}
+
+access::Target target_of(const PolicyCheck& arguments, const crdt::Doc* doc) {
+  access::Place place = place_of(arguments);
+  if (doc == nullptr || place.root != "data") return {std::move(place), arguments.exists};
+  return access::Target::find(*doc, place.root, arguments.path).take_or_throw();
+}
+
 /// Of every group and role that the rules name, whether the identity is in it: a decision may
 /// depend on that without saying so.
 void tell_memberships(const access::Rules& rules, const access::Subject& subject,
@@ -90,7 +107,11 @@ bool asks_schema(const access::Rules& rules) {
 }  // namespace
 
 int run(const PolicyCheck& arguments) {
-  const access::Target target{.place = place_of(arguments), .exists = arguments.exists};
+  const std::unique_ptr<crdt::Doc> doc = document_of(arguments.data);
+  const access::Target target = target_of(arguments, doc.get());
+  const access::CheckedData data{
+      doc.get(), arguments.value.empty() ? access::Stored()
+                                         : access::Stored(json_of("--value", arguments.value))};
   access::Warnings of_config;
   const access::Policy policy =
       must_mean([&] { return server::read_configuration(arguments.config, of_config).policy; });
@@ -117,8 +138,11 @@ int run(const PolicyCheck& arguments) {
 
   const access::NamedActions asked = must_mean(
       [&] { return access::NamedActions::parse(arguments.action, "--action").take_or_throw(); });
-  const auto [decision, rules_below, hides_below] =
-      access::check(rules, subject, now, asked, target, OneCreator(arguments.creator));
+  const auto [decision, rules_below, hides_below, readings] =
+      access::check(rules, subject, now, asked, target, OneCreator(arguments.creator), data);
+  for (const auto& reading : readings) tell(access::explain(reading));
+  if (!readings.empty() && arguments.data.empty() && arguments.value.empty())
+    tell("give the object's data with --data, and an added value with --value");
   if (rules_below)
     tell("some rules apply below " + (arguments.path.empty() ? "the root" : arguments.path) +
          ": removing or replacing it also needs permission to remove the values below it");

@@ -139,6 +139,9 @@ void add_policy(CommandLine& line) {
   sub.add_option("--schema", to.schema, "$id of the object's schema [none]")->type_name("ID");
   sub.add_option("--at", to.at, "Time of the action in UTC, such as 2026-11-23T06:00Z [now]")
       ->type_name("TIME");
+  sub.add_option("--data", to.data, "The object's data, which at: reads; - is standard input")
+      ->type_name("JSON");
+  sub.add_option("--value", to.value, "The value that is added at the path")->type_name("JSON");
   sub.add_flag("--exists", to.exists, "Treat the path as already having a value");
   add_json(sub, to.json);
 }

@@ -10,6 +10,7 @@ import type { Description, Panel, PanelContext } from "./panel";
 type List = string | string[];
 
 interface RuleSet {
+  version?: number;
   combine: string;
   rules: {
     name: string;
@@ -33,7 +34,7 @@ interface Check {
   exists: boolean;
   creator: string | null;
   rules_below: boolean;
-  decisions: { action: string; allow: boolean; rule: string; message: string }[];
+  decisions: { action: string; allow: boolean; rule: string; message: string; data?: string[] }[];
 }
 
 const COMBINE: Record<string, string> = {
@@ -49,7 +50,7 @@ const effect = (allow: boolean): HTMLElement =>
   h("span", { class: allow ? "effect allow" : "effect deny" }, allow ? "allow" : "deny");
 const code = (text: string): HTMLElement => h("code", {}, text);
 
-function rulesTable({ combine, rules }: RuleSet): HTMLElement {
+function rulesTable({ version, combine, rules }: RuleSet): HTMLElement {
   const rows = rules.map((rule) => [
     rule.name + (rule.priority ? ` (priority ${rule.priority})` : ""),
     effect(rule.effect === "allow"),
@@ -62,6 +63,7 @@ function rulesTable({ combine, rules }: RuleSet): HTMLElement {
     "div",
     {},
     h("p", { class: "soft" }, `${COMBINE[combine]} An action that no rule allows is denied.`),
+    version === 2 && h("p", { class: "soft" }, "Version 2: the rules also apply to the members of added values."),
     table("Rules", ["Rule", "Effect", "Actions", "Who", "Where", "When"], rows),
   );
 }
@@ -87,10 +89,10 @@ function checkResult(check: Check, withTokens: boolean): HTMLElement {
     check.creator && `${node} was created by ${identityName(check.creator)}.`,
     check.rules_below && `Replacing or removing ${node} must also pass the rules for the values below it.`,
   ];
-  const rows = check.decisions.map(({ action, allow, rule, message }) => [
+  const rows = check.decisions.map(({ action, allow, rule, message, data = [] }) => [
     h("span", {}, action, WRITES.includes(action) && h("span", { class: "soft" }, ` at ${node}`)),
     effect(allow),
-    h("span", { title: message }, reason(rule, check)),
+    h("span", { title: message }, reason(rule, check), ...data.map((line) => h("div", { class: "soft" }, line))),
   ]);
   return h(
     "div",
@@ -105,6 +107,7 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
   const who = textInput(start.who, hub.syncer.identity);
   const root = textInput(start.root, "data");
   const path = textInput(start.path, "/title");
+  const value = textInput("", "JSON, for add");
   const grant = h(
     "select",
     {},
@@ -127,9 +130,9 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
       roles: names(roles),
     };
     try {
-      result.replaceChildren(
-        checkResult(await hub.json<Check>(about.url, "check", { method: "POST", body, signal }), hub.hasToken),
-      );
+      const added = value.value.trim() ? { value: JSON.parse(value.value) as unknown } : {};
+      const request = { method: "POST", body: { ...body, ...added }, signal };
+      result.replaceChildren(checkResult(await hub.json<Check>(about.url, "check", request), hub.hasToken));
     } catch (error) {
       result.replaceChildren(h("p", { class: "problem", role: "alert" }, messageOf(error)));
     }
@@ -159,6 +162,7 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
     field("Identity", who),
     field("Root", root),
     field("Path", path),
+    field("Value", value),
     h("button", { class: "primary" }, "Check"),
   );
   return h(

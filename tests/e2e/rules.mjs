@@ -1,0 +1,80 @@
+// Write rules on a real hub: the JavaScript client, the check route and `policy check`.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import test from "node:test";
+import { startHub, syncer, temporaryDirectory, unique, within } from "./support.mjs";
+
+const id = (name) => `hyperty://example.org/${name}`;
+const hub = await startHub();
+const [owner, bob] = ["owner", "bob"].map((name) => syncer(hub, name));
+test.after(async () => {
+  await Promise.all([owner.close(), bob.close()]);
+  await hub.stop();
+});
+
+const rules = (version, ...own) => ({
+  version,
+  combine: "first-applicable",
+  rules: [{ effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "owner" }, ...own, { effect: "allow", actions: ["read", "subscribe", "write"], who: "*" }],
+});
+const deny = (path, actions = "write") => ({ effect: "deny", actions, who: "*", path });
+
+/** Returns how Bob's `edit` ends, and what the hub then has. */
+async function attempt(initial, access, edit) {
+  const { url } = await owner.create(unique(), initial, { access });
+  const his = await bob.subscribe(url);
+  his.on("refused", () => {});
+  try {
+    edit(his.value);
+  } catch (error) {
+    assert.equal(error.code, 403);
+    return ["thrown", await owner.read(url)];
+  }
+  await within(his.flush().catch(() => {}), "the flush");
+  return [his.rejected.length > 0 ? "rejected" : "accepted", await owner.read(url)];
+}
+
+test("a forbidden edit does not become a replacement", async () => {
+  const initial = { map: { a: { sum: 1 } }, list: [{ id: 1, sum: 1 }] };
+  for (const version of [1, 2]) {
+    const access = rules(version, deny("/*/*/approved"));
+    assert.deepEqual(await attempt(initial, access, ({ map }) => (map.a = { sum: 1, approved: true })), ["thrown", initial]);
+    assert.deepEqual(await attempt(initial, access, ({ list }) => (list[0] = { id: 1, sum: 1, approved: true })), ["thrown", initial]);
+    assert.deepEqual(await attempt(initial, rules(version, deny("/list/*", "change")), ({ list }) => (list[0] = { id: 1, sum: 2 })), ["thrown", initial]);
+    assert.deepEqual(await attempt(initial, rules(version, deny("/list/*", "add")), (value) => (value.list = [...initial.list, { id: 2 }])), ["thrown", initial]);
+  }
+});
+
+test("a rule looks inside a plain value", async () => {
+  const record = { sum: 1, approved: false };
+  const initial = { list: [{ $type: "value", value: record }] };
+  const access = rules(1, deny("/list/*/approved"));
+  assert.deepEqual(await attempt(initial, access, ({ list }) => (list[0].approved = true)), ["rejected", { list: [record] }]);
+  assert.deepEqual(await attempt(initial, access, ({ list }) => (list[0].sum = 2)), ["accepted", { list: [{ sum: 2, approved: false }] }]);
+});
+
+test("only version 2 judges the members of a new record", async () => {
+  const file = ({ list }) => list.push({ approved: true });
+  assert.deepEqual(await attempt({ list: [] }, rules(1, deny("/list/*/approved")), file), ["accepted", { list: [{ approved: true }] }]);
+  assert.deepEqual(await attempt({ list: [] }, rules(2, deny("/list/*/approved")), file), ["rejected", { list: [] }]);
+});
+
+const CHAT = rules(2, { effect: "allow", actions: "add", who: "at:/list/*/author", path: "/list/*" }, deny("/list"));
+
+test("the check route and the command say what at: has read", async () => {
+  const { url } = await owner.create(unique(), { list: [] }, { access: CHAT });
+  const file = join(temporaryDirectory(), "chat.json");
+  writeFileSync(file, JSON.stringify(CHAT));
+  for (const author of ["bob", "mia"]) {
+    const [value, allow, line] = [{ author: id(author) }, author === "bob", `rule 2 reads at:/list/*/author and finds "${id(author)}"`];
+    const body = JSON.stringify({ action: "add", path: "/list/-", value });
+    const response = await fetch(`http://127.0.0.1:${hub.port}/api/v1/objects/${encodeURIComponent(url)}/check?identity=${id("bob")}`, { method: "POST", body });
+    const [decision] = (await response.json()).decisions;
+    assert.deepEqual([decision.allow, decision.data], [allow, [line]]);
+    const options = ["--identity", id("bob"), "--object", url, "--action", "add", "--path", "/list/-", "--data", '{"list": []}', "--value", JSON.stringify(value)];
+    const { status, stderr } = spawnSync(process.argv[2], ["policy", "check", file, ...options], { encoding: "utf8" });
+    assert.deepEqual([status === 0, stderr.includes(line)], [allow, true], stderr);
+  }
+});
