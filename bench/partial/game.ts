@@ -37,17 +37,18 @@ export class Game {
     return new Game(players);
   }
 
-  /** Each of `turns` turns changes the table, or the hand of the player whose turn it is. */
-  async play(turns: number, place: "table" | "hand"): Promise<void> {
+  /** Each of `turns` turns changes the table, the hand of the player whose turn it is, or both. */
+  async play(turns: number, place: "table" | "hand" | "table and a hand"): Promise<void> {
     for (const last = this.turn + turns; this.turn < last; ) {
       const seat = ++this.turn % this.players.length;
       const player = this.players[seat];
       const others = this.players.filter((other) => other !== player);
-      // A hidden change arrives too, as a struct without content.
-      const arrivals = others.map(({ doc }) => new Promise((resolve) => doc.once("update", resolve)));
-      (place === "table" ? player.value.table : player.value.hands[identityOf(String(seat))]).top = this.turn;
+      const viewers = others.filter(({ value }) => place !== "hand" || identityOf(String(seat)) in value.hands);
+      const arrivals = viewers.map(({ doc }) => new Promise((resolve) => doc.once("update", resolve)));
+      if (place !== "hand") player.value.table.top = this.turn;
+      if (place !== "table") player.value.hands[identityOf(String(seat))].top = this.turn;
       await Promise.all([player.flush(), ...arrivals]);
     }
-    if (place === "table") for (const { value } of this.players) assert.equal(value.table.top, this.turn);
+    if (place !== "hand") for (const { value } of this.players) assert.equal(value.table.top, this.turn);
   }
 }

@@ -55,6 +55,12 @@ export class Hub {
     return client;
   }
 
+  async rest(name: string, method: string, path: string, body?: unknown): Promise<void> {
+    const response = await fetch(`${this.url.replace("ws", "http")}/api/v1/objects${path}?identity=${identityOf(name)}`, { method, body: JSON.stringify(body) });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
+  }
+
   /** The CPU time of all its threads, with the kernel's share. */
   cpuMicroseconds(): number {
     const tasks = `/proc/${this.process.pid}/task`;

@@ -6,8 +6,8 @@ import { parseArgs } from "node:util";
 import { Game } from "./game.js";
 import { Hub } from "./hub.js";
 
-const PLAYERS = 100;
-const TURNS = 300;
+const PLAYERS = 500;
+const TURNS = 100;
 const ROOMS = 100;
 const THINGS_PER_ROOM = 1000;
 
@@ -27,7 +27,7 @@ const median = (values: number[]): number => [...values].sort((a, b) => a - b)[v
 
 async function measureTurns(hub: Hub): Promise<void> {
   const games = [await Game.deal(hub, PLAYERS, "hidden"), await Game.deal(hub, PLAYERS, "open")];
-  for (const place of ["table", "hand"] as const) {
+  for (const place of ["table", "table and a hand", "hand"] as const) {
     const costs: number[][] = [[], []];
     for (let round = 0; round <= Number(given.rounds); round++) {
       for (const [index, game] of games.entries()) {
@@ -39,8 +39,61 @@ async function measureTurns(hub: Hub): Promise<void> {
     }
     const [hidden, open] = costs.map(median);
     const result = `${(hidden / open).toFixed(2)}×: ${hidden.toFixed(0)} µs with hidden hands, ${open.toFixed(0)} µs without`;
-    report(`a change to a ${place}, ${PLAYERS} players`, result, place === "table" ? "at most 2×" : "", hidden <= 2 * open);
+    report(`a change to a ${place}, ${PLAYERS} players`, result, "at most 2×", hidden <= 2 * open);
   }
+}
+
+/** Returns the median CPU time of the hub for each of `jobs`, which alternate. */
+async function costsOf(hub: Hub, repeats: number, jobs: ((n: number) => Promise<unknown>)[]): Promise<number[]> {
+  const costs = jobs.map((): number[] => []);
+  for (let round = 0, n = 0; round <= Number(given.rounds); round++) {
+    for (const [index, job] of jobs.entries()) {
+      const before = hub.cpuMicroseconds();
+      for (let done = 0; done < repeats; done++) await job(++n);
+      if (round > 0) costs[index].push((hub.cpuMicroseconds() - before) / repeats);
+    }
+  }
+  return costs.map(median);
+}
+
+const roomsOf = (count: number): Record<string, object[]> =>
+  Object.fromEntries(Array.from({ length: count }, (_, room) => [`r${room}`, Array.from({ length: 100 }, (_, id) => ({ id, x: 0, name: `thing ${id} in room ${room}` }))]));
+
+async function measureRequests(hub: Hub): Promise<void> {
+  const rules = [
+    { effect: "allow", actions: ["read", "subscribe", "write", "administer"], who: "*" },
+    { effect: "deny", actions: "write", who: identityOf("member"), path: "/rooms/*/*/name" },
+    { effect: "deny", actions: ["read", "write"], who: identityOf("guest"), path: "/rooms/*/*/name" },
+  ];
+  await hub.rest("owner", "POST", "", { url: "large", data: { rooms: roomsOf(400) }, access: { version: 2, rules } });
+  const writers = ["owner", "member", "guest"].map((name) => (n: number) => hub.rest(name, "PUT", `/large/data/rooms/r${n % 400}/${n % 100}/x`, n));
+  const [owner, ...others] = await costsOf(hub, 200, writers);
+  for (const [index, cost] of others.entries()) {
+    const job = `a small REST write among 40,000 records, with a ${index === 0 ? "denied" : "hidden"} member`;
+    report(job, `${(cost / owner).toFixed(2)}× the owner's ${owner.toFixed(0)} µs`, "at most 2×", cost <= 2 * owner);
+  }
+}
+
+async function measureSteps(hub: Hub): Promise<void> {
+  const player = hub.connect("player");
+  for (const count of [50, 500]) await hub.rest("owner", "POST", "", { url: `world${count}`, data: { rooms: roomsOf(count) }, access: "open" });
+  const [small, large] = await costsOf(hub, 40, [50, 500].map((count) => (n) => player.subscribe(`world${count}`, { only: [`/rooms/r${n % 50}`] })));
+  report("subscribing to one of 500 rooms", `${(large / small).toFixed(2)}× the ${small.toFixed(0)} µs for one of 50`, "at most 2×", large <= 2 * small);
+}
+
+async function measureUnselected(hub: Hub): Promise<void> {
+  type World = Record<"kitchen" | "cellar", { x: number }>;
+  const bytesFor = async (url: string, only: string[] | null): Promise<number> => {
+    await hub.rest("owner", "POST", "", { url, data: { kitchen: { x: 0 }, cellar: { x: 0 } } });
+    const { value, doc } = await hub.connect("reader").subscribe<World>(url, { only });
+    const before = hub.received;
+    for (let x = 1; x <= 1000; x++) await hub.rest("owner", "PUT", `/${url}/data/cellar/x`, x);
+    await hub.rest("owner", "PUT", `/${url}/data/kitchen/x`, 1);
+    while (value.kitchen.x !== 1) await new Promise((resolve) => doc.once("update", resolve));
+    return hub.received - before;
+  };
+  const share = (await bytesFor("part", ["/kitchen"])) / (await bytesFor("whole", null));
+  report("1,000 changes outside a selection", `${share.toFixed(3)}× the bytes of a whole subscription`, "at most 0.5×", share <= 0.5);
 }
 
 async function measureDownload(hub: Hub): Promise<void> {
@@ -76,11 +129,10 @@ async function instructionsPerTurn(syncline: string): Promise<number> {
     const log = await Hub.run(command, async (hub) => (await Game.deal(hub, 10, "open")).play(turns, "table"));
     return Number(/I\s+refs:\s+([\d,]+)/.exec(log)![1].replaceAll(",", ""));
   };
-  return ((await count(11 * TURNS)) - (await count(TURNS))) / (10 * TURNS);
+  return ((await count(3300)) - (await count(300))) / 3000;
 }
 
-await Hub.run([given.syncline], measureTurns);
-await Hub.run([given.syncline], measureDownload);
+for (const measure of [measureTurns, measureRequests, measureSteps, measureUnselected, measureDownload]) await Hub.run([given.syncline], measure);
 if (given.baseline) {
   const [now, before] = [await instructionsPerTurn(given.syncline), await instructionsPerTurn(given.baseline)];
   const percent = 100 * (now / before - 1);
