@@ -354,6 +354,7 @@ paths:
                 action: {type: string, description: Each action by default}
                 root: {type: string, default: data}
                 path: {type: string, description: The JSON pointer of a write}
+                value: {description: The value that is added there}
                 grant: {type: string, enum: [reader, writer, owner, admin]}
                 groups: {type: array, items: {type: string}}
                 roles: {type: array, items: {type: string}}
@@ -768,6 +769,7 @@ components:
               allow: {type: boolean}
               rule: {type: string}
               message: {type: string}
+              data: {type: array, items: {type: string}}
         identity: {$ref: "#/components/schemas/Identity"}
         grant: {type: string}
         owner: {type: boolean}
