@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "access/effects.hpp"
 #include "access/sight.hpp"
 #include "access/standing.hpp"
 #include "crdt/inspect.hpp"
@@ -82,6 +83,7 @@ class WriteCheck {
       result_.rules_below = exists && action != Action::kAdd && way.looks_below();
       if (is_allowed_) result_.readings = verdict_.readings(way);
       ask(way, action);
+      ask_below(way, action);
     }
     return std::move(result_);
   }
@@ -94,20 +96,29 @@ class WriteCheck {
     is_allowed_ = ruling.allow;
   }
 
-  PathVerdict::Way way_to(const Target& target, Action action) const {
+  /// Asks about the parts of the added or removed value, as far as that is known.
+  void ask_below(const PathVerdict::Way& way, Action action) {
+    if (!is_allowed_ || action == Action::kChange || way.depth() == 0) return;
+    Effects effects(verdict_, authors_, true);
+    const Effects::Answer denial =
+        action == Action::kAdd ? effects.add(way, data_.added) : effects.remove(way, value_);
+    if (denial) result_.decision = {is_allowed_ = false, verdict_.name_of(denial->ruling)};
+  }
+
+  /// Also sets `value_`.
+  PathVerdict::Way way_to(const Target& target, Action action) {
     PathVerdict::Way way = verdict_.way_into(target.place.root, data_.doc);
     std::size_t left = target.place.steps.size() + target.inside.size();
-    Stored value;
     const auto go = [&](const Step& step) {
-      verdict_.go(way, step, --left == 0 && action == Action::kAdd ? data_.added : value);
+      verdict_.go(way, step, --left == 0 && action == Action::kAdd ? data_.added : value_);
     };
     for (const Step& step : target.place.steps) {
-      value = step.item && data_.doc != nullptr ? Stored::at(*data_.doc, *step.item) : Stored();
+      value_ = step.item && data_.doc != nullptr ? Stored::at(*data_.doc, *step.item) : Stored();
       go(step);
     }
     if (!target.inside.empty() && target.place.steps.back().element) way.enter(Action::kRemove);
     for (const Step& step : target.inside) {
-      value = part_of(value, step.key);
+      value_ = part_of(value_, step.key);
       go(step);
     }
     return way;
@@ -116,6 +127,8 @@ class WriteCheck {
   const PathVerdict& verdict_;
   const Authors& authors_;
   const CheckedData& data_;
+  /// What is stored at the target.
+  Stored value_;
   Check result_;
   bool is_allowed_ = true;
 };

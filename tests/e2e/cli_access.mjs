@@ -145,7 +145,7 @@ test("policy check says what else a decision depends on: the object's schema, an
   const below = file("below.json", { rules: [{ effect: "allow", actions: "write", who: "*", path: "/a" }, { effect: "deny", actions: "write", who: "*", path: "/a/b" }] });
   const write = ["policy", "check", below, ...as("eve"), "--action", "write", "--object", "comm://a/b", "--path"];
   assert.match((await run([...write, "/a", "--exists"])).stderr, /rules apply below \/a: removing or replacing it/);
-  assert.doesNotMatch((await run([...write, "/a/c", "--exists"])).stderr, /below/);
+  assert.doesNotMatch((await run([...write, "/a/c", "--exists"])).stderr, /rules apply below/);
 });
 
 test("a hub's configuration says who is in which group, for the rules of its objects", async () => {

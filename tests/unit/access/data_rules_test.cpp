@@ -88,6 +88,20 @@ TEST(DataRules, AnEditCannotGrantItselfARight) {
                    .decision.allow);
 }
 
+TEST(DataRules, ACheckCoversTheMembersOfAnAddedValue) {
+  const Rules set = rules(R"({"version": 2, "rules": [
+      {"effect": "allow", "actions": "write", "who": "*"},
+      {"name": "managers", "effect": "deny", "actions": "write", "who": "*", "path": "/*/ok"}]})");
+  const auto decide_on = [&](const char* key) {
+    return check(set, subject(kBob), {}, {{Action::kAdd}}, {{"data", {{.key = "taxi"}}}},
+                 Authorship(), {nullptr, Stored(Value::object({{key, 1}}))})
+        .decision;
+  };
+  EXPECT_TRUE(decide_on("sum").allow);
+  EXPECT_FALSE(decide_on("ok").allow);
+  EXPECT_EQ(decide_on("ok").rule, "managers");
+}
+
 TEST(DataRules, ASubdocumentKeepsTheirDenialsAndDropsTheRest) {
   EXPECT_TRUE(rule_with(R"("who": "at:/mods")")->for_subdocuments().rules().empty());
   const Rules denying = rule_with(R"("who": "at:/muted", "effect": "deny")")->for_subdocuments();
