@@ -291,3 +291,25 @@ test("an edit from before a grant or a wider selection keeps the members of a pl
     }
   }
 });
+
+test("an edit of a plain value that both views show whole outlasts the change", async () => {
+  const initial = { note: { $type: "value", value: { title: "Draft" } }, pay: 1 };
+  const result = await afterOffline({ initial, access: rules(hide("/pay")), edit: ({ note }) => (note.title = "Final"), meanwhile: (url) => dealer.setAccess(url, "open") });
+  assert.deepEqual(result, { stored: { note: { title: "Final" }, pay: 1 }, rejected: [] });
+});
+
+test("a creator can edit the record that a revert has restored", async () => {
+  const access = rules({ effect: "allow", actions: ["read", "write"], who: "creator", path: "/tickets/*" }, hide("/tickets/*", ["read", "write"]));
+  const { url } = await dealer.create(unique(), { tickets: {} }, { access });
+  const bob = await session("bob");
+  const his = await bob.subscribe(url);
+  his.value.tickets.one = { text: "no sound" };
+  await his.flush();
+  await dealer.edit(url, [{ op: "delete", pointer: "/tickets/one" }]);
+  await holds(his, () => !his.value.tickets.one, "the removal");
+  await dealer.revert(url, 2);
+  await holds(his, () => his.value.tickets.one, "the revert");
+  his.value.tickets.one.text = "solved";
+  await his.flush();
+  assert.deepEqual(await dealer.read(url), { tickets: { one: { text: "solved" } } });
+});

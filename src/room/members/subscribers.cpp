@@ -18,10 +18,14 @@ bool is_blank(std::span<const TailEntry> batch, const Member& member) {
 
 /// Makes one part of each run of blank ones, which name no author and have only GC structs.
 std::vector<bus::Part> with_blanks_joined(std::vector<bus::Part> parts) {
-  const auto has_author = [](const bus::Part& part) { return !part.by.empty(); };
+  const auto says_something = [](const bus::Part& part) {
+    bool has_items = false;
+    const auto note = [&](const crdt::StructView& one) { has_items = has_items || one.is_item(); };
+    return !part.by.empty() || !crdt::each_struct(*part.update, note).ok() || has_items;
+  };
   std::vector<bus::Part> joined;
   for (auto part = parts.begin(); part != parts.end();) {
-    const auto end = std::find_if(part, parts.end(), has_author);
+    const auto end = std::find_if(part, parts.end(), says_something);
     if (end - part < 2) {
       joined.push_back(std::move(*part++));
       continue;

@@ -56,6 +56,9 @@ class Tail {
   /// REQUIRES: a number after the last one.
   void push(TailEntry entry);
 
+  /// REQUIRES: !empty().
+  void forget_last_author() { entries_.back().by.clear(); }
+
   /// Whether this log gave the number out, and everything after it, up to the newest, is here.
   bool covers(std::uint64_t seq) const;
   /// The number before the oldest entry.

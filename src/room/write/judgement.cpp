@@ -276,7 +276,10 @@ class Partition {
       if (paths_.size() < kRefusedPaths) paths_.push_back(path_of(doc, node));
       if (!rule_.empty()) continue;
       rule_ = verdict.name_of(found[i]->ruling);
-      const std::string path = path_of(found[i]->place, access::place_of(doc, node).steps.size());
+      // The writer knows the keys that it adds.
+      const bool adds = found[i]->action == access::Action::kAdd;
+      const std::string path = path_of(
+          found[i]->place, (adds ? found[i]->place : access::place_of(doc, node)).steps.size());
       message_ = access::explain({false, rule_}, head_.subject(writer_.identity, writer_.token),
                                  access::name(found[i]->action),
                                  (path.empty() ? "the root" : path) + " of " + head_.url);
@@ -437,7 +440,10 @@ Judgement taken_with_moves(crdt::Update update, const crdt::Doc& doc, const Head
       taken(std::move(update), doc, head, authors, writer, std::move(held), adds, declared);
   // A hidden member is no change that the mover could have waited for, so that rejection comes
   // first.
-  if (is_outdated && (!out.refusal || out.refusal->reason != "hidden"))
+  const bool may_be_hidden =
+      out.refusal && (out.refusal->reason == "hidden" ||
+                      (writer.sight != nullptr && out.refusal->reason == "denied"));
+  if (is_outdated && !may_be_hidden)
     return refused(Code::kConflict, bus::kMovedMeanwhile,
                    "another client has moved, changed or removed a list element of " + head.url +
                        " that this edit moves",

@@ -101,9 +101,10 @@ Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, co
     if (current.client == client) restored.push_back({old, current});
     return true;
   });
-  return Write{
-      .judgement = {.update = std::move(update),
-                    .credits = std::make_unique<Credits>(restored, authors, writer.identity)}};
+  auto credits = std::make_unique<Credits>(restored, authors, writer.identity);
+  const bool hides_author = !credits->empty() && asks_creators(state.head.rules);
+  return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
+               .hides_author = hides_author};
 }
 
 }  // namespace syncline::room

@@ -22,6 +22,9 @@ struct Write {
   /// The first state of an object, which passed the size limit and the schema before its room was
   /// made.
   bool is_first = false;
+  /// Subscribers are not told its author, since their access check would take that for the creator
+  /// of what it restores.
+  bool hides_author = false;
   /// New units that arrived without content. Other copies may still have it, and must delete it.
   crdt::IdSet collected = {};
 

@@ -175,6 +175,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
       on_subdocuments_(write.subdocuments, {author.identity, author.token});
     if (judgement.credits && !judgement.credits->empty()) log.add_credits(*judgement.credits);
     log_update(std::move(write.relay), author.identity, author.member, std::move(write.masked));
+    if (write.hides_author) room_.state.tail.forget_last_author();
     // Copies that have these units with content, including the author's, must delete them.
     crdt::IdSet& gone = write.collected;
     gone.add(judgement.refused);
