@@ -233,9 +233,7 @@ export class Replica {
 
   /** The hub would send another part of the object than the document has. */
   viewChanged(): void {
-    this.recovery.confirmed.drop();
-    // The new document may lack the places of the queued edits, so they are sent first.
-    this.recovery.begin({ wait: true, cause: "view_changed" });
+    this.recovery.viewChanged();
   }
 
   /** The connection is gone, and the channel with it. */

@@ -110,6 +110,14 @@ export class Recovery {
     this.attempt = null;
   }
 
+  /** Begins the rebuild for another part of the object. */
+  viewChanged(): void {
+    this.former ??= this.confirmed.updates;
+    this.confirmed.drop();
+    // The new document may lack the places of the queued edits, so they are sent first.
+    this.begin({ wait: true, cause: "view_changed" });
+  }
+
   /** Notes another client's update, which arrives during the rebuild. */
   received(update: Uint8Array): void {
     this.attempt?.hub.later.push(update);

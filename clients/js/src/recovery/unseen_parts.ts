@@ -3,8 +3,8 @@
 import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import type { Queued } from "../queue/queue.js";
-import { deletionsFrom, idsOf, inside, itemAt, unitsIn } from "../updates.js";
-import type { Units } from "../updates.js";
+import { deletionsFrom, idsOf, inside, itemAt, outside, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
 
 /** The plain value with this ID, in a list of one. The list is empty if `doc` has none there. */
 function plainAt(doc: Y.Doc, id: Y.ID | null): unknown[] {
@@ -12,14 +12,18 @@ function plainAt(doc: Y.Doc, id: Y.ID | null): unknown[] {
   return item?.content instanceof Y.ContentAny ? [item.content.arr[id!.clock - item.id.clock]] : [];
 }
 
+const unitsOf = ({ update }: Queued): Units[] => idsOf(update).map(({ client, from, to }) => ({ client, clock: from, len: to - from }));
+
 export class UnseenParts {
-  /** The old view's state with the queue, and with all that those have deleted. */
+  /** The hub's state in the old view, with the content of what was deleted. */
   private readonly seen = new Y.Doc({ gc: false });
+  private readonly own: Deletions;
   private readonly rejected: Units[] = [];
 
-  /** `former`: the hub's state in the old view, as far as it is known. */
+  /** `former`: the hub's state in the old view, as far as it is known. An unknown value counts as different. */
   constructor(former: readonly Uint8Array[], queue: readonly Queued[]) {
-    this.seen.transact(() => [...former, ...queue.map(({ update }) => update)].forEach((update) => Y.applyUpdate(this.seen, update)));
+    this.seen.transact(() => former.forEach((update) => Y.applyUpdate(this.seen, update)));
+    this.own = deletionsFrom(queue.flatMap(unitsOf));
   }
 
   /** Whether `edit` replaces or removes a plain value that is different in `doc`, or one that such an edit has written. */
@@ -33,10 +37,10 @@ export class UnseenParts {
       }
       return false;
     };
-    return deleted.some(differs) || inside(deleted, deletionsFrom(this.rejected)).length > 0;
+    return outside(deleted, this.own).some(differs) || inside(deleted, deletionsFrom(this.rejected)).length > 0;
   }
 
-  noteRejected({ update }: Queued): void {
-    for (const { client, from, to } of idsOf(update)) this.rejected.push({ client, clock: from, len: to - from });
+  noteRejected(edit: Queued): void {
+    this.rejected.push(...unitsOf(edit));
   }
 }
