@@ -230,7 +230,7 @@ export class ViewTree {
   transacted(transaction: Y.Transaction): void {
     if (transaction === this.own) return;
     if (this.reordering) this.settle();
-    this.refresh(transaction);
+    if (!transaction.local || !this.hasCaughtUp(transaction)) this.refresh(transaction);
     this.young.clear();
   }
 
@@ -245,7 +245,7 @@ export class ViewTree {
     const transactions = this.doc._transactionCleanups;
     if (transactions.length === 0) return;
     const open = this.doc._transaction;
-    if (open && open === this.caughtUp?.transaction && progressOf(open).changes === this.caughtUp.changes) return;
+    if (open && this.hasCaughtUp(open)) return;
     if (this.reordering) this.settle();
     for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
   }
@@ -335,6 +335,11 @@ export class ViewTree {
     const removed = [...deleted].flatMap(({ content }) => (content instanceof Y.ContentType ? (nodes.get(content.type) ?? []) : []));
     return !this.late && !given.some(insertsMoved) && !removed.some((node) => edits.isMoving(node));
   };
+
+  /** Whether nothing has happened in `transaction` since a write of this view. */
+  private hasCaughtUp(transaction: Y.Transaction): boolean {
+    return transaction === this.caughtUp?.transaction && progressOf(transaction).changes === this.caughtUp.changes;
+  }
 
   private following(plan: Plan, body: () => void): void {
     this.plan = plan;
