@@ -248,7 +248,7 @@ export class Ledger {
     const isCertain = (put) => !put.edit.mayBeLost && !put.edit.mayBeRejected;
     const wasRemoved = (entry) => isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
-    const undone = puts.find((entry) => isGone(entry, edit)) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
+    const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry, { edit })) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
     const describe = ({ token, place }) => `${present.has(token) ? "" : "no "}${token} at ${place}`;
     throw new Fault("half an edit", `${whose} has ${describe(done)}, but ${describe(undone)}`);
