@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { Game } from "./game.js";
-import { Hub } from "./hub.js";
+import { Hub, identityOf } from "./hub.js";
 
 const PLAYERS = 500;
 const TURNS = 100;
