@@ -8,7 +8,6 @@ namespace syncline::room {
 namespace {
 
 using encoding::Reader;
-using encoding::Writer;
 
 /// 1 had no offers of ownership, and nobody was kicked; 2 no offers of an owner who leaves, and
 /// forgot who said no; 3 forgot what was deleted before; 4 knew of no subdocuments; 5 forgot whose
@@ -158,7 +157,7 @@ bus::Declined Head::told(const Declined& no) const {
 }
 
 Bytes Head::encode() const {
-  Writer writer;
+  encoding::Writer writer;
   std::uint64_t format = auto_compact || is_compacted() ? kCompactionFormat : kPlainFormat;
   if (!outbox.empty()) format = kOutboxFormat;
   if (history) format = kHistoryFormat;

@@ -89,7 +89,7 @@ Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, co
     if (asks_creators(state.head.rules)) remove_others_members(copy, *target.doc, authors);
     assigned = content::assign_roots(copy, *target.doc);
   });
-  SYNCLINE_TRY(assigned);
+  if (!assigned.ok()) return assigned.error();
   if (made.empty()) return Write::unchanged();
   SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
   if (writer.verdict.verdict == access::Verdict::kByPath)
