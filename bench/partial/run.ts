@@ -7,7 +7,7 @@ import { Game } from "./game.js";
 import { Hub, identityOf } from "./hub.js";
 
 const PLAYERS = 500;
-const TURNS = 100;
+const TURNS = 30;
 const ROOMS = 100;
 const THINGS_PER_ROOM = 1000;
 
@@ -32,7 +32,9 @@ async function measureTurns(hub: Hub): Promise<void> {
     for (let round = 0; round <= Number(given.rounds); round++) {
       for (const [index, game] of games.entries()) {
         const before = hub.cpuMicroseconds();
-        await game.play(TURNS, place);
+        await game.play(TURNS - 1, place);
+        // This turn also delivers the IDs of the hidden changes.
+        await game.play(1, "table");
         // Round 0 warms up.
         if (round > 0) costs[index].push((hub.cpuMicroseconds() - before) / TURNS);
       }
