@@ -174,19 +174,25 @@ test("a write that the rules forbid throws at its line, and the other writes of 
   assert.deepEqual(await alice.read(url), value);
 });
 
-test("an assignment replaces the value where the rules allow that but not the finer edits", async () => {
+async function stepsUnder(rules) {
+  const url = unique();
   const everyone = [allow(["subscribe", "read"], "*"), allow(["write"], "owner")];
-  for (const [rules, write, expected] of [
-    [[allow(["add", "remove"], "*", ["/steps/*"])], (value) => (value.steps[0] = { id: 1, n: 2 }), [{ id: 1, n: 2 }]],
-    [[allow(["change"], "*", ["/steps"]), { ...allow(["add"], bob.identity, ["/steps/*"]), effect: "deny" }], (value) => (value.steps = [...value.steps, { id: 2 }]), [{ id: 1, n: 1 }, { id: 2 }]],
-  ]) {
-    const url = unique();
-    await alice.create(url, { steps: [{ id: 1, n: 1 }] }, { access: { combine: "deny-overrides", rules: [...everyone, ...rules] } });
-    const object = await bob.subscribe(url);
-    write(object.value);
-    await within(object.flush(), "the acknowledgement");
-    assert.deepEqual(await alice.read(url, "/steps"), expected);
-  }
+  await alice.create(url, { steps: [{ id: 1, n: 1 }] }, { access: { combine: "deny-overrides", rules: [...everyone, ...rules] } });
+  return { url, object: await bob.subscribe(url) };
+}
+
+test("an assignment replaces the value where the rules allow that but not the finer edits", async () => {
+  const { url, object } = await stepsUnder([allow(["add", "remove"], "*", ["/steps/*"])]);
+  object.value.steps[0] = { id: 1, n: 2 };
+  await within(object.flush(), "the acknowledgement");
+  assert.deepEqual(await alice.read(url, "/steps"), [{ id: 1, n: 2 }]);
+});
+
+test("an assignment does not replace a list to get around a rule that denies additions", async () => {
+  const { url, object } = await stepsUnder([allow(["change"], "*", ["/steps"]), { ...allow(["add"], bob.identity, ["/steps/*"]), effect: "deny" }]);
+  assert.throws(() => (object.value.steps = [...object.value.steps, { id: 2 }]), { code: 403, message: /may not add \/steps\/\*/ });
+  await within(object.flush(), "the acknowledgement");
+  assert.deepEqual(await alice.read(url, "/steps"), [{ id: 1, n: 1 }]);
 });
 
 test("an assignment replaces an element that only the hub knows to be the writer's own", async () => {
