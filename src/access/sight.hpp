@@ -40,7 +40,7 @@ class Sight {
     Shown shown() const { return std::min(by_rules_, by_selection_); }
     Shown by_rules() const { return by_rules_; }
     Shown by_selection() const { return by_selection_; }
-    /// Whether rules hide the node whoever has created it, and whatever it holds.
+    /// Whether rules hide the node regardless of its creator and its content.
     bool is_always_hidden() const { return is_always_hidden_; }
     /// Notes that the node has no nodes below it, so that a passage shows nothing.
     void end_here();
