@@ -23,7 +23,7 @@ class Standing {
     kYes,
   };
   /// Whether a rule is about this subject, now. `action`: what is being asked; while it is asked
-  /// who may subscribe, nobody is a subscriber. A condition that reads data is left to the caller.
+  /// who may subscribe, `subscriber` is false. A condition that reads data is left to the caller.
   Match match(const Rule& rule, Action action) const;
 
   /// Whether a rule is about this subject, now, at the keys that are its identity.
