@@ -109,6 +109,15 @@ bool follows_value(const NewStruct& added, const crdt::UnitView& last) {
          added.from->origin == crdt::ID{last.id.client, last.end() - 1};
 }
 
+/// Whether the writer of `added` missed both a value that it gets and one that it does not get. Its
+/// copy and the room could then order the values of the key differently.
+bool misses_both_kinds(const NewStruct& added, const crdt::UnitView& last, Mask& mask) {
+  if (follows_value(added, last)) return false;
+  const Mask::EarlierValues missed =
+      mask.earlier_values({last.id.client, last.end() - 1}, added.from->origin);
+  return missed.has_collected && missed.has_present;
+}
+
 /// Whether `added`, or else a removal, would displace a value that the copy lacks.
 bool displaces_absent(const PartialWrite& write, const NewStruct* added,
                       const crdt::UnitView& last) {
@@ -161,6 +170,10 @@ class Search {
     if (!last) return;
     const NewStruct* const added =
         touch.structs.empty() ? nullptr : &touches_.structs[touch.structs.front()];
+    if (added != nullptr && misses_both_kinds(*added, *last, write_.mask)) {
+      found_[index] = Blindness::kAbsentValue;
+      return;
+    }
     // The sender saw the value that it overwrote, so a later one is merely concurrent.
     const crdt::DeleteSet& named = write_.update.deletes;
     if (added != nullptr && added->from->origin && named.contains(*added->from->origin) &&
@@ -273,7 +286,7 @@ void follow_hidden_tombstones(crdt::Update& update, const crdt::Doc& doc, const 
     const NewStruct& added = touches.structs[touch.structs.front()];
     const auto last = crdt::value_at(doc, touch.node.type, touch.node.step->key);
     if (!last || !last->deleted || follows_value(added, *last) || !mask.is_collected(*last) ||
-        mask.absence(*last) != Absence::kHidden)
+        mask.absence(*last) != Absence::kHidden || misses_both_kinds(added, *last, mask))
       continue;
     std::vector<crdt::Struct>& structs = update.structs.at(added.from->id.client);
     crdt::Struct& item = structs[static_cast<std::size_t>(added.from - structs.data())];

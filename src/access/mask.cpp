@@ -103,6 +103,10 @@ Mask::Verdict Mask::verdict_of(const crdt::UnitView& unit, const crdt::StructVie
   // All values of the key are collected then, so none that is shown follows a GC struct.
   if (way.by_selection() == Shown::kNone) return {Fate::kCollected, Absence::kNotSelected};
   if (way.is_always_hidden()) return {Fate::kCollected, Absence::kHidden};
+  // Only the reader's own values are shown then, and relink() leads them past this one.
+  if (way.by_rules() == Shown::kNone &&
+      sight_.below(parent, {.key = std::string(*unit.key)}, authors_).by_rules() == Shown::kNone)
+    return {Fate::kCollected, Absence::kHidden};
   if (way.shown() == Shown::kPassage &&
       !holds_nodes(item != nullptr ? *item : crdt::structs_of(doc_, unit.id, end).front().view()))
     way.end_here();
@@ -157,6 +161,59 @@ std::optional<crdt::Struct> Mask::filter(const crdt::StructView& item, const crd
   return filtered;
 }
 
+Mask::EarlierValues Mask::earlier_values(crdt::ID from, std::optional<crdt::ID> origin) {
+  EarlierValues found;
+  if (!sight_.asks_creators()) return found;
+  bool is_past_origin = false;
+  for (std::optional<crdt::ID> at = from; at;) {
+    crdt::UnitView run = *crdt::unit_at(doc_, *at);
+    const crdt::Clock end = at->clock + 1;
+    if (authors_.same_author_until(run.id, end) < end) run.id = *at;
+    run.length = end - run.id.clock;
+    if (is_collected(run)) {
+      found.has_collected = true;
+    } else {
+      found.has_present = found.has_present || (!is_past_origin && at != origin);
+      if (!found.last_present) found.last_present = at;
+    }
+    is_past_origin = is_past_origin || (origin && origin->client == at->client &&
+                                        origin->clock >= run.id.clock && origin->clock < end);
+    if (found.has_collected ? found.last_present.has_value() : is_past_origin) break;
+    at = crdt::unit_before(doc_, run.parent, run.id);
+  }
+  return found;
+}
+
+std::optional<crdt::Struct> Mask::relink(const crdt::StructView& item, const crdt::UnitView& unit) {
+  if (!unit.key || !sight_.asks_creators() || way_into(unit.parent).shown() == Shown::kAll)
+    return std::nullopt;
+  const std::optional<crdt::ID> before = crdt::unit_before(doc_, unit.parent, item.id);
+  // An excerpt may have a value without the earlier ones.
+  if (!before || (!item.origin && crdt::has_origin(doc_, item.id))) return std::nullopt;
+  const EarlierValues earlier = earlier_values(*before, item.origin);
+  if (!earlier.has_collected || item.origin == earlier.last_present) return std::nullopt;
+  crdt::Struct linked = crdt::Struct::of(item);
+  linked.origin = earlier.last_present;
+  const bool is_first = !earlier.last_present;
+  linked.holder = is_first ? unit.parent.holder : std::nullopt;
+  linked.set_root(is_first && !unit.parent.holder ? std::optional(unit.parent.root) : std::nullopt);
+  linked.set_key(is_first ? unit.key : std::nullopt);
+  return linked;
+}
+
+std::vector<crdt::Struct> Mask::split_by_creator(const crdt::StructView& item) const {
+  std::vector<crdt::Struct> parts;
+  const crdt::Clock end = item.id.clock + item.length;
+  if (!item.has_key || !sight_.asks_creators() || authors_.same_author_until(item.id, end) == end)
+    return parts;
+  for (crdt::ID at = item.id; at.clock < end;) {
+    const crdt::Clock until = authors_.same_author_until(at, end);
+    std::ranges::move(crdt::structs_of(doc_, at, until), std::back_inserter(parts));
+    at.clock = until;
+  }
+  return parts;
+}
+
 Mask::Masked Mask::apply(ByteView update, Marked marked) {
   crdt::StructWriter out;
   crdt::IdSet::ByClient absent;
@@ -174,11 +231,12 @@ Mask::Masked Mask::apply(ByteView update, Marked marked) {
     marked = Marked::kNo;
   };
   bool differs = false;
-  Result<crdt::DeleteSet> deletes = crdt::each_struct(update, [&](const crdt::StructView& item) {
-    write_mark_before(item.id.client);
-    if (!item.is_item()) return out.write(item);
-    const crdt::UnitView unit = crdt::unit_at(doc_, item.id).value_or(crdt::UnitView());
-    const Fate fate = verdict_of(unit, &item).fate;
+  const auto write = [&](const crdt::StructView& original) {
+    if (!original.is_item()) return out.write(original);
+    const crdt::UnitView unit = crdt::unit_at(doc_, original.id).value_or(crdt::UnitView());
+    const Fate fate = verdict_of(unit, &original).fate;
+    const auto linked = fate != Fate::kCollected ? relink(original, unit) : std::nullopt;
+    const crdt::StructView item = linked ? linked->view() : original;
     const std::optional<crdt::Struct> filtered =
         fate == Fate::kFiltered ? filter(item, unit, [](const auto&, Absence) {}) : std::nullopt;
     if (fate == Fate::kCollected) {
@@ -191,9 +249,16 @@ Mask::Masked Mask::apply(ByteView update, Marked marked) {
     } else if (filtered) {
       out.write(filtered->view());
     } else {
-      return out.write(item);
+      out.write(item);
+      if (!linked) return;
     }
     differs = true;
+  };
+  Result<crdt::DeleteSet> deletes = crdt::each_struct(update, [&](const crdt::StructView& item) {
+    write_mark_before(item.id.client);
+    const std::vector<crdt::Struct> parts = split_by_creator(item);
+    if (parts.empty()) write(item);
+    for (const crdt::Struct& part : parts) write(part.view());
   });
   if (!deletes.ok()) return {crdt::encode_update_v1({}), true};
   write_mark_before(0);

@@ -4,7 +4,10 @@
 //
 //   an absent unit                  a GC struct, which has no key: nothing shown depends on it
 //   a hidden value of a key whose   a deleted item, which that value can follow
-//     next value may be shown
+//     next value, by any writer,
+//     may be shown
+//   the reader's value of a key     follows the previous value that the reader has
+//     that others have written too
 //   a hidden list element           stays, without its content: {}, [], "" or null
 //   a plain value                   loses its hidden members
 //
@@ -55,6 +58,19 @@ class Mask {
   /// Returns the plain values in those units, as the reader gets them.
   std::vector<Value> visible_values(const crdt::UnitView& unit, const crdt::IdRange& part);
 
+  /// The values of one key, from a given one back to an origin.
+  struct EarlierValues {
+    /// Whether one of them is collected, the origin included.
+    bool has_collected = false;
+    /// Whether the reader has one of them after the origin.
+    bool has_present = false;
+    /// If `has_collected`: the last value that the reader has, even before the origin.
+    std::optional<crdt::ID> last_present;
+  };
+  /// `from` is a unit of a map entry. Without an `origin`, looks at all values up to `from`.
+  /// Finds nothing unless the sight asks for creators: only then can a key have both kinds.
+  EarlierValues earlier_values(crdt::ID from, std::optional<crdt::ID> origin);
+
   const Sight::Way& way_into(const crdt::TypeView& type);
   /// Returns the way to `step`, which is in `type`.
   Sight::Way way_to(const crdt::TypeView& type, const Step& step) {
@@ -70,6 +86,10 @@ class Mask {
 
   /// `item`: the struct of `unit` in an update; null: as the document has it.
   Verdict verdict_of(const crdt::UnitView& unit, const crdt::StructView* item);
+  /// Returns the struct with the origin that the reader needs; nullopt if it has that one.
+  std::optional<crdt::Struct> relink(const crdt::StructView& item, const crdt::UnitView& unit);
+  /// Returns the parts of a run of overwritten values by their creators; none if it has one.
+  std::vector<crdt::Struct> split_by_creator(const crdt::StructView& item) const;
   /// Returns the struct without its hidden parts; nullopt if it has none.
   std::optional<crdt::Struct> filter(const crdt::StructView& item, const crdt::UnitView& unit,
                                      Stripped visit);

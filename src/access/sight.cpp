@@ -37,6 +37,8 @@ Bytes key_of_sight(const PathVerdict& reads, const Selection& selection) {
   encoding::Writer out;
   out.u8(static_cast<std::uint8_t>(reads.verdict()));
   if (reads.verdict() == Verdict::kByPath) reads.write(out);
+  // Released hubs sent other creators' values as deleted items. A copy with those must be rebuilt.
+  if (reads.verdict() == Verdict::kByPath && reads.asks_creators()) out.u8(0xff);
   if (!selection) return out.take();
   std::vector<Bytes> paths;
   for (const SelectedPath& path : *selection) {

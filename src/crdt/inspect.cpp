@@ -129,6 +129,11 @@ Origins origins_at(const Doc& doc, ID id) {
   return {store.id_of(item), named(item.origin()), named(item.right_origin())};
 }
 
+bool has_origin(const Doc& doc, ID id) {
+  const Origins origins = origins_at(doc, id);
+  return origins.first != id || origins.origin;
+}
+
 bool is_next(const Doc& doc, ID left, ID right) {
   const StructStore& store = inside(doc).store;
   const ClientIndex owner = store.index_of(left.client);

@@ -64,6 +64,8 @@ bool all_parts(const Doc& doc, const IdSet& set,
                FunctionRef<bool(const UnitView* unit, const IdRange& part)> holds);
 /// The origins of the struct that holds a unit. REQUIRES: the document has the unit.
 Origins origins_at(const Doc& doc, ID id);
+/// Whether a unit was put behind another. REQUIRES: the document has the unit.
+bool has_origin(const Doc& doc, ID id);
 /// Whether one unit follows another in a list; false where the document lacks one of them.
 bool is_next(const Doc& doc, ID left, ID right);
 /// The last value of a key, deleted or not; nullopt where there never was one, or no such type.

@@ -25,6 +25,13 @@ std::vector<std::string> tokens_in_data(const crdt::Doc& doc, const bus::Place& 
   return {};
 }
 
+/// Whether a copy for `sight` needs an earlier value of a key beside `last`, its last one.
+bool needs_earlier_value(const ObjectState& state, const access::Sight& sight, crdt::ID last) {
+  const auto until = crdt::has_origin(*state.doc, last) ? std::optional(last) : std::nullopt;
+  const auto values = Mask(sight, *state.doc, state.authorship).earlier_values(last, until);
+  return values.has_collected && values.last_present;
+}
+
 }  // namespace
 
 std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::Sight& sight) {
@@ -57,6 +64,7 @@ std::optional<PathCopy> PathCopy::of(const ObjectState& state, const access::Sig
                     item ? crdt::unit_after(doc, type, item) : std::nullopt};
     } else if (const auto last = crdt::value_at(doc, type, encoding::to_wire_utf8(token))) {
       item = crdt::ID{last->id.client, last->end() - 1};
+      if (sight != nullptr && needs_earlier_value(state, *sight, *item)) return std::nullopt;
     }
     if (!item) break;
     excerpt.add_alone(*item);
