@@ -99,8 +99,20 @@ void PathVerdict::add_clauses(Layer& layer, Relevant relevant,
   }
 }
 
+bool PathVerdict::is_overridden(const Layer& layer, std::uint32_t rule) const {
+  return std::ranges::all_of(clauses_, [&](const Clause& deny) {
+    if (&layers_[deny.layer] != &layer || deny.relevant.rule != rule) return true;
+    return std::ranges::any_of(clauses_, [&](const Clause& allow) {
+      return allow.layer == deny.layer && allow.rule->effect == Effect::kAllow &&
+             !allow.relevant.by_node && allow.rule->root == deny.rule->root &&
+             *allow.pattern == *deny.pattern &&
+             Standing::overrides(layer.rules, allow.relevant.rule, rule);
+    });
+  });
+}
+
 /// What a layer says about an action wherever it happens.
-PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) {
+PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) const {
   const Combine combine = layer.rules.combine();
   const Status otherwise = layer.hub ? Status::kAllow : Status::kDeny;
   bool may_allow = false;
@@ -114,6 +126,9 @@ PathVerdict::Status PathVerdict::status(const Layer& layer, Action action) {
     const bool possible = rule.actions.contains(action) ||
                           (!rule.everywhere() && rule.actions.contains(Action::kChange));
     if (!possible) continue;
+    if (action == Action::kRead && !allow && !may_deny && !rule.everywhere() &&
+        is_overridden(layer, relevant.rule))
+      continue;
     const bool certain = rule.everywhere() && !relevant.by_node && !rule.when_reads_data() &&
                          rule.actions.contains(action);
     (allow ? may_allow : may_deny) = true;

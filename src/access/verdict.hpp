@@ -178,7 +178,9 @@ class PathVerdict {
                  const Circumstances& now, ActionSet about);
   void add_clauses(Layer& layer, Relevant relevant, const std::vector<Pattern>& patterns);
   void settle(std::initializer_list<Action> actions);
-  static Status status(const Layer& layer, Action action);
+  Status status(const Layer& layer, Action action) const;
+  /// Whether other rules allow reading at each path of the deny rule `rule`, and override it.
+  bool is_overridden(const Layer& layer, std::uint32_t rule) const;
   /// Whether a rule applies, given its lead that names the deepest node.
   bool applies(const Way::Lead& lead, const Way& way, Action action, const Authors& authors) const;
   /// Whether a subject `at:POINTER` names the session.

@@ -111,6 +111,19 @@ TEST(Sight, IsNullUnlessSomethingMayBeAbsent) {
             nullptr);
 }
 
+TEST(Sight, IsNullIfEveryHiddenPathIsAllowedFirst) {
+  const auto sight = [](const char* combine, const std::string& first) {
+    const std::string rest = read_rule("deny", "/a/*") + "," + read_rule("allow", "");
+    return Sight::of(read_rules(combine, first + "," + rest), {.identity = kReader}, {});
+  };
+  EXPECT_EQ(sight("first-applicable", read_rule("allow", "/a/*", kReader)), nullptr);
+  EXPECT_NE(sight("deny-overrides", read_rule("allow", "/a/*", kReader)), nullptr);
+  for (const std::string& narrower :
+       {read_rule("allow", "/a/b"), read_rule("allow", "/a/*", "self"),
+        read_rule("allow", "/a/*", "creator"), read_rule("allow", "/a/*", "hyperty://x/you")})
+    EXPECT_NE(sight("first-applicable", narrower), nullptr) << narrower;
+}
+
 TEST(Sight, KeepsItsMarkThroughChangesThatShowTheSame) {
   const auto mark = [](const Rules& rules, const Value& only) {
     return Sight::of(rules, {.identity = kReader}, {}, parse_selection(only).take_or_throw())
