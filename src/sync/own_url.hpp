@@ -12,6 +12,11 @@ namespace syncline::sync {
 inline Result<std::string> own_url(std::string_view text, std::string_view identity) {
   constexpr std::string_view kSelf = "peer://self/";
   constexpr std::string_view kPeer = "hyperty://peer/";
+  if (text.find(':') == std::string_view::npos) {
+    if (const Result<std::string> room = bus::room_url(text); room.ok())
+      return Error(Code::kMalformed, bus::object_url(text).error().message() +
+                                         "; the Yjs room of that name is " + *room);
+  }
   if (!text.starts_with(kSelf) || !identity.starts_with(kPeer)) return bus::object_url(text);
   return bus::object_url("peer://" + std::string(identity.substr(kPeer.size())) + "/" +
                          std::string(text.substr(kSelf.size())));
