@@ -6,8 +6,8 @@ import * as Y from "yjs";
 import { logError } from "./error.js";
 import { HotKeys } from "./hot_keys.js";
 import { clientsOf, SingleWrites } from "./single_writes.js";
-import { tailsSince, updateOfTails } from "./updates.js";
-import type { Deletions, Tail } from "./updates.js";
+import { idsOfTail, tailsSince, updateOfTails } from "./updates.js";
+import type { Deletions, Ids, Tail } from "./updates.js";
 import type { Container } from "./view/node.js";
 
 /** The events that Yjs emits for a transaction. */
@@ -31,8 +31,8 @@ export interface UpdateSink {
   transacted(transaction: Y.Transaction): void;
   /** Whether a transaction stays local. Asked before its observers run. */
   ignores(transaction: Y.Transaction): boolean;
-  /** `clients`: the client IDs of the update's structs. Without a `transaction`, it has the view writes of a turn. */
-  captured(update: Uint8Array, clients: number[], transaction?: Y.Transaction): void;
+  /** `clients`: the update's range of IDs for each client. Without a `transaction`, it has the view writes of a turn. */
+  captured(update: Uint8Array, clients: Ids[], transaction?: Y.Transaction): void;
 }
 
 /** The view writes of one turn: the clocks before them, and their deletions. */
@@ -112,7 +112,7 @@ export class LocalUpdates {
     if (quiet) this.hot.adoptMaps(tails);
     const deletions = batch.deletions.clients.size > 0 ? Y.mergeDeleteSets([batch.deletions, overwritten]) : overwritten;
     const update = updateOfTails(tails, deletions);
-    if (update) this.sink.captured(update, tails.map(({ client }) => client));
+    if (update) this.sink.captured(update, tails.map(idsOfTail));
   };
 
   stop(): void {
@@ -168,7 +168,7 @@ export class LocalUpdates {
     if (!update) return;
     // An observer started this transaction, possibly after a view write, which must leave first.
     if (transaction !== this.doc._transactionCleanups[0]) this.seal();
-    this.sink.captured(update, tails.map(({ client }) => client), transaction);
+    this.sink.captured(update, tails.map(idsOfTail), transaction);
   };
 }
 

@@ -327,7 +327,7 @@ export class Replica {
     this.trace("hyperty", "object", "change");
     this.trace("object", "syncer", "report change");
     // A persistence provider may apply its content at any time.
-    if (this.position && isOfAnother(capture.clients, this.url, this.position.incarnation)) return this.recreated();
+    if (this.position && isOfAnother(capture.clients.map(({ client }) => client), this.url, this.position.incarnation)) return this.recreated();
     const edit = editOf(update, this.doc, capture, this.selection.view !== "");
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
     edit.unaware = this.recovery.hidesEdits;

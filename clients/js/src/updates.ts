@@ -78,6 +78,11 @@ export interface Tail {
   offset: number;
 }
 
+export function idsOfTail({ client, clock, structs }: Tail): Ids {
+  const last = structs.at(-1)!;
+  return { client, from: clock, to: last.id.clock + last.length };
+}
+
 /** What `doc` has of `clients` beyond `clocks`. */
 export function tailsSince(doc: Y.Doc, clocks: Map<number, number>, clients: Iterable<number> = doc.store.clients.keys()): Tail[] {
   const tails: Tail[] = [];

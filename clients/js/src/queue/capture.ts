@@ -6,13 +6,14 @@ import { unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
 import { joinChains, MoveLog } from "../moves/move_log.js";
 import { Marks, withoutCopies } from "../tentative/marks.js";
+import type { Ids } from "../updates.js";
 import type { Edit } from "./queue.js";
 import type { Whole } from "./wholes.js";
 
 /** How an update was made. */
 export interface Capture {
-  /** The client IDs of its structs. */
-  clients: number[];
+  /** Its range of IDs for each client. */
+  clients: Ids[];
   /** Given if it has the view writes of a turn. */
   wholes?: Whole[] | undefined;
   /** Views made it, so its moves are known. */
@@ -23,9 +24,9 @@ export interface Capture {
 /** `isPartial`: `doc` is a partial copy. */
 export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo }: Capture, isPartial: boolean): Edit {
   const hot = HotKeys.of(doc);
-  const relayed = clients.some((client) => !hot.owns(client));
+  const relayed = clients.some(({ client }) => !hot.owns(client));
   const moves = MoveLog.of(doc).take(update, wholes);
-  let marks = Marks.of(doc).take(update);
+  let marks = Marks.of(doc).take(clients);
   if (moves.length > 0) marks = withoutCopies(marks, moves);
   for (const { to } of moves) replacements.get(doc)?.delete(idKey(to));
   const isComplete = isPartial && knowsMoves;

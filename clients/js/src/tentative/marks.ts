@@ -4,8 +4,8 @@ import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
 import type { Declaration, Move } from "../moves/move_log.js";
-import { deletionsFrom, idsOf, itemAt, outside, updateOf } from "../updates.js";
-import type { Units } from "../updates.js";
+import { deletionsFrom, itemAt, outside, updateOf } from "../updates.js";
+import type { Ids, Units } from "../updates.js";
 
 /** List elements that took the place of others. */
 export type Replacement = Units & { kind: "replacement" };
@@ -53,12 +53,12 @@ export class Marks {
     this.marks.push({ kind: "creation", client, clock, len: 1, content, ...(was !== undefined && { was }) });
   }
 
-  /** Removes and returns the marks of `update`. */
-  take(update: Uint8Array): Mark[] {
+  /** Removes and returns the marks of the update that has `ids`. */
+  take(ids: Ids[]): Mark[] {
     if (this.marks.length === 0) return [];
-    const taken = marksIn(update, this.marks);
-    const ends = new Map(idsOf(update).map(({ client, to }) => [client, to]));
-    this.keep((client) => [ends.get(client) ?? 0, Infinity]);
+    const ranges = new Map(ids.map((range) => [range.client, range]));
+    const taken = clipped(this.marks, (client) => [ranges.get(client)?.from ?? 0, ranges.get(client)?.to ?? 0]);
+    this.keep((client) => [ranges.get(client)?.to ?? 0, Infinity]);
     return taken;
   }
 
