@@ -54,7 +54,7 @@ export class OrderedList<T = unknown> implements Iterable<T> {
   }
   /** Moves an element so that its index becomes `to`. */
   move(element: string | number, to: number): void {
-    this.map.move(this.entryOf(element), null, to);
+    this.map.move(this.entryOf(element).id, null, to);
   }
   /** Does nothing for an unknown ID. */
   delete(element: string | number): void {

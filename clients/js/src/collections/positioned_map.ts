@@ -71,14 +71,13 @@ export class PositionedMap<T> {
 
   /** Throws 404 for an unknown ID. `shown` is how the caller has named the entry. */
   require(id: string | undefined, shown: unknown = id): Entry {
-    const entry = this.hierarchy.entries.get(id!);
-    if (entry) return entry;
-    throw new SynclineError(404, "not_found", `${this.name} has no ${this.isList ? "element" : "node"} ${JSON.stringify(shown)}`);
+    return this.requireIn(this.hierarchy, id, shown);
   }
 
   /** Returns the new entry's ID. */
-  insert(parent: Entry | null, index: number, value: T): string {
+  insert(parentId: string | null, index: number, value: T): string {
     const { hierarchy } = this;
+    const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
     this.requireIndex(index, hierarchy.children(parent).length + 1);
     // Random bits are slow to draw, so the later IDs only count on.
     this.idPrefix ||= randomId().slice(0, 16);
@@ -87,9 +86,11 @@ export class PositionedMap<T> {
     return id;
   }
 
-  /** Makes `index` the entry's index among the children of `parent`. */
-  move(entry: Entry, parent: Entry | null, index: number): void {
+  /** Makes `index` the entry's index among the children of `parentId`. */
+  move(id: string, parentId: string | null, index: number): void {
     const { hierarchy, entries } = this;
+    const entry = this.requireIn(hierarchy, id);
+    const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
     if (isWithin(parent, entry)) throw new SynclineError(409, "cycle", `cannot move the node ${JSON.stringify(entry.id)} of ${this.name} below itself`);
     const isSibling = entry.parent === parent;
     if (isSibling && hierarchy.indexOf(entry) === index) return;
@@ -108,6 +109,12 @@ export class PositionedMap<T> {
     const [ids, node] = [all.map(({ id }) => id), nodeOf(this.entries)];
     if (node instanceof MapNode) node.eraseAll(ids);
     else for (const id of ids) delete this.entries[id];
+  }
+
+  private requireIn(hierarchy: Hierarchy, id: string | undefined, shown: unknown = id): Entry {
+    const entry = hierarchy.entries.get(id!);
+    if (entry) return entry;
+    throw new SynclineError(404, "not_found", `${this.name} has no ${this.isList ? "element" : "node"} ${JSON.stringify(shown)}`);
   }
 
   private requireIndex(index: number, end: number): void {

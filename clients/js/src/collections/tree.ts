@@ -49,14 +49,14 @@ export class Tree<T = unknown> {
 
   /** Inserts before `index` of the children, and returns the new node's ID. */
   insert(parent: string | null, index: number, value: T): string {
-    return this.map.insert(this.parentNamed(parent), index, value);
+    return this.map.insert(parent, index, value);
   }
   push(parent: string | null, value: T): string {
     return this.insert(parent, this.map.hierarchy.children(this.parentNamed(parent)).length, value);
   }
   /** Makes a node, with all below it, the child of `parent` at `index`. Throws 409 `cycle` if `parent` is the node or lies below it. */
   move(id: string, parent: string | null, index: number): void {
-    this.map.move(this.map.require(id), this.parentNamed(parent), index);
+    this.map.move(id, parent, index);
   }
   /** Removes a node with all below it. Does nothing for an unknown ID. */
   delete(id: string): void {
