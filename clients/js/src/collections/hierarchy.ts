@@ -25,7 +25,8 @@ const compare = (a: Entry, b: Entry): number => (a.fraction === b.fraction ? byC
 
 /** The first index at which `isBefore` is false. */
 function partitionPoint(sorted: Entry[], isBefore: (entry: Entry) => boolean): number {
-  let [low, high] = [0, sorted.length];
+  let low = 0;
+  let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (isBefore(sorted[middle]!)) low = middle + 1;
@@ -54,15 +55,17 @@ export class Hierarchy {
     return isPosition(this.isList ? position : position.slice(position.lastIndexOf("/") + 1));
   }
 
-  /** `changes` has each ID with its valid position, with "" for none, or with null if it is no entry. */
-  update(changes: Iterable<[id: string, position: string | null]>): void {
+  /** Reads `ids` again. `positionOf` returns the valid position, "" for none, or null if the ID is no entry. */
+  update(ids: Set<string>, positionOf: (id: string) => string | null): void {
     const { entries } = this;
-    const [unfiled, removed]: [Entry[], Entry[]] = [[], []];
+    const unfiled: Entry[] = [];
+    const removed: Entry[] = [];
     const refile = (entry: Entry): void => {
       this.unfile(entry);
       unfiled.push(entry);
     };
-    for (const [id, position] of changes) {
+    for (const id of ids) {
+      const position = positionOf(id);
       let entry = entries.get(id);
       if (position === null) {
         if (entry) removed.push(entry);
@@ -130,7 +133,7 @@ export class Hierarchy {
   private file(unfiled: Entry[]): void {
     for (const entry of unfiled) entry.parent = this.namedParentOf(entry);
     // Nothing leads back to a leaf, unless it names itself.
-    const [first] = unfiled;
+    const first = unfiled[0];
     if (unfiled.length > 1 || (first && (first.children.length > 0 || first.parent === first))) this.breakCycles(unfiled);
     const unsorted = unfiled.length > FILED_SINGLY_MAX ? new Set<Entry[]>() : null;
     for (const entry of unfiled) {

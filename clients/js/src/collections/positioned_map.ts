@@ -64,7 +64,7 @@ export class PositionedMap<T> {
     }
     const { hierarchy, stale } = index;
     if (stale.size === 0) return hierarchy;
-    hierarchy.update(Array.from(stale, (id) => [id, positionIn(node ? watchedEntry(node, id) : entries[id], hierarchy)]));
+    hierarchy.update(stale, (id) => positionIn(node ? watchedEntry(node, id) : entries[id], hierarchy));
     stale.clear();
     return hierarchy;
   }
@@ -124,7 +124,7 @@ export class PositionedMap<T> {
 
 /** The members of the entry `id` of `node`. From now on, a change of its position makes it stale. */
 function watchedEntry(node: MapNode, id: string): unknown {
-  const entry = Object.hasOwn(node.target, id) ? nodeOf(node.target[id]) : undefined;
+  const entry = nodeOf(node.target[id]);
   if (!(entry instanceof MapNode)) return undefined;
   entry.onMember = (key) => {
     if (key !== null && key !== "position" && key !== "value") return;
