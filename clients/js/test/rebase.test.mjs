@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import * as Y from "yjs";
 import { SynclineError } from "../dist/error.js";
+import { batchOf, divide } from "../dist/queue/batch.js";
 import { queued } from "../dist/queue/queue.js";
 import { rebase } from "../dist/recovery/rebase.js";
 import { Translation } from "../dist/recovery/translation.js";
@@ -60,6 +61,19 @@ test("reapplying ten times as many appended records looks up about ten times as 
     return lookups.mock.callCount();
   });
   assert.ok(many <= 12 * few, `${few} and ${many} lookups`);
+});
+
+test("dividing a batch of ten times as many new records reads their marks about ten times as often", () => {
+  const [few, many] = [20, 200].map((count) => {
+    const { before, data, queue } = scene();
+    const marks = Array.from({ length: count }, (_, n) => ({ kind: "creation", ...data.set(`k${n}`, new Y.Map())._item.id, len: 1 }));
+    let reads = 0;
+    const counted = marks.map((mark) => new Proxy(mark, { get: (_, key) => (++reads, mark[key]) }));
+    const edits = divide({ ...batchOf(queue.items.slice(1)), marks: counted }, before);
+    assert.deepEqual(edits.map((edit) => edit.marks), marks.map((mark) => [mark]));
+    return reads;
+  });
+  assert.ok(many <= 12 * few, `${few} and ${many} reads`);
 });
 
 test("a rebase has no result if the hub's updates do not lead to its clocks", () => {

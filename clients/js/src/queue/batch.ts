@@ -3,7 +3,7 @@
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
 import type { Move } from "../moves/move_log.js";
-import { marksIn, mergeMarks } from "../tentative/marks.js";
+import { MarkIndex, mergeMarks } from "../tentative/marks.js";
 import type { Mark } from "../tentative/marks.js";
 import { deletionsFrom, inside, mergeUpdates, outside, rangeOf, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
@@ -62,8 +62,10 @@ const declaredBy = (edits: Member[]): Member["declared"] => (edits.every(({ decl
  * They share its records in the storage, until the rebuild replaces those.
  */
 export function divide(item: Queued, doc: Y.Doc): Queued[] | null {
-  const items = (edits: (Partial<Queued> & Pick<Queued, "update">)[], arrived: Units[]): Queued[] =>
-    edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: marksIn(edit.update, item.marks), ...edit }));
+  const items = (edits: (Partial<Queued> & Pick<Queued, "update">)[], arrived: Units[]): Queued[] => {
+    const index = new MarkIndex(item.marks);
+    return edits.map((edit, at) => ({ ...item, members: undefined, sequence: 0, arrived: at === 0 ? arrived : [], marks: index.marksIn(edit.update), ...edit }));
+  };
   if (item.members) return items(item.members, item.arrived ?? []);
   if (!item.viaView && !item.relayed) return null;
   const { declared } = item;

@@ -4,7 +4,7 @@ import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
 import type { Declaration, Move } from "../moves/move_log.js";
-import { deletionsFrom, itemAt, outside, updateOf } from "../updates.js";
+import { deletionsFrom, firstEndingAfter, idsOf, itemAt, outside, updateOf } from "../updates.js";
 import type { Ids, Units } from "../updates.js";
 
 /** List elements that took the place of others. */
@@ -83,11 +83,30 @@ export class Marks {
   }
 }
 
-/** The parts of `marks` whose units are in `update`. */
-export function marksIn(update: Uint8Array, marks: Mark[]): Mark[] {
-  if (marks.length === 0) return [];
-  const { from, to } = Y.parseUpdateMeta(update);
-  return clipped(marks, (client) => [from.get(client) ?? 0, to.get(client) ?? 0]);
+/** Finds the marks of each edit of a batch without a pass over all marks. */
+export class MarkIndex {
+  /** By client, in the order of their clocks. Each range extends to the furthest end so far, since marks may overlap. */
+  private readonly ranges = new Map<number, { clock: number; len: number; mark: Mark }[]>();
+
+  constructor(marks: Mark[]) {
+    for (const mark of marks.slice().sort((a, b) => a.clock - b.clock)) {
+      const { client, clock, len } = mark;
+      const ranges = this.ranges.get(client) ?? this.ranges.set(client, []).get(client)!;
+      const last = ranges.at(-1);
+      ranges.push({ clock, len: Math.max(len, last ? last.clock + last.len - clock : 0), mark });
+    }
+  }
+
+  /** The parts of the marks whose units are in `update`. */
+  marksIn(update: Uint8Array): Mark[] {
+    if (this.ranges.size === 0) return [];
+    return idsOf(update).flatMap(({ client, from, to }) => {
+      const ranges = this.ranges.get(client) ?? [];
+      const marks = [];
+      for (let at = firstEndingAfter(ranges, from); at < ranges.length && ranges[at]!.clock < to; ++at) marks.push(ranges[at]!.mark);
+      return clipped(marks, () => [from, to]);
+    });
+  }
 }
 
 /** The marks of `update`, which was merged from several. They do not grow with the number of overwrites. */
