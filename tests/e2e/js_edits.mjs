@@ -147,6 +147,21 @@ test("many denied edits take few attempts", async (t) => {
   assert.ok(object.channel < 10, `${object.channel} channels`);
 });
 
+test("many denied edits in a partial copy take few attempts, and a member that it lacks is left to the hub", async (t) => {
+  const keys = Array.from({ length: 50 }, (_, n) => `key${n}`);
+  const { url } = await owner.create(unique(), { locked: {}, fixed: { shown: 1, unseen: 1 } }, { access: "open" });
+  const { writer, object } = await subscriber(t, url, { only: ["/locked", "/fixed/shown"] });
+  await writer.goOffline();
+  for (const key of keys) await (object.value.locked[key] = key);
+  object.value.fixed.unseen = 2;
+  const { rules } = denying(writer.identity, "write", "/locked");
+  await owner.setAccess(url, { rules: [...rules, { effect: "deny", actions: "add", who: writer.identity, path: "/fixed/*" }] });
+  await writer.goOnline();
+  assert.deepEqual(await owner.read(url, "/locked"), {});
+  assert.match(object.rejected.at(-1).error.message, /may not overwrite .fixed.unseen .* not subscribed$/);
+  assert.ok(object.channel < 10, `${object.channel} channels`);
+});
+
 test("denied typing is deleted without a rebuild", async (t) => {
   let before;
   const object = await denied(t, { notes: liveText("a") }, ["write", "/notes"], (_, { doc, data }) => {

@@ -191,7 +191,8 @@ export class Reapplier {
 
   /** The hub's rejection of an edit that it never had, if the rules are known to forbid one of its values. */
   foresee({ update, relayed }: Edit): ReturnType<Foresight["rejection"]> {
-    if (relayed || !this.context.rules.judges || this.context.views.now !== "") return null;
+    const { rules, views, url } = this.context;
+    if (relayed || !rules.judges) return null;
     const { structs, ds } = Y.decodeUpdate(update);
     for (const struct of structs) {
       const { parent: holder, key } = placeOf(itemAt(this.before, struct.id));
@@ -199,10 +200,12 @@ export class Reapplier {
       // The kind of a root's sequence is not known.
       if (!parent || (key === null && !parent._item) || !this.isUnsent(struct) || Y.isDeleted(ds, struct.id)) continue;
       const changes = key === null ? parent instanceof Y.Text : parent._map.get(key)?.deleted === false;
+      // The hub may have a member that a partial copy lacks.
+      const mayChange = changes || (key !== null && views.now !== "");
       // A container may merge with the one that is there.
-      if (changes && struct.content instanceof Y.ContentType) continue;
-      const rejection = this.context.rules.rejection(parent, key, changes ? "change" : "add", this.context.url);
-      if (rejection) return rejection;
+      if (mayChange && struct.content instanceof Y.ContentType) continue;
+      const rejection = rules.rejection(parent, key, changes ? "change" : "add", url);
+      if (rejection && (!mayChange || rules.forbids(parent, key, "change"))) return rejection;
     }
     return null;
   }
