@@ -69,7 +69,8 @@ case $1 in
     python_requirements tools/lint/requirements.txt .installed-lint
     # zig, which has the headers of macOS.
     python_requirements tests/ports/requirements.txt .installed-ports
-    npm_packages test ;;
+    # bench/tree needs Loro's type declarations.
+    npm_packages bench ;;
   bench)
     python_requirements tests/requirements.txt .installed
     scuttlebutt_peers
