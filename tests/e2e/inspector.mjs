@@ -202,6 +202,10 @@ test("a tree is shown as an outline, and follows moves", async (t) => {
   tree.move("a", "b", 0);
   await shows('0"to do",1"done",1.0"saw"');
   assert.match(await view.row("nodes").textContent(), /tree, 3 nodes$/);
+  const blade = tree.insert("a", 0, "blade");
+  await shows('0"to do",1"done",1.0"saw",1.0.0"blade"');
+  assert.deepEqual(await rows.evaluateAll((all) => all.map(({ style }) => style.getPropertyValue("--level"))), ["2", "2", "3", "4"]);
+  assert.ok((await rows.last().textContent()).endsWith(`ID …${blade.slice(-6)}`));
 });
 
 test("the size follows an object beyond a megabyte and back, also without a subscription", async (t) => {

@@ -30,8 +30,8 @@ export interface TreeNode {
   readonly value: unknown;
   /** Of a run that starts one of several lines, from 1. */
   readonly line?: number;
-  /** Of an element of an ordered list or a tree: its index, and its value without the position. */
-  readonly ordered?: { index: string; value: unknown };
+  /** Of an element of an ordered list or a tree: its index and depth, and its value without the position. */
+  readonly ordered?: Pick<OrderedElement, "index" | "depth" | "value">;
 }
 
 export type SharedKind = "map" | "list" | "text" | "xml" | "element" | "empty";
@@ -111,6 +111,8 @@ export interface OrderedElement {
   value: unknown;
   /** "2" at the top level, and "2.0" for that node's first child. */
   index: string;
+  /** 0 at the top level. */
+  depth: number;
 }
 
 /** A longer index keeps only its end. */
@@ -122,7 +124,7 @@ const INDEX_LENGTH_MAX = 40;
  * and at least one position among them.
  */
 export function orderedElements(list: unknown): OrderedElement[] | null {
-  const entries: OrderedEntries<Omit<OrderedElement, "index">> = Object.create(null);
+  const entries: OrderedEntries<Omit<OrderedElement, "index" | "depth">> = Object.create(null);
   let hasPosition = false;
   for (const [id, entry] of membersOf(list) ?? []) {
     const fields = new Map<string, unknown>();
@@ -138,13 +140,13 @@ export function orderedElements(list: unknown): OrderedElement[] | null {
   if (!hasPosition) return null;
   const tree = new Tree(Object.freeze(entries));
   const elements: OrderedElement[] = [];
-  const below = (id: string | null, prefix: string): OrderedElement[] =>
-    tree.children(id).map((child, at) => ({ ...tree.at(child), index: prefix + at })).reverse();
-  for (const waiting = below(null, ""); waiting.length > 0; ) {
+  const below = (id: string | null, prefix: string, depth: number): OrderedElement[] =>
+    tree.children(id).map((child, at) => ({ ...tree.at(child), index: prefix + at, depth })).reverse();
+  for (const waiting = below(null, "", 0); waiting.length > 0; ) {
     const element = waiting.pop()!;
     elements.push(element);
     const prefix = element.index.length > INDEX_LENGTH_MAX ? `…${element.index.slice(-INDEX_LENGTH_MAX)}` : element.index;
-    for (const child of below(element.id, `${prefix}.`)) waiting.push(child);
+    for (const child of below(element.id, `${prefix}.`, element.depth + 1)) waiting.push(child);
   }
   return elements;
 }
@@ -227,8 +229,7 @@ function addSequence(parent: TreeNode, type: Shared, nodes: TreeNode[]): void {
 export function childrenOf(node: TreeNode): TreeNode[] {
   const { value } = node;
   const elements = orderedElements(value);
-  if (elements)
-    return elements.map(({ id, entry, value, index }) => ({ ...member(node, id, entry), ordered: { index, value } }));
+  if (elements) return elements.map(({ id, entry, ...ordered }) => ({ ...member(node, id, entry), ordered }));
   if (Array.isArray(value)) return value.map((element, index) => member(node, index, element));
   if (isPlainContainer(value)) return Object.entries(value).map(([key, element]) => member(node, key, element));
   if (!isShared(value)) return [];

@@ -13,6 +13,7 @@ const ROWS_MAX = 400_000;
 /** A map or list below a root starts open if it and its root have at most this many children. */
 const OPEN_SIZE = 24;
 const FILTER_PAUSE_MS = 150;
+const ID_LENGTH = 6;
 
 interface Row {
   node: TreeNode;
@@ -55,6 +56,17 @@ function keyLabel({ key, value, line, parent, ordered }: TreeNode): string {
   if (value instanceof Run) return line === undefined ? "" : String(line);
   const isAttribute = typeof key === "string" && isShared(parent?.value) && kindOf(parent.value) !== "map";
   return (isAttribute ? "@" : "") + (key === "" ? '""' : clip(String(key), 200));
+}
+
+/** The IDs that one client makes differ only at their ends. */
+function idLabel(id: string): string {
+  const letters = [...id];
+  return `ID ${letters.length > ID_LENGTH ? "…" : ""}${letters.slice(-ID_LENGTH).join("")}`;
+}
+
+/** The nodes of a `Tree` are members of one map, so their depth adds to their level. */
+function outlineDepth({ ordered, parent }: TreeNode): number {
+  return (ordered?.depth ?? 0) + (parent ? outlineDepth(parent) : 0);
 }
 
 function valueClass(value: unknown): string {
@@ -162,7 +174,7 @@ export class TreeView {
         "aria-selected": String(active),
         "aria-expanded": hasChildren(value) && String(open),
         "data-content": text,
-        style: `--level: ${level - 1}`,
+        style: `--level: ${level - 1 + outlineDepth(node)}`,
       },
       h("span", { class: "twisty", "aria-hidden": "true" }),
       h("span", { class: ordered || typeof node.key === "number" ? "index" : "key" }, keyLabel(node)),
@@ -172,7 +184,7 @@ export class TreeView {
         { class: `value ${valueClass(shown)}` },
         open && (level === 1 || !(value instanceof Y.XmlText)) ? "" : text,
       ),
-      h("span", { class: "type" }, ordered ? `ID ${clip(String(node.key), 6)}` : tag ? "" : typeLabel(value)),
+      h("span", { class: "type" }, ordered ? idLabel(String(node.key)) : tag ? "" : typeLabel(value)),
     );
   }
 
