@@ -102,6 +102,14 @@ function checkResult(check: Check, withTokens: boolean): HTMLElement {
   );
 }
 
+function parseValue(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new Error('Invalid value: expected JSON, such as "text", 3 or {"done": true}.');
+  }
+}
+
 function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
   const start = route();
   const who = textInput(start.who, hub.syncer.identity);
@@ -130,7 +138,7 @@ function checkForm({ hub, about, signal }: PanelContext): HTMLElement {
       roles: names(roles),
     };
     try {
-      const added = value.value.trim() ? { value: JSON.parse(value.value) as unknown } : {};
+      const added = value.value.trim() ? { value: parseValue(value.value) } : {};
       const request = { method: "POST", body: { ...body, ...added }, signal };
       result.replaceChildren(checkResult(await hub.json<Check>(about.url, "check", request), hub.hasToken));
     } catch (error) {
