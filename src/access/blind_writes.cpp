@@ -109,13 +109,14 @@ bool follows_value(const NewStruct& added, const crdt::UnitView& last) {
          added.from->origin == crdt::ID{last.id.client, last.end() - 1};
 }
 
-/// Whether the writer of `added` missed both a value that it gets and one that it does not get. Its
-/// copy and the room could then order the values of the key differently.
-bool misses_both_kinds(const NewStruct& added, const crdt::UnitView& last, Mask& mask) {
+/// Whether the writer of `added` has missed another creator's value, and its copy may therefore
+/// order the values of the key unlike the room. It does not if all missed values are collected and
+/// deleted, since `added` can then follow them.
+bool may_be_misordered(const NewStruct& added, const crdt::UnitView& last, Mask& mask) {
   if (follows_value(added, last)) return false;
   const Mask::EarlierValues missed =
       mask.earlier_values({last.id.client, last.end() - 1}, added.from->origin);
-  return missed.has_collected && missed.has_present;
+  return missed.has_collected && (missed.has_present || !last.deleted);
 }
 
 /// Whether `added`, or else a removal, would displace a value that the copy lacks.
@@ -170,7 +171,7 @@ class Search {
     if (!last) return;
     const NewStruct* const added =
         touch.structs.empty() ? nullptr : &touches_.structs[touch.structs.front()];
-    if (added != nullptr && misses_both_kinds(*added, *last, write_.mask)) {
+    if (added != nullptr && may_be_misordered(*added, *last, write_.mask)) {
       found_[index] = Blindness::kAbsentValue;
       return;
     }
@@ -286,7 +287,7 @@ void follow_hidden_tombstones(crdt::Update& update, const crdt::Doc& doc, const 
     const NewStruct& added = touches.structs[touch.structs.front()];
     const auto last = crdt::value_at(doc, touch.node.type, touch.node.step->key);
     if (!last || !last->deleted || follows_value(added, *last) || !mask.is_collected(*last) ||
-        mask.absence(*last) != Absence::kHidden || misses_both_kinds(added, *last, mask))
+        mask.absence(*last) != Absence::kHidden || may_be_misordered(added, *last, mask))
       continue;
     std::vector<crdt::Struct>& structs = update.structs.at(added.from->id.client);
     crdt::Struct& item = structs[static_cast<std::size_t>(added.from - structs.data())];

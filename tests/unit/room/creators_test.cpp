@@ -62,7 +62,7 @@ class CreatorsRun : RoomTest {
     if (event < 4) {
       device.unsent.push_back(device.session->edit(key, value));
     } else if (event < 7) {
-      Bytes update = device.session->make([&](crdt::Map data) { data.erase(key); });
+      Bytes update = device.session->make([&](crdt::Map data) { data.remove(key); });
       if (!update.empty()) device.unsent.push_back(std::move(update));
     } else if (event < 10) {
       if (key.size() == 1) request(device, {event < 9 ? "set" : "delete", "/" + key, value});
