@@ -25,5 +25,7 @@ syncline_layer(content SOURCES
   writer.cpp
   copier.cpp
   move_log.cpp
+  node_merge.cpp
+  value_merge.cpp
   place_errors.cpp
   source.cpp)

@@ -5,6 +5,7 @@
 
 #include "content/assign.hpp"
 #include "content/errors.hpp"
+#include "content/node_merge.hpp"
 #include "content/typed_form.hpp"
 #include "editors/html.hpp"
 #include "editors/markdown.hpp"
@@ -111,8 +112,9 @@ bool is_stored_as_text(const FoundDocument& found, Format format) {
 
 Result<ContentNode> parse_markdown(const Value& content, const MarkdownTarget& target,
                                    std::uint64_t memory_max, Warnings& warnings) {
-  if (!content.is_string() || !encoding::is_utf8(content.string()))
-    return Error(Code::kSchema, "expected a string of Markdown in UTF-8");
+  for (const Value* const text : {&content, target.base})
+    if (text != nullptr && (!text->is_string() || !encoding::is_utf8(text->string())))
+      return Error(Code::kSchema, "expected a string of Markdown in UTF-8");
   if (target.found.is_text && target.schema != nullptr)
     return Error(Code::kSchema, "wrong_editor", "it is Quill's text: omit the option editor");
   return apply_markdown(content.string(), target, memory_max, warnings);
@@ -187,7 +189,8 @@ Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place,
 }
 
 Result<std::vector<std::string>> write_document(crdt::Doc& doc, const DocumentPlace& place,
-                                                const Value& content, std::uint64_t memory_max) {
+                                                const Value& content, std::uint64_t memory_max,
+                                                const Value* base) {
   SYNCLINE_TRY_ASSIGN(schema, schema_of(place.format, place.editor));
   SYNCLINE_TRY_ASSIGN(found, find_document(doc, place, Purpose::kWrite));
   const std::string context = cannot("write", found, place.format);
@@ -195,7 +198,7 @@ Result<std::vector<std::string>> write_document(crdt::Doc& doc, const DocumentPl
   SYNCLINE_TRY_ASSIGN(current, in_context(stored_content(found, budget), context));
   SYNCLINE_TRY_ASSIGN(storage, in_context(storage_to_write(current, found, place.format), context));
   Warnings warnings;
-  const MarkdownTarget target{current, storage, found, schema ? &*schema : nullptr};
+  const MarkdownTarget target{current, storage, found, schema ? &*schema : nullptr, base};
   SYNCLINE_TRY_ASSIGN(
       wanted, place.format == Format::kMarkdown
                   ? in_context(parse_markdown(content, target, memory_max, warnings), context)
@@ -203,15 +206,24 @@ Result<std::vector<std::string>> write_document(crdt::Doc& doc, const DocumentPl
                                "invalid " + std::string(name_of(place.format)) + " document"));
   budget.spend(content::size_of(wanted));
   SYNCLINE_TRY(in_context(budget.status(), context));
+  const content::Likeness likeness = is_stored_as_text(found, place.format)
+                                         ? content::Likeness::kJson
+                                         : content::Likeness::kEditorTree;
+  if (base != nullptr && place.format != Format::kMarkdown) {
+    SYNCLINE_TRY_ASSIGN(
+        read, in_context(parse_content(*base, place.format, storage, budget), "invalid base"));
+    budget.spend(content::size_of(read));
+    SYNCLINE_TRY(in_context(budget.status(), context));
+    auto merged = content::merge_children(std::move(read), std::move(wanted), current, likeness);
+    if (!merged) return content::base_conflict(found.label);
+    wanted = *std::move(merged);
+  }
   if (found.type == nullptr && place.path.empty() && wanted.children.empty())
     return warnings.messages();
-  const bool is_text = is_stored_as_text(found, place.format);
   Result<void> done;
   doc.transact([&](crdt::Transaction&) {
     if (found.type == nullptr) current.sources = {create_document(doc, found, place)};
-    done = content::assign_children(
-        std::move(current), std::move(wanted),
-        is_text ? content::Likeness::kJson : content::Likeness::kEditorTree);
+    done = content::assign_children(std::move(current), std::move(wanted), likeness);
   });
   if (!done.ok()) return done.error();
   return warnings.messages();

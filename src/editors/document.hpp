@@ -17,9 +17,12 @@ Result<Value> read_document(const crdt::Doc& doc, const DocumentPlace& place,
 /// Creates it if it is missing. Returns a warning for each kind of content that it could not keep
 /// as given. Errors change nothing: those of read_document(), and kSchema or kMalformed, with the
 /// path, for invalid content.
+///
+/// With a `base`, the document as the writer had read it, only the difference between that and
+/// `content` is written. If that cannot be placed, the error is content::base_conflict().
 Result<std::vector<std::string>> write_document(
     crdt::Doc& doc, const DocumentPlace& place, const Value& content,
-    std::uint64_t memory_max = tuning::kLocalConversionBytes);
+    std::uint64_t memory_max = tuning::kLocalConversionBytes, const Value* base = nullptr);
 
 /// Errors: kMalformed unless `editor` is empty, or a valid schema for a format that takes one.
 Result<void> check_editor(std::optional<Format> format, std::string_view editor);

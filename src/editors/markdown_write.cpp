@@ -1,5 +1,6 @@
 #include "editors/markdown_write.hpp"
 
+#include "content/node_merge.hpp"
 #include "editors/guessed_names.hpp"
 #include "editors/markdown.hpp"
 #include "editors/markdown_fit.hpp"
@@ -23,8 +24,9 @@ void remove_excluded_marks(EditorNode& parent, const EditorSchema& schema, Warni
 
 class MarkdownWrite {
  public:
-  MarkdownWrite(std::string_view markdown, std::uint64_t memory_max, Warnings& warnings)
-      : markdown_(markdown), memory_max_(memory_max), warnings_(warnings) {}
+  MarkdownWrite(std::string_view markdown, const Value* base, std::uint64_t memory_max,
+                Warnings& warnings)
+      : markdown_(markdown), base_(base), memory_max_(memory_max), warnings_(warnings) {}
 
   Result<ContentNode> into_tree(const MarkdownTarget& target) {
     SYNCLINE_TRY_ASSIGN(stored, to_editor_tree(target.current));
@@ -33,7 +35,7 @@ class MarkdownWrite {
     SYNCLINE_TRY_ASSIGN(vocabulary, schema != nullptr
                                         ? Vocabulary::stated(stored, *schema)
                                         : Vocabulary::inferred(stored, target.found.root));
-    SYNCLINE_TRY_ASSIGN(wanted, wanted_view(vocabulary));
+    SYNCLINE_TRY_ASSIGN(wanted, wanted_view(vocabulary, stored));
     const GuessedNames guessed(stored);
     SYNCLINE_TRY_ASSIGN(merged, merge(std::move(stored), std::move(wanted), vocabulary));
     SYNCLINE_TRY(guessed.check(merged, vocabulary, warnings_));
@@ -48,7 +50,7 @@ class MarkdownWrite {
   Result<ContentNode> into_quill(const ContentNode& current) {
     const Vocabulary vocabulary = Vocabulary::of_quill();
     SYNCLINE_TRY_ASSIGN(stored, tree_of_quill(current, budget()));
-    SYNCLINE_TRY_ASSIGN(wanted, wanted_view(vocabulary));
+    SYNCLINE_TRY_ASSIGN(wanted, wanted_view(vocabulary, stored));
     SYNCLINE_TRY_ASSIGN(shown, view_of(stored));
     if (shown == wanted) return current;
     // Quill has only lines, so it may show other blocks than it was given.
@@ -69,10 +71,29 @@ class MarkdownWrite {
     return markdown_view(tree);
   }
 
-  Result<EditorNode> wanted_view(const Vocabulary& vocabulary) {
-    SYNCLINE_TRY_ASSIGN(parsed, read_markdown(markdown_, budget(), warnings_));
-    fit_markdown(parsed, vocabulary, warnings_);
+  Result<EditorNode> parse(std::string_view markdown, const Vocabulary& vocabulary,
+                           Warnings& warnings) const {
+    SYNCLINE_TRY_ASSIGN(parsed, read_markdown(markdown, budget(), warnings));
+    fit_markdown(parsed, vocabulary, warnings);
     return view_of(parsed);
+  }
+
+  /// Merges views and not their text, in which one side could break the other's markup.
+  Result<EditorNode> wanted_view(const Vocabulary& vocabulary, const EditorNode& stored) {
+    SYNCLINE_TRY_ASSIGN(ours, parse(markdown_, vocabulary, warnings_));
+    if (base_ == nullptr) return std::move(ours);
+    Warnings ignored;
+    SYNCLINE_TRY_ASSIGN(base, parse(base_->string(), vocabulary, ignored));
+    SYNCLINE_TRY_ASSIGN(theirs, view_of(stored));
+    if (theirs == base) return std::move(ours);
+    const auto node_of = [](EditorNode& view) {
+      return to_stored(std::move(view), TextStorage::kInline);
+    };
+    const std::optional<ContentNode> merged = content::merge_children(
+        node_of(base), node_of(ours), node_of(theirs), content::Likeness::kEditorTree);
+    if (!merged) return content::base_conflict("the document");
+    SYNCLINE_TRY_ASSIGN(tree, to_editor_tree(*merged));
+    return view_of(tree);
   }
 
   Result<EditorNode> merge(EditorNode stored, EditorNode wanted,
@@ -89,6 +110,7 @@ class MarkdownWrite {
   }
 
   const std::string_view markdown_;
+  const Value* const base_;
   const std::uint64_t memory_max_;
   Warnings& warnings_;
 };
@@ -97,7 +119,7 @@ class MarkdownWrite {
 
 Result<ContentNode> apply_markdown(std::string_view markdown, const MarkdownTarget& target,
                                    std::uint64_t memory_max, Warnings& warnings) {
-  MarkdownWrite write(markdown, memory_max, warnings);
+  MarkdownWrite write(markdown, target.base, memory_max, warnings);
   return target.found.is_text ? write.into_quill(target.current) : write.into_tree(target);
 }
 

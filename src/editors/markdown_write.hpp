@@ -15,11 +15,13 @@ struct MarkdownTarget {
   const FoundDocument& found;
   /// Null if the caller has stated none.
   const EditorSchema* schema;
+  /// The Markdown that the caller had read, or null.
+  const Value* base = nullptr;
 };
 
 /// Returns what the document becomes by `markdown`. Errors: those of read_markdown(),
-/// Vocabulary::stated(), merge_markdown() and GuessedNames::check(); kTooLarge if a step would
-/// take more than `memory_max` bytes.
+/// Vocabulary::stated(), merge_markdown() and GuessedNames::check(); content::base_conflict();
+/// kTooLarge if a step would take more than `memory_max` bytes.
 Result<content::ContentNode> apply_markdown(std::string_view markdown, const MarkdownTarget& target,
                                             std::uint64_t memory_max, Warnings& warnings);
 
