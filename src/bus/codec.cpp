@@ -51,6 +51,14 @@ class Encoder {
     put(op.pointer);
     put(op.value);
   }
+  void put(const FullOps<const std::vector<EditOp>>& full) {
+    put(std::uint64_t{full.ops.size()});
+    for (const EditOp& op : full.ops) {
+      put(op);
+      put(op.from);
+      op.base ? put(*op.base) : put(Value(Value::Undefined{}));
+    }
+  }
   void put(const Entry& entry) {
     put(entry.url);
     put(entry.about);
@@ -129,17 +137,29 @@ class Decoder {
     get(op.pointer);
     get(op.value);
   }
+  void get(FullOps<std::vector<EditOp>>& full) {
+    get_list(full.ops, [this](EditOp& op) {
+      get(op);
+      get(op.from);
+      get(op.base.emplace());
+      if (op.base->is_undefined()) op.base.reset();
+    });
+  }
   void get(Entry& entry) {
     get(entry.url);
     get(entry.about);
   }
   template <typename T>
   void get(std::vector<T>& list) {
+    get_list(list, [this](T& item) { get(item); });
+  }
+  template <typename T>
+  void get_list(std::vector<T>& list, const auto& get_item) {
     // The count is only believed element by element: nothing is reserved by it.
     const std::uint64_t count = reader_.var_uint();
     if (count > reader_.left()) reader_.fail("a list claims more elements than there are bytes");
     if (count > kListElementsMax) reader_.fail("a list is longer than the limit");
-    for (std::uint64_t i = 0; i < count && !reader_.failed(); ++i) get(list.emplace_back());
+    for (std::uint64_t i = 0; i < count && !reader_.failed(); ++i) get_item(list.emplace_back());
   }
 
   Reader& reader_;

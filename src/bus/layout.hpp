@@ -5,6 +5,7 @@
 // the request id (0 where the message has none), then these fields. Numbers are never reused.
 #pragma once
 
+#include "bus/edit_operations.hpp"
 #include "bus/message.hpp"
 
 namespace syncline::bus {
@@ -303,7 +304,20 @@ SYNCLINE_LAYOUT(Extended<Pong>, 53, "timed_pong") {
 struct WholeUpdate;
 SYNCLINE_LAYOUT(WholeUpdate, 54, "whole_update") { Layout<Extended<Update>>::fields(io, m); }
 SYNCLINE_LAYOUT(Extended<Done>, 55, "done_with_warnings") { io("warnings", m.warnings); }
+/// Operations with their members `from` and `base`. A missing base travels as undefined.
+template <typename Ops>
+struct FullOps {
+  Ops& ops;
+};
+SYNCLINE_LAYOUT(Extended<Edit>, 56, "conditional_edit") {
+  io("url", m.url);
+  io("root", m.root);
+  io("kind", m.kind);
+  FullOps<std::remove_reference_t<decltype((m.ops))>> ops{m.ops};
+  io("ops", ops);
+}
 
+inline bool is_extended(const Edit& m) { return is_conditional(m.ops); }
 inline bool is_extended(const Update& m) { return m.tentative != nullptr; }
 inline bool is_extended(const Execute& m) { return m.deadline_ms != 0; }
 inline bool is_extended(const Subscribe& m) { return !m.only.is_null(); }

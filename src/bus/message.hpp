@@ -16,6 +16,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "syncline/edit.hpp"
 #include "syncline/value.hpp"
 
 namespace syncline::access {
@@ -42,14 +43,8 @@ struct Position {
   friend bool operator==(const Position&, const Position&) = default;
 };
 
-/// One edit that the room makes under its own client id for a caller without a replica (command
-/// line, REST). `op`: "set", "delete", "text" (set as live text), "replace" (set, never edit a live
-/// text). "set_data" and "replace_data" take typed forms for data.
-struct EditOp {
-  std::string op;
-  std::string pointer;
-  Value value;
-};
+/// One operation that the room makes under its own client ID. edit_operations.cpp lists them.
+using EditOp = EditOperation;
 
 // ---- to the room ----
 

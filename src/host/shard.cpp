@@ -36,7 +36,8 @@ std::size_t bytes_in(const bus::Body& body) {
   if (const auto* updated = std::get_if<bus::Updated>(&body))
     for (const bus::Part& part : updated->parts) bytes += bytes_in(part.update);
   if (const auto* edit = std::get_if<bus::Edit>(&body))
-    for (const bus::EditOp& op : edit->ops) bytes += bytes_in(op.value);
+    for (const bus::EditOp& op : edit->ops)
+      bytes += bytes_in(op.value) + (op.base ? bytes_in(*op.base) : 0);
   return bytes;
 }
 
