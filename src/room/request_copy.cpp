@@ -1,8 +1,12 @@
 #include "room/request_copy.hpp"
 
+#include <algorithm>
+#include <map>
+
 #include "access/mask.hpp"
 #include "content/tree.hpp"
 #include "crdt/excerpt.hpp"
+#include "encoding/tuning.hpp"
 #include "encoding/utf16.hpp"
 
 namespace syncline::room {
@@ -17,12 +21,27 @@ std::unique_ptr<crdt::Doc> document_of(const Bytes& state) {
   return doc;
 }
 
-std::vector<std::string> tokens_in_data(const crdt::Doc& doc, const bus::Place& place) try {
-  const bool is_json = place.root == "data" && (place.kind.empty() || place.kind == "map") &&
-                       crdt::kind_of_root(doc, place.root) == TypeKind::kMap;
-  return is_json ? parse_pointer(place.pointer) : std::vector<std::string>();
+/// A pointer into the copy that is being made.
+struct Route {
+  std::vector<std::string> tokens;
+  bool writes = false;
+};
+using Routes = std::vector<Route*>;
+
+/// Returns none for the top, and for an invalid pointer.
+std::vector<std::string> tokens_of(std::string_view pointer) try {
+  return parse_pointer(pointer);
 } catch (const Error&) {
   return {};
+}
+
+/// Whether all `routes` name one position of a list by their token `depth`, and keep doing so.
+bool share_position(const Routes& routes, std::size_t depth) {
+  const std::string& token = routes.front()->tokens[depth];
+  return std::ranges::all_of(routes, [&](const Route* route) {
+    const bool may_shift = route->writes && route->tokens.size() == depth + 1 && token != "-";
+    return route->tokens[depth] == token && (!may_shift || route == routes.back());
+  });
 }
 
 /// Whether a copy for `sight` needs an earlier value of a key beside `last`, its last one.
@@ -41,62 +60,113 @@ std::unique_ptr<crdt::Doc> visible_copy(const ObjectState& state, const access::
   return document_of(mask.apply(state.doc->encode_state_as_update_v1(), Mask::Marked::kNo).update);
 }
 
-std::optional<PathCopy> PathCopy::of(const ObjectState& state, const access::Sight* sight,
-                                     const bus::Place& place) {
-  const crdt::Doc& doc = *state.doc;
-  std::vector<std::string> tokens = tokens_in_data(doc, place);
-  if (tokens.empty()) return std::nullopt;
-  PathCopy copy;
-  crdt::Excerpt excerpt(doc);
-  crdt::TypeView type{.root = "data", .kind = TypeKind::kMap};
-  for (std::string& token : tokens) {
-    std::optional<crdt::ID> item;
-    copy.slot_.reset();
-    if (type.kind == TypeKind::kArray) {
-      crdt::SharedType& list = *crdt::live_type_at(doc, *type.holder);
-      const std::size_t size = crdt::Array(list).size();
-      const std::optional<std::size_t> index = content::index_of(token, size);
-      if (token != "-" && (!index || *index >= size)) return std::nullopt;
-      if (token != "-") item = content::element_id(list, *index);
-      if (item) token = "0";
-      copy.has_lists_ = true;
-      copy.slot_ = {*type.holder, item, crdt::unit_before(doc, type, item),
-                    item ? crdt::unit_after(doc, type, item) : std::nullopt};
-    } else if (const auto last = crdt::value_at(doc, type, encoding::to_wire_utf8(token))) {
-      item = crdt::ID{last->id.client, last->end() - 1};
-      if (sight != nullptr && needs_earlier_value(state, *sight, *item)) return std::nullopt;
-    }
-    if (!item) break;
-    excerpt.add_alone(*item);
-    const crdt::SharedType* const inner = crdt::live_type_at(doc, *item);
-    if (inner == nullptr) break;
-    type = {.holder = item, .kind = inner->kind()};
-    if (&token != &tokens.back() && (type.kind == TypeKind::kMap || type.kind == TypeKind::kArray))
-      continue;
-    excerpt.add_content(*item);
-    break;
+/// Finds the structs of a copy. Its functions return false if only a whole copy does.
+class PathCopy::Builder {
+ public:
+  Builder(const ObjectState& state, const access::Sight* sight, std::vector<Slot>& slots)
+      : state_(state), doc_(*state.doc), sight_(sight), slots_(slots), excerpt_(doc_) {}
+
+  /// `routes` go on below `map` with their token `depth`.
+  bool add_members(const crdt::TypeView& map, const Routes& routes, std::size_t depth) {
+    std::map<std::string, Routes> by_key;
+    for (Route* const route : routes)
+      by_key[encoding::to_wire_utf8(route->tokens[depth])].push_back(route);
+    return std::ranges::all_of(by_key, [&](const auto& one) {
+      const std::optional<crdt::UnitView> last = crdt::value_at(doc_, map, one.first);
+      if (!last) return true;
+      const crdt::ID item{last->id.client, last->end() - 1};
+      return (sight_ == nullptr || !needs_earlier_value(state_, *sight_, item)) &&
+             add_value(item, one.second, depth + 1);
+    });
   }
-  Mask::Masked part{excerpt.encode({})};
+
+  Bytes encode() const { return excerpt_.encode({}); }
+
+ private:
+  bool add_value(crdt::ID item, const Routes& routes, std::size_t depth) {
+    excerpt_.add_alone(item);
+    crdt::SharedType* const type = crdt::live_type_at(doc_, item);
+    if (type == nullptr) return true;
+    const crdt::TypeView view{.holder = item, .kind = type->kind()};
+    if (std::ranges::all_of(routes, [&](const Route* one) { return one->tokens.size() > depth; })) {
+      if (view.kind == TypeKind::kMap) return add_members(view, routes, depth);
+      if (view.kind == TypeKind::kArray && share_position(routes, depth)) {
+        const std::string& token = routes.front()->tokens[depth];
+        const std::size_t size = crdt::Array(*type).size();
+        if (token == "-") return add_slot(view, std::nullopt, routes, depth);
+        if (const auto index = content::index_of(token, size); index && *index < size)
+          return add_slot(view, content::element_id(*type, *index), routes, depth);
+      }
+    }
+    excerpt_.add_content(item);
+    return true;
+  }
+
+  /// Without an `element`, it is the end of the list.
+  bool add_slot(const crdt::TypeView& list, std::optional<crdt::ID> element, const Routes& routes,
+                std::size_t depth) {
+    slots_.push_back({*list.holder, element, crdt::unit_before(doc_, list, element),
+                      element ? crdt::unit_after(doc_, list, element) : std::nullopt});
+    if (!element) return true;
+    for (Route* const route : routes) route->tokens[depth] = "0";
+    return add_value(*element, routes, depth + 1);
+  }
+
+  const ObjectState& state_;
+  const crdt::Doc& doc_;
+  const access::Sight* const sight_;
+  std::vector<Slot>& slots_;
+  crdt::Excerpt excerpt_;
+};
+
+std::optional<PathCopy> PathCopy::of(const ObjectState& state, const access::Sight* sight,
+                                     const bus::Place& place, std::span<const Visit> visits) {
+  const crdt::Doc& doc = *state.doc;
+  if (place.root != "data" || (!place.kind.empty() && place.kind != "map") ||
+      crdt::kind_of_root(doc, place.root) != TypeKind::kMap)
+    return std::nullopt;
+  std::vector<Route> routes;
+  for (const Visit& visit : visits) {
+    const Route& route = routes.emplace_back(Route{tokens_of(visit.pointer), visit.writes});
+    if (route.tokens.empty() || route.tokens.size() > encoding::kMaxDepth) return std::nullopt;
+  }
+  Routes all;
+  for (Route& route : routes) all.push_back(&route);
+  PathCopy copy;
+  Builder builder(state, sight, copy.slots_);
+  if (!builder.add_members({.root = "data", .kind = TypeKind::kMap}, all, 0)) return std::nullopt;
+  Mask::Masked part{builder.encode()};
   if (sight != nullptr)
     part = Mask(*sight, doc, state.authorship).apply(part.update, Mask::Marked::kNo);
   copy.doc_ = document_of(part.update);
   if (!copy.doc_->root("data", TypeKind::kMap).ok()) return std::nullopt;
-  copy.pointer_ = to_pointer(content::to_path(std::move(tokens)));
+  for (Route& route : routes)
+    copy.pointers_.push_back(to_pointer(content::to_path(std::move(route.tokens))));
   copy.is_masked_ = part.differs;
   return copy;
 }
 
 void PathCopy::restore_neighbours(crdt::Update& update) const {
-  if (!slot_) return;
+  std::map<crdt::ID, const Slot*> by_list;
+  std::map<crdt::ID, const Slot*> by_element;
+  for (const Slot& slot : slots_) {
+    by_list.emplace(slot.list, &slot);
+    if (slot.element) by_element.emplace(*slot.element, &slot);
+  }
+  const auto find = [](const auto& slots, const crdt::OptionalId& id) -> const Slot* {
+    const auto found = id ? slots.find(*id) : slots.end();
+    return found != slots.end() ? found->second : nullptr;
+  };
   for (auto& [client, structs] : update.structs) {
     for (crdt::Struct& one : structs) {
-      const auto is_element = [this](const crdt::OptionalId& id) {
-        return id && id == slot_->element;
-      };
-      if (one.holder != slot_->list && !is_element(one.origin) && !is_element(one.right_origin))
-        continue;
-      if (!one.origin) one.origin = slot_->left;
-      if (!one.right_origin) one.right_origin = slot_->right;
+      const Slot* slot = find(by_list, one.holder);
+      if (slot == nullptr) slot = find(by_element, one.origin);
+      if (slot == nullptr) slot = find(by_element, one.right_origin);
+      if (slot == nullptr) continue;
+      by_element.emplace(one.id, slot);
+      by_element.emplace(crdt::ID{client, one.id.clock + one.length - 1}, slot);
+      if (!one.origin) one.origin = slot->left;
+      if (!one.right_origin) one.right_origin = slot->right;
       if (one.origin || one.right_origin) one.holder.reset();
     }
   }

@@ -1,9 +1,11 @@
-// Copies of an object for one request: of what a reader sees, or only of what a pointer leads to.
+// Copies of an object for one request: of what a reader sees, or only of what pointers lead to.
 #pragma once
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "access/sight.hpp"
 #include "bus/requests.hpp"
@@ -20,26 +22,39 @@ auto read_visible(const ObjectState& state, const access::Sight* sight, Read rea
   return sight != nullptr ? read(*visible_copy(state, *sight)) : read(*state.doc);
 }
 
-/// A document with the value at one pointer and the containers above it, under their own IDs. Each
-/// of those has only the member or element on the way.
+/// A document with the values at some pointers and the containers above them, under their own IDs.
+/// Each of those has only the members or the element on the way. A list is copied whole if the
+/// pointers name several of its elements, or if a write may shift the one that they name.
 class PathCopy {
  public:
-  /// Returns nullopt unless `place` is inside the JSON of the root "data". `sight` may be null.
+  struct Visit {
+    std::string_view pointer;
+    bool writes = false;
+  };
+
+  /// Returns nullopt unless all `visits` are inside the JSON of the root "data". They are in the
+  /// order of their use, and stand for `place.pointer`. `sight` may be null.
   static std::optional<PathCopy> of(const ObjectState& state, const access::Sight* sight,
-                                    const bus::Place& place);
+                                    const bus::Place& place, std::span<const Visit> visits);
+  static std::optional<PathCopy> of(const ObjectState& state, const access::Sight* sight,
+                                    const bus::Place& place) {
+    const Visit visit{place.pointer};
+    return of(state, sight, place, {&visit, 1});
+  }
 
   crdt::Doc& doc() const { return *doc_; }
-  /// The pointer to the value in doc().
-  const std::string& pointer() const { return pointer_; }
-  /// Whether an error about that pointer also holds for the object. List indexes differ.
-  bool has_same_errors() const { return !has_lists_; }
+  /// The pointer of a visit in doc().
+  const std::string& pointer(std::size_t visit = 0) const { return pointers_[visit]; }
+  /// Whether an error about those pointers also holds for the object. List indexes differ.
+  bool has_same_errors() const { return slots_.empty(); }
   /// Whether the sight has removed anything.
   bool is_masked() const { return is_masked_; }
-  /// Gives an element that `update` puts at the pointer the neighbours that it has in the object.
+  /// Gives the elements that `update` adds to the shortened lists their neighbours in the object.
   void restore_neighbours(crdt::Update& update) const;
 
  private:
-  /// The list position that the pointer ends in, or enters a plain value at.
+  class Builder;
+  /// The one position of a list that the copy has.
   struct Slot {
     crdt::ID list;
     std::optional<crdt::ID> element;
@@ -48,9 +63,8 @@ class PathCopy {
   };
 
   std::unique_ptr<crdt::Doc> doc_;
-  std::string pointer_;
-  std::optional<Slot> slot_;
-  bool has_lists_ = false;
+  std::vector<std::string> pointers_;
+  std::vector<Slot> slots_;
   bool is_masked_ = false;
 };
 

@@ -215,6 +215,9 @@ inline constexpr std::size_t kBuriedNonces = 16;
 
 /// Operations of one edit. Past it: 413.
 inline constexpr std::size_t kEditOps = 10'000;
+/// What one edit reads, and what it copies, may each take this share of the memory for a
+/// conversion: by default about a million values, and 200,000. Past it: 413.
+inline constexpr std::uint64_t kEditExpansionShare = 4;
 /// Entries of one list answer; asking for more gets this many.
 inline constexpr std::uint64_t kListEntries = 1000;
 /// Sessions in one list of subscribers. The others are only counted.

@@ -132,8 +132,11 @@ Result<void> ObjectState::guard_schema() {
 }
 
 void ObjectState::take_back(Random& random) {
-  std::unique_ptr<crdt::Doc> before = guard->restored(object::draw_client_id(random));
-  guard->watch(*before);
+  go_back_to(guard->restored(object::draw_client_id(random)));
+}
+
+void ObjectState::go_back_to(std::unique_ptr<crdt::Doc> before) {
+  if (guard) guard->watch(*before);
   before->continue_hot_keys(*doc, crdt::DroppedWrites::kUnsent);
   doc = std::move(before);
 }

@@ -61,6 +61,8 @@ struct ObjectState {
   /// Takes back what was applied since guard->keep(): the document is made anew without it.
   /// REQUIRES: guard.
   void take_back(Random& random);
+  /// Replaces the document by `before`, its copy from before a write that was not sent.
+  void go_back_to(std::unique_ptr<crdt::Doc> before);
   /// Replaces the document by a copy without tombstones, and updates the authorship, the holders
   /// and `compactions`. The caller then changes the incarnation.
   void compact(Random& random, std::size_t object_bytes);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "bus/edit_operations.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "crdt/rewrite.hpp"
@@ -41,12 +42,15 @@ std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& ed
   };
   std::size_t added = 0;
   for (const bus::EditOp& op : edit.ops)
-    if (op.op != "delete") added += bytes_of(op.value);
+    if (!op.op.starts_with("delete") && bus::may_write(op)) added += bytes_of(op.value);
   return reserve(doc, added, [&] {
     // A replaced value leaves a tombstone, which is about the size of a null.
     const std::size_t tombstone = crdt::bytes_added(Value());
     std::size_t freed = 0;
     for (const bus::EditOp& op : edit.ops) {
+      if (!bus::may_write(op) || bus::has_source(op) || bus::verb_of(op) == "add" ||
+          bus::verb_of(op) == "merge")
+        continue;
       const Result<Value> old = read_value(doc, {.url = edit.url,
                                                  .root = edit.root,
                                                  .kind = format ? edit.kind : "",
@@ -55,6 +59,10 @@ std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& ed
     }
     return freed;
   });
+}
+
+std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t added) {
+  return reserve(doc, added, [] { return std::size_t{0}; });
 }
 
 std::optional<std::size_t> Capacity::reserve(const crdt::Doc& doc, std::size_t added,

@@ -28,6 +28,7 @@ class Capacity {
   /// nullopt and counts the write as applied. A write that frees what it adds always fits.
   std::optional<std::size_t> reserve(const crdt::Doc& doc, const crdt::Update& update);
   std::optional<std::size_t> reserve(crdt::Doc& doc, const bus::Edit& edit);
+  std::optional<std::size_t> reserve(const crdt::Doc& doc, std::size_t added);
 
   /// Whether `doc` can grow by `bytes`.
   bool has_room(const crdt::Doc& doc, std::size_t bytes);

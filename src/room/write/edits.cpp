@@ -2,31 +2,23 @@
 
 #include <optional>
 
+#include "bus/edit_operations.hpp"
 #include "content/budget.hpp"
-#include "content/json_fidelity.hpp"
 #include "content/tree.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/rollback.hpp"
 #include "editors/document.hpp"
 #include "editors/readable.hpp"
 #include "encoding/json.hpp"
-#include "encoding/tuning.hpp"
 #include "room/tuning.hpp"
+#include "room/write/operations.hpp"
 
 namespace syncline::room {
 namespace {
 
-using content::Grain;
 using crdt::TypeKind;
 
 constexpr const char* kTreeRoot = "data";
-
-Result<Path> path_of(const std::string& pointer) {
-  try {
-    return content::to_path(parse_pointer(pointer));
-  } catch (const Error& error) {
-    return error;
-  }
-}
 
 /// nullopt for the empty text: as the root is.
 Result<std::optional<TypeKind>> kind_of(const std::string& text) {
@@ -74,23 +66,6 @@ Value empty_of(TypeKind kind) {
   return "";
 }
 
-/// Fails if the JSON of `element` would take too much memory.
-Result<void> check_json_size(const crdt::Element& element, std::uint64_t memory_max,
-                             const content::Size& costs) {
-  const crdt::SharedType* const type = content::type_in(element);
-  if (type == nullptr) {
-    content::Budget budget(memory_max, costs);
-    if (const auto* const plain = std::get_if<Value>(&element))
-      budget.spend(content::size_of(*plain));
-    return budget.status();
-  }
-  // The typed form is made from a copy, as an editor's document is.
-  content::Budget budget(memory_max,
-                         content::json_shows_all_xml(*type) ? costs : content::kReadCosts);
-  budget.spend(*type);
-  return budget.status();
-}
-
 /// Whether what is in a root cannot be seen as `kind`: Yjs shows an empty text where a map has its
 /// members, which to somebody who only reads looks like the object's content.
 Result<void> check_kind(crdt::SharedType& root, TypeKind kind, const std::string& name) {
@@ -100,87 +75,6 @@ Result<void> check_kind(crdt::SharedType& root, TypeKind kind, const std::string
   return Error(Code::kSchema, "cannot read " + root_label(name) + " as " +
                                   std::string(crdt::root_kind_name(kind)) + ": its kind is " +
                                   (members ? "map" : "array, text or xml"));
-}
-
-/// The edit "text": the place holds a live text with this content.
-Result<void> set_text(crdt::SharedType& root, const Path& path, const Value& value) {
-  if (!value.is_string())
-    return Error(Code::kSchema, "invalid value " + encoding::write_json_short(value) +
-                                    " for a live text: expected a string");
-  // The steps below must not fail once the first has changed the document.
-  if (path.size() > encoding::kMaxDepth)
-    return Error(Code::kTooLarge, "the pointer has " + std::to_string(path.size()) +
-                                      " segments, but the limit is " +
-                                      std::to_string(encoding::kMaxDepth));
-  content::Tree tree(root);
-  const content::Found found = tree.find(path);
-  if (path.empty() || (found.found() && found.type(TypeKind::kText) != nullptr))
-    return tree.assign_text(path, value.string());
-  if (std::holds_alternative<Value>(found.element) && (!found.found() || found.holder == nullptr))
-    return tree.make_text(path);  // It fails: a plain value cannot hold a text.
-  const bool appends = !found.found() && found.type(TypeKind::kArray) != nullptr;
-  if (!found.found() && !appends) {
-    SYNCLINE_TRY(tree.make_text(path));
-    return tree.assign_text(path, value.string());
-  }
-  Path place = found.path;
-  if (appends) place.emplace_back(crdt::Array(*found.type(TypeKind::kArray)).size());
-  SYNCLINE_TRY(tree.set(path, value, {.grain = Grain::kReplace}));
-  return tree.make_text(place);
-}
-
-Result<void> apply_op(crdt::SharedType& root, const bus::EditOp& op, const EditOptions& options) {
-  SYNCLINE_TRY_ASSIGN(path, path_of(op.pointer));
-  const Grain grain = options.grain;
-  // A string or a container may be compared with the JSON of the stored value.
-  const bool sets = op.op == "set" || op.op == "set_data";
-  const auto typed_forms = static_cast<content::TypedForms>(!op.op.ends_with("_data"));
-  if (sets && (op.value.is_string() || op.value.is_array() || op.value.is_object()))
-    if (const content::Found stored = content::Tree(root).find(path); stored.found())
-      SYNCLINE_TRY(check_json_size(stored.element, options.memory_max, content::kValueCosts));
-  if (sets || op.op == "replace" || op.op == "replace_data")
-    return content::Tree(root, nullptr, {},
-                         content::Writer(options.log, typed_forms, options.moves))
-        .set(path, op.value,
-             {.grain = sets ? grain : Grain::kReplace, .likeness = content::Likeness::kJson});
-  if (op.op == "delete") {
-    SYNCLINE_TRY(content::Tree(root).require(path));
-    return content::Tree(root, nullptr, {}, content::Writer(nullptr, typed_forms, options.moves))
-        .remove(path);
-  }
-  if (op.op == "text") return set_text(root, path, op.value);
-  return Error(Code::kMalformed,
-               "unknown operation \"" + op.op.substr(0, 40) +
-                   "\": expected set, delete, text, replace, set_data or replace_data");
-}
-
-Result<void> apply_ops(crdt::SharedType& root, std::span<const bus::EditOp> ops,
-                       const EditOptions& options) {
-  if (const crdt::Doc& doc = root.doc(); ops.size() > 1 && options.moves != nullptr)
-    options.moves->span_writes({doc.client(), crdt::clock_of(doc, doc.client())});
-  for (std::size_t i = 0; i < ops.size(); ++i) {
-    const Result<void> done = apply_op(root, ops[i], options);
-    if (done.ok()) continue;
-    const Error& error = done.error();
-    if (ops.size() == 1) return error;
-    return Error(error.code(), std::string(error.reason()),
-                 "operation " + std::to_string(i + 1) + " of " + std::to_string(ops.size()) + ": " +
-                     error.message());
-  }
-  return {};
-}
-
-/// Whether the operations can be carried out, without doing so.
-Result<void> rehearse(const crdt::Doc& doc, const bus::Edit& edit, TypeKind kind,
-                      EditOptions options) {
-  const std::unique_ptr<crdt::Doc> copy = copy_of(doc);
-  SYNCLINE_TRY_ASSIGN(root, copy->root(edit.root, kind));
-  Result<void> done;
-  content::MoveLog moves;
-  options.log = nullptr;
-  options.moves = &moves;
-  copy->transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, options); });
-  return done;
 }
 
 Error unknown_kind(const std::string& root) {
@@ -214,7 +108,8 @@ Result<void> check_edit_size(const bus::Edit& edit) {
                                       " operations, but the limit is " + std::to_string(kEditOps) +
                                       ": split it into several edits");
   std::size_t values = 0;
-  for (const bus::EditOp& op : edit.ops) values += count_values(op.value);
+  for (const bus::EditOp& op : edit.ops)
+    values += count_values(op.value) + (op.base ? count_values(*op.base) : 0);
   if (values > kEditValues)
     return Error(Code::kTooLarge, "the edit has " + std::to_string(values) +
                                       " values, but the limit is " + std::to_string(kEditValues) +
@@ -241,8 +136,10 @@ Result<Bytes> apply_document(editors::Format format, crdt::Doc& doc, const bus::
   Bytes update;
   const Handle listening =
       doc.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
-  SYNCLINE_TRY_ASSIGN(warnings,
-                      editors::write_document(doc, place, edit.ops[0].value, options.memory_max));
+  const bus::EditOp& op = edit.ops[0];
+  SYNCLINE_TRY_ASSIGN(warnings, editors::write_document(doc, place, op.value, options.memory_max,
+                                                        op.base ? &*op.base : nullptr));
+  if (options.results != nullptr) *options.results = {Value()};
   if (options.warnings != nullptr) *options.warnings = std::move(warnings);
   return update;
 }
@@ -250,17 +147,21 @@ Result<Bytes> apply_document(editors::Format format, crdt::Doc& doc, const bus::
 Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit,
                        const EditOptions& options) {
   SYNCLINE_TRY(check_edit_size(edit));
-  // One operation changes nothing when it fails; more are tried on a copy first.
-  if (edit.ops.size() != 1) SYNCLINE_TRY(rehearse(doc, edit, kind, options));
   SYNCLINE_TRY_ASSIGN(root, doc.root(edit.root, kind));
   Bytes update;
   const Handle listening =
       doc.on_update([&update](const Bytes& bytes, crdt::Transaction&) { update = bytes; });
   Result<void> done;
-  doc.transact([&](crdt::Transaction&) { done = apply_ops(*root, edit.ops, options); });
-  if (done.ok()) return update;
-  SYNCLINE_CHECK(update.empty(), "an edit that failed changed nothing");
-  return done.error();
+  if (options.earlier == nullptr || (edit.ops.size() == 1 && !bus::is_conditional(edit.ops))) {
+    doc.transact([&](crdt::Transaction&) { done = run_operations(*root, edit.ops, options); });
+  } else {
+    crdt::Rollback rollback(doc);
+    done = run_operations(*root, edit.ops, options);
+    if (!done.ok()) *options.earlier = rollback.earlier_copy();
+    rollback.close();
+  }
+  SYNCLINE_TRY(done);
+  return update;
 }
 
 }  // namespace
@@ -312,7 +213,9 @@ Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, const EditOption
   // Opening a root fixes its kind, so an edit that writes nothing must not create one.
   if (doc.find_root(edit.root) == nullptr) {
     crdt::Doc empty({.client = doc.client(), .cleanup = false});
-    Result<Bytes> tried = apply_as(kind, empty, edit, options);
+    EditOptions trial = options;
+    trial.earlier = nullptr;
+    Result<Bytes> tried = apply_as(kind, empty, edit, trial);
     if (!tried.ok() || tried->empty()) return tried;
   }
   return apply_as(kind, doc, edit, options);

@@ -2,6 +2,8 @@
 // of a root, or an editor's document if the kind names a format (editors/format.hpp).
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "content/writer.hpp"
 #include "crdt/doc.hpp"
 #include "room/tuning.hpp"
+#include "room/write/read_rights.hpp"
 
 namespace syncline::room {
 
@@ -29,10 +32,22 @@ struct EditOptions {
   /// If set, these get the marks and the moves of a JSON edit.
   content::WriteLog* log = nullptr;
   content::MoveLog* moves = nullptr;
+  /// If set, gets the result of each operation.
+  Value::Array* results = nullptr;
+  /// Null if the author may read everything.
+  const ReadRights* rights = nullptr;
+  /// For errors: the operations as their author wrote them, if they have other pointers now.
+  std::span<const bus::EditOp> written = {};
+  /// If set, is asked before an operation copies this many bytes.
+  std::function<Result<void>(std::size_t bytes)> reserve = {};
+  /// If set, gets the document as it was, when an edit fails after it has changed something. That
+  /// takes as long as loading the document. Unset for a copy that is discarded.
+  std::unique_ptr<crdt::Doc>* earlier = nullptr;
 };
 
-/// Carries out all operations in one transaction, or none. Returns the update, empty if nothing
-/// changed. Errors name the operation.
+/// Carries out all operations in one transaction. Returns the update, empty if nothing changed.
+/// Errors name the operation. After one, the caller must go on with `options.earlier`, if it is
+/// set.
 Result<Bytes> apply_edit(crdt::Doc& doc, const bus::Edit& edit, const EditOptions& options = {});
 
 /// Returns read_value(), or its JSON text if `read` asks for that.

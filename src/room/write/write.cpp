@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/blind_writes.hpp"
+#include "bus/edit_operations.hpp"
 #include "crdt/inspect.hpp"
 #include "room/request_copy.hpp"
 #include "room/services.hpp"
@@ -51,6 +52,7 @@ struct Rehearsal {
   crdt::Update update = {};
   crdt::Tentative marks = {};
   std::vector<std::string> warnings = {};
+  Value::Array results = {};
   /// Whether the copy lacked hidden content, so that the document must get `update` instead.
   bool is_masked = false;
 };
@@ -61,6 +63,7 @@ Result<Rehearsal> record(EditOptions options, FunctionRef<Result<Bytes>(const Ed
   content::WriteLog log;
   content::MoveLog moves;
   options.warnings = &out.warnings;
+  options.results = &out.results;
   options.log = &log;
   options.moves = &moves;
   SYNCLINE_TRY_ASSIGN(made, make(options));
@@ -97,16 +100,30 @@ bool creates_type(const crdt::Update& update) {
   });
 }
 
-/// Copies only the path of the edit's one operation. Returns nullopt if that does not do.
-std::optional<Result<Rehearsal>> rehearse_on_path(const bus::Edit& edit, const EditOptions& options,
-                                                  const Writer& writer, const ObjectState& state) {
-  if (edit.ops.size() != 1) return std::nullopt;
-  const auto copy = PathCopy::of(state, writer.sight, {edit.root, edit.kind, edit.ops[0].pointer});
+/// Copies only the paths of the edit's operations. Returns nullopt if that does not do.
+std::optional<Result<Rehearsal>> rehearse_on_paths(const bus::Edit& edit,
+                                                   const EditOptions& options, const Writer& writer,
+                                                   const ObjectState& state) {
+  if (edit.ops.size() > kEditOps) return std::nullopt;
+  std::vector<PathCopy::Visit> visits;
+  for (const bus::EditOp& op : edit.ops) {
+    if (bus::has_source(op)) visits.push_back({op.from, true});
+    visits.push_back({op.pointer, bus::may_write(op)});
+  }
+  const auto copy = PathCopy::of(state, writer.sight, {edit.root, edit.kind, ""}, visits);
   if (!copy) return std::nullopt;
   bus::Edit inside = edit;
-  inside.ops[0].pointer = copy->pointer();
+  std::size_t next = 0;
+  for (bus::EditOp& op : inside.ops) {
+    if (bus::has_source(op)) op.from = copy->pointer(next++);
+    op.pointer = copy->pointer(next++);
+  }
   Result<Rehearsal> made = rehearse_in(copy->doc(), inside, options, state);
-  if (!made.ok()) return copy->has_same_errors() ? std::optional(std::move(made)) : std::nullopt;
+  if (!made.ok()) {
+    // A failed test names its pointer as it was written, and is too common to copy the object for.
+    const bool holds = copy->has_same_errors() || made.error().reason() == bus::kTestFailed;
+    return holds ? std::optional(std::move(made)) : std::nullopt;
+  }
   // A new container takes the kinds of its neighbours, which the copy lacks.
   if (copy->is_masked() && creates_type(made->update)) return std::nullopt;
   copy->restore_neighbours(made->update);
@@ -116,7 +133,7 @@ std::optional<Result<Rehearsal>> rehearse_on_path(const bus::Edit& edit, const E
 
 Result<Rehearsal> rehearse(const bus::Edit& edit, const EditOptions& options, const Writer& writer,
                            const ObjectState& state) {
-  if (auto made = rehearse_on_path(edit, options, writer, state)) return *std::move(made);
+  if (auto made = rehearse_on_paths(edit, options, writer, state)) return *std::move(made);
   if (writer.sight == nullptr)
     return record(options,
                   [&](const EditOptions& all) { return rehearse_edit(*state.doc, edit, all); });
@@ -128,11 +145,19 @@ Result<Rehearsal> rehearse(const bus::Edit& edit, const EditOptions& options, co
 /// Judges `edit` by making it in a copy of the document.
 Result<Write> write_in_grain(const bus::Edit& edit, content::Grain grain, const Writer& writer,
                              const ObjectState& state, std::uint64_t memory_max) {
-  SYNCLINE_TRY_ASSIGN(made, rehearse(edit, {grain, memory_max}, writer, state));
-  auto& [update, marks, warnings, is_masked] = made;
+  std::optional<ReadRights> rights;
+  if (writer.sight != nullptr) rights.emplace(*writer.sight, state, writer.identity, edit.root);
+  const EditOptions options{.grain = grain,
+                            .memory_max = memory_max,
+                            .rights = rights ? &*rights : nullptr,
+                            .written = edit.ops};
+  SYNCLINE_TRY_ASSIGN(made, rehearse(edit, options, writer, state));
+  auto& [update, marks, warnings, results, is_masked] = made;
   // Even an empty edit would open its root, which fixes the root's kind for all clients.
   if (update.empty())
-    return Write{.judgement = Write::unchanged().judgement, .warnings = std::move(warnings)};
+    return Write{.judgement = Write::unchanged().judgement,
+                 .warnings = std::move(warnings),
+                 .results = std::move(results)};
   // The operations of a longer edit may insert a record before they remove it.
   marks.lists_all_moves = edit.ops.size() == 1;
   if (is_masked) {
@@ -146,7 +171,8 @@ Result<Write> write_in_grain(const bus::Edit& edit, content::Grain grain, const 
                                             crdt::unapplied_moves(*state.doc, marks.moves));
   auto credits = std::make_unique<Credits>(equal.units, state.authorship, writer.identity);
   return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
-               .warnings = std::move(warnings)};
+               .warnings = std::move(warnings),
+               .results = std::move(results)};
 }
 
 }  // namespace
@@ -208,7 +234,7 @@ Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool ma
     return one.ok() && one->is(Judgement::Outcome::kRefused);
   };
   // The rules may allow replacing a value, but not editing its parts.
-  if (is_rejected(write) && state.head.rules.version() == 1)
+  if (is_rejected(write) && state.head.rules.version() == 1 && !bus::is_conditional(edit.ops))
     if (Result<Write> whole =
             write_in_grain(edit, content::Grain::kWhole, writer, state, memory_max);
         !is_rejected(whole))

@@ -35,6 +35,8 @@ struct Write {
   std::unique_ptr<const MaskedUpdates> masked = nullptr;
   /// About an editor's document.
   std::vector<std::string> warnings = {};
+  /// Of the operations of an edit.
+  Value::Array results = {};
   /// The rooms of the subdocuments that it adds.
   std::vector<std::string> subdocuments = {};
   /// The bytes that did not fit into the object.

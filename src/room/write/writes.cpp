@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "bus/edit_operations.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/memory_estimate.hpp"
 #include "crdt/pending_structs.hpp"
@@ -37,6 +38,19 @@ Error unfit_edit(const std::string& url) {
   return {
       Code::kSchema, "schema",
       "the edit does not fit the structure or schema of " + url + "; details require read access"};
+}
+
+/// Whether the room can decide the operations of `edit` that depend on stored values.
+Result<void> check_conditions(const bus::Edit& edit, const std::string& identity, bool may_read,
+                              const RoomServices& room) {
+  const auto reader = std::ranges::find_if(edit.ops, bus::reads_value);
+  if (reader == edit.ops.end()) return {};
+  if (room.log.replicated())
+    return Error(Code::kMalformed, "needs_hub",
+                 "a conditional write needs a hub, but peers share " + room.url());
+  if (may_read) return {};
+  return bus::in_operation(static_cast<std::size_t>(reader - edit.ops.begin()), edit.ops.size(),
+                           {Code::kDenied, "denied", identity + " may not read " + room.url()});
 }
 
 ByteView bytes_of(const bus::Update& update) {
@@ -96,6 +110,35 @@ Writes::~Writes() {
 
 // ---- every write --------------------------------------------------------------------------------
 
+Result<void> Writes::make_edit(Write& write, const std::string& author) {
+  ObjectState& state = room_.state;
+  state.doc->use_hot_keys();
+  content::MoveLog moves;
+  std::unique_ptr<crdt::Doc> earlier;
+  const auto reserve = [&](std::size_t bytes) -> Result<void> {
+    if (capacity_.reserve(*state.doc, bytes))
+      return object_full(room_.url(), room_.ports.object_bytes);
+    return {};
+  };
+  Result<Bytes> made = apply_edit(*state.doc, *write.edit,
+                                  {.grain = write.grain,
+                                   .memory_max = room_.ports.conversion_bytes,
+                                   .warnings = &write.warnings,
+                                   .moves = &moves,
+                                   .results = &write.results,
+                                   .reserve = reserve,
+                                   .earlier = &earlier});
+  if (earlier) state.go_back_to(std::move(earlier));
+  if (!made.ok()) return made.error();
+  write.relay = *std::move(made);
+  // Among several assignments, an earlier one may have changed the source.
+  const std::vector<bus::EditOp>& ops = write.edit->ops;
+  if (!moves.entries().empty() && (ops.size() == 1 || bus::is_conditional(ops)))
+    write.judgement.credits =
+        std::make_unique<Credits>(reordered_units(moves), state.authorship, author);
+  return {};
+}
+
 Result<void> Writes::check(Write& write, const Author& author, Random& random) {
   if (!write.is(Outcome::kTaken)) return {};
   ObjectState& state = room_.state;
@@ -110,16 +153,7 @@ Result<void> Writes::check(Write& write, const Author& author, Random& random) {
 
   const crdt::StateVector before = crdt::clocks_of(*state.doc, update);
   if (write.edit != nullptr) {
-    state.doc->use_hot_keys();
-    content::MoveLog moves;
-    const EditOptions options{write.grain, room_.ports.conversion_bytes, &write.warnings, nullptr,
-                              &moves};
-    SYNCLINE_TRY_ASSIGN(made, apply_edit(*state.doc, *write.edit, options));
-    write.relay = std::move(made);
-    // In a longer edit, an earlier operation may have changed the source.
-    if (!moves.entries().empty() && write.edit->ops.size() == 1)
-      write.judgement.credits =
-          std::make_unique<Credits>(reordered_units(moves), state.authorship, author.identity);
+    SYNCLINE_TRY(make_edit(write, author.identity));
   } else {
     write.subdocuments = rooms_of_subdocuments(update, room_.url(), author.token.get());
     crdt::Applied applied = state.doc->apply(std::move(update), {}, crdt::Relay::kYes);
@@ -263,12 +297,17 @@ bool Writes::reply_failure(const bus::Message& request, const Result<Write>& wri
 void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
   if (edit.import) return import(message, edit);
   const bool reads = room_.gate.may(access::Action::kRead, message.identity, message.token.get());
+  if (const Result<void> may = check_conditions(edit, message.identity, reads, room_); !may.ok())
+    return room_.refuse(message, may.error());
   std::size_t bytes = 0;
-  for (const bus::EditOp& op : edit.ops) bytes += crdt::bytes_added(op.value);
+  for (const bus::EditOp& op : edit.ops)
+    bytes += crdt::bytes_added(op.value) + (op.base ? crdt::bytes_added(*op.base) : 0);
+  // A few bytes can ask for many copies.
+  const bool copies = std::ranges::count_if(edit.ops, bus::has_source) > 1;
   // The size of Markdown or XML says little about the time that it takes.
   const bool is_text = editors::is_textual(editors::format_of_kind(edit.kind));
   run_request(
-      is_text || bytes >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
+      is_text || copies || bytes >= room_.ports.offload_bytes || room_.jobs.is_large(), message,
       [this, reads](const bus::Message& request, const Writer& writer) {
         return write_of_edit(std::get<bus::Edit>(request.body), writer, reads, room_.state,
                              room_.ports.conversion_bytes);
@@ -284,7 +323,12 @@ void Writes::edit(const bus::Message& message, const bus::Edit& edit) {
         if (reads) done.version = version_of(room_.state);
         if (!reads && !done.warnings.empty())
           done.warnings = {"some content may not be kept as given; details require read access"};
-        room_.send(request.from, std::move(done));
+        if (!bus::is_conditional(std::get<bus::Edit>(request.body).ops))
+          return room_.send(request.from, std::move(done));
+        Value value = Value::object({{"results", write->results},
+                                     {"warnings", done.warnings},
+                                     {"seq", reads ? room_.state.seq : 0}});
+        room_.send(request.from, bus::ValueReply{id, std::move(value), std::move(done.version)});
       });
 }
 

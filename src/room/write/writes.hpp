@@ -75,6 +75,8 @@ class Writes {
 
   /// Applies `write`, or rejects it. An error means that an edit is invalid. Safe on a worker.
   Result<void> check(Write& write, const Author& author, Random& random);
+  /// The part of check() that makes `write.edit` in the document.
+  Result<void> make_edit(Write& write, const std::string& author);
   /// Logs a write that check() has applied. If `sequence` is not 0, acknowledges it to its author.
   void commit(Write& write, const Author& author, std::uint64_t sequence = 0);
   void log_update(Bytes update, const std::string& author, MemberId from,

@@ -13,17 +13,21 @@ class EditsTest : public ::testing::Test {
  protected:
   Result<Bytes> edit(std::vector<bus::EditOp> ops, std::string root = "data",
                      std::string kind = "map") {
-    return apply_edit(
-        doc_, bus::Edit{.root = std::move(root), .kind = std::move(kind), .ops = std::move(ops)});
+    std::unique_ptr<crdt::Doc> earlier;
+    Result<Bytes> update = apply_edit(
+        *doc_, bus::Edit{.root = std::move(root), .kind = std::move(kind), .ops = std::move(ops)},
+        {.earlier = &earlier});
+    if (earlier) doc_ = std::move(earlier);
+    return update;
   }
   std::string json(std::string pointer = "", std::string root = "data", std::string kind = "") {
     const Result<Value> value = read_value(
-        doc_,
+        *doc_,
         bus::Read{.root = std::move(root), .kind = std::move(kind), .pointer = std::move(pointer)});
     return value.ok() ? value->to_json() : "error: " + value.error().message();
   }
 
-  crdt::Doc doc_{{.client = 7}};
+  std::unique_ptr<crdt::Doc> doc_ = std::make_unique<crdt::Doc>(crdt::DocOptions{.client = 7});
 };
 
 TEST_F(EditsTest, SetsReadsAndDeletes) {
@@ -35,7 +39,7 @@ TEST_F(EditsTest, SetsReadsAndDeletes) {
   EXPECT_EQ(json("/steps/0/done"), "false");
   crdt::Doc copy({.client = 8});
   ASSERT_TRUE(copy.apply_update_v1(*update).ok());
-  EXPECT_EQ(copy.state_vector(), doc_.state_vector());
+  EXPECT_EQ(copy.state_vector(), doc_->state_vector());
   ASSERT_TRUE(edit({{"delete", "/steps/0", {}}}).ok());
   EXPECT_EQ(json("/steps"), "[]");
 }
@@ -51,12 +55,12 @@ TEST_F(EditsTest, WhatIsNotThereCannotBeDeleted) {
 
 TEST_F(EditsTest, AreAllOrNothing) {
   ASSERT_TRUE(edit({{"set", "/a", 1}}).ok());
-  const crdt::StateVector before = doc_.state_vector();
+  const crdt::StateVector before = doc_->state_vector();
   const Result<Bytes> update = edit({{"set", "/a", 2}, {"set", "/no/where", 3}});
   ASSERT_FALSE(update.ok());
   EXPECT_EQ(update.error().code(), Code::kNotFound);
   EXPECT_NE(update.error().message().find("operation 2 of 2"), std::string::npos);
-  EXPECT_EQ(doc_.state_vector(), before);
+  EXPECT_EQ(doc_->state_vector(), before);
   EXPECT_EQ(json(), R"({"a":1})");
 }
 
@@ -69,9 +73,9 @@ TEST_F(EditsTest, ThatChangeNothingMakeNoUpdate) {
 TEST_F(EditsTest, AStringOntoALiveTextEditsItUnlessReplaced) {
   ASSERT_TRUE(edit({{"text", "/notes", "hello"}}).ok());
   ASSERT_TRUE(edit({{"set", "/notes", "hullo"}}).ok());
-  const crdt::Clock edited = doc_.state_vector().get(7);
+  const crdt::Clock edited = doc_->state_vector().get(7);
   EXPECT_EQ(json("/notes"), "\"hullo\"");
-  crdt::SharedType* root = doc_.find_root("data");
+  crdt::SharedType* root = doc_->find_root("data");
   const auto is_live = [&] {
     return std::holds_alternative<crdt::SharedType*>(*crdt::Map(*root).get("notes"));
   };
@@ -79,7 +83,7 @@ TEST_F(EditsTest, AStringOntoALiveTextEditsItUnlessReplaced) {
   ASSERT_TRUE(edit({{"replace", "/notes", "hullo"}}).ok());
   EXPECT_FALSE(is_live());
   EXPECT_EQ(json("/notes"), "\"hullo\"");
-  EXPECT_GT(doc_.state_vector().get(7), edited);
+  EXPECT_GT(doc_->state_vector().get(7), edited);
   ASSERT_TRUE(edit({{"text", "/notes", "live again"}}).ok());
   EXPECT_TRUE(is_live());
   EXPECT_EQ(json("/notes"), "\"live again\"");
@@ -99,7 +103,7 @@ TEST_F(EditsTest, OtherRootsHaveTheirOwnKind) {
   EXPECT_EQ(json("", "t"), "\"hi\"");
   EXPECT_EQ(json("/0", "l"), "1");
   EXPECT_EQ(edit({{"set", "/a", 1}}, "t", "map").error().code(), Code::kSchema);
-  EXPECT_EQ(describe_roots(doc_), Value::object({{"t", "text"}, {"l", "array"}}));
+  EXPECT_EQ(describe_roots(*doc_), Value::object({{"t", "text"}, {"l", "array"}}));
 }
 
 TEST_F(EditsTest, WhatARootHoldsTellsItsKind) {
@@ -112,10 +116,10 @@ TEST_F(EditsTest, WhatARootHoldsTellsItsKind) {
   crdt::Array emptied(*other.root("e", crdt::TypeKind::kArray).value());
   ASSERT_TRUE(emptied.insert(0, {Value(1)}).ok());
   ASSERT_TRUE(emptied.remove(0, 1).ok());
-  ASSERT_TRUE(doc_.apply_update_v1(other.encode_state_as_update_v1()).ok());
+  ASSERT_TRUE(doc_->apply_update_v1(other.encode_state_as_update_v1()).ok());
   const Value roots =
       Value::object({{"t", "text"}, {"l", "array"}, {"m", "map"}, {"e", "unknown"}});
-  EXPECT_EQ(describe_roots(doc_), roots);
+  EXPECT_EQ(describe_roots(*doc_), roots);
   EXPECT_EQ(json("", "t"), "\"hi\"");
   EXPECT_EQ(json("", "l"), R"(["a",1])");
   EXPECT_EQ(json("", "m"), R"({"a":1})");
@@ -133,8 +137,8 @@ TEST_F(EditsTest, ARootIsEditedAsWhatItIs) {
   ASSERT_TRUE(edit({{"set", "/-", 1}}, "l", "array").ok());
   ASSERT_TRUE(edit({{"delete", "/0", {}}}, "l", "").ok());
   EXPECT_EQ(json("", "l"), "[]");
-  EXPECT_TRUE(rehearse_edit(doc_, {.root = "l", .kind = "", .ops = {{"set", "/-", 1}}}).ok());
-  EXPECT_FALSE(rehearse_edit(doc_, {.root = "l", .kind = "", .ops = {{"set", "/a", 1}}}).ok());
+  EXPECT_TRUE(rehearse_edit(*doc_, {.root = "l", .kind = "", .ops = {{"set", "/-", 1}}}).ok());
+  EXPECT_FALSE(rehearse_edit(*doc_, {.root = "l", .kind = "", .ops = {{"set", "/a", 1}}}).ok());
 }
 
 TEST_F(EditsTest, ARootIsNotReadAsWhatItCannotBe) {
@@ -150,8 +154,8 @@ TEST_F(EditsTest, ARootIsNotReadAsWhatItCannotBe) {
 TEST_F(EditsTest, TheTreesRootMayHoldSomethingElse) {
   crdt::Doc other({.client = 9});
   crdt::Text(*other.root("data", crdt::TypeKind::kText).value()).insert(0, "hi");
-  ASSERT_TRUE(doc_.apply_update_v1(other.encode_state_as_update_v1()).ok());
-  EXPECT_EQ(describe_roots(doc_), Value::object({{"data", "text"}}));
+  ASSERT_TRUE(doc_->apply_update_v1(other.encode_state_as_update_v1()).ok());
+  EXPECT_EQ(describe_roots(*doc_), Value::object({{"data", "text"}}));
   EXPECT_EQ(json(), "\"hi\"");
   EXPECT_EQ(json("", "data", "map"),
             "error: cannot read root \"data\" as map: its kind is array, text or xml");
@@ -217,7 +221,7 @@ TEST(RootKinds, AnEmptiedRootStillShowsWhetherItIsAMap) {
 TEST_F(EditsTest, AnEditThatWritesNothingDoesNotFixTheKindOfANewRoot) {
   EXPECT_TRUE(edit({{"set", "", ""}}, "r", "text").value().empty());
   EXPECT_FALSE(edit({{"set", "/a/b", 1}}, "r", "map").ok());
-  ASSERT_TRUE(doc_.apply_update_v1(root_filled_as("array")).ok());
+  ASSERT_TRUE(doc_->apply_update_v1(root_filled_as("array")).ok());
   EXPECT_TRUE(edit({{"set", "/-", 2}}, "r", "").ok());
   EXPECT_EQ(json("", "r"), "[1,2]");
 }
@@ -225,7 +229,7 @@ TEST_F(EditsTest, AnEditThatWritesNothingDoesNotFixTheKindOfANewRoot) {
 TEST_F(EditsTest, XmlIsProtectedInARootThatWasATextBefore) {
   ASSERT_TRUE(edit({{"set", "", "draft"}}, "r", "text").ok());
   ASSERT_TRUE(edit({{"set", "", ""}}, "r", "text").ok());
-  ASSERT_TRUE(doc_.apply_update_v1(root_filled_as("xml")).ok());
+  ASSERT_TRUE(doc_->apply_update_v1(root_filled_as("xml")).ok());
   EXPECT_FALSE(edit({{"set", "", "new"}}, "r", "text").ok());
   EXPECT_FALSE(edit({{"set", "", "new"}}, "r", "").ok());
   EXPECT_EQ(json("", "r"), R"("<p></p>")");
