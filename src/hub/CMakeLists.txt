@@ -10,6 +10,7 @@ syncline_layer(hub SOURCES
   rest.cpp
   rest_call.cpp
   rest_content.cpp
+  rest_edit.cpp
   rest_quota.cpp
   rest_inspect.cpp
   rest_history.cpp

@@ -8,8 +8,9 @@ namespace syncline::hub {
 
 void allow_origin(std::string_view origin, transport::Response& response) {
   response.headers.add("Access-Control-Allow-Origin", std::string(origin));
-  response.headers.add("Access-Control-Expose-Headers",
-                       "ETag, Location, Retry-After, WWW-Authenticate, Allow, Warning");
+  response.headers.add(
+      "Access-Control-Expose-Headers",
+      "ETag, Location, Retry-After, WWW-Authenticate, Allow, Warning, Accept-Patch");
 }
 
 transport::Response preflight_response(const transport::Headers& request) {
@@ -18,7 +19,7 @@ transport::Response preflight_response(const transport::Headers& request) {
   for (const std::string_view name : request.tokens("Access-Control-Request-Headers"))
     headers.append(", ").append(name);
   transport::Response response = no_content();
-  response.headers.add("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, DELETE");
+  response.headers.add("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE");
   response.headers.add("Access-Control-Allow-Headers", std::move(headers));
   response.headers.add("Access-Control-Max-Age", "600");
   // Chromium asks for this before a public page may call a hub on a private address.

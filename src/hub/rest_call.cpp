@@ -1,5 +1,6 @@
 #include "hub/rest_call.hpp"
 
+#include "bus/edit_operations.hpp"
 #include "host/authorizer.hpp"
 #include "hub/responses.hpp"
 #include "hub/tuning.hpp"
@@ -80,7 +81,11 @@ void RestCall::answer(transport::Response response) {
 }
 
 void RestCall::fail(const Error& error) {
-  if (!answered()) answer(error_response(error));
+  if (answered()) return;
+  // Not 503, whose Retry-After would invite a repetition.
+  answer(reports_unknown_outcome_ && bus::may_hide_success(error)
+             ? error_response(504, bus::unknown_outcome(error))
+             : error_response(error));
 }
 
 }  // namespace syncline::hub

@@ -62,6 +62,8 @@ class RestCall {
   void warn(RestWarnings warnings) { warnings_ = std::move(warnings); }
   RestWarnings& warnings() { return warnings_; }
 
+  /// From now on, a failure that may hide a stored write is answered with 504 "unknown_outcome".
+  void report_unknown_outcome() { reports_unknown_outcome_ = true; }
   /// Only the first answer or failure counts.
   void answer(transport::Response response);
   void fail(const Error& error);
@@ -85,6 +87,7 @@ class RestCall {
   const Handler handler_;
   transport::RequestHandler::Respond respond_;
   bool started_ = false;
+  bool reports_unknown_outcome_ = false;
   RestWarnings warnings_;
   std::optional<RoomClient> room_;
   Handle timeout_;

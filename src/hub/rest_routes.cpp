@@ -11,6 +11,7 @@
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_content.hpp"
+#include "hub/rest_edit.hpp"
 #include "hub/rest_history.hpp"
 #include "hub/rest_inspect.hpp"
 #include "hub/rest_updates.hpp"
@@ -320,6 +321,8 @@ constexpr std::array kRoutes = {
     Route{"GET", "data", read, Conditions::kAll},
     Route{"PUT", "data", set, Conditions::kAll},
     Route{"DELETE", "data", unset, Conditions::kAll},
+    Route{"PATCH", "data", patch_data, Conditions::kAll},
+    Route{"POST", "edit", post_edit, Conditions::kAll},
     Route{"GET", "update", export_update, Conditions::kAll},
     Route{"POST", "update", import_update, Conditions::kAll},
     Route{"PUT", "access", set_access, Conditions::kAll},

@@ -32,4 +32,7 @@ inline constexpr std::size_t kJsonValuesMax = 1'000'000;
 /// Past it: 503, or 504.
 inline constexpr Duration kErrandTimeout = std::chrono::seconds(60);
 
+/// The bytes of a PATCH's pointer, times its operations. Past it: 413.
+inline constexpr std::size_t kPatchPointerBytes = std::size_t{16} << 20;
+
 }  // namespace syncline::hub::tuning

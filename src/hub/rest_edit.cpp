@@ -1,0 +1,164 @@
+#include "hub/rest_edit.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/ascii.hpp"
+#include "bus/edit_operations.hpp"
+#include "encoding/json.hpp"
+#include "hub/etag.hpp"
+#include "hub/responses.hpp"
+#include "hub/rest_content.hpp"
+#include "hub/tuning.hpp"
+
+namespace syncline::hub {
+namespace {
+
+using transport::Response;
+
+constexpr std::string_view kJsonPatch = "application/json-patch+json";
+constexpr std::string_view kMergePatch = "application/merge-patch+json";
+
+enum class Style : bool { kEdit, kPatch };
+
+void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, Style style) {
+  if (!reply.ok()) {
+    const Error& error = reply.error();
+    // RFC 5789 keeps 404 for the resource, and has 409 for a patch that does not fit its state.
+    if (style == Style::kPatch && error.reason() == bus::kNoValue)
+      return call.fail({Code::kConflict, bus::kNoValue, error.message()});
+    return call.fail(error);
+  }
+  const auto* const done = std::get_if<bus::Done>(&*reply);
+  const auto* const value = std::get_if<bus::ValueReply>(&*reply);
+  const std::string version = done != nullptr    ? done->version
+                              : value != nullptr ? value->version
+                                                 : "";
+  Result<bus::Edited> edited = bus::read_edit_reply(*std::move(reply), count);
+  if (!edited.ok()) return call.fail(edited.error());
+  call.warnings().add_from_room(edited->result.warnings);
+  const Value body = Value::object({{"results", std::move(edited->result.results)}});
+  call.answer(with_etag(
+      style == Style::kPatch ? no_content() : Response::json(200, encoding::write_json(body)),
+      version));
+}
+
+void send_edit(RestCall& call, const RestRequest& request, const bus::Place& place,
+               std::vector<bus::EditOp> ops, Style style) {
+  const std::size_t count = ops.size();
+  if (std::ranges::any_of(ops, bus::may_write)) call.report_unknown_outcome();
+  call.send(bus::Edit{.request = RoomClient::kRequest,
+                      .url = request.url,
+                      .root = place.root,
+                      .kind = place.kind,
+                      .ops = std::move(ops)},
+            request.precondition, [&call, count, style](Result<bus::Body> reply) {
+              answer(call, std::move(reply), count, style);
+            });
+}
+
+/// Returns the JSON pointer in the member `name`.
+Result<std::string> pointer_member(const Value& operation, const char* name) {
+  const Value* const pointer = operation.find(name);
+  if (pointer == nullptr || !pointer->is_string() ||
+      !(pointer->string().empty() || pointer->string().starts_with('/')))
+    return Error(Code::kMalformed, "expected a JSON pointer in " + quote(name));
+  return pointer->string();
+}
+
+/// Translates one operation of a JSON Patch whose document is the value at `target`.
+Result<bus::EditOp> patch_operation(const Value& json, const std::string& target) {
+  const Value* const name = json.is_object() ? json.find("op") : nullptr;
+  const std::string op = name != nullptr && name->is_string() ? name->string() : "";
+  const bool has_source = op == "move" || op == "copy";
+  if (!has_source && op != "add" && op != "remove" && op != "replace" && op != "test")
+    return Error(Code::kMalformed,
+                 "expected an object whose \"op\" is add, remove, replace, move, copy or test");
+  SYNCLINE_TRY_ASSIGN(path, pointer_member(json, "path"));
+  bus::EditOp out{.op = op, .pointer = target + path};
+  // The path "" replaces the document, even if that is an element of a list.
+  if (has_source) {
+    SYNCLINE_TRY_ASSIGN(from, pointer_member(json, "from"));
+    out.from = target + from;
+    if (path.empty()) out.op = from.empty() ? "move" : "copy_over";
+  } else if (op == "remove") {
+    // As `delete`, but it makes the edit conditional, so that a missing value is "no_value".
+    out.op = "delete_existing";
+  } else {
+    const Value* const value = json.find("value");
+    if (value == nullptr) return Error(Code::kMalformed, "missing member \"value\"");
+    out.value = *value;
+    if (op == "replace") out.op = "set_existing";
+    if (op == "add" && path.empty()) out.op = "set";
+  }
+  return out;
+}
+
+Result<std::vector<bus::EditOp>> patch_operations(const Value& patch, const std::string& target) {
+  if (!patch.is_array()) return Error(Code::kMalformed, "a JSON Patch must be an array");
+  // Each operation gets a copy of the target.
+  if (patch.items().size() * target.size() > tuning::kPatchPointerBytes)
+    return Error(Code::kTooLarge, "the patch has too many operations for so long a pointer");
+  std::vector<bus::EditOp> ops;
+  for (const Value& json : patch.items()) {
+    Result<bus::EditOp> op = patch_operation(json, target);
+    if (!op.ok()) return bus::in_operation(ops.size(), patch.items().size(), op.error());
+    ops.push_back(*std::move(op));
+  }
+  return ops;
+}
+
+/// Returns the Content-Type in lower case, without its parameters.
+std::string media_type_of(const RestRequest& request) {
+  const std::string_view header = request.http.headers.find("Content-Type").value_or("");
+  return to_lower(header.substr(0, header.find_first_of("; \t")));
+}
+
+Response unsupported_patch(std::string_view type) {
+  const std::string accepted = std::string(kJsonPatch) + ", " + std::string(kMergePatch);
+  Response response = error_response(
+      415, {Code::kMalformed, "unsupported_media_type",
+            "unsupported Content-Type " + quote(type) + " for PATCH: expected one of " + accepted});
+  response.headers.add("Accept-Patch", accepted);
+  return response;
+}
+
+}  // namespace
+
+Result<void> post_edit(RestCall& call, const RestRequest& request) {
+  if (!request.suffix.empty())
+    return Error(Code::kMalformed, "OBJECT/edit takes no pointer: each operation has its own");
+  SYNCLINE_TRY_ASSIGN(place, place_of(request));
+  SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
+  SYNCLINE_TRY_ASSIGN(fields, request.fields({"ops"}));
+  SYNCLINE_TRY_ASSIGN(ops, bus::read_operations(
+                               fields.find("ops") != nullptr ? std::move(fields["ops"]) : Value()));
+  if (!typed && !place.kind.starts_with("as:")) bus::disable_typed_forms(ops);
+  send_edit(call, request, place, std::move(ops), Style::kEdit);
+  return {};
+}
+
+Result<void> patch_data(RestCall& call, const RestRequest& request) {
+  const std::string type = media_type_of(request);
+  if (type != kJsonPatch && type != kMergePatch) {
+    call.answer(unsupported_patch(type));
+    return {};
+  }
+  if (request.http.query_value("as"))
+    return Error(Code::kMalformed, "?as= does not apply to PATCH, which edits JSON");
+  SYNCLINE_TRY_ASSIGN(place, place_of(request));
+  SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
+  SYNCLINE_TRY_ASSIGN(patch, request.json());
+  Result<std::vector<bus::EditOp>> ops =
+      type == kJsonPatch
+          ? patch_operations(patch, place.pointer)
+          : std::vector<bus::EditOp>{
+                {.op = "merge", .pointer = place.pointer, .value = std::move(patch)}};
+  if (!ops.ok()) return ops.error();
+  // By the RFCs, a member "$type" is data.
+  if (!typed || !request.http.query_value("typed")) bus::disable_typed_forms(*ops);
+  send_edit(call, request, place, *std::move(ops), Style::kPatch);
+  return {};
+}
+
+}  // namespace syncline::hub
