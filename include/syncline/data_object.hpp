@@ -18,6 +18,7 @@
 
 #include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
+#include "syncline/edit.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/live_text.hpp"
 #include "syncline/live_xml.hpp"
@@ -32,6 +33,8 @@ class Counter;
 class DataObject;
 class Node;
 class OrderedList;
+template <typename T>
+class Pending;
 class Set;
 class Tree;
 class UndoHistory;
@@ -367,6 +370,13 @@ class DataObject {
   /// back takes about as long as loading the object. Inside another such call, a failure fails that
   /// one too. Inside transact() it throws kConflict "inside".
   void transact_or_roll_back(const std::function<void()>& body) const;
+  /// Reads the value at `pointer` from the hub, and stores what `function` makes of it, unless the
+  /// value has changed meanwhile. Then it tries again, so `function` may run several times, as a
+  /// callback of the syncer. Completes with the stored value, or undefined if there is none, once
+  /// this copy has it. Errors: kUnavailable offline; kTimeout "deadline"; what `function` throws;
+  /// those of Syncer::edit. Throws kUnavailable for an object without a syncer.
+  Pending<Value> update(const std::string& pointer, UpdateFunction function,
+                        UpdateOptions options = UpdateOptions()) const;
   /// Runs `body` with no change in between.
   void read(const std::function<void()>& body) const;
 

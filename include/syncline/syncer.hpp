@@ -19,6 +19,7 @@
 #include "syncline/callback.hpp"
 #include "syncline/conflict.hpp"
 #include "syncline/data_object.hpp"
+#include "syncline/edit.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/peer.hpp"
@@ -284,6 +285,13 @@ class Syncer {
   /// Decides about join requests of uninvited identities, for an object that this identity owns and
   /// is subscribed to. An admitted identity becomes invited.
   Handle on_subscribe(const std::string& url, Callback<void(const Question&)> callback);
+
+  /// Has the hub apply `operations` in one step, all or none, without a subscription
+  /// (docs/guides/conditional-writes.md). It sees the changes that the hub has, so flush() local
+  /// ones first. It is never sent twice. Errors: kConflict "test_failed" or "base_conflict";
+  /// "unknown_outcome" if it may have been applied; those of a write.
+  Pending<EditResult> edit(const std::string& url, std::vector<EditOperation> operations,
+                           const EditOptions& options = EditOptions());
 
   // History (docs/guides/history.md). These calls need the right `history` or `administer`. They
   // see the changes that the hub has, so flush() local ones first. Errors: kDenied, kConflict

@@ -35,6 +35,9 @@
 
 namespace syncline::object {
 
+/// What runs DataObject::update. The public Syncer defines it.
+class Updater;
+
 /// One author's update out of a remote batch. `by` is empty where nobody can tell.
 struct RemotePart {
   std::string by = {};
@@ -226,6 +229,9 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Copies& copies() { return copies_; }
   Orders& orders() { return orders_; }
 
+  /// Empty for a local object.
+  std::weak_ptr<Updater>& updater() { return updater_; }
+
   bool may_write() const;
   std::string owner() const;
   std::size_t unacknowledged() const;
@@ -274,6 +280,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   LiveObjectEvents* events_;
   /// What `events_` points to after retire().
   std::unique_ptr<LiveObjectEvents> retired_;
+
+  std::weak_ptr<Updater> updater_;
 
   std::unique_ptr<crdt::Doc> doc_;
   /// How often replace() was called.

@@ -24,4 +24,5 @@ syncline_layer(sync SOURCES
   syncer_talks.cpp
   talk.cpp
   talks.cpp
+  value_updates.cpp
   write_rights.cpp)

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "bus/edit_operations.hpp"
 #include "sync/tuning.hpp"
 
 namespace syncline::sync {
@@ -70,7 +71,12 @@ bool Requests::answer(bus::Body body) {
   const bus::RequestId id = bus::request_of(body);
   const auto found = open_.find(id);
   if (found == open_.end()) return false;
-  finish(id, result_of(std::move(body), found->second.times_sent > 1));
+  Result<Answer> result = result_of(std::move(body), found->second.times_sent > 1);
+  if (!result.ok() && bus::may_hide_success(result.error())) {
+    give_up(id, result.error());
+  } else {
+    finish(id, std::move(result));
+  }
   return true;
 }
 
@@ -88,15 +94,18 @@ void Requests::on_down(const Error& why) {
   down_ = why;
   std::vector<bus::RequestId> lost;
   for (auto& [id, open] : open_) {
-    if ((open.sent || open.bound) && open.repeat == Repeat::kNo) lost.push_back(id);
+    if ((open.sent || open.bound) && open.repeat != Repeat::kYes) lost.push_back(id);
     open.sent = open.bound = false;
   }
   up_ = false;
   on_their_way_ = 0;
   unsent_ = 0;
   for (const bus::RequestId id : lost) {
-    finish(id,
-           Error(Code::kUnavailable, why.message() + "; the request may still have been applied"));
+    const auto found = open_.find(id);
+    const bool is_plain = found != open_.end() && found->second.repeat == Repeat::kNo;
+    give_up(id,
+            Error(Code::kUnavailable,
+                  why.message() + (is_plain ? "; the request may still have been applied" : "")));
   }
 }
 
@@ -110,7 +119,7 @@ void Requests::fail_all(const Error& why) {
   up_ = false;
   on_their_way_ = 0;
   unsent_ = 0;
-  for (const bus::RequestId id : all) finish(id, why);
+  for (const bus::RequestId id : all) give_up(id, why);
 }
 
 void Requests::arm(bus::RequestId id, Open& open, Duration time) {
@@ -130,10 +139,17 @@ void Requests::time_out(bus::RequestId id) {
     finish(id, Error(Code::kUnavailable, "not connected for " + seconds + " s" +
                                              (down_ ? ": " + down_->message() : std::string())));
   } else {
-    finish(id, Error(Code::kTimeout, "the hub did not answer \"" +
-                                         std::string(bus::name_of(found->second.body)) +
-                                         "\" within " + seconds + " s"));
+    give_up(id, Error(Code::kTimeout, "the hub did not answer \"" +
+                                          std::string(bus::name_of(found->second.body)) +
+                                          "\" within " + seconds + " s"));
   }
+}
+
+void Requests::give_up(bus::RequestId id, const Error& why) {
+  const auto found = open_.find(id);
+  if (found == open_.end()) return;
+  const bool is_unknown = found->second.repeat == Repeat::kNever && found->second.times_sent > 0;
+  finish(id, is_unknown ? bus::unknown_outcome(why) : why);
 }
 
 void Requests::finish(bus::RequestId id, Result<Answer> result) {

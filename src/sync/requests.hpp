@@ -18,6 +18,8 @@ namespace syncline::sync {
 enum class Repeat {
   kYes,  ///< it goes out again on the next connection: the host answers a repetition the same
   kNo,   ///< it fails with kUnavailable: whether it was done is not known
+  /// As kNo. Once it was sent, every error that may hide its success is bus::unknown_outcome().
+  kNever,
 };
 
 /// The host's answer to a request. `repeated`: the request went out more than once, so the host may
@@ -82,6 +84,8 @@ class Requests {
   void send_next();
   void arm(bus::RequestId id, Open& open, Duration time);
   void time_out(bus::RequestId id);
+  /// Ends a request without the host's answer.
+  void give_up(bus::RequestId id, const Error& why);
   void finish(bus::RequestId id, Result<Answer> result);
 
   Executor& executor_;

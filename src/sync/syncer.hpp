@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
+#include "bus/edit_operations.hpp"
 #include "sync/flushes.hpp"
 #include "sync/link.hpp"
 #include "sync/replica.hpp"
@@ -195,9 +196,11 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void describe(const std::string& url, Done<Value> done);
   void list(const std::string& glob, const std::string& after, std::uint64_t limit,
             Done<std::vector<bus::Entry>> done);
-  /// Returns the hub's warnings.
+  /// A conditional edit that writes is answered once the local copy, if any, has it.
+  /// Errors: the hub's; bus::unknown_outcome(); kMalformed "unknown_message" if the hub lacks
+  /// conditional edits.
   void edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
-            Done<std::vector<std::string>> done);
+            Done<bus::Edited> done);
   /// The whole object as update v1.
   void fetch(const std::string& url, Done<Bytes> done);
 
@@ -215,7 +218,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// written here so far is there, or was refused. Errors: kUnavailable, at once, where the host
   /// cannot be reached now; kNotFound, where it is not followed here, or the host does not know it;
   /// what ended the copy; what it waits for a decision about.
-  void catch_up(const std::string& url, Done<void> done);
+  void catch_up(const std::string& url, Done<void> done) { catch_up(url, {}, std::move(done)); }
+  /// The same, but if `seq` is given, the copy needs only the updates up to that number.
+  void catch_up(const std::string& url, std::optional<std::uint64_t> seq, Done<void> done);
 
   /// Waits until every local change made so far is stored here, and survives a crash. Without a
   /// storage there is nothing to wait for.

@@ -326,15 +326,28 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
 }
 
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
-                  Done<std::vector<std::string>> done) {
+                  Done<bus::Edited> done) {
+  if (!options_.typed_forms && !place.kind.starts_with("as:")) bus::disable_typed_forms(ops);
+  const Repeat repeat = std::ranges::any_of(ops, bus::may_write) ? Repeat::kNever : Repeat::kYes;
+  auto on_answer = [this, url, repeat, count = ops.size(),
+                    done = std::move(done)](Result<Answer> answer) {
+    if (!answer.ok() && answer.error().reason() == "unknown_message")
+      return done(Error(Code::kMalformed, "unknown_message",
+                        "the hub does not support conditional writes: upgrade it"));
+    if (!answer.ok()) return done(answer.error());
+    Result<bus::Edited> edited = bus::read_edit_reply(std::move(answer->body), count);
+    const Result<std::string> canonical = own_url(url, identity_);
+    if (!edited.ok() || edited->seq == 0 || repeat == Repeat::kYes || !canonical.ok() ||
+        !replica(*canonical))
+      return done(std::move(edited));
+    // The edit is stored even if the copy cannot catch up.
+    catch_up(url, edited->seq, [done, edited](const Result<void>&) { done(edited); });
+  };
   request_for_caller(bus::Edit{.url = url,
                                .root = std::move(place.root),
                                .kind = std::move(place.kind),
                                .ops = std::move(ops)},
-                     Repeat::kNo, [done = std::move(done)](Result<Answer> answer) {
-                       Result<bus::Done> reply = expect<bus::Done>(std::move(answer));
-                       reply.ok() ? done(std::move(reply->warnings)) : done(reply.error());
-                     });
+                     repeat, std::move(on_answer));
 }
 
 void Syncer::subscribe_existing(const std::string& url, const Error& why, Done<Object> done) {
@@ -392,8 +405,8 @@ std::vector<std::string> Syncer::urls() const {
   return urls;
 }
 
-void Syncer::catch_up(const std::string& url, Done<void> done) {
-  when_ready([this, url, done = std::move(done)](const Result<void>& ready) {
+void Syncer::catch_up(const std::string& url, std::optional<std::uint64_t> seq, Done<void> done) {
+  when_ready([this, url, seq, done = std::move(done)](const Result<void>& ready) {
     const Result<std::string> canonical = own_url(url, identity_);
     if (!ready.ok() || !canonical.ok()) return done(ready.ok() ? canonical.error() : ready.error());
     auto known = replica(*canonical);
@@ -410,14 +423,16 @@ void Syncer::catch_up(const std::string& url, Done<void> done) {
       return answer.ok() && *answer;
     };
     if (!known || !link_.up() || !in_step()) return wait();
+    if (seq && *seq > known->seq()) known->refresh();
+    if (seq) return wait();
     // What others wrote until now is on its way before the answer to this. Where that does not hold
     // (a slow reader is told later), a new subscription brings it.
     describe(*canonical, [known, in_step, wait, done](const Result<Value>& about) {
       // The room rejects requests before it ends the subscription, which waits for the disk.
       if (!about.ok() && about.error().reason() == "kicked") return done(about.error());
-      const Value* const seq = about.ok() && about->is_object() ? about->find("seq") : nullptr;
-      if (seq != nullptr && seq->is_number() && in_step() &&
-          seq->number() > static_cast<double>(known->seq()))
+      const Value* const newest = about.ok() && about->is_object() ? about->find("seq") : nullptr;
+      if (newest != nullptr && newest->is_number() && in_step() &&
+          newest->number() > static_cast<double>(known->seq()))
         known->refresh();
       wait();
     });

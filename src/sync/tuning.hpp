@@ -94,4 +94,9 @@ inline constexpr std::size_t kUnlockedLoadBytes = std::size_t{64} << 10;
 inline constexpr Duration kClockReadingAge = std::chrono::minutes(1);
 inline constexpr std::int64_t kClockDriftDivisor = 10'000;
 
+/// After a conflict, update() waits a random time up to a limit, which doubles between these two.
+/// The last one lets about a hundred clients take turns at one value.
+inline constexpr Duration kUpdatePauseFirst = std::chrono::milliseconds(10);
+inline constexpr Duration kUpdatePauseMost = std::chrono::milliseconds(500);
+
 }  // namespace syncline::sync::tuning

@@ -1,6 +1,7 @@
 syncline_layer(syncline SOURCES
   ask_identity.cpp
   client.cpp
+  conditional_writes.cpp
   late_shutdown.cpp
   local_peer.cpp
   moves_back.cpp

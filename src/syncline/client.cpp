@@ -176,10 +176,10 @@ std::vector<bus::Entry> Client::list(const std::string& glob) {
   }
 }
 
-std::vector<std::string> Client::edit(const std::string& url, const bus::Place& place,
-                                      std::vector<bus::EditOp> ops) {
+EditResult Client::edit(const std::string& url, const bus::Place& place,
+                        std::vector<bus::EditOp> ops) {
   const auto start = [&](auto done) { syncer_->edit(url, place, std::move(ops), std::move(done)); };
-  return ask<std::vector<std::string>>(runtime_, start).get(kAnyTime);
+  return ask<bus::Edited>(runtime_, start).get(kAnyTime).result;
 }
 
 Bytes Client::fetch(const std::string& url) {

@@ -51,9 +51,7 @@ class Client {
   Value history(const std::string& url, const std::string& op, const Value& arguments);
   /// All objects that match, however many answers that takes.
   std::vector<bus::Entry> list(const std::string& glob);
-  /// Returns the hub's warnings.
-  std::vector<std::string> edit(const std::string& url, const bus::Place& place,
-                                std::vector<bus::EditOp> ops);
+  EditResult edit(const std::string& url, const bus::Place& place, std::vector<bus::EditOp> ops);
   /// The whole object as update v1.
   Bytes fetch(const std::string& url);
   /// Creates an object from a document (update v1), or merges it into the one that is there;

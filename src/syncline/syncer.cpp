@@ -182,6 +182,7 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .on_conflict = guarded(*runtime, options.on_conflict),
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms});
+  updater = std::make_shared<object::Updater>(runtime, *syncer);
 }
 
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
@@ -241,7 +242,7 @@ void Syncer::Impl::stop() {
     const Executor::Guard guard = std::move(ending);
     closed = true;
     warn_of_dropped_writes();
-    syncer.reset();
+    end_syncer();
     const auto done = [stopped] { *stopped = true; };
     if (hub) {
       hub->shutdown(done);
@@ -253,10 +254,16 @@ void Syncer::Impl::stop() {
   tear_down();
 }
 
+void Syncer::Impl::end_syncer() {
+  // Its destructor answers the open requests of the updates.
+  syncer.reset();
+  if (updater) updater->updates.reset();
+}
+
 void Syncer::Impl::tear_down() {
   {
     const Executor::Guard guard = runtime->enter_between_tasks();
-    syncer.reset();
+    end_syncer();
     connector.reset();
     hub.reset();
     host.reset();
@@ -295,20 +302,20 @@ Pending<DataObject> Syncer::create(const std::string& url, const Value& initial,
                            .durable = options.durable,
                            .schema = std::move(options.schema),
                            .typed_forms = options.typed_forms},
-                          handle(std::move(done)));
+                          impl_->handle(std::move(done)));
   });
 }
 
 Pending<DataObject> Syncer::subscribe(const std::string& url) {
   return impl_->ask<DataObject>(
-      [&](auto done) { impl_->syncer->subscribe(url, handle(std::move(done))); });
+      [&](auto done) { impl_->syncer->subscribe(url, impl_->handle(std::move(done))); });
 }
 
 Pending<DataObject> Syncer::subscribe(const std::string& url, const SubscribeOptions& options) {
   Value only;
   if (const auto& paths = options.only.paths) only = Value::Array(paths->begin(), paths->end());
   return impl_->ask<DataObject>(
-      [&](auto done) { impl_->syncer->subscribe(url, only, handle(std::move(done))); });
+      [&](auto done) { impl_->syncer->subscribe(url, only, impl_->handle(std::move(done))); });
 }
 
 Pending<Unit> Syncer::unsubscribe(const std::string& url) {

@@ -24,7 +24,7 @@ Pending<DataObject> Syncer::open(const std::string& url, const Value& initial,
                          .durable = options.durable,
                          .schema = std::move(options.schema),
                          .typed_forms = options.typed_forms},
-                        handle(std::move(done)));
+                        impl_->handle(std::move(done)));
   });
 }
 

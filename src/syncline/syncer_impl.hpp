@@ -16,6 +16,7 @@
 #include "hub/hub.hpp"
 #include "storage/storage.hpp"
 #include "sync/syncer.hpp"
+#include "syncline/conditional_writes.hpp"
 #include "syncline/local_peer.hpp"
 #include "syncline/message_trace.hpp"
 #include "syncline/runtime.hpp"
@@ -128,7 +129,16 @@ class Syncer::Impl {
   std::unique_ptr<hub::Hub> hub;
   std::unique_ptr<transport::Connector> connector;
   std::unique_ptr<sync::Syncer> syncer;
+  std::shared_ptr<object::Updater> updater;
 
+  /// As syncline::handle, and lets the object use `updater`.
+  sync::Done<sync::Syncer::Object> handle(std::function<void(Result<DataObject>)> done) const {
+    return [weak = std::weak_ptr(updater),
+            done = syncline::handle(std::move(done))](Result<sync::Syncer::Object> object) {
+      if (object.ok()) (*object)->updater() = weak;
+      done(std::move(object));
+    };
+  }
   /// Records the status, and calls back if it has changed. `down` is null while connected.
   void note_connection(const Error* down);
   /// Goes on behind the last of `urls` until there are no more.
@@ -143,6 +153,7 @@ class Syncer::Impl {
   void flush_until(Duration deadline);
   void stop();
   void warn_of_dropped_writes() const;
+  void end_syncer();
   void tear_down();
 
   bool has_data_file_ = false;

@@ -1,0 +1,24 @@
+// Updater: what the objects of one public Syncer share to run DataObject::update.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "sync/value_updates.hpp"
+#include "syncline/runtime.hpp"
+
+namespace syncline::object {
+
+class Updater {
+ public:
+  Updater(std::shared_ptr<Runtime> its_runtime, sync::Syncer& syncer)
+      : runtime(std::move(its_runtime)),
+        updates(std::in_place, syncer, runtime->executor(), runtime->executor(),
+                runtime->random()) {}
+
+  const std::shared_ptr<Runtime> runtime;
+  /// Empty once the syncer has ended. Under the runtime's executor.
+  std::optional<sync::ValueUpdates> updates;
+};
+
+}  // namespace syncline::object
