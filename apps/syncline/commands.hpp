@@ -172,6 +172,14 @@ struct Set {
   bool replace = false;
   bool text = false;
   bool no_typed = false;
+  /// The file with the value as the caller had read it.
+  std::optional<std::string> base = {};
+};
+struct Edit {
+  Caller caller;
+  Location location;
+  std::string operations;
+  bool no_typed = false;
 };
 struct Delete {
   Caller caller;
@@ -375,6 +383,7 @@ int run(const DemoPartner& arguments);
 int run(const Create& arguments);
 int run(const Get& arguments);
 int run(const Set& arguments);
+int run(const Edit& arguments);
 int run(const Delete& arguments);
 int run(const Watch& arguments);
 int run(const List& arguments);
@@ -408,9 +417,9 @@ struct Finished {
 using Command =
     std::variant<Finished, Hub, Peer, Peers, Tickets, Join, FeedPublish, FeedRead, FeedReset,
                  BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
-                 Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer, Accept,
-                 Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine, BenchEngine,
-                 BenchHub, Log, Revert, NameVersion, BenchHistory>;
+                 Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
+                 Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
+                 BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

@@ -72,6 +72,17 @@ Value content_of(const std::string& text, const Location& location) {
   return must_mean([&] { return editors::text_of_input(input, *format).take_or_throw(); });
 }
 
+Value content_in(const std::string& path, const Location& location) {
+  const Bytes bytes = read_file(path);
+  const std::optional<editors::Format> format = editors::format_named(location.as);
+  if (editors::is_textual(format))
+    return must_mean(
+        [&] { return editors::text_of_input(text_of(bytes), *format).take_or_throw(); });
+  auto value = encoding::parse_json_input(text_of(bytes), encoding::LargeNumbers::kExact);
+  if (!value) throw Usage{path + " is not valid JSON: " + value.error().message()};
+  return std::move(value).value();
+}
+
 std::string content_text(const Value& value, const Location& location, bool one_line) {
   const std::optional<editors::Format> format = editors::format_named(location.as);
   if (!editors::is_textual(format) || one_line) return json_text(value, one_line);

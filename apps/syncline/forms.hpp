@@ -38,6 +38,8 @@ bus::Place place_of(const Location& location);
 
 /// The value to write there: text with a textual `--as`, else JSON. "-" reads standard input.
 Value content_of(const std::string& text, const Location& location);
+/// The same, from the file at `path`.
+Value content_in(const std::string& path, const Location& location);
 /// A value from there, for standard output. `one_line` always gives JSON.
 std::string content_text(const Value& value, const Location& location, bool one_line = false);
 

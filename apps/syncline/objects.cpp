@@ -53,14 +53,19 @@ void only_data_root(const Location& location) {
   if (!location.as.empty()) throw Usage{"--as is not supported with a data file: omit --data"};
 }
 
-void edit(const Caller& caller, const Location& location, const std::string& op, Value value) {
+void edit(const Caller& caller, const Location& location, const std::string& op, Value value,
+          std::optional<Value> base = {}) {
   const std::string url = object_url(location.object);
   const bus::Place place = place_of(location);
   if (place.kind == "xml")
     throw Usage{"editing XML is not supported without --as prosemirror, delta or xml"};
   ask_hub(caller, [&](Client& hub) {
-    warn(url,
-         hub.edit(url, place, {{.op = op, .pointer = place.pointer, .value = std::move(value)}}));
+    warn(url, hub.edit(url, place,
+                       {{.op = op,
+                         .pointer = place.pointer,
+                         .value = std::move(value),
+                         .base = std::move(base)}})
+                  .warnings);
   });
 }
 
@@ -121,12 +126,27 @@ int run(const Set& arguments) {
   if (is_kept(arguments.caller)) {
     only_data_root(location);
     if (arguments.replace) throw Usage{"--replace is not supported with a data file: omit --data"};
+    if (arguments.base) throw Usage{"--base is not supported with a data file: omit --data"};
     set_kept(arguments.caller, object_url(location.object), place_of(location).pointer, value,
              {.as_text = arguments.text, .typed_forms = !arguments.no_typed});
     return kDone;
   }
   const std::string op = arguments.text ? "text" : arguments.replace ? "replace" : "set";
-  edit(arguments.caller, location, arguments.no_typed ? op + "_data" : op, std::move(value));
+  edit(arguments.caller, location, arguments.no_typed ? op + "_data" : op, std::move(value),
+       arguments.base ? std::optional(content_in(*arguments.base, location)) : std::nullopt);
+  return kDone;
+}
+
+int run(const Edit& arguments) {
+  const std::string url = object_url(arguments.location.object);
+  const bus::Place place = place_of(arguments.location);
+  std::vector<bus::EditOp> ops = must_mean([&] {
+    return bus::read_operations(json_of("OPERATIONS", arguments.operations)).take_or_throw();
+  });
+  if (arguments.no_typed) bus::disable_typed_forms(ops);
+  ask_hub(arguments.caller, [&](Client& hub) {
+    print(json_text(hub.edit(url, place, std::move(ops)).results, true));
+  });
   return kDone;
 }
 

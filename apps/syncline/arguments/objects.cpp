@@ -91,8 +91,26 @@ void add_set(CommandLine& line) {
   CLI::Option* no_typed = add_no_typed(sub, to.no_typed)->excludes(text);
   add_as(sub, to.location.as)->excludes(text)->excludes(replace)->excludes(no_typed);
   add_editor(sub, to.location.editor);
+  sub.add_option("--base", to.base, "File with the value as you read it; writes only your changes")
+      ->type_name("FILE")
+      ->excludes(text)
+      ->excludes(replace);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
+}
+
+void add_edit(CommandLine& line) {
+  auto [sub, to] = line.add<Edit>(
+      "edit", "Apply several operations in one step, or none",
+      "  syncline edit comm://local/desk '[{\"op\":\"increment\",\"pointer\":\"/next\"}]'\n"
+      "  syncline edit comm://local/jobs - < claim.json");
+  add_object(sub, to.location.object);
+  sub.add_option("OPERATIONS", to.operations, "JSON list of operations; - reads standard input")
+      ->type_name("")
+      ->required();
+  add_root(sub, to.location.root);
+  add_no_typed(sub, to.no_typed);
+  add_caller(sub, to.caller);
 }
 
 void add_delete(CommandLine& line) {
@@ -268,6 +286,7 @@ void add_object_commands(CommandLine& line) {
   add_create(line);
   add_get(line);
   add_set(line);
+  add_edit(line);
   add_delete(line);
   add_watch(line);
   add_list(line);
