@@ -5,6 +5,8 @@
 
 #include "arguments.hpp"
 #include "bindings.hpp"
+#include "bus/edit_operations.hpp"
+#include "content/likeness.hpp"
 #include "syncline/peer_commands.hpp"
 
 namespace syncline::python {
@@ -22,6 +24,9 @@ Value result_of(std::chrono::system_clock::time_point time) {
 }
 Value result_of(const CompactResult& sizes) {
   return {{"bytes_before", sizes.bytes_before}, {"bytes_after", sizes.bytes_after}};
+}
+Value result_of(const EditResult& edit) {
+  return {{"results", edit.results}, {"warnings", edit.warnings}};
 }
 Value result_of(const RevertResult& revert) {
   return {{"version", revert.version}, {"changed", revert.changed}};
@@ -89,6 +94,14 @@ struct AnyPending {
           }
         }) {}
 
+  /// Has `convert` make the result.
+  AnyPending(const Pending<EditResult>& pending, std::function<Value(EditResult)> convert)
+      : AnyPending(pending) {
+    result = [pending, convert = std::move(convert)](const std::shared_ptr<Session>&) {
+      return to_python(convert(pending.await_resume()));
+    };
+  }
+
   std::function<bool()> ready;
   std::function<bool()> cancel;
   std::function<void(const std::function<void()>&)> when_done;
@@ -147,6 +160,23 @@ AnyPending execute(const Call& c) {
   return c.syncer.execute(c.url(), c.text("method"), c.value("parameters"), c.duration("deadline"));
 }
 
+AnyPending edit(const Call& c) {
+  return c.syncer.edit(c.url(), bus::read_operations(c.value("ops")).take_or_throw(),
+                       {c.optional_text("root"), c.optional_text("as"), c.optional_text("editor")});
+}
+
+/// Gives a value, and the operation that tests for it. Python's own form may differ from what is
+/// stored, as None does from undefined.
+AnyPending get(const Call& c) {
+  const std::string pointer = c.text("pointer");
+  return {c.syncer.edit(c.url(), {{.op = "get", .pointer = pointer}}), [pointer](EditResult read) {
+            Value& value = read.results.front();
+            Value test = Value::object({{"op", "test"}, {"pointer", pointer}});
+            if (!value.is_undefined()) test.set("value", content::as_json(value));
+            return Value::object({{"value", std::move(value)}, {"test", std::move(test)}});
+          }};
+}
+
 AnyPending history(const Call& c) {
   VersionQuery query{
       .after = c.count("after"), .limit = c.count("limit"), .named = c.flag("named")};
@@ -176,6 +206,8 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"unsubscribe", [](C c) { return c.syncer.unsubscribe(c.url()); }},
       {"remove", [](C c) { return c.syncer.remove(c.url()); }},
       {"objects", [](C c) { return c.syncer.objects(); }},
+      {"edit", edit},
+      {"get", get},
       {"flush", [](C c) { return c.syncer.flush(); }},
       {"catch_up", [](C c) { return c.syncer.catch_up(c.url()); }},
       {"save", [](C c) { return c.syncer.save(); }},

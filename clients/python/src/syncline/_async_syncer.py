@@ -2,13 +2,17 @@
 
 import asyncio
 import contextlib
+import functools
 import math
+import weakref
 from typing import TYPE_CHECKING, Any
 
 from ._calls import Calls
+from ._errors import Error
 from ._observing import resolve
 from ._peers import AsyncPeerCommands
 from ._requests import Awaiting, Request
+from ._updates import Update
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -60,6 +64,29 @@ class AsyncSyncer(Calls, Awaiting):
         self._session.poll()
         self._dispatcher.deliver()
 
+    @functools.cached_property
+    def _update_locks(self) -> "weakref.WeakValueDictionary[tuple[str, str], asyncio.Lock]":
+        """They make the updates of one value run in the order of their calls."""
+        return weakref.WeakValueDictionary()
+
+    async def _update(self, update: Update, is_acknowledged: bool) -> Any:
+        lock = self._update_locks.setdefault((update.url, update.pointer), asyncio.Lock())
+        async with lock:
+            steps = update.steps(is_acknowledged and self.connected)
+            try:
+                step = next(steps)
+                while True:
+                    if isinstance(step, float):
+                        await asyncio.sleep(step)
+                    try:
+                        result = await self._perform(step) if isinstance(step, Request) else None
+                    except Error as error:
+                        step = steps.throw(error)
+                    else:
+                        step = steps.send(result)
+            except StopIteration as end:
+                return end.value
+
     async def _perform(self, request: Request[Any]) -> Any:
         if not self.closed and not self._dispatcher.is_on_loop():
             raise RuntimeError("this AsyncSyncer belongs to another event loop")
@@ -76,6 +103,5 @@ class AsyncSyncer(Calls, Awaiting):
             if timer:
                 timer.cancel()
         if not running.is_ready():
-            running.cancel()
-            raise self._timed_out(request, timeout)
+            raise self._timed_out(request, timeout, was_sent=not running.cancel())
         return request.convert(running.result())

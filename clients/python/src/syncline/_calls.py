@@ -9,11 +9,12 @@ from . import _native
 from ._connection import Connection
 from ._dispatch import Subscription, log
 from ._errors import DeniedError, Error, InternalError, UnavailableError, make_error
-from ._object import DataObject
+from ._object import DataObject, Editor, Format, editor_text
 from ._records import (
     Call,
     Compacted,
     Declined,
+    Edited,
     Event,
     History,
     Invitation,
@@ -142,6 +143,29 @@ class Calls(Connection):
     ) -> Request[None]:
         """Lets the hub compact an object whenever most of it is history."""
         return Request("set_auto_compact", timeout, {"url": url, "enabled": enabled})
+
+    @request
+    def edit(
+        self,
+        url: str,
+        operations: Sequence[Mapping[str, Any]],
+        *,
+        root: str | None = None,
+        format: Format | None = None,
+        editor: Editor | None = None,
+        timeout: float | None = None,
+    ) -> Request[Edited]:
+        """Has the hub apply operations in one step, all or none, without a subscription.
+
+        An operation is a dict such as `{"op": "test", "pointer": "/worker", "value": None}`
+        (docs/guides/conditional-writes.md). `format` names an editor's document. The edit is never
+        sent twice. Raises ConflictError "test_failed" or "base_conflict", the errors of a write,
+        and one with the reason "unknown_outcome" if it may have been applied.
+        """
+        place = {"url": url, "root": root, "as": format, "editor": editor_text(editor)}
+        return Request(
+            "edit", timeout, {**place, "ops": operations}, lambda done: Edited(**done), is_once=True
+        )
 
     # Waiting, and rejected edits
 

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import os
 import threading
+import weakref
 from abc import ABC, abstractmethod
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -16,6 +17,7 @@ from ._errors import Error, MalformedError, TimedOutError, error_or_none
 from ._peers import PeerOptions
 from ._records import ConnectionStatus
 from ._requests import Request
+from ._updates import Update
 
 # How long closing waits for a running callback, and the exit for a daemon thread's transaction.
 CLOSE_PATIENCE_SECONDS = 2.0
@@ -99,6 +101,7 @@ class Connection(ABC):
         if on_conflict is not None:
             dispatcher.check_callback(on_conflict)
         dispatcher.conflict_hook = on_conflict
+        dispatcher.updater = weakref.WeakMethod(self._update)
         dispatcher.token_hook = token if callable(token) else None
         if isinstance(hub, str) and hub.lower().startswith(("wss:", "https:")):
             _process.use_system_certificates()
@@ -132,6 +135,10 @@ class Connection(ABC):
     @abstractmethod
     def _serve(self) -> None:
         """The body of the syncer's thread. It returns once the session is closed."""
+
+    @abstractmethod
+    def _update(self, update: Update, is_acknowledged: bool) -> Any:
+        """Returns the result of `DataObject.update`, or a coroutine for it."""
 
     @property
     def identity(self) -> str:
@@ -183,8 +190,14 @@ class Connection(ABC):
         timeout = self._timeout if request.timeout is None else _checked_timeout(request.timeout)
         return _native.start_request(self._session, request.name, request.arguments), timeout
 
-    def _timed_out(self, request: Request[Any], timeout: float) -> TimedOutError:
+    def _timed_out(self, request: Request[Any], timeout: float, was_sent: bool) -> TimedOutError:
         why = f": {self._offline_because}" if self._offline_because else ""
+        if was_sent and request.is_once:
+            return TimedOutError(
+                "the outcome of the edit is unknown, so read the value before you repeat it: "
+                f"no answer within {timeout:g} s{why}",
+                reason="unknown_outcome",
+            )
         return TimedOutError(f"{request.name} timed out after {timeout:g} s{why}")
 
     def _close_session(self) -> None:

@@ -48,6 +48,8 @@ class Dispatcher:
         self.loop = loop
         self.token_hook: Callable[[], str] | None = None
         self.conflict_hook: ConflictHook | None = None
+        # Returns the function that runs `DataObject.update`, or None without a syncer.
+        self.updater: Callable[[], Callable[..., Any] | None] = lambda: None
         self._numbers = itertools.count(1)
         self._receivers: dict[int, Receiver] = {}
         # Each keeps a callback registered in the library, and the object that it observes alive.

@@ -1,21 +1,23 @@
 """DataObject: the top dict of a shared object, with its state and its other roots."""
 
 import json
+import time
 from collections.abc import Callable, Mapping
-from typing import Any, Literal, cast
+from typing import Any, Literal, cast, overload
 
 from . import _native
 from ._containers import SharedDict, SharedList
 from ._dispatch import Dispatcher, Subscription, log
-from ._errors import Error, error_or_none
+from ._errors import Error, UnavailableError, error_or_none
 from ._text import SharedText
+from ._updates import Update
 from ._xml import SharedXml
 
 Format = Literal["prosemirror", "delta", "xml", "slate", "markdown", "html"]
 Editor = Literal["tiptap", "prosemirror", "milkdown"] | Mapping[str, Any]
 
 
-def _editor_text(editor: Editor | None) -> str:
+def editor_text(editor: Editor | None) -> str:
     return json.dumps(dict(editor)) if isinstance(editor, Mapping) else editor or ""
 
 
@@ -72,6 +74,38 @@ class DataObject(SharedDict):
         """Calls `callback` once when this copy ends, or at once if it has ended."""
         return self._on_end(callback)
 
+    @overload
+    def update(self, other: Any = (), /, **members: Any) -> None: ...
+    @overload
+    def update(
+        self, pointer: str, function: Callable[[Any], Any], /, *, deadline: float = 20
+    ) -> Any: ...
+    def update(self, /, *arguments: Any, **keywords: Any) -> Any:
+        """With a pointer and a function, a conditional write. Otherwise as `dict.update`.
+
+        It reads the value from the hub, None if there is none, and stores what `function` makes of
+        it, unless the value has changed meanwhile. Then it tries again for `deadline` seconds, so
+        `function` may run several times. It returns the stored value once this copy has it. With
+        an AsyncSyncer, await it.
+
+        Raises UnavailableError offline, TimedOutError "deadline", and the errors of `Syncer.edit`.
+        """
+        if len(arguments) != 2:
+            return super().update(*arguments, **keywords)
+        return self._update_value(*arguments, **keywords)
+
+    def _update_value(
+        self, pointer: str, function: Callable[[Any], Any], deadline: float = 20
+    ) -> Any:
+        if not isinstance(pointer, str) or not callable(function):
+            raise TypeError("update() takes a dict, or a JSON pointer and a function")
+        if (run := self._dispatcher.updater()) is None:
+            raise UnavailableError("update() needs a hub, but the object has no syncer")
+        if ended := self.ended:
+            raise ended
+        update = Update(self.url, pointer, function, time.monotonic() + deadline)
+        return run(update, self.unacknowledged == 0)
+
     def roots(self) -> list[str]:
         """Returns the names of the Yjs roots that have content. This dict is the root "data"."""
         return _native.object_roots(self._place)
@@ -105,7 +139,7 @@ class DataObject(SharedDict):
         Without `root`, it takes the only root that fits, or the one with the editors' usual name.
         `pointer` selects a document inside a root. docs/guides/editors.md describes the formats.
         """
-        return _native.read_as(self._place, format, root, pointer, _editor_text(editor))
+        return _native.read_as(self._place, format, root, pointer, editor_text(editor))
 
     def write_as(
         self,
@@ -123,7 +157,7 @@ class DataObject(SharedDict):
 
         It cannot be part of a transaction. Access rules by path are checked only by the hub.
         """
-        schema = _editor_text(editor)
+        schema = editor_text(editor)
         warnings = _native.write_as(self._place, format, content, root, pointer, schema)
         for warning in warnings:
             log.warning("%s: %s", self.url or "local object", warning)

@@ -169,6 +169,16 @@ class Reverted:
 
 
 @dataclass(frozen=True, slots=True)
+class Edited:
+    """The outcome of `Syncer.edit`."""
+
+    # One for each operation: the value after "increment", the value that "get" found, or None.
+    results: list[Any]
+    # What the write of an editor's document could not keep as it was given.
+    warnings: list[str]
+
+
+@dataclass(frozen=True, slots=True)
 class Compacted:
     """The stored size of an object before and after a compaction."""
 

@@ -25,6 +25,8 @@ class Request(Generic[_Result_co]):
     timeout: float | None
     arguments: dict[str, Any] = field(default_factory=dict)
     convert: Callable[[Any], _Result_co] = _unchanged
+    # Whether a timeout leaves it unknown if the hub has written something.
+    is_once: bool = False
 
 
 class Blocking:

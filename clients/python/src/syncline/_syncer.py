@@ -1,12 +1,15 @@
 """Syncer: the client whose requests block."""
 
 import threading
+import time
 from typing import TYPE_CHECKING, Any
 
 from ._calls import Calls
 from ._dispatch import log
+from ._errors import Error
 from ._peers import PeerCommands
 from ._requests import Blocking, Request
+from ._updates import Update
 
 if TYPE_CHECKING:
     from typing_extensions import Self
@@ -56,18 +59,33 @@ class Syncer(Calls, Blocking):
                 log.exception("a callback cannot end the program from the syncer's thread")
         poller.join()
 
+    def _update(self, update: Update, is_acknowledged: bool) -> Any:
+        steps = update.steps(is_acknowledged and self.connected)
+        try:
+            step = next(steps)
+            while True:
+                if isinstance(step, float):
+                    time.sleep(step)
+                try:
+                    result = self._perform(step) if isinstance(step, Request) else None
+                except Error as error:
+                    step = steps.throw(error)
+                else:
+                    step = steps.send(result)
+        except StopIteration as end:
+            return end.value
+
     def _perform(self, request: Request[Any]) -> Any:
         running, timeout = self._start(request)
         is_done = False
         try:
             is_done = running.wait(timeout)
         finally:
-            if not is_done:
-                running.cancel()
+            was_sent = is_done or not running.cancel()
         if self._thread is None or self.closed:
             self._dispatcher.deliver()
         else:
             self._session.await_delivery()
         if not is_done:
-            raise self._timed_out(request, timeout)
+            raise self._timed_out(request, timeout, was_sent)
         return request.convert(running.result())
