@@ -29,13 +29,17 @@ export interface Part {
   by: string;
   update: Uint8Array;
 }
-/** One edit that the room makes for a caller without a replica. */
+/** One operation of an edit that the hub makes. */
 export interface EditOp {
   /** "set_data" and "replace_data" store a "$type" member as data. */
-  op: "set" | "delete" | "text" | "replace" | "set_data" | "replace_data";
+  op: "set" | "delete" | "text" | "replace" | "set_data" | "replace_data" | "add" | "merge" | "increment" | "test" | "get" | "move" | "copy";
   pointer: string;
-  /** Not needed for "delete". */
+  /** Without it, "test" requires that nothing is there, and "increment" adds 1. */
   value?: JsonInput;
+  /** The source of "move" and "copy". */
+  from?: string;
+  /** For "set": the value that the caller had read. Only the difference to `value` is written. */
+  base?: JsonInput;
 }
 export interface Entry {
   url: string;
@@ -109,7 +113,9 @@ function optional<T>(kind: Kind<T>): Kind<T | null> {
 
 const position = record<Position>({ incarnation: string, seq: uint });
 const part = record<Part>({ by: string, update: bytes });
-const op = record<EditOp>({ op: string as Kind<EditOp["op"]>, pointer: string, value: any });
+const opFields = { op: string as Kind<EditOp["op"]>, pointer: string, value: any };
+const op = record<Omit<EditOp, "from" | "base">>(opFields);
+const fullOp = record<Required<EditOp>>({ ...opFields, from: string, base: any });
 const entry = record<Entry>({ url: string, about: any });
 
 /** Every message: its type number, and its fields in wire order. Numbers are never reused. */
@@ -152,6 +158,7 @@ const layouts = {
   tentative_update: [29, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
   whole_update: [54, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
   partial_subscribe: [31, { url: string, since: optional(position), state_vector: bytes, live: flag, only: any }],
+  conditional_edit: [56, { url: string, root: string, kind: string, ops: list(fullOp) }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],

@@ -20,6 +20,8 @@ import type { RejectedEdit } from "./recovery/rejected.js";
 import { Replica } from "./replica.js";
 import type { MayWrite } from "./rights.js";
 import type { Journal } from "./storage/journal.js";
+import { ValueUpdates } from "./value_updates.js";
+import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 import { ViewTree } from "./view/tree.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
@@ -31,6 +33,8 @@ export type Content = Record<string, any>;
 export class DataObject<T extends object = Content> extends Emitter<DataObjectEvents> {
   /** @internal */
   readonly replica: Replica;
+  /** @internal */
+  readonly valueUpdates: ValueUpdates;
 
   private document!: Y.Doc;
   private updates!: LocalUpdates;
@@ -58,6 +62,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   ) {
     super();
     this.reporting = wire.trace !== null;
+    this.valueUpdates = new ValueUpdates(this, wire);
     this.replica = new Replica(
       wire,
       url,
@@ -186,6 +191,15 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
       if (alone && transaction.local) this.check(transaction);
       return result;
     });
+  }
+
+  /**
+   * Reads the value at `pointer` from the hub, and stores what `change` makes of it, unless the value
+   * has changed meanwhile. Then it tries again, so `change` may run several times. Resolves to the
+   * stored value once this copy has it. Errors: 503 offline; 408 "deadline"; those of `Syncer.edit`.
+   */
+  update<V = any>(pointer: string, change: UpdateFunction<V>, options: UpdateOptions = {}): Promise<V> {
+    return this.valueUpdates.update(pointer, change, options);
   }
 
   /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends. */

@@ -1,7 +1,9 @@
 // @syncline/client: live data objects in browsers and Node.
 export { Syncer } from "./syncer.js";
-export type { Asked, CompactResult, EditResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
+export type { Asked, CompactResult, OpenOptions, SubscribeOptions, SyncerEvents, SyncerOptions } from "./syncer.js";
 export type { DocumentFormat, EditorDescription, EditorPreset, EditorSchema, ReadOptions } from "./place.js";
+export type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
+export type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 export type { Description } from "./description.js";
 export type { CreateOptions, Initial } from "./creation.js";
 export type { RevertResult, Version, VersionId, VersionList, VersionQuery } from "./versions.js";

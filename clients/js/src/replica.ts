@@ -515,6 +515,11 @@ export class Replica {
     undisturbed(() => mark(doc, this.url, incarnation, new Remote(null)));
   }
 
+  /** Whether the copy shows the hub's updates up to `seq`. */
+  hasReached(seq: number): boolean {
+    return !this.rebuilding && this.position !== null && this.position.seq >= seq;
+  }
+
   private advance(seq: number): void {
     if (this.position && seq > this.position.seq) this.position = { incarnation: this.position.incarnation, seq };
   }

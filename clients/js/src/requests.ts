@@ -17,6 +17,8 @@ export interface RequestOptions {
   repeatable?: boolean;
   /** It has no timeout, and is repeated after a transient error. */
   patient?: boolean;
+  /** How an error says that the hub may have carried it out: in its message, or also by the reason "unknown_outcome". */
+  unknownOutcome?: "message" | "reason";
   /** Called with the answer before any later message is handled. `repeated`: it was sent more than once. */
   answered?(answer: Message, repeated: boolean): void;
 }
@@ -129,6 +131,7 @@ export class Requests {
       waiting.sent = false;
       setTimeout(() => this.dispatch(id), RETRY_PAUSE);
     } else {
+      if (message.code !== 408 && message.code < 500) delete waiting.unknownOutcome;
       this.settle(id, new SynclineError(message.code, message.reason, message.message, message.rule));
     }
   }
@@ -173,7 +176,7 @@ export class Requests {
     this.waiting.delete(id);
     this.count(waiting.message, -1);
     clearTimeout(waiting.timer);
-    if (answer instanceof SynclineError) waiting.reject(answer);
+    if (answer instanceof SynclineError) waiting.reject(waiting.sent && waiting.unknownOutcome ? unknownOutcome(answer, waiting.unknownOutcome) : answer);
     else waiting.resolve(answer);
   }
 
@@ -201,6 +204,11 @@ export async function atMost(milliseconds: number, work: Promise<unknown>): Prom
   let timer: ReturnType<typeof setTimeout> | undefined;
   await Promise.race([work.catch(() => {}), new Promise<void>((resolve) => (timer = after(milliseconds, resolve)))]);
   clearTimeout(timer);
+}
+
+function unknownOutcome({ code, reason, message }: SynclineError, stated: "message" | "reason"): SynclineError {
+  if (stated === "message") return new SynclineError(code, reason, `${message}; the outcome of the edit is unknown`);
+  return new SynclineError(code === 408 || code >= 500 ? code : 503, "unknown_outcome", `the outcome of the edit is unknown, so read the value before you repeat it: ${message}`);
 }
 
 function timedOut(type: string, milliseconds: number): SynclineError {

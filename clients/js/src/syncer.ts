@@ -10,6 +10,8 @@ import { creationOf, initialState } from "./creation.js";
 import type { CreateOptions, Initial } from "./creation.js";
 import type { Content, DataObject } from "./data_object.js";
 import type { Description } from "./description.js";
+import { isConditional, mayWrite, sendEdit } from "./edit.js";
+import type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
 import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
 import { baseOf, stateOf } from "./incarnation.js";
@@ -63,11 +65,6 @@ export interface SubscribeOptions {
   doc?: Y.Doc;
   /** The paths to subscribe to, such as "/rooms/kitchen". By default the whole object. */
   only?: readonly string[] | null;
-}
-
-export interface EditResult {
-  /** One for each kind of content in an editor's document that the hub could not keep as given. They are also logged. */
-  warnings: string[];
 }
 
 /** The stored size of an object before and after `Syncer.compact`. */
@@ -368,14 +365,18 @@ export class Syncer extends Emitter<SyncerEvents> {
     return entries;
   }
 
-  /** Changes an object without subscribing: all of the edits, or none. */
-  async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult> {
-    const place = placeOf(options);
-    const asData = (op: EditOp): EditOp => (op.op === "set" || op.op === "replace" ? { ...op, op: `${op.op}_data` } : op);
-    const answer = await this.requests.send({ type: "edit", url, ...place, ops: this.wire.typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData) });
-    const warnings = answer.type === "done_with_warnings" ? answer.warnings : [];
+  /**
+   * Has the hub apply `ops` in one step, all or none, without a subscription. It is never sent twice.
+   * Errors: 409 "test_failed" or "base_conflict"; "unknown_outcome"; those of a write.
+   */
+  edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult>;
+  edit(url: string, ops: EditOp[], options?: ReadOptions): Promise<ConditionalEditResult>;
+  async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
+    const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
-    return { warnings };
+    if (!isConditional(ops)) return { warnings };
+    if (mayWrite(ops)) await this.subscriptions.get(objectUrl(url))?.object.valueUpdates.reach(seq);
+    return { results, warnings };
   }
 
   /**
@@ -439,6 +440,9 @@ export class Syncer extends Emitter<SyncerEvents> {
       get identity() {
         return identity();
       },
+      get connected() {
+        return link.state === "connected";
+      },
       get messageBytesMax() {
         return link.messageBytesMax;
       },
@@ -460,6 +464,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
       send: (message) => link.send(message),
+      edit: (url, ops) => this.edit(url, ops),
       resubscribe: (url) => void this.subscriptions.get(url)?.attach(),
     };
   }

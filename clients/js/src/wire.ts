@@ -1,5 +1,6 @@
 // What a data object needs from its syncer.
-import type { Message } from "./codec.js";
+import type { EditOp, Message } from "./codec.js";
+import type { ConditionalEditResult } from "./edit.js";
 import type { RejectedEdits } from "./recovery/rejected.js";
 import type { Trace } from "./trace.js";
 
@@ -7,6 +8,7 @@ export interface Wire {
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
   readonly identity: string;
+  readonly connected: boolean;
   /** The size of the largest message that the hub accepts. */
   readonly messageBytesMax: number;
   /** Whether the session's token may let it act as the owner, or override the rules. */
@@ -25,6 +27,7 @@ export interface Wire {
   /** Whether a request to change the object's rules or owner is waiting for its answer. */
   changesRights(url: string): boolean;
   send(message: Message): boolean;
+  edit(url: string, ops: EditOp[]): Promise<ConditionalEditResult>;
   /** Subscribes on a new channel. The answer arrives at the replica's `subscribed`. */
   resubscribe(url: string): void;
 }

@@ -1,0 +1,72 @@
+// Edits that the hub makes in one step: Syncer.edit, and the conditional writes built on it.
+import type { EditOp, Json, Message } from "./codec.js";
+import { SynclineError, refuseUnknown } from "./error.js";
+import type { Requests } from "./requests.js";
+
+export interface EditResult {
+  /** One for each kind of content in an editor's document that the hub could not keep as given. They are also logged. */
+  warnings: string[];
+}
+
+/** The result of an edit with a `base`, or with an operation other than `set`, `replace`, `text` and `delete`. */
+export interface ConditionalEditResult extends EditResult {
+  /** One for each operation: the value after `increment`, and the value that `get` found, or undefined. Null for the others. */
+  results: any[];
+}
+
+/** An operation that every hub knows. */
+export interface PlainEditOp extends EditOp {
+  op: "set" | "delete" | "text" | "replace" | "set_data" | "replace_data";
+  base?: never;
+}
+
+export interface Edited extends ConditionalEditResult {
+  /** The number of the object's newest update, or 0. */
+  seq: number;
+}
+
+const CONDITIONAL = new Set(["add", "merge", "increment", "test", "get", "move", "copy"]);
+const TAKES_TYPED_FORMS = new Set(["set", "replace", "add", "merge"]);
+
+export function isConditional(ops: EditOp[]): boolean {
+  return ops.some(({ op, base }) => base !== undefined || CONDITIONAL.has(op));
+}
+
+export function mayWrite(ops: EditOp[]): boolean {
+  return ops.some(({ op }) => op !== "test" && op !== "get");
+}
+
+/** Sends one edit. One that may write is never sent twice. */
+export async function sendEdit(requests: Requests, url: string, place: { root: string; kind: string }, given: EditOp[], typedForms: boolean): Promise<Edited> {
+  const asData = (one: EditOp): EditOp => (TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one);
+  const named = (ops: EditOp[]): EditOp[] => (typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData));
+  if (!isConditional(given)) {
+    const answer = await requests.send({ type: "edit", url, ...place, ops: named(given) }, { unknownOutcome: "message" });
+    return { results: [], warnings: answer.type === "done_with_warnings" ? answer.warnings : [], seq: 0 };
+  }
+  const ops = named(given.map(complete)) as Required<EditOp>[];
+  try {
+    return readAnswer(await requests.send({ type: "conditional_edit", url, ...place, ops }, mayWrite(given) ? { unknownOutcome: "reason" } : { repeatable: true }));
+  } catch (error) {
+    if (!(error instanceof SynclineError) || error.reason !== "unknown_message") throw error;
+    throw new SynclineError(400, "unknown_message", "the hub does not support conditional writes: upgrade it");
+  }
+}
+
+/** Gives an operation all members of the wire. Throws 400 for one that is misspelt or missing. */
+function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
+  refuseUnknown(rest);
+  const needs = (name: string): never => {
+    throw new SynclineError(400, "malformed", `the operation "${op}" needs "${name}"`);
+  };
+  if (typeof pointer !== "string") needs("pointer");
+  if ((op === "move" || op === "copy") && typeof from !== "string") needs("from");
+  if ((op === "add" || op === "merge") && value === undefined) needs("value");
+  return { op, pointer, value: op === "increment" ? (value ?? 1) : value, from: from ?? "", base } as EditOp;
+}
+
+function readAnswer(answer: Message): Edited {
+  const fields = answer.type === "value" ? (answer.value as Record<string, Json> | null) : null;
+  if (!Array.isArray(fields?.results)) throw new SynclineError(500, "internal", `unexpected answer "${answer.type}" to an edit`);
+  return fields as unknown as Edited;
+}

@@ -1,0 +1,96 @@
+// DataObject.update: reads a value at the hub, and writes a function of it unless it has changed.
+import type { EditOp, JsonInput } from "./codec.js";
+import type { DataObject } from "./data_object.js";
+import { SynclineError, refuseUnknown } from "./error.js";
+import { atMost } from "./requests.js";
+import type { Wire } from "./wire.js";
+
+export interface UpdateOptions {
+  /** No attempt begins later than this many milliseconds after the call. The default is 20,000. */
+  deadline?: number;
+}
+
+/** Gets the current value, or undefined if there is none. Returns the new value, or undefined to leave it as it is. */
+export type UpdateFunction<V> = (current: V | undefined) => V | undefined | Promise<V | undefined>;
+
+/** After a conflict, an update waits a random time up to a limit, which doubles between these milliseconds. */
+const PAUSE_FIRST = 10;
+const PAUSE_MOST = 500;
+/** Milliseconds between two looks at the connection and the copy. */
+const LOOK_EVERY = 20;
+
+const sleep = (milliseconds: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, milliseconds));
+
+/** Runs the updates of one value in the order of their calls. */
+export class ValueUpdates {
+  /** The end of the last update of each pointer. */
+  private readonly queues = new Map<string, Promise<unknown>>();
+
+  constructor(
+    private readonly object: DataObject<object>,
+    private readonly wire: Wire,
+  ) {}
+
+  async update<V>(pointer: string, change: UpdateFunction<V>, { deadline = 20_000, ...rest }: UpdateOptions): Promise<V> {
+    refuseUnknown(rest);
+    if (typeof change !== "function" || !(deadline >= 0)) throw new SynclineError(400, "malformed", "update() takes a pointer, a function, and a deadline of 0 ms or more");
+    const until = performance.now() + deadline;
+    const run = (): Promise<V> => this.run(pointer, change, until);
+    const result = this.queues.get(pointer)?.then(run, run) ?? run();
+    this.queues.set(pointer, result);
+    try {
+      return await result;
+    } finally {
+      if (this.queues.get(pointer) === result) this.queues.delete(pointer);
+    }
+  }
+
+  /** Resolves when the copy has the updates up to `seq`, or can no longer get them. */
+  async reach(seq: number): Promise<void> {
+    const { object, wire } = this;
+    // The hub holds back the updates that change nothing in a partial copy.
+    if (object.channel !== 0 && !object.replica.hasReached(seq)) object.replica.reopen();
+    while (wire.connected && !object.ended && !object.replica.hasReached(seq)) await sleep(LOOK_EVERY);
+  }
+
+  private async run<V>(pointer: string, change: UpdateFunction<V>, until: number): Promise<V> {
+    await this.flush();
+    for (let limit = PAUSE_FIRST; ; limit = Math.min(2 * limit, PAUSE_MOST)) {
+      const [before] = await this.edit([{ op: "get", pointer }]);
+      // The function may change its argument.
+      const after = await change(structuredClone(before) as V);
+      const write: EditOp[] = after === undefined ? [] : [{ op: "set", pointer, value: after as JsonInput }];
+      try {
+        return (await this.edit([{ op: "test", pointer, value: before as JsonInput }, ...write, { op: "get", pointer }])).at(-1) as V;
+      } catch (error) {
+        if (!(error instanceof SynclineError) || error.reason !== "test_failed") throw error;
+      }
+      const pause = Math.random() * limit;
+      if (performance.now() + pause >= until) {
+        throw new SynclineError(408, "deadline", `the update of ${pointer} in ${this.object.url} wrote nothing before its deadline, because other writes came first`);
+      }
+      await sleep(pause);
+    }
+  }
+
+  private async edit(ops: EditOp[]): Promise<unknown[]> {
+    this.requireHub();
+    return (await this.wire.edit(this.object.url, ops)).results;
+  }
+
+  private async flush(): Promise<void> {
+    const state = { isFlushed: false };
+    const flushing = this.object.flush().finally(() => (state.isFlushed = true));
+    flushing.catch(() => {});
+    while (!state.isFlushed) {
+      this.requireHub();
+      await atMost(LOOK_EVERY, flushing);
+    }
+    await flushing;
+  }
+
+  private requireHub(): void {
+    if (this.object.ended) throw this.object.ended;
+    if (!this.wire.connected) throw new SynclineError(503, "unavailable", `cannot update ${this.object.url} offline: a conditional write needs the hub`);
+  }
+}
