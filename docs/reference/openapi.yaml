@@ -107,6 +107,16 @@ paths:
       responses:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
+    patch:
+      operationId: patchRoot
+      summary: Patch a whole root, all or nothing
+      parameters:
+        - $ref: "#/components/parameters/patchTyped"
+      requestBody: {$ref: "#/components/requestBodies/Patch"}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        "415": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/data/{pointer}:
     parameters:
@@ -147,6 +157,65 @@ paths:
       summary: Remove a value
       responses:
         "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      operationId: patchValue
+      summary: Patch a value, all or nothing
+      parameters:
+        - $ref: "#/components/parameters/patchTyped"
+      requestBody: {$ref: "#/components/requestBodies/Patch"}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        "415": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/edit:
+    parameters:
+      - $ref: "#/components/parameters/object"
+    post:
+      operationId: editObject
+      summary: Apply several operations in one step, all or none
+      description: >-
+        A false test gets 409 test_failed, and a change that cannot be merged 409 base_conflict.
+        After 504 unknown_outcome, the edit may have been applied.
+      parameters:
+        - $ref: "#/components/parameters/root"
+        - name: as
+          in: query
+          description: Writes an editor's document in this format; the only operation is then a set
+          schema: {type: string, enum: [prosemirror, delta, xml, slate, markdown]}
+        - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/editor"
+        - $ref: "#/components/parameters/ifMatch"
+        - $ref: "#/components/parameters/ifNoneMatch"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ops]
+              properties:
+                ops: {type: array, maxItems: 10000, items: {$ref: "#/components/schemas/EditOperation"}}
+            example:
+              ops:
+                - {op: test, pointer: /worker}
+                - {op: set, pointer: /worker, value: ann}
+                - {op: increment, pointer: /tries}
+      responses:
+        "200":
+          description: Done, and stored
+          headers: {ETag: {$ref: "#/components/headers/ETag"}}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results]
+                properties:
+                  results:
+                    type: array
+                    description: For each operation, the sum of an increment, the value of a get, or null
+                    items: {}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/update:
@@ -607,6 +676,11 @@ components:
       in: query
       description: If false, a $type member in the body is data and names no stored kind
       schema: {type: boolean, default: true}
+    patchTyped:
+      name: typed
+      in: query
+      description: If true, a $type member in the patch names a stored kind
+      schema: {type: boolean, default: false}
     ifMatch: {name: If-Match, in: header, schema: {type: string}}
     ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}}
 
@@ -626,6 +700,16 @@ components:
           schema: {type: string, description: With as=xml}
         text/markdown:
           schema: {type: string, description: With as=markdown}
+    Patch:
+      required: true
+      description: A failed test gets 409 test_failed, and a missing path 409 no_value
+      content:
+        application/json-patch+json:
+          schema: {type: array, description: RFC 6902, items: {$ref: "#/components/schemas/PatchOperation"}}
+          example: [{op: replace, path: "", value: {title: Plan B}}]
+        application/merge-patch+json:
+          schema: {description: Any JSON value; RFC 7396}
+          example: {title: Plan B, draft: null}
 
   responses:
     Done:
@@ -700,6 +784,24 @@ components:
     At:
       description: A version's number, its name, or an ISO 8601 time
       type: [integer, string]
+    EditOperation:
+      type: object
+      description: See the guide to conditional writes
+      required: [op, pointer]
+      properties:
+        op: {type: string, enum: [set, replace, text, add, delete, move, copy, merge, increment, test, get]}
+        pointer: {type: string, description: A JSON pointer}
+        value: {description: "Without it, test requires that nothing is there, and increment adds 1"}
+        from: {type: string, description: The source of move and copy}
+        base: {description: "For set: the value that the caller had read"}
+    PatchOperation:
+      type: object
+      required: [op, path]
+      properties:
+        op: {type: string, enum: [add, remove, replace, move, copy, test]}
+        path: {type: string}
+        from: {type: string}
+        value: {}
     ListEntry:
       type: object
       required: [url]
@@ -716,7 +818,7 @@ components:
         url: {type: string}
         owner: {type: string}
         access: {$ref: "#/components/schemas/Access"}
-        parent: {type: [string, "null"], description: The object that holds this subdocument}
+        parent: {type: [string, "null"], description: The object from which this subdocument inherits its permissions}
         epoch: {type: integer}
         incarnation: {type: string}
         seq: {type: integer}
@@ -751,10 +853,10 @@ components:
       required: [identity, protocol]
       properties:
         identity: {$ref: "#/components/schemas/Identity"}
-        protocol: {type: string, enum: [sync-api, yjs]}
+        protocol: {type: string, enum: [sync-api, yjs], description: yjs for a Yjs provider}
         may_write: {type: string, enum: [all, none, paths]}
-        congested: {type: boolean}
-        client: {type: [integer, "null"]}
+        congested: {type: boolean, description: True while the session reads too slowly to get each update}
+        client: {type: [integer, "null"], description: The Yjs client ID of its presence}
     AccessCheck:
       type: object
       required: [identity, decisions]
@@ -767,18 +869,28 @@ components:
             properties:
               action: {type: string}
               allow: {type: boolean}
-              rule: {type: string}
+              rule:
+                type: string
+                description: 'A rule''s name, "hub: NAME" for a hub-wide rule, grant, kicked, or default if no rule applies'
               message: {type: string}
-              data: {type: array, items: {type: string}}
+              data:
+                type: array
+                description: What each "at:" has read, unless the caller reads only a part
+                items: {type: string}
         identity: {$ref: "#/components/schemas/Identity"}
-        grant: {type: string}
-        owner: {type: boolean}
-        invited: {type: boolean}
-        memberships: {type: object, additionalProperties: {type: boolean}}
-        node: {type: string}
-        exists: {type: boolean}
-        creator: {type: [string, "null"]}
-        rules_below: {type: boolean}
+        grant: {type: string, description: The role of the checked subject}
+        owner: {type: boolean, description: Whether the subject is the owner}
+        invited: {type: boolean, description: Whether the subject is invited}
+        memberships:
+          type: object
+          description: For each group and role in the object's rules, whether the subject is in it
+          additionalProperties: {type: boolean}
+        node: {type: string, description: "The path as rules see it, with * for list elements"}
+        exists: {type: boolean, description: Whether a value is there}
+        creator: {type: [string, "null"], description: The identity that created that value}
+        rules_below:
+          type: boolean
+          description: True if rules for deeper paths may hide a part of the value, or forbid its removal
     WebhookEvent:
       type: object
       required: [type, timestamp, data]

@@ -13,8 +13,9 @@ syncline_docs_test(readme page ${SYNCLINE_RELEASE_TREE}/syncline README.md)
 syncline_docs_test(tutorial page ${SYNCLINE_RELEASE_TREE}/syncline docs/tutorial.md)
 syncline_docs_test(partial page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/partial.md)
 syncline_docs_test(recipes page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/access-recipes.md)
+syncline_docs_test(conditions page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/conditional-writes.md)
 syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
-set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.migration
-                     PROPERTIES FIXTURES_REQUIRED client_js)
+set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
+                     docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
 # These start a browser.
 set_tests_properties(docs.tutorial docs.migration PROPERTIES PROCESSORS 2)

@@ -52,9 +52,9 @@ test.after(() => {
   return hub.stop();
 });
 
-function send(method, path, body, query = {}) {
+function send(method, path, body, query = {}, headers = {}) {
   const search = new URLSearchParams({ identity: ALICE, ...query });
-  return fetch(`http://127.0.0.1:${hub.port}${path}?${search}`, { method, body });
+  return fetch(`http://127.0.0.1:${hub.port}${path}?${search}`, { method, body, headers });
 }
 
 /** Returns the names that an error of the form "...: expected one of a, b" lists. */
@@ -90,7 +90,7 @@ test("it has exactly the hub's routes", async () => {
   ];
   const served = [];
   for (const path of paths) {
-    const allowed = (await send("PATCH", path.replace("{object}", "room"))).headers.get("Allow").split(", ");
+    const allowed = (await send("PURGE", path.replace("{object}", "room"))).headers.get("Allow").split(", ");
     served.push(...allowed.filter((method) => method !== "HEAD").map((method) => `${method} ${path}`));
   }
   assert.deepEqual(distinct(operations.map((one) => `${one.method} ${actionOf(one)}`)), served.sort());
@@ -118,11 +118,14 @@ async function checkResponse(response, documented) {
   if (type === "application/json") validate(documented.content[type].schema, await response.json());
 }
 
-function exampleBody({ requestBody }) {
-  const media = requestBody?.content["application/json"];
-  if (!media) return requestBody && Y.encodeStateAsUpdate(new Y.Doc());
-  validate(media.schema, media.example);
-  return JSON.stringify(media.example);
+/** Returns a body and its headers for each JSON media type, or else one request. */
+function exampleRequests({ requestBody }) {
+  const types = Object.entries(requestBody?.content ?? {}).filter(([type]) => type.endsWith("json"));
+  if (types.length === 0) return [{ body: requestBody && Y.encodeStateAsUpdate(new Y.Doc()) }];
+  return types.map(([type, media]) => {
+    validate(media.schema, media.example);
+    return { body: JSON.stringify(media.example), headers: { "Content-Type": type } };
+  });
 }
 
 for (const operation of operations) {
@@ -133,10 +136,19 @@ for (const operation of operations) {
     await alice.flush();
     const examples = operation.parameters.filter((one) => one.in === "query" && "example" in one);
     const query = Object.fromEntries(examples.map((one) => [one.name, one.example]));
-    const response = await send(operation.method, examplePath(operation, url), exampleBody(operation), query);
-    await checkResponse(response, operation.responses[response.status]);
+    for (const { body, headers } of exampleRequests(operation)) {
+      const response = await send(operation.method, examplePath(operation, url), body, query, headers);
+      assert.notEqual(response.status, 415);
+      await checkResponse(response, operation.responses[response.status]);
+    }
   });
 }
+
+test("it has exactly the hub's types of patches", async () => {
+  const response = await send("PATCH", `${OBJECTS}/room/data`, "{}");
+  assert.equal(response.status, 415);
+  assert.deepEqual(Object.keys(api.components.requestBodies.Patch.content).sort(), await expected(response));
+});
 
 test("an error has the documented form", async () => {
   const response = await send("GET", `${OBJECTS}/missing/data`);
