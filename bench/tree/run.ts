@@ -1,22 +1,28 @@
 // Runs one script of random insertions and moves on a Tree in C++ and JavaScript, and on Loro's tree.
 //
+// "Yjs" is the floor for JavaScript: the same writes to bare Y.Maps, without a hierarchy or a view.
 // "create" and "move" are one transaction each, up to and including its encoded update. "apply" gives both
 // updates to a second copy, and reads its top level. Syncline's copies get them from a hub, whose CPU does
-// not count. "read" makes further moves, each an edit of its own, and reads the new parent's children.
+// not count; JavaScript's gets them as one state. Loro decodes the nodes' values only when they are read.
+// "read" makes further moves, each an edit of its own, and reads the new parent's children.
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs, promisify } from "node:util";
 import { OrderedList, Syncer, Tree } from "@syncline/client";
 import type { OrderedEntries } from "@syncline/client";
 import { LoroDoc } from "loro-crdt";
 import type { TreeID } from "loro-crdt";
 import { WebSocket } from "ws";
+import * as Y from "yjs";
 
 const NODES = 10_000;
 const FURTHER_MOVES = 5_000;
+/** After a garbage collection, so that its sweeping and finalizers do not count for the next job. */
+const SETTLE_MS = 200;
 
 /** Nodes are numbered in the order of their insertion. */
 type Parent = number | null;
@@ -54,6 +60,7 @@ function scriptOf(nodes: number): Script {
 
 async function cpuMs(body: () => unknown): Promise<number> {
   globalThis.gc?.();
+  await sleep(SETTLE_MS);
   const start = process.cpuUsage();
   await body();
   const { user, system } = process.cpuUsage(start);
@@ -91,6 +98,20 @@ async function runLoro({ inserts, moves, further }: Script): Promise<Figures> {
     }
   });
   return { create, move, apply, read };
+}
+
+async function runYjs({ inserts, moves }: Script): Promise<Figures> {
+  const [doc, copy] = [new Y.Doc(), new Y.Doc()];
+  const nodes = doc.getMap<Y.Map<unknown>>("nodes");
+  const ids = inserts.map((_, node) => `0123456789abcdef${node.toString(36)}`);
+  const positionOf = (parent: Parent, index: number): string => `${parent === null ? "" : `${ids[parent]}/`}Vsalt${index}`;
+  const entryOf = (position: string): Y.Map<unknown> => new Y.Map([["position", position], ["value", new Y.Map([["name", "node"]])]]);
+  // Yjs encodes an update only for a listener.
+  doc.on("update", () => {});
+  const create = await cpuMs(() => doc.transact(() => inserts.forEach(([parent, index], node) => nodes.set(ids[node], entryOf(positionOf(parent, index))))));
+  const move = await cpuMs(() => doc.transact(() => moves.forEach(([node, parent, index]) => nodes.get(ids[node])!.set("position", positionOf(parent, index)))));
+  const state = Y.encodeStateAsUpdate(doc);
+  return { create, move, apply: await cpuMs(() => Y.applyUpdate(copy, state)), read: NaN };
 }
 
 async function runJavaScript(hub: string, name: string, { inserts, moves, further }: Script): Promise<Figures> {
@@ -150,6 +171,7 @@ try {
   const sides: Record<string, (name: string, size: number) => Promise<Figures>> = {
     Loro: (_, size) => runLoro(scripts[size]),
     "C++": async (name, size) => JSON.parse((await promisify(execFile)(given.writer!, [hub, name, join(folder, `${size}.json`)])).stdout),
+    Yjs: (_, size) => runYjs(scripts[size]),
     JavaScript: (name, size) => runJavaScript(hub, name, scripts[size]),
   };
   const runs = new Map(Object.keys(sides).map((side): [string, Figures[][]] => [side, [[], []]]));
@@ -158,23 +180,25 @@ try {
   // Round 0 warms every side.
   for (let round = 0; round <= Number(given.rounds); ++round) {
     for (const [side, run] of Object.entries(sides)) {
-      for (const size of round === 0 || side === "Loro" ? [0] : [0, 1]) {
-        const figures = await run(`tree-${++objects}`, size);
-        if (round > 0) runs.get(side)![size].push(figures);
-      }
+      const figures = await run(`tree-${++objects}`, 0);
+      if (round > 0) runs.get(side)![0].push(figures);
     }
     fills.push(await fill(hub, `tree-${++objects}`));
   }
+  // The large trees come last, since the heap that they leave slows every side in this process.
+  for (let round = 0; round < Number(given.rounds); ++round) {
+    for (const side of ["C++", "JavaScript"]) runs.get(side)![1].push(await sides[side](`tree-${++objects}`, 1));
+  }
   const of = (side: string, job: keyof Figures, size = 0): number => median(runs.get(side)![size].map((figures) => figures[job]));
-  const cell = (time: number, base: number): string => `${time.toFixed(0)} (${(time / base).toFixed(2)})`;
-  console.log("| Job, CPU ms (ratio) | Loro | C++ | JavaScript |\n|---|--:|--:|--:|");
+  const cell = (time: number, base: number): string => (Number.isNaN(time) ? "" : `${time.toFixed(0)} (${(time / base).toFixed(2)})`);
+  console.log("| Job, CPU ms (ratio) | Loro | C++ | JavaScript | Yjs |\n|---|--:|--:|--:|--:|");
   const jobs = { create: "create 10,000 nodes", move: "10,000 moves", apply: "apply both remotely", read: "5,000 moves with a read" } as const;
   for (const [job, title] of Object.entries(jobs) as [keyof Figures, string][]) {
-    console.log(`| ${title} | ${of("Loro", job).toFixed(0)} | ${["C++", "JavaScript"].map((side) => cell(of(side, job), of("Loro", job))).join(" | ")} |`);
+    console.log(`| ${title} | ${of("Loro", job).toFixed(0)} | ${["C++", "JavaScript", "Yjs"].map((side) => cell(of(side, job), of("Loro", job))).join(" | ")} |`);
   }
-  console.log(`| the same among 100,000 nodes (to 10,000) | | ${["C++", "JavaScript"].map((side) => cell(of(side, "read", 1), of(side, "read"))).join(" | ")} |`);
+  console.log(`| the same among 100,000 nodes (to 10,000) | | ${["C++", "JavaScript"].map((side) => cell(of(side, "read", 1), of(side, "read"))).join(" | ")} | |`);
   const [list, map] = [0, 1].map((at) => median(fills.slice(1).map((times) => times[at])));
-  console.log(`| fill an OrderedList (to a map) | | | ${cell(list, map)} |\n\nMedians of ${given.rounds} alternating rounds.`);
+  console.log(`| fill an OrderedList (to a map) | | | ${cell(list, map)} | |\n\nMedians of ${given.rounds} alternating rounds.`);
 } finally {
   server.kill();
   await once(server, "exit");
