@@ -219,7 +219,7 @@ TEST_F(HostTest, AnswersWithoutACopy) {
   Syncer& syncer = *alice->syncer;
   EXPECT_EQ(*ask<Value>([&](auto then) { syncer.read(kBoard, {.pointer = "/list/1"}, then); }),
             Value(2));
-  EXPECT_TRUE(ask<std::vector<std::string>>([&](auto then) {
+  EXPECT_TRUE(ask<bus::Edited>([&](auto then) {
                 syncer.edit(kBoard, {}, {{.op = "set", .pointer = "/done", .value = true}}, then);
               }).ok());
   EXPECT_EQ(*ask<Value>([&](auto then) { syncer.read(kBoard, {.pointer = "/done"}, then); }),
