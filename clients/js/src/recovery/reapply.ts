@@ -87,7 +87,7 @@ export class Reapplier {
   private moved: Deletions = deletionsFrom([]);
   /** The creations that were merged into a rival. */
   private readonly merged: Creation[] = [];
-  /** The edits that have those creations. */
+  /** The edits that have those creations, or a counter's rejected amount. A stale tab's later edits depend on them. */
   readonly mergedEdits = new Set<Edit>();
   /** The edits whose creation does not merge into its rival: it is another record, has lost a claim, or was replaced since. */
   private readonly overwriting = new Set<Edit>();
@@ -224,7 +224,10 @@ export class Reapplier {
     if (result.invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
     if (absent.length === 0) return false;
     if (!this.sourcesOf(edit)) for (const { id, content } of absent) if (content instanceof Y.ContentType) this.unmade.add(idKey(id));
-    if (totals.some((total) => this.isAbsent(total))) this.amounts.reject(edit);
+    if (totals.some((total) => this.isAbsent(total))) {
+      this.amounts.reject(edit);
+      this.mergedEdits.add(edit);
+    }
     this.noteAbsent(edit);
     this.noteMoved(edit, absent, ds);
     return true;

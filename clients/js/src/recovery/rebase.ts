@@ -81,7 +81,7 @@ export interface Rebased {
   rejected: { error: SynclineError; paths: string[]; writes: Write[] }[];
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
-  /** The old edits with a creation that was merged into its rival. */
+  /** The old edits with a creation that was merged into its rival, or with a rejected amount of a counter. */
   merged: Queued[];
   /** The compactions across which edits were reapplied. */
   crossings: Crossing[];

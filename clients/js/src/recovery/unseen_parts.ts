@@ -32,7 +32,8 @@ export class UnseenParts {
     const differs = ({ client, clock, len }: Units): boolean => {
       for (let at = clock; at < clock + len; ++at) {
         const old = Y.createID(client, at);
-        const [before, [now]] = [plainAt(this.seen, old), plainAt(doc, newId(old))];
+        // Another tab may have reapplied the value under a new ID before the view changed.
+        const [before, [now]] = [[...plainAt(this.seen, old), ...plainAt(this.seen, newId(old))], plainAt(doc, newId(old))];
         if (before.length > 0 ? now !== undefined && !equalityDeep(before[0], now) : typeof now === "object" && now !== null) return true;
       }
       return false;

@@ -5,7 +5,7 @@
 //   rebuilt                "ID INCARNATION", with a new ID whenever a tab rebuilds the copy
 //   base/INCARNATION/ID    an update that the hub has (base.ts)
 //   edit/ID                a local update that the hub has not acknowledged (edit_record.ts)
-//   merged/ID              a past edit whose creation was merged. A stale tab may still write into that container.
+//   merged/ID              a past edit whose creation was merged, or whose amount was rejected. A stale tab may still build on it.
 //   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
 //   maps                   the ID maps from earlier incarnations, to which a stale tab may still write
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
@@ -214,7 +214,7 @@ export class Journal {
     for (const key of keys) if (this.edits.delete(key)) this.delete(key);
   }
 
-  /** Keeps what later edits of a stale tab may need: the edits whose creations a rebuild has merged, and its crossings. */
+  /** Keeps what later edits of a stale tab may need: the edits whose creations a rebuild has merged or whose amounts it has rejected, and its crossings. */
   keepPast(merged: Queued[], crossings: Crossing[]): void {
     for (const item of merged.slice(-PAST_MAX)) this.store.put(this.url, `${MERGED}${Date.now()}-${this.nextId()}`, encodeEdit(item, item.incarnation ?? this.incarnation, this.view));
     for (const crossing of crossings) this.put(`${CROSSING}${Date.now()}-${this.nextId()}`, crossing);
