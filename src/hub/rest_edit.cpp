@@ -21,7 +21,14 @@ constexpr std::string_view kMergePatch = "application/merge-patch+json";
 
 enum class Style : bool { kEdit, kPatch };
 
-void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, Style style) {
+bool has_wildcard(const bus::Precondition* condition) {
+  return condition != nullptr && ((condition->if_match && condition->if_match->any) ||
+                                  (condition->if_none_match && condition->if_none_match->any));
+}
+
+/// The answer has the results of the first `count` of the `sent` operations.
+void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, std::size_t sent,
+            Style style) {
   if (!reply.ok()) {
     const Error& error = reply.error();
     // RFC 5789 keeps 404 for the resource, and has 409 for a patch that does not fit its state.
@@ -34,9 +41,10 @@ void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, Style st
   const std::string version = done != nullptr    ? done->version
                               : value != nullptr ? value->version
                                                  : "";
-  Result<bus::Edited> edited = bus::read_edit_reply(*std::move(reply), count);
+  Result<bus::Edited> edited = bus::read_edit_reply(*std::move(reply), sent);
   if (!edited.ok()) return call.fail(edited.error());
   call.warnings().add_from_room(edited->result.warnings);
+  edited->result.results.resize(count);
   const Value body = Value::object({{"results", std::move(edited->result.results)}});
   call.answer(with_etag(
       style == Style::kPatch ? no_content() : Response::json(200, encoding::write_json(body)),
@@ -46,14 +54,18 @@ void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, Style st
 void send_edit(RestCall& call, const RestRequest& request, const bus::Place& place,
                std::vector<bus::EditOp> ops, Style style) {
   const std::size_t count = ops.size();
+  // The room takes the last pointer for the one that a "*" refers to.
+  if (has_wildcard(request.precondition.get()) && !place.kind.starts_with("as:"))
+    ops.push_back({.op = "get", .pointer = place.pointer});
   if (std::ranges::any_of(ops, bus::may_write)) call.report_unknown_outcome();
+  const std::size_t sent = ops.size();
   call.send(bus::Edit{.request = RoomClient::kRequest,
                       .url = request.url,
                       .root = place.root,
                       .kind = place.kind,
                       .ops = std::move(ops)},
-            request.precondition, [&call, count, style](Result<bus::Body> reply) {
-              answer(call, std::move(reply), count, style);
+            request.precondition, [&call, count, sent, style](Result<bus::Body> reply) {
+              answer(call, std::move(reply), count, sent, style);
             });
 }
 

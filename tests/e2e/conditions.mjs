@@ -18,9 +18,9 @@ test.after(async () => {
 const create = (content, options) => alice.create(unique(), content, { access: "open", ...options });
 const next = (n) => (n ?? 0) + 1;
 
-async function rest(method, url, route, body, type) {
+async function rest(method, url, route, body, type, headers) {
   const path = `/api/v1/objects/${encodeURIComponent(url)}${route}${route.includes("?") ? "&" : "?"}identity=hyperty://example.org/backend`;
-  const response = await fetch(`http://127.0.0.1:${hub.port}${path}`, { method, body: JSON.stringify(body), headers: type && { "Content-Type": type } });
+  const response = await fetch(`http://127.0.0.1:${hub.port}${path}`, { method, body: JSON.stringify(body), headers: { "Content-Type": type, ...headers } });
   const text = await response.text();
   return { status: response.status, headers: response.headers, body: text && JSON.parse(text) };
 }
@@ -136,6 +136,12 @@ test("PATCH takes a JSON Patch", async () => {
   ]) {
     await checkPatch("application/json-patch+json", before, patch, after);
   }
+});
+
+test("If-Match: * refers to the pointer in a patch's URL", async () => {
+  const { url } = await create({ doc: {} });
+  const add = async (pointer, headers) => (await rest("PATCH", url, `/data${pointer}`, [{ op: "add", path: "/a", value: 1 }], "application/json-patch+json", headers)).status;
+  assert.deepEqual([await add("/doc", { "If-None-Match": "*" }), await add("/other", { "If-Match": "*" }), await add("/doc", { "If-Match": "*" })], [412, 412, 204]);
 });
 
 test("PATCH takes a JSON Merge Patch, and no other type", async () => {

@@ -25,7 +25,7 @@ Result<ConditionTarget> condition_target(const bus::Message& message, const std:
       std::holds_alternative<bus::Create>(message.body) || (edit != nullptr && edit->import))
     return ConditionTarget{.name = url, .written = !doc.state_vector().clocks().empty()};
   if (edit == nullptr || edit->ops.empty()) return ConditionTarget{.name = url};
-  const std::string& pointer = edit->ops.front().pointer;
+  const std::string& pointer = edit->ops.back().pointer;
   if (pointer.empty()) {
     SYNCLINE_TRY_ASSIGN(root, root_to_edit(doc, *edit));
     const crdt::RootContent content = crdt::content_of_root(doc, root);
