@@ -106,7 +106,10 @@ async function compare(object, seed, sure, counts) {
   await object.flush();
   off();
   if (thrown) assert.equal(refused?.error.code, 403, `the room took it, but: ${thrown.message}`);
-  if (sure && refused?.error.code === 403) {
+  // Only the room compares a new value with the one that it replaces. `paths` then names that value.
+  const [, path] = / may not (?:add|change) (\S+) of /.exec(refused?.error.message) ?? [];
+  const isInsideNewValue = !thrown && path !== undefined && refused.paths.some((each) => path.startsWith(`${each}/`));
+  if (sure && refused?.error.code === 403 && !isInsideNewValue) {
     assert.ok(thrown, `not foreseen: ${refused.error.message}`);
     // Of several forbidden things each may name another.
     const what = ({ message }) => message.split(" of ")[0];
