@@ -87,7 +87,7 @@ export class Hub {
   async ok(method, route, options) {
     const response = await this.request(method, route, options);
     if (response.status < 300) return response;
-    throw Object.assign(new Error(`${method} ${route}: ${response.status} ${response.bytes}`), { code: response.status });
+    throw Object.assign(new Error(`${method} ${route}: ${response.status} ${response.bytes}`), { code: response.status, reason: /"reason":"(\w+)"/.exec(response.bytes)?.[1] });
   }
 
   async json(route) {

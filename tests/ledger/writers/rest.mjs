@@ -15,12 +15,23 @@ export class RestWriter {
   /** Reads the content for a later conditional write. */
   async copy() {
     ({ etag: this.etag } = await this.hub.content());
-    return this.read();
+    this.base = await this.read();
+    return structuredClone(this.base);
   }
 
   write(idiom, edit) {
+    const identity = `hyperty://example.org/${this.name}`;
     const send = (method, path, body, { query = "", headers } = {}) =>
-      this.hub.ok(method, `/${["data", ...path].map(encodeURIComponent).join("/")}${query}`, { body, headers, identity: `hyperty://example.org/${this.name}` });
-    return idiom({ ...edit, etag: this.etag, put: (...all) => send("PUT", ...all), remove: (path) => send("DELETE", path) });
+      this.hub.ok(method, `/${["data", ...path].map(encodeURIComponent).join("/")}${query}`, { body, headers, identity });
+    return idiom({
+      ...edit,
+      etag: this.etag,
+      base: this.base,
+      pointer: (...steps) => [...edit.path, ...steps].map((step) => `/${step}`).join(""),
+      put: (...all) => send("PUT", ...all),
+      remove: (path) => send("DELETE", path),
+      patch: (path, kind, body) => send("PATCH", path, body, { query: "?typed=true", headers: { "Content-Type": `application/${kind}-patch+json` } }),
+      edit: (...ops) => this.hub.ok("POST", "/edit", { body: { ops }, identity }),
+    });
   }
 }
