@@ -68,7 +68,7 @@ test("conditional writes are linearizable across kills and takeovers", async (t)
       const owner = owned.indexOf(Math.max(...owned));
       await hubs[owner].stop("SIGKILL");
       await progress();
-      hubs[owner] = await startMember(nats.url, { port: hubs[owner].port });
+      hubs[owner] = await startMember(nats.url, { port: new URL(hubs[owner].url).port });
       await ready(...hubs);
     }
   } finally {

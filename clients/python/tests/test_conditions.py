@@ -50,10 +50,11 @@ def test_update_ends_at_its_deadline(ann, bob, url):
 
 
 def test_update_needs_a_hub(connect, url, tmp_path):
-    offline = connect("ann", hub=absent_hub(), data=tmp_path / "ann.db").open(url)
-    for desk in (offline, syncline.DataObject.local()):
-        with pytest.raises(syncline.UnavailableError):
-            desk.update("/n", next_number)
+    with absent_hub() as address:
+        offline = connect("ann", hub=address, data=tmp_path / "ann.db").open(url)
+        for desk in (offline, syncline.DataObject.local()):
+            with pytest.raises(syncline.UnavailableError):
+                desk.update("/n", next_number)
 
 
 def test_edit_returns_results_or_fails(ann, url):
