@@ -10,6 +10,7 @@ import type { SyncerOptions } from "@syncline/client";
 import { WebSocket } from "ws";
 
 export const identityOf = (name: string): string => `hyperty://bench/${name}`;
+export const median = (values: number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1];
 
 export class Hub {
   /** The bytes of all messages that its clients have received, without compression. */
@@ -65,6 +66,19 @@ export class Hub {
   cpuMicroseconds(): number {
     const tasks = `/proc/${this.process.pid}/task`;
     return readdirSync(tasks).reduce((sum, task) => sum + Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, "utf8")) / 1000, 0);
+  }
+
+  /** Returns the median CPU time for each of `jobs`, which alternate. One further round warms up. */
+  async costsOf(rounds: number, repeats: number, jobs: ((n: number) => Promise<unknown>)[]): Promise<number[]> {
+    const costs = jobs.map((): number[] => []);
+    for (let round = 0, n = 0; round <= rounds; round++) {
+      for (const [index, job] of jobs.entries()) {
+        const before = this.cpuMicroseconds();
+        for (let done = 0; done < repeats; done++) await job(++n);
+        if (round > 0) costs[index].push((this.cpuMicroseconds() - before) / repeats);
+      }
+    }
+    return costs.map(median);
   }
 
   private async listening(): Promise<void> {

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { Game } from "./game.js";
-import { Hub, identityOf } from "./hub.js";
+import { Hub, identityOf, median } from "./hub.js";
 
 const PLAYERS = 500;
 const TURNS = 30;
@@ -23,7 +23,6 @@ const lines = ["| Job | Result | Target | Met |", "|---|---|---|---|"];
 function report(job: string, result: string, target = "", met = true): void {
   lines.push(`| ${job} | ${result} | ${target} | ${target && (met ? "yes" : "no")} |`);
 }
-const median = (values: number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1];
 
 async function measureTurns(hub: Hub): Promise<void> {
   const games = [await Game.deal(hub, PLAYERS, "hidden"), await Game.deal(hub, PLAYERS, "open")];
@@ -45,19 +44,6 @@ async function measureTurns(hub: Hub): Promise<void> {
   }
 }
 
-/** Returns the median CPU time of the hub for each of `jobs`, which alternate. */
-async function costsOf(hub: Hub, repeats: number, jobs: ((n: number) => Promise<unknown>)[]): Promise<number[]> {
-  const costs = jobs.map((): number[] => []);
-  for (let round = 0, n = 0; round <= Number(given.rounds); round++) {
-    for (const [index, job] of jobs.entries()) {
-      const before = hub.cpuMicroseconds();
-      for (let done = 0; done < repeats; done++) await job(++n);
-      if (round > 0) costs[index].push((hub.cpuMicroseconds() - before) / repeats);
-    }
-  }
-  return costs.map(median);
-}
-
 const roomsOf = (count: number): Record<string, object[]> =>
   Object.fromEntries(Array.from({ length: count }, (_, room) => [`r${room}`, Array.from({ length: 100 }, (_, id) => ({ id, x: 0, name: `thing ${id} in room ${room}` }))]));
 
@@ -69,7 +55,7 @@ async function measureRequests(hub: Hub): Promise<void> {
   ];
   await hub.rest("owner", "POST", "", { url: "large", data: { rooms: roomsOf(400) }, access: { version: 2, rules } });
   const writers = ["owner", "member", "guest"].map((name) => (n: number) => hub.rest(name, "PUT", `/large/data/rooms/r${n % 400}/${n % 100}/x`, n));
-  const [owner, ...others] = await costsOf(hub, 200, writers);
+  const [owner, ...others] = await hub.costsOf(Number(given.rounds), 200, writers);
   for (const [index, cost] of others.entries()) {
     const job = `a small REST write among 40,000 records, with a ${index === 0 ? "denied" : "hidden"} member`;
     report(job, `${(cost / owner).toFixed(2)}× the owner's ${owner.toFixed(0)} µs`, "at most 2×", cost <= 2 * owner);
@@ -79,7 +65,7 @@ async function measureRequests(hub: Hub): Promise<void> {
 async function measureSteps(hub: Hub): Promise<void> {
   const player = hub.connect("player");
   for (const count of [50, 500]) await hub.rest("owner", "POST", "", { url: `world${count}`, data: { rooms: roomsOf(count) }, access: "open" });
-  const [small, large] = await costsOf(hub, 40, [50, 500].map((count) => (n) => player.subscribe(`world${count}`, { only: [`/rooms/r${n % 50}`] })));
+  const [small, large] = await hub.costsOf(Number(given.rounds), 40, [50, 500].map((count) => (n) => player.subscribe(`world${count}`, { only: [`/rooms/r${n % 50}`] })));
   report("subscribing to one of 500 rooms", `${(large / small).toFixed(2)}× the ${small.toFixed(0)} µs for one of 50`, "at most 2×", large <= 2 * small);
 }
 
