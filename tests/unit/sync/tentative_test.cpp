@@ -201,9 +201,8 @@ TEST_F(AssignUnderRules, AValueIsReplacedWhereOnlyThatIsAllowed) {
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["a","b"])");
 
   const bus::EditOp set{"set", "/tags", Value::array({"c"})};
-  EXPECT_TRUE(ask<bus::Edited>([&](auto then) {
-                bob->syncer->edit(kBoard, {}, {set}, then);
-              }).ok());
+  EXPECT_TRUE(
+      ask<bus::Edited>([&](auto then) { bob->syncer->edit(kBoard, {}, {set}, then); }).ok());
   EXPECT_EQ(hers["tags"].get().to_json(), R"(["c"])");
 }
 
