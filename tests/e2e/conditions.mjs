@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
+import { Syncer } from "@syncline/client";
+import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { offlineSyncer } from "./js_support.mjs";
 import { as, asking, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
@@ -74,6 +76,20 @@ test("a lost answer is an unknown outcome, and the edit is not repeated", async 
   await assert.rejects(desk.update("/n", next), { code: 503, message: /offline/ });
   await carol.goOnline();
   assert.ok((await carol.read(url, "/n")) <= 1);
+});
+
+test("a hub that lacks conditional edits gives a clear error", async () => {
+  /** Gives a conditional edit a type that this hub does not know either. */
+  class ToEarlierHub extends WebSocket {
+    send(frame) {
+      super.send(frame[0] === 56 ? Uint8Array.of(127, ...frame.subarray(1)) : frame);
+    }
+  }
+  const dave = new Syncer({ url: hub.url, identity: "hyperty://example.org/dave", WebSocket: ToEarlierHub });
+  sessions.push(dave);
+  const desk = await dave.subscribe((await create({})).url);
+  await assert.rejects(desk.update("/n", assert.fail), { code: 400, message: /upgrade it/ });
+  assert.deepEqual(await dave.edit(desk.url, [{ op: "set", pointer: "/n", value: 1 }]), { warnings: [] });
 });
 
 test("POST edit returns results, and a schema rejects the whole edit", async () => {
