@@ -80,7 +80,7 @@ class DataObject(SharedDict):
     def update(
         self, pointer: str, function: Callable[[Any], Any], /, *, deadline: float = 20
     ) -> Any: ...
-    def update(self, /, *arguments: Any, **keywords: Any) -> Any:
+    def update(self, other: Any = (), function: Any = ..., /, **members: Any) -> Any:
         """With a pointer and a function, a conditional write. Otherwise as `dict.update`.
 
         It reads the value from the hub, None if there is none, and stores what `function` makes of
@@ -90,9 +90,9 @@ class DataObject(SharedDict):
 
         Raises UnavailableError offline, TimedOutError "deadline", and the errors of `Syncer.edit`.
         """
-        if len(arguments) != 2:
-            return super().update(*arguments, **keywords)
-        return self._update_value(*arguments, **keywords)
+        if function is ...:
+            return super().update(other, **members)
+        return self._update_value(other, function, **members)
 
     def _update_value(
         self, pointer: str, function: Callable[[Any], Any], deadline: float = 20
