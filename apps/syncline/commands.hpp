@@ -40,6 +40,8 @@ struct Location {
   std::string root;
   std::string as = {};
   std::string editor = {};
+  /// Whether JSON has bytes as {"$bytes": "BASE64"}.
+  bool base64 = false;
 };
 
 /// The `--cluster` options. The last four are paths.
@@ -156,6 +158,7 @@ struct Create {
   std::string schema;
   std::vector<std::string> invite;
   bool no_typed = false;
+  bool base64 = false;
 };
 struct Get {
   Caller caller;

@@ -17,6 +17,7 @@
 #include "bus/address.hpp"
 #include "editors/document.hpp"
 #include "editors/format.hpp"
+#include "encoding/tagged_bytes.hpp"
 #include "encoding/text_input.hpp"
 #include "schema/schema.hpp"
 #include "server/auth_section.hpp"
@@ -61,9 +62,19 @@ bus::Place place_of(const Location& location) {
   return place;
 }
 
+Value tagged(Value value, bool base64) {
+  if (base64) encoding::tag_bytes(value);
+  return value;
+}
+
+Value untagged(Value value, bool base64) {
+  if (base64) must_mean([&] { encoding::untag_bytes(value).or_throw(); });
+  return value;
+}
+
 Value content_of(const std::string& text, const Location& location) {
   const std::optional<editors::Format> format = editors::format_named(location.as);
-  if (!editors::is_textual(format)) return json_of("the value", text);
+  if (!editors::is_textual(format)) return untagged(json_of("the value", text), location.base64);
   const std::string input = text == kStandardStream ? read_all(std::cin) : text;
   // A failed command in a pipeline must not empty the document.
   if (input.empty() && text == kStandardStream)
@@ -80,11 +91,13 @@ Value content_in(const std::string& path, const Location& location) {
         [&] { return editors::text_of_input(text_of(bytes), *format).take_or_throw(); });
   auto value = encoding::parse_json_input(text_of(bytes), encoding::LargeNumbers::kExact);
   if (!value) throw Usage{path + " is not valid JSON: " + value.error().message()};
-  return std::move(value).value();
+  return untagged(std::move(value).value(), location.base64);
 }
 
 std::string content_text(const Value& value, const Location& location, bool one_line) {
   const std::optional<editors::Format> format = editors::format_named(location.as);
+  if (!editors::is_textual(format) && location.base64)
+    return json_text(tagged(value, true), one_line);
   if (!editors::is_textual(format) || one_line) return json_text(value, one_line);
   const bool ends_line = format == editors::Format::kMarkdown && !value.string().empty();
   return ends_line ? value.string() : value.string() + "\n";

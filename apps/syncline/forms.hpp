@@ -43,6 +43,10 @@ Value content_in(const std::string& path, const Location& location);
 /// A value from there, for standard output. `one_line` always gives JSON.
 std::string content_text(const Value& value, const Location& location, bool one_line = false);
 
+/// With `base64`, these two convert between bytes and their tagged form.
+Value tagged(Value value, bool base64);
+Value untagged(Value value, bool base64);
+
 /// A JSON value; "-" reads standard input.
 Value json_of(std::string_view what, const std::string& text);
 

@@ -73,7 +73,7 @@ void edit(const Caller& caller, const Location& location, const std::string& op,
 
 int run(const Create& arguments) {
   const std::string url = object_url(arguments.object);
-  const Value data = json_of("--data", arguments.data);
+  const Value data = untagged(json_of("--data", arguments.data), arguments.base64);
   if (!data.is_object()) throw Usage{"--data must be a JSON object, such as {\"title\":\"Plan\"}"};
   const CreateOptions options{.access = access_to_have(arguments.access),
                               .invite = identities_of(arguments.invite),
@@ -102,7 +102,8 @@ int run(const Get& arguments) {
   if (is_kept(arguments.caller)) {
     if (arguments.at) throw Usage{"--at needs the hub's history: omit --data"};
     only_data_root(arguments.location);
-    print(json_text(get_kept(arguments.caller, url, place.pointer), arguments.json));
+    print(content_text(get_kept(arguments.caller, url, place.pointer), arguments.location,
+                       arguments.json));
     return kDone;
   }
   ask_hub(arguments.caller, [&](Client& hub) {
@@ -141,11 +142,14 @@ int run(const Edit& arguments) {
   const std::string url = object_url(arguments.location.object);
   const bus::Place place = place_of(arguments.location);
   std::vector<bus::EditOp> ops = must_mean([&] {
-    return bus::read_operations(json_of("OPERATIONS", arguments.operations)).take_or_throw();
+    return bus::read_operations(
+               untagged(json_of("OPERATIONS", arguments.operations), arguments.location.base64))
+        .take_or_throw();
   });
   if (arguments.no_typed) bus::disable_typed_forms(ops);
   ask_hub(arguments.caller, [&](Client& hub) {
-    print(json_text(hub.edit(url, place, std::move(ops)).results, true));
+    print(json_text(tagged(hub.edit(url, place, std::move(ops)).results, arguments.location.base64),
+                    true));
   });
   return kDone;
 }

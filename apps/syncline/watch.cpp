@@ -110,7 +110,7 @@ int run(const Watch& arguments) {
   const auto end = std::make_shared<End>();
   // Under the client's executor, like everything that touches `end`.
   const auto xml = std::make_shared<std::optional<XmlRepair>>();
-  const auto print_changes = [end, xml,
+  const auto print_changes = [end, xml, base64 = arguments.location.base64,
                               concerns = at(parse_pointer(place.pointer))](const Changes& changes) {
     try {
       for (Change change : changes) {
@@ -119,7 +119,7 @@ int run(const Watch& arguments) {
         change.delta.clear();
         if (!concerns(change)) continue;
         (*xml)->repair(change);
-        print(encoding::write_json(to_value(change)) + "\n");
+        print(encoding::write_json(tagged(to_value(change), base64)) + "\n");
       }
     } catch (const Error& error) {
       end->failed = std::make_unique<Error>(error);

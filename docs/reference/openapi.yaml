@@ -36,6 +36,7 @@ paths:
       summary: Create an object
       parameters:
         - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/ifNoneMatch"
       requestBody:
         required: true
@@ -90,6 +91,7 @@ paths:
       summary: Read a whole root
       parameters:
         - $ref: "#/components/parameters/readAs"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/editor"
         - $ref: "#/components/parameters/at"
       responses:
@@ -102,6 +104,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/writeAs"
         - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -112,6 +115,7 @@ paths:
       summary: Patch a whole root, all or nothing
       parameters:
         - $ref: "#/components/parameters/patchTyped"
+        - $ref: "#/components/parameters/bytes"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
       responses:
         "204": {$ref: "#/components/responses/Done"}
@@ -135,6 +139,7 @@ paths:
       summary: Read a value
       parameters:
         - $ref: "#/components/parameters/readAs"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/editor"
         - $ref: "#/components/parameters/at"
       responses:
@@ -147,6 +152,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/writeAs"
         - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/editor"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -163,6 +169,7 @@ paths:
       summary: Patch a value, all or nothing
       parameters:
         - $ref: "#/components/parameters/patchTyped"
+        - $ref: "#/components/parameters/bytes"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
       responses:
         "204": {$ref: "#/components/responses/Done"}
@@ -185,6 +192,7 @@ paths:
           description: Writes an editor's document in this format; the only operation is then a set
           schema: {type: string, enum: [prosemirror, delta, xml, slate, markdown]}
         - $ref: "#/components/parameters/typed"
+        - $ref: "#/components/parameters/bytes"
         - $ref: "#/components/parameters/editor"
         - $ref: "#/components/parameters/ifMatch"
         - $ref: "#/components/parameters/ifNoneMatch"
@@ -676,6 +684,11 @@ components:
       in: query
       description: If false, a $type member in the body is data and names no stored kind
       schema: {type: boolean, default: true}
+    bytes:
+      name: bytes
+      in: query
+      description: 'Reads and writes bytes as {"$bytes": "BASE64"}'
+      schema: {type: string, enum: [base64]}
     patchTyped:
       name: typed
       in: query

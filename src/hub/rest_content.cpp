@@ -32,7 +32,9 @@ Result<bus::Place> place_of(const RestRequest& request) {
   return std::move(place);
 }
 
-transport::Response content_response(const RestRequest& request, std::string_view json) {
+transport::Response content_response(const RestRequest& request, const Value& read) {
+  const std::string tagged = request.tags_bytes ? request.json_text(read) : "";
+  const std::string& json = request.tags_bytes ? tagged : read.string();
   const std::optional<editors::Format> format = editors::format_named(request.query("as"));
   if (!editors::is_textual(format)) return transport::Response::json(200, json);
   const std::string text = Value::parse(json).string();

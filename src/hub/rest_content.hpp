@@ -9,8 +9,8 @@ namespace syncline::hub {
 /// The root, kind and pointer to read or edit. Errors: kMalformed.
 Result<bus::Place> place_of(const RestRequest& request);
 
-/// The response to a read whose value has the JSON text `json`.
-transport::Response content_response(const RestRequest& request, std::string_view json);
+/// The response to a read. `read` is the value if the request tags bytes, and else its JSON text.
+transport::Response content_response(const RestRequest& request, const Value& read);
 
 /// Whether typed forms in the body name kinds. Errors: kMalformed.
 Result<bool> has_typed_forms(const RestRequest& request);

@@ -5,7 +5,6 @@
 
 #include "base/ascii.hpp"
 #include "bus/edit_operations.hpp"
-#include "encoding/json.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_content.hpp"
@@ -27,8 +26,8 @@ bool has_wildcard(const bus::Precondition* condition) {
 }
 
 /// The answer has the results of the first `count` of the `sent` operations.
-void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, std::size_t sent,
-            Style style) {
+void answer(RestCall& call, const RestRequest& request, Result<bus::Body> reply, std::size_t count,
+            std::size_t sent, Style style) {
   if (!reply.ok()) {
     const Error& error = reply.error();
     // RFC 5789 keeps 404 for the resource, and has 409 for a patch that does not fit its state.
@@ -47,7 +46,7 @@ void answer(RestCall& call, Result<bus::Body> reply, std::size_t count, std::siz
   edited->result.results.resize(count);
   const Value body = Value::object({{"results", std::move(edited->result.results)}});
   call.answer(with_etag(
-      style == Style::kPatch ? no_content() : Response::json(200, encoding::write_json(body)),
+      style == Style::kPatch ? no_content() : Response::json(200, request.json_text(body)),
       version));
 }
 
@@ -64,8 +63,8 @@ void send_edit(RestCall& call, const RestRequest& request, const bus::Place& pla
                       .root = place.root,
                       .kind = place.kind,
                       .ops = std::move(ops)},
-            request.precondition, [&call, count, sent, style](Result<bus::Body> reply) {
-              answer(call, std::move(reply), count, sent, style);
+            request.precondition, [&call, &request, count, sent, style](Result<bus::Body> reply) {
+              answer(call, request, std::move(reply), count, sent, style);
             });
 }
 

@@ -74,15 +74,14 @@ Result<void> revert_object(RestCall& call, const RestRequest& request) {
 }
 
 Result<void> read_version(RestCall& call, const RestRequest& request, const bus::Place& place) {
-  return send_history(call, request, "read",
-                      Value::object({{"at", request.query("at")},
-                                     {"root", place.root},
-                                     {"kind", place.kind},
-                                     {"pointer", place.pointer},
-                                     {"as_json_text", true}}),
-                      [&request](const bus::ValueReply& reply) {
-                        return content_response(request, reply.value.string());
-                      });
+  return send_history(
+      call, request, "read",
+      Value::object({{"at", request.query("at")},
+                     {"root", place.root},
+                     {"kind", place.kind},
+                     {"pointer", place.pointer},
+                     {"as_json_text", !request.tags_bytes}}),
+      [&request](const bus::ValueReply& reply) { return content_response(request, reply.value); });
 }
 
 Result<void> export_version(RestCall& call, const RestRequest& request, crdt::UpdateFormat format) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "bus/address.hpp"
+#include "encoding/tagged_bytes.hpp"
 #include "encoding/text_input.hpp"
 #include "hub/etag.hpp"
 #include "hub/responses.hpp"
@@ -14,9 +15,9 @@ namespace syncline::hub {
 namespace {
 
 constexpr std::string_view kObjectsSegment = "objects";
-constexpr std::array<std::string_view, 14> kQueryParameters = {
-    "identity", "token", "glob",   "after", "root",  "as",     "access",
-    "format",   "at",    "before", "limit", "named", "editor", "typed"};
+constexpr std::array<std::string_view, 15> kQueryParameters = {
+    "identity", "token",  "glob",  "after", "root",   "as",    "access", "format",
+    "at",       "before", "limit", "named", "editor", "typed", "bytes"};
 
 /// An upper bound on the number of values in a JSON text.
 std::size_t count_json_values(std::string_view json) {
@@ -58,6 +59,10 @@ Result<RestRequest> RestRequest::parse(transport::Request http) {
   SYNCLINE_TRY(check_query(http));
   SYNCLINE_TRY_ASSIGN(condition, parse_precondition(http.headers));
   RestRequest request{.http = std::move(http), .precondition = std::move(condition)};
+  const std::optional<std::string> bytes = request.http.query_value("bytes");
+  if (bytes && *bytes != "base64")
+    return Error(Code::kMalformed, "invalid ?bytes= " + quote(*bytes) + ": expected base64");
+  request.tags_bytes = bytes.has_value();
   std::string_view path = std::string_view(request.http.path).substr(kRestPath.size());
   SYNCLINE_TRY_ASSIGN(collection, take_segment(path));
   if (collection != kObjectsSegment) return no_such_route(request.http);
@@ -93,8 +98,16 @@ Result<Value> RestRequest::json(std::string_view rounded) const {
                  "the body has more than " + std::to_string(tuning::kJsonValuesMax) +
                      " values: send it in parts, or as an update (POST OBJECT/update)");
   Result<Value> value = encoding::parse_json_exact_except(text, rounded);
-  if (value.ok()) return value;
-  return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
+  if (!value.ok())
+    return Error(Code::kMalformed, "invalid JSON in the request body: " + value.error().message());
+  if (tags_bytes) SYNCLINE_TRY(encoding::untag_bytes(*value));
+  return value;
+}
+
+std::string RestRequest::json_text(Value value) const {
+  if (tags_bytes) encoding::tag_bytes(value);
+  // JSON cannot express undefined.
+  return value.is_undefined() ? "null" : encoding::write_json(value);
 }
 
 Result<Value> RestRequest::fields(std::initializer_list<std::string_view> known) const {

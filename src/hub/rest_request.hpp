@@ -27,6 +27,8 @@ struct RestRequest {
   /// The body, in UTF-8 or UTF-16. Integers beyond 2^53 are an error, except in the top-level
   /// member `rounded`. Errors: kMalformed, kTooLarge.
   Result<Value> json(std::string_view rounded = {}) const;
+  /// The text of a value in the response.
+  std::string json_text(Value value) const;
   /// The body as a JSON object that has only `known` members. No body counts as `{}`.
   Result<Value> fields(std::initializer_list<std::string_view> known) const;
   /// The path of an object as this client addresses it, including a proxy's X-Forwarded-Prefix.
@@ -40,6 +42,8 @@ struct RestRequest {
   std::string suffix = {};
   /// Null for an unconditional request.
   std::shared_ptr<const bus::Precondition> precondition = {};
+  /// Whether the JSON of the request and the response has bytes as {"$bytes": "BASE64"}.
+  bool tags_bytes = false;
 };
 
 }  // namespace syncline::hub

@@ -38,8 +38,7 @@ Result<T> field(const Value& fields, std::string_view name, T otherwise) {
 }
 
 Response json_response(const Value& value) {
-  // JSON cannot express undefined.
-  return Response::json(200, value.is_undefined() ? "null" : encoding::write_json(value));
+  return Response::json(200, encoding::write_json(value));
 }
 
 /// Has the room check the request's precondition and apply `message`; answers 204.
@@ -165,10 +164,10 @@ Result<void> read(RestCall& call, const RestRequest& request) {
                       .root = place.root,
                       .kind = place.kind,
                       .pointer = place.pointer,
-                      .as_json_text = true},
+                      .as_json_text = !request.tags_bytes},
             nullptr, call.on<bus::ValueReply>([&call, &request](const bus::ValueReply& reply) {
-              call.answer(conditional_get(content_response(request, reply.value.string()),
-                                          reply.version, request.precondition.get()));
+              call.answer(conditional_get(content_response(request, reply.value), reply.version,
+                                          request.precondition.get()));
             }));
   return {};
 }
@@ -280,8 +279,8 @@ Result<void> execute(RestCall& call, const RestRequest& request) {
                          .url = request.url,
                          .method = method,
                          .parameters = std::move(parameters)},
-            nullptr, call.on<bus::ValueReply>([&call](const bus::ValueReply& reply) {
-              call.answer(json_response(reply.value));
+            nullptr, call.on<bus::ValueReply>([&call, &request](const bus::ValueReply& reply) {
+              call.answer(Response::json(200, request.json_text(reply.value)));
             }));
   return {};
 }

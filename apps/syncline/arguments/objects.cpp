@@ -16,6 +16,10 @@ CLI::Option* add_no_typed(CLI::App& app, bool& no_typed) {
   return app.add_flag("--no-typed", no_typed, "Store a \"$type\" member as data");
 }
 
+void add_base64(CLI::App& app, bool& base64) {
+  app.add_flag("--base64", base64, R"(Read and print bytes as {"$bytes":"BASE64"})");
+}
+
 void add_editor(CLI::App& app, std::string& editor) {
   app.add_option("--editor", editor,
                  "Schema of the editor, for Markdown: tiptap, prosemirror, milkdown, a JSON "
@@ -50,6 +54,7 @@ void add_create(CommandLine& line) {
   sub.add_option("--schema", to.schema, "JSON Schema that the object must always satisfy")
       ->type_name("FILE");
   add_no_typed(sub, to.no_typed);
+  add_base64(sub, to.base64);
   add_caller(sub, to.caller);
 }
 
@@ -65,6 +70,7 @@ void add_get(CommandLine& line) {
   add_root(sub, to.location.root);
   add_as(sub, to.location.as);
   add_editor(sub, to.location.editor);
+  add_base64(sub, to.location.base64);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
@@ -95,6 +101,7 @@ void add_set(CommandLine& line) {
       ->type_name("FILE")
       ->excludes(text)
       ->excludes(replace);
+  add_base64(sub, to.location.base64);
   add_caller(sub, to.caller);
   add_data(sub, to.caller);
 }
@@ -110,6 +117,7 @@ void add_edit(CommandLine& line) {
       ->required();
   add_root(sub, to.location.root);
   add_no_typed(sub, to.no_typed);
+  add_base64(sub, to.location.base64);
   add_caller(sub, to.caller);
 }
 
@@ -133,6 +141,7 @@ void add_watch(CommandLine& line) {
   add_pointer(sub, to.location.pointer,
               "Print only the changes at or below this path [the whole object]");
   add_root(sub, to.location.root);
+  add_base64(sub, to.location.base64);
   add_caller(sub, to.caller);
 }
 
