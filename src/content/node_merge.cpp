@@ -37,6 +37,26 @@ struct Hunk {
   bool removes() const { return begin < end; }
 };
 
+/// Removals that overlap in part may be one removal, found at two offsets.
+bool are_nested_removals(const Hunk& a, const Hunk& b) {
+  const auto contains = [](const Hunk& outer, const Hunk& inner) {
+    return outer.begin <= inner.begin && inner.end <= outer.end;
+  };
+  return !a.inserts() && !b.inserts() && (contains(a, b) || contains(b, a));
+}
+
+/// Whether two insertions of text give the same result, as "b " before "c" and " b" after "a" do
+/// in "a c".
+bool is_same_insertion(std::string_view base, const Hunk& a, std::string_view a_text, const Hunk& b,
+                       std::string_view b_text) {
+  if (a.begin > b.begin) return is_same_insertion(base, b, b_text, a, a_text);
+  if (a.removes() || b.removes() || a.begin == b.begin || a_text.size() != b_text.size() ||
+      b.begin - a.begin > a_text.size() || a_text.find(FlatSequence::kChild) != std::string::npos)
+    return false;
+  const std::string between(base.substr(a.begin, b.begin - a.begin));
+  return std::string(a_text) + between == between + std::string(b_text);
+}
+
 /// One edited version of a sequence, and its differences from the base.
 struct Version {
   Version(const FlatSequence& base, const ContentNode& node, Likeness likeness)
@@ -66,6 +86,10 @@ struct Version {
       while (hunk.word_end < base.size() && is_in_word(base, hunk.word_end)) ++hunk.word_end;
     }
     hunks.push_back(hunk);
+  }
+
+  std::string_view inserted(const Hunk& hunk) const {
+    return flat.bytes().substr(hunk.new_begin, hunk.new_end - hunk.new_begin);
   }
 
   void copy_inserted(const Hunk& hunk, ContentNode& out) const {
@@ -98,7 +122,7 @@ class Merge {
     const FlatSequence base(base_node);
     Version ours(base, our_node, likeness_);
     const Version theirs(base, their_node, likeness_);
-    if (!drop_shared_hunks(ours, theirs)) return false;
+    if (!drop_shared_hunks(ours, theirs, base.bytes())) return false;
     std::vector<std::pair<const Hunk*, const Version*>> insertions;
     for (const Version* const version : std::array<const Version*, 2>{&theirs, &ours})
       for (const Hunk& hunk : version->hunks) insertions.emplace_back(&hunk, version);
@@ -122,8 +146,18 @@ class Merge {
     return inserted.hash;
   }
 
-  /// Drops the hunks of `ours` that `theirs` has too. Other hunks may only overlap as removals.
-  bool drop_shared_hunks(Version& ours, const Version& theirs) const {
+  /// Whether `hunk` inserts beside text that `other` has removed. That text may be elsewhere now,
+  /// as after a paragraph was split.
+  static bool lacks_anchor(const Hunk& hunk, const Version& other, std::string_view base) {
+    const auto is_removed_text = [&](std::size_t at) {
+      return at < base.size() && base[at] != FlatSequence::kChild && other.offsets[at] == kRemoved;
+    };
+    return hunk.inserts() && (is_removed_text(hunk.begin - 1) || is_removed_text(hunk.end));
+  }
+
+  /// Drops the hunks of `ours` that `theirs` has too. Other hunks may only overlap as nested
+  /// removals.
+  bool drop_shared_hunks(Version& ours, const Version& theirs, std::string_view base) const {
     std::vector<Hunk> own;
     auto first = theirs.hunks.begin();
     for (const Hunk& our : ours.hunks) {
@@ -131,14 +165,28 @@ class Merge {
       if (same != theirs.hunks.end() && same->begin == our.begin && same->end == our.end &&
           hash_of_inserted(ours, our) == hash_of_inserted(theirs, *same))
         continue;
+      const auto is_shifted = [&](const Hunk& their) {
+        return is_same_insertion(base, our, ours.inserted(our), their, theirs.inserted(their));
+      };
+      if ((same != theirs.hunks.end() && is_shifted(*same)) ||
+          (same != theirs.hunks.begin() && is_shifted(same[-1])))
+        continue;
       own.push_back(our);
       while (first != theirs.hunks.end() && first->word_end <= our.word_begin) ++first;
       for (auto their = first; their != theirs.hunks.end() && their->word_begin < our.word_end;
            ++their)
-        if (our.word_begin < their->word_end && (our.inserts() || their->inserts())) return false;
+        if (our.word_begin < their->word_end && !are_nested_removals(our, *their)) return false;
     }
     ours.hunks = std::move(own);
-    return true;
+    return std::ranges::none_of(ours.hunks,
+                                [&](const Hunk& our) { return lacks_anchor(our, theirs, base); }) &&
+           std::ranges::none_of(theirs.hunks,
+                                [&](const Hunk& their) { return lacks_anchor(their, ours, base); });
+  }
+
+  bool is_edited(const ContentNode& before, const ContentNode& after) const {
+    return (before.kind != Kind::kCharacters && before.hash != after.hash) ||
+           !format_changes(before.formats, after.formats, likeness_).is_null();
   }
 
   /// Appends what both versions have kept of the bytes [at, end) of the base.
@@ -152,7 +200,7 @@ class Merge {
       if (our == kRemoved || their == kRemoved) {
         for (const Version* const version : {&ours, &theirs})
           if (const std::size_t kept = version->offsets[at];
-              !is_text && kept != kRemoved && version->flat.child_at(kept).hash != before.hash)
+              kept != kRemoved && is_edited(before, version->flat.child_at(kept)))
             return false;
         ++at;
         continue;

@@ -12,7 +12,7 @@ Error base_conflict(const std::string& place);
 
 /// Returns a node whose children have the changes that lead from those of `base` to those of
 /// `ours`, and to those of `theirs`. Returns nullopt if both change one word, attribute or format
-/// in different ways, or if one removes a node that the other edits.
+/// in different ways, or if one removes what the other edits or types beside.
 std::optional<ContentNode> merge_children(ContentNode base, ContentNode ours, ContentNode theirs,
                                           Likeness likeness);
 

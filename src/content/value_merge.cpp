@@ -49,6 +49,11 @@ struct ListVersion {
     return indexes[from] != kGone && pairings[indexes[from]].kind == Pairing::Kind::kMoved;
   }
 
+  /// Whether another element has taken its place.
+  bool has_replaced(std::size_t from) const {
+    return indexes[from] != kGone && pairings[indexes[from]].kind == Pairing::Kind::kReplaces;
+  }
+
   const Value::Array& items;
   const std::vector<Pairing> pairings;
   /// Where each element of the base is now, or kGone.
@@ -121,6 +126,11 @@ class JsonMerge {
       const PathScope scope(path_, {from});
       const std::size_t at = theirs.indexes[from];
       if (ours.has_moved(from) && (at == kGone || theirs.has_moved(from))) return conflict();
+      const bool are_other_records =
+          base[from].is_object() && (ours.has_replaced(from) || theirs.has_replaced(from));
+      if (are_other_records && !is_same(&base[from], ours.find(from)) &&
+          !is_same(&base[from], theirs.find(from)) && !is_same(ours.find(from), theirs.find(from)))
+        return conflict();
       SYNCLINE_TRY_ASSIGN(one, merge(&base[from], ours.find(from), theirs.find(from),
                                      at < elements.size() ? type_in(elements[at]) : nullptr));
       merged.push_back(std::move(one));

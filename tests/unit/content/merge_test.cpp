@@ -54,9 +54,14 @@ TEST(JsonMerge, KeepsBothSidesOrNamesTheConflict) {
     [{"text": "a b c d"}, {"text": "a d"}, {"text": "a b d!"}, {"text": "a d!"}],
     [{"text": "teh x"}, {"text": "the x"}, {"text": "the x y"}, {"text": "the x y"}],
     [{"text": "room 1234"}, {"text": "room 1235"}, {"text": "room 2234"}, "/v/text"],
+    [{"text": "a. Call Bob"}, {"text": "a."}, {"text": "a. Call Bob today"}, "/v/text"],
+    [{"text": "a. Call Bob"}, {"text": "a. Call Bob today"}, {"text": "a."}, "/v/text"],
+    [[{"who": "bob", "n": 1}], [{"by": "joe"}], [{"who": "bob", "n": 1, "done": true}], "/v/0"],
+    [{"text": "😀aaa0q ébbb1q wccc2q"}, {"text": "ébbb1q 😀aaa0q wccc2q éddd3q"},
+     {"text": "ébbb1q 😀aaa0q wccc2q"}, {"text": "ébbb1q 😀aaa0q wccc2q éddd3q"}],
     [{"text": "Plan"}, {"text": "Fence"}, {"text": "Plans"}, "/v/text"],
     [{"text": "one two three"}, {"text": "three"}, {"text": "one new two three"}, "/v/text"],
-    [{"text": "日本語😀"}, {"text": "日本😀"}, {"text": "日本語😀😁"}, {"text": "日本😀😁"}]
+    [{"text": "日本語😀"}, {"text": "日語😀"}, {"text": "日本語😀😁"}, {"text": "日語😀😁"}]
   ])");
   for (const Value& one : cases.items()) EXPECT_EQ(merged(one[0], one[1], one[2]), one[3]) << one;
 }
@@ -73,6 +78,7 @@ TEST(NodeMerge, MergesFormatsWithText) {
       merge(base, red, R"([{"insert": "a", "attributes": {"bold": true}}, {"insert": " b c"}])"),
       Value::parse(R"([{"insert": "a", "attributes": {"bold": true, "color": "red"}},
                              {"insert": " b c"}])"));
+  EXPECT_EQ(merge(base, red, R"([{"insert": "b"}])"), "conflict");
   EXPECT_EQ(merge(base, red, R"([{"insert": "a b", "attributes": {"color": "blue"}}])"),
             "conflict");
 }
