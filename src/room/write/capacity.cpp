@@ -42,15 +42,19 @@ std::optional<std::size_t> Capacity::reserve(crdt::Doc& doc, const bus::Edit& ed
   };
   std::size_t added = 0;
   for (const bus::EditOp& op : edit.ops)
-    if (!op.op.starts_with("delete") && bus::may_write(op)) added += bytes_of(op.value);
+    if (op.op != "delete" && bus::may_write(op)) added += bytes_of(op.value);
+  // Only trying it shows what a conditional edit frees. That copies the object, if it is this full.
+  if (added > 0 && bus::is_conditional(edit.ops) && !has_room(doc, added)) {
+    const Result<Bytes> tried = rehearse_edit(doc, edit);
+    if (!tried.ok() && tried.error().code() == Code::kTooLarge) return added;
+    if (!tried.ok() || tried->empty()) return std::nullopt;
+    return reserve(doc, crdt::decode_update_v1(*tried).value());
+  }
   return reserve(doc, added, [&] {
     // A replaced value leaves a tombstone, which is about the size of a null.
     const std::size_t tombstone = crdt::bytes_added(Value());
     std::size_t freed = 0;
     for (const bus::EditOp& op : edit.ops) {
-      if (!bus::may_write(op) || bus::has_source(op) || bus::verb_of(op) == "add" ||
-          bus::verb_of(op) == "merge")
-        continue;
       const Result<Value> old = read_value(doc, {.url = edit.url,
                                                  .root = edit.root,
                                                  .kind = format ? edit.kind : "",

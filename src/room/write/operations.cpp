@@ -149,6 +149,10 @@ class Operations {
     if (plain != nullptr ? budget.spend(content::size_of(*plain))
                          : type == nullptr || budget.spend(*type))
       return {};
+    return too_much(budget);
+  }
+
+  static Error too_much(const content::Budget& budget) {
     return Error(Code::kTooLarge, content::kConversionTooLarge,
                  "the values that the edit reads or copies would take more than " +
                      std::to_string(budget.memory_max()) + " bytes: split it into several edits");
@@ -250,11 +254,14 @@ class Operations {
       const auto* const plain = found.found() ? std::get_if<Value>(&found.element) : nullptr;
       return set(path, merge_patched(plain != nullptr ? *plain : Value(), patch));
     }
+    // Each member is found from the root again.
+    const std::size_t path_bytes = to_pointer(path).size() + path.size() * sizeof(Step);
+    if (!reads_.spend({.bytes = path_bytes * patch.members().size()})) return too_much(reads_);
     for (const auto& [name, change] : patch.members()) {
       Path member = path;
       member.emplace_back(name);
       // A hidden member would stay, although the caller is told that it has gone.
-      if (change.is_null())
+      if (change.is_null() && options_.rights != nullptr)
         SYNCLINE_TRY(may_read(member, ReadRights::Extent::kVisible, to_pointer(member)));
       SYNCLINE_TRY(change.is_null() ? remove(member) : merge(member, change));
     }

@@ -149,6 +149,37 @@ TEST_F(ConditionsTest, CopiesThatDoubleEndWith413) {
   EXPECT_EQ(read(alice_), Value::parse(R"({"a": [1]})"));
 }
 
+TEST_F(ConditionsTest, AMergeBelowAVeryLongKeyEndsWith413) {
+  const std::string key(200'000, 'k');
+  begin(Value::object({{key, Value::object()}}));
+  Value::Object removals;
+  for (int i = 0; i < 1000; ++i) removals.emplace_back(std::to_string(i), nullptr);
+  const Value answer = edit(alice_, {{.op = "merge", .pointer = "/" + key, .value = removals}});
+  EXPECT_TRUE(answer.string().starts_with("conversion_too_large"));
+}
+
+TEST_F(ConditionsTest, AFullObjectTakesOnlyWhatFreesAsMuchAsItAdds) {
+  object_bytes_ = 1'000'000;
+  restart();
+  begin(R"({"m": {}})");
+  const auto member = [](int n, Value value) {
+    return Value::object({{std::to_string(n), std::move(value)}});
+  };
+  const auto add = [&](int n) {
+    return edit(alice_, {{.op = "set",
+                          .pointer = "/m",
+                          .value = member(n, std::string(300'000, 'x')),
+                          .base = Value::object()}});
+  };
+  for (int n = 0; n < 3; ++n) EXPECT_TRUE(add(n).is_array());
+  EXPECT_TRUE(add(3).string().starts_with("object_full"));
+  EXPECT_EQ(reason(alice_, R"([{"op": "copy", "from": "/m/0", "pointer": "/x"}])"), "object_full");
+  for (const Value& value : {Value(std::string(299'000, 'y')), Value()})
+    EXPECT_TRUE(
+        edit(alice_, {{.op = "merge", .pointer = "/m", .value = member(0, value)}}).is_array());
+  EXPECT_TRUE(add(3).is_array());
+}
+
 /// The room tries Bob's edits in a copy of their paths, and Alice's in the object itself.
 class ConditionsRun : ConditionsTest {
  public:
