@@ -55,7 +55,23 @@ test("update follows the client's earlier writes, and changes elsewhere cause no
   assert.equal(calls, 2);
   assert.deepEqual(await board.update("/tags", () => undefined), ["a", "b", "c"]);
   const overtaken = () => bob.edit(board.url, [{ op: "increment", pointer: "/other" }]).then(() => "mine");
-  await assert.rejects(board.update("/other", overtaken, { deadline: 0 }), { code: 408, reason: "deadline" });
+  await assert.rejects(board.update("/other", overtaken, { deadline: 100 }), { code: 408, reason: "deadline" });
+});
+
+test("a function that never ends holds up no update beyond its deadline", async () => {
+  const desk = await create({});
+  const [stuck, hasty, patient] = [desk.update("/n", () => new Promise(() => {}), { deadline: 200 }), desk.update("/n", next, { deadline: 0 }), desk.update("/n", next)];
+  await Promise.all([stuck, hasty].map((update) => assert.rejects(update, { reason: "deadline" })));
+  assert.equal(await patient, 1);
+});
+
+test("a value that would not arrive as it is gets 400", async () => {
+  const desk = await create({ a: 1 });
+  for (const change of [() => ({ at: new Date() }), () => new Y.Text(), (n) => n + 1]) await assert.rejects(desk.update("/n", change), { code: 400 });
+  for (const ops of [[{ op: "set", pointer: "/a", value: new Set() }], [{ op: "set", pointer: "/a", val: 2 }], [{ op: "delete", path: "/a" }], {}]) {
+    await assert.rejects(alice.edit(desk.url, ops), { code: 400 });
+  }
+  assert.deepEqual(await alice.read(desk.url), { a: 1 });
 });
 
 test("update works outside a partial copy's paths", async () => {
@@ -193,6 +209,16 @@ test("a base keeps what a user has typed since, in every format", async () => {
     await bob.edit(page.url, renamed("Fence"), options);
     assert.equal(await bob.read(page.url, "", { as: "markdown" }), "# Fence\n\nNew\n\nBuy **good** timber today\n\n- saw\n- paint\n", format);
     await assert.rejects(bob.edit(page.url, renamed("Gate"), options), { code: 409, reason: "base_conflict" });
+  }
+});
+
+test("typing in a paragraph that the other side has split is a conflict", async () => {
+  const { url } = await create({});
+  const write = (value, base) => alice.edit(url, [{ op: "set", pointer: "", value, base }], { as: "markdown", editor: "tiptap" });
+  const versions = ["Printer broken. Call Bob today", "Printer broken.\n\nCall Bob"];
+  for (const [theirs, ours] of [versions, versions.toReversed()]) {
+    await write(theirs);
+    await assert.rejects(write(ours, "Printer broken. Call Bob"), { reason: "base_conflict" });
   }
 });
 

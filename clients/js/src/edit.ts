@@ -1,6 +1,7 @@
 // Edits that the hub makes in one step: Syncer.edit, and the conditional writes built on it.
 import type { EditOp, Json, Message } from "./codec.js";
 import { SynclineError, refuseUnknown } from "./error.js";
+import { toPlain } from "./json.js";
 import type { Requests } from "./requests.js";
 
 export interface EditResult {
@@ -11,7 +12,7 @@ export interface EditResult {
 /** The result of an edit with a `base`, or with an operation other than `set`, `replace`, `text` and `delete`. */
 export interface ConditionalEditResult extends EditResult {
   /** One for each operation: the value after `increment`, and the value that `get` found, or undefined. Null for the others. */
-  results: any[];
+  results: (Json | undefined)[];
 }
 
 /** An operation that every hub knows. */
@@ -40,6 +41,8 @@ export function mayWrite(ops: EditOp[]): boolean {
 export async function sendEdit(requests: Requests, url: string, place: { root: string; kind: string }, given: EditOp[], typedForms: boolean): Promise<Edited> {
   const asData = (one: EditOp): EditOp => (TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one);
   const named = (ops: EditOp[]): EditOp[] => (typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData));
+  if (!Array.isArray(given)) throw new SynclineError(400, "malformed", "edit() takes a list of operations");
+  given.forEach(check);
   if (!isConditional(given)) {
     const answer = await requests.send({ type: "edit", url, ...place, ops: named(given) }, { unknownOutcome: "message" });
     return { results: [], warnings: answer.type === "done_with_warnings" ? answer.warnings : [], seq: 0 };
@@ -53,15 +56,21 @@ export async function sendEdit(requests: Requests, url: string, place: { root: s
   }
 }
 
-/** Gives an operation all members of the wire. Throws 400 for one that is misspelt or missing. */
-function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
-  refuseUnknown(rest);
+/** Throws 400 for a missing member, and for a value such as a Date, which would arrive as `{}`. */
+function check(operation: EditOp): void {
+  const { op, pointer, from, value, base } = operation;
   const needs = (name: string): never => {
     throw new SynclineError(400, "malformed", `the operation "${op}" needs "${name}"`);
   };
   if (typeof pointer !== "string") needs("pointer");
   if ((op === "move" || op === "copy") && typeof from !== "string") needs("from");
-  if ((op === "add" || op === "merge") && value === undefined) needs("value");
+  if (TAKES_TYPED_FORMS.has(op) && !("value" in operation)) needs("value");
+  for (const each of [value, base]) toPlain(each, pointer, true);
+}
+
+/** Gives an operation all members of the wire. Throws 400 for one that is misspelt. */
+function complete({ op, pointer, value, from, base, ...rest }: EditOp): EditOp {
+  refuseUnknown(rest);
   return { op, pointer, value: op === "increment" ? (value ?? 1) : value, from: from ?? "", base } as EditOp;
 }
 

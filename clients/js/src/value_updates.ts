@@ -2,11 +2,11 @@
 import type { EditOp, JsonInput } from "./codec.js";
 import type { DataObject } from "./data_object.js";
 import { SynclineError, refuseUnknown } from "./error.js";
-import { atMost } from "./requests.js";
+import { after, atMost } from "./requests.js";
 import type { Wire } from "./wire.js";
 
 export interface UpdateOptions {
-  /** No attempt begins later than this many milliseconds after the call. The default is 20,000. */
+  /** The milliseconds after which it stops trying, and waiting for an async function. The default is 20,000. */
   deadline?: number;
 }
 
@@ -35,14 +35,12 @@ export class ValueUpdates {
     refuseUnknown(rest);
     if (typeof change !== "function" || !(deadline >= 0)) throw new SynclineError(400, "malformed", "update() takes a pointer, a function, and a deadline of 0 ms or more");
     const until = performance.now() + deadline;
+    const earlier = this.queues.get(pointer);
     const run = (): Promise<V> => this.run(pointer, change, until);
-    const result = this.queues.get(pointer)?.then(run, run) ?? run();
-    this.queues.set(pointer, result);
-    try {
-      return await result;
-    } finally {
-      if (this.queues.get(pointer) === result) this.queues.delete(pointer);
-    }
+    const result = earlier ? this.inTime(earlier, pointer, until).then(run) : run();
+    const all: Promise<unknown> = Promise.allSettled([earlier, result]).then(() => this.queues.get(pointer) === all && this.queues.delete(pointer));
+    this.queues.set(pointer, all);
+    return result;
   }
 
   /** Resolves when the copy has the updates up to `seq`, or can no longer get them. */
@@ -58,19 +56,33 @@ export class ValueUpdates {
     for (let limit = PAUSE_FIRST; ; limit = Math.min(2 * limit, PAUSE_MOST)) {
       const [before] = await this.edit([{ op: "get", pointer }]);
       // The function may change its argument.
-      const after = await change(structuredClone(before) as V);
-      const write: EditOp[] = after === undefined ? [] : [{ op: "set", pointer, value: after as JsonInput }];
+      const changed = change(structuredClone(before) as V);
+      const next = changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
+      if (Number.isNaN(next)) throw new SynclineError(400, "malformed", `the update of ${pointer} gave NaN; its function gets undefined for a missing value`);
+      const write: EditOp[] = next === undefined ? [] : [{ op: "set", pointer, value: next as JsonInput }];
       try {
         return (await this.edit([{ op: "test", pointer, value: before as JsonInput }, ...write, { op: "get", pointer }])).at(-1) as V;
       } catch (error) {
         if (!(error instanceof SynclineError) || error.reason !== "test_failed") throw error;
       }
       const pause = Math.random() * limit;
-      if (performance.now() + pause >= until) {
-        throw new SynclineError(408, "deadline", `the update of ${pointer} in ${this.object.url} wrote nothing before its deadline, because other writes came first`);
-      }
+      if (performance.now() + pause >= until) throw this.missedDeadline(pointer);
       await sleep(pause);
     }
+  }
+
+  /** Settles as `work` does, or rejects at the deadline. */
+  private async inTime<R>(work: Promise<R>, pointer: string, until: number): Promise<R> {
+    let timer: ReturnType<typeof after>;
+    try {
+      return await Promise.race([work, new Promise<never>((_, reject) => (timer = after(Math.max(0, until - performance.now()), () => reject(this.missedDeadline(pointer)))))]);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  private missedDeadline(pointer: string): SynclineError {
+    return new SynclineError(408, "deadline", `the update of ${pointer} in ${this.object.url} wrote nothing before its deadline`);
   }
 
   private async edit(ops: EditOp[]): Promise<unknown[]> {
