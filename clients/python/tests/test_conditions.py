@@ -32,6 +32,8 @@ def test_update_follows_earlier_writes_and_is_still_that_of_a_dict(ann, url):
     assert desk.update("/tags", append, deadline=5) == ["a", b"\x01", b"\x01"]
     assert desk.update("/missing", lambda value: value) is None
     assert desk == {"tags": ["a", b"\x01", b"\x01"], "deadline": 1}
+    with pytest.raises(TypeError, match="did not return it"):
+        desk.update("/tags", lambda tags: tags.append("lost"))
     with pytest.raises(ZeroDivisionError):
         desk.update("/deadline", lambda n: n / 0)
 
@@ -81,6 +83,10 @@ def test_async_updates_of_one_value_keep_their_order(hub, url):
         async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann")) as ann:
             desk = await ann.open(url, {"word": ""})
             calls = [desk.update("/word", lambda word, c=c: word + c) for c in "abc"]
-            return await asyncio.gather(*calls)
+            stuck = desk.update("/other", lambda _: asyncio.Event().wait(), deadline=0.1)
+            with pytest.raises(syncline.TimedOutError):
+                await stuck
+            later = desk.update("/word", lambda word: asyncio.sleep(0, word + "d"))
+            return await asyncio.gather(*calls, later)
 
-    assert asyncio.run(spell()) == ["a", "ab", "abc"]
+    assert asyncio.run(spell()) == ["a", "ab", "abc", "abcd"]

@@ -4,7 +4,9 @@ import asyncio
 import contextlib
 import functools
 import math
+import time
 import weakref
+from collections.abc import Awaitable
 from typing import TYPE_CHECKING, Any
 
 from ._calls import Calls
@@ -76,16 +78,28 @@ class AsyncSyncer(Calls, Awaiting):
             try:
                 step = next(steps)
                 while True:
-                    if isinstance(step, float):
-                        await asyncio.sleep(step)
                     try:
-                        result = await self._perform(step) if isinstance(step, Request) else None
+                        result = await self._take_step(step, update)
                     except Error as error:
                         step = steps.throw(error)
                     else:
                         step = steps.send(result)
             except StopIteration as end:
                 return end.value
+
+    async def _take_step(self, step: Request[Any] | float | Awaitable[Any], update: Update) -> Any:
+        if isinstance(step, Request):
+            return await self._perform(step)
+        if isinstance(step, (int, float)):
+            return await asyncio.sleep(step)
+        task = asyncio.ensure_future(step)
+        try:
+            await asyncio.wait([task], timeout=max(0, update.until - time.monotonic()))
+            if not task.done():
+                raise update.missed_deadline()
+            return task.result()
+        finally:
+            task.cancel()
 
     async def _perform(self, request: Request[Any]) -> Any:
         if not self.closed and not self._dispatcher.is_on_loop():

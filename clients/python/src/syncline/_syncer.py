@@ -66,6 +66,8 @@ class Syncer(Calls, Blocking):
             while True:
                 if isinstance(step, float):
                     time.sleep(step)
+                elif not isinstance(step, Request):
+                    raise TypeError("the function may be async only with an AsyncSyncer")
                 try:
                     result = self._perform(step) if isinstance(step, Request) else None
                 except Error as error:

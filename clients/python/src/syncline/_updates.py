@@ -1,8 +1,10 @@
 """DataObject.update: reads a value at the hub, and writes a function of it unless it has changed."""
 
+import copy
+import inspect
 import random
 import time
-from collections.abc import Callable, Generator
+from collections.abc import Awaitable, Callable, Generator
 from dataclasses import dataclass
 from typing import Any
 
@@ -13,8 +15,9 @@ from ._requests import Request
 PAUSE_FIRST_SECONDS = 0.01
 PAUSE_MOST_SECONDS = 0.5
 
-# Yields requests, and gets their results or errors. It also yields the seconds to sleep.
-Steps = Generator[Request[Any] | float, Any, Any]
+# Yields requests, and gets their results or errors. It also yields the seconds to sleep, and the
+# result of an async function.
+Steps = Generator[Request[Any] | float | Awaitable[Any], Any, Any]
 
 
 @dataclass(frozen=True)
@@ -27,6 +30,10 @@ class Update:
     # The `time.monotonic()` after which no attempt begins.
     until: float
 
+    def missed_deadline(self) -> TimedOutError:
+        message = f"the update of {self.pointer} in {self.url} wrote nothing before its deadline"
+        return TimedOutError(message, reason="deadline")
+
     def steps(self, is_in_sync: bool) -> Steps:
         """Returns the stored value."""
         place = {"url": self.url, "pointer": self.pointer}
@@ -35,7 +42,12 @@ class Update:
         limit = PAUSE_FIRST_SECONDS
         while True:
             read = yield Request("get", None, place)
-            after = self.function(read["value"])
+            given = copy.deepcopy(read["value"])
+            after = self.function(given)
+            if inspect.isawaitable(after):
+                after = yield after
+            if after is None and given != read["value"]:
+                raise TypeError("the function changed its argument, but did not return it")
             operations = [read["test"], {"op": "get", "pointer": self.pointer}]
             if after is not None or read["value"] is not None:
                 operations.insert(1, {"op": "set", "pointer": self.pointer, "value": after})
@@ -47,10 +59,6 @@ class Update:
                     raise
             pause = random.uniform(0, limit)
             if time.monotonic() + pause >= self.until:
-                raise TimedOutError(
-                    f"the update of {self.pointer} in {self.url} wrote nothing before its "
-                    "deadline, because other writes came first",
-                    reason="deadline",
-                )
+                raise self.missed_deadline()
             yield pause
             limit = min(2 * limit, PAUSE_MOST_SECONDS)
