@@ -12,6 +12,7 @@
 #include "syncline/conflict.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/data_object.hpp"
+#include "syncline/edit.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/log.hpp"
