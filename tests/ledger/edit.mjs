@@ -120,7 +120,8 @@ export async function chooseEdit(run, writer, chance, number) {
 
 /** Whether `error` is a correct refusal to write. */
 function isRefusal(error, idiom, halves) {
-  if (error.code === 403 && /hidden|secret/.test(error.message)) return true;
+  // The hub writes "*" for the key of a card's hidden member.
+  if (error.code === 403 && /hidden|secret|remove \/cards\/\*\/\* /.test(error.message)) return true;
   if (idiom.fromCopy && (error.code === 412 || error.reason === "base_conflict")) return true;
   return [403, 422].includes(error.code) && halves.some(({ edit, step }) => edit.guarded || CHANGES[step.change].risky);
 }
