@@ -160,7 +160,7 @@ Result<Bytes> apply_as(TypeKind kind, crdt::Doc& doc, const bus::Edit& edit,
     if (!done.ok()) *options.earlier = rollback.earlier_copy();
     rollback.close();
   }
-  SYNCLINE_TRY(done);
+  if (!done.ok()) return done.error();
   return update;
 }
 
