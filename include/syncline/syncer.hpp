@@ -289,7 +289,7 @@ class Syncer {
   /// Has the hub apply `operations` in one step, all or none, without a subscription
   /// (docs/guides/conditional-writes.md). It sees the changes that the hub has, so flush() local
   /// ones first. It is never sent twice. Errors: kConflict "test_failed" or "base_conflict";
-  /// "unknown_outcome" if it may have been applied; those of a write.
+  /// "unknown_outcome" if a conditional one may have been applied; those of a write.
   Pending<EditResult> edit(const std::string& url, std::vector<EditOperation> operations,
                            const EditOptions& options = EditOptions());
 

@@ -328,7 +328,10 @@ void Syncer::list(const std::string& glob, const std::string& after, std::uint64
 void Syncer::edit(const std::string& url, bus::Place place, std::vector<bus::EditOp> ops,
                   Done<bus::Edited> done) {
   if (!options_.typed_forms && !place.kind.starts_with("as:")) bus::disable_typed_forms(ops);
-  const Repeat repeat = std::ranges::any_of(ops, bus::may_write) ? Repeat::kNever : Repeat::kYes;
+  // Released programs know the errors of the other edits by their reasons, such as "storage".
+  const Repeat repeat = !bus::is_conditional(ops)                  ? Repeat::kNo
+                        : std::ranges::any_of(ops, bus::may_write) ? Repeat::kNever
+                                                                   : Repeat::kYes;
   auto on_answer = [this, url, repeat, count = ops.size(),
                     done = std::move(done)](Result<Answer> answer) {
     if (!answer.ok() && answer.error().reason() == "unknown_message")
