@@ -59,6 +59,24 @@ def test_an_interrupt_at_any_line_leaves_the_callbacks_running(hub, url):
     assert run_python(source, hub.url, url) == "True True\n"
 
 
+def test_a_worker_ends_even_if_sigterm_does_not_wake_its_main_thread(hub):
+    source = """
+        import multiprocessing, signal, sys, threading, syncline
+
+        def work():
+            syncer = syncline.Syncer(hub=sys.argv[1], identity="hyperty://example.org/worker")
+            end_here = lambda: signal.pthread_kill(threading.get_ident(), signal.SIGTERM)
+            threading.Timer(0.2, end_here).start()
+            threading.Event().wait()
+
+        worker = multiprocessing.get_context("fork").Process(target=work)
+        worker.start()
+        worker.join()
+        assert worker.exitcode == -signal.SIGTERM
+    """
+    run_python(source, hub.url)
+
+
 @pytest.mark.parametrize("method", ["fork", "spawn", "forkserver"])
 def test_workers_deliver_their_last_writes(ann, hub, url, method, tmp_path):
     source = """

@@ -5,6 +5,7 @@ import os
 import signal
 import sys
 import threading
+import time
 from collections.abc import Callable
 
 from . import _native
@@ -18,6 +19,9 @@ CERTIFICATE_BUNDLES = [
     "/etc/ssl/ca-bundle.pem",
     "/etc/ssl/cert.pem",
 ]
+
+# How long the handler of SIGTERM may take to start, before the signal is sent again.
+SIGTERM_PATIENCE_SECONDS = 1.0
 
 # The functions that close the open syncers, oldest first.
 closers: list[Callable[[], None]] = []
@@ -37,6 +41,36 @@ def close_at_exit(close: Callable[[], None]) -> None:
     is_main = threading.current_thread() is threading.main_thread()
     if is_main and signal.getsignal(signal.SIGTERM) == signal.SIG_DFL:
         signal.signal(signal.SIGTERM, _close_and_terminate)
+        if hasattr(signal, "pthread_kill"):
+            _watch_signals()
+
+
+def _watch_signals() -> None:
+    """Python runs no handler for a signal that came just before the main thread began to wait."""
+    reader, writer = os.pipe()
+    os.set_blocking(writer, False)
+    if (other := signal.set_wakeup_fd(writer, warn_on_full_buffer=False)) != -1:
+        signal.set_wakeup_fd(other)
+        os.close(reader)
+        os.close(writer)
+        return
+
+    def leave_in_child() -> None:
+        # The child's signals must not count as this process's.
+        if (current := signal.set_wakeup_fd(-1)) != writer:
+            signal.set_wakeup_fd(current)
+
+    os.register_at_fork(after_in_child=leave_in_child)
+    worker = (reader, threading.get_ident())
+    threading.Thread(target=_repeat_sigterm, args=worker, name="syncline-term", daemon=True).start()
+
+
+def _repeat_sigterm(signals: int, main_thread: int) -> None:
+    while signal.SIGTERM not in os.read(signals, 64):
+        pass
+    time.sleep(SIGTERM_PATIENCE_SECONDS)
+    if signal.getsignal(signal.SIGTERM) is _close_and_terminate:
+        signal.pthread_kill(main_thread, signal.SIGTERM)
 
 
 def _close_after_threads() -> None:
