@@ -14,8 +14,10 @@ syncline_docs_test(tutorial page ${SYNCLINE_RELEASE_TREE}/syncline docs/tutorial
 syncline_docs_test(partial page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/partial.md)
 syncline_docs_test(recipes page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/access-recipes.md)
 syncline_docs_test(conditions page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/conditional-writes.md)
+syncline_docs_test(lists page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/lists.md)
+syncline_docs_test(files page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/files.md)
 syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
-                     docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
+                     docs.lists docs.files docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
 # These start a browser.
 set_tests_properties(docs.tutorial docs.migration PROPERTIES PROCESSORS 2)
