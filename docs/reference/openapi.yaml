@@ -264,6 +264,83 @@ paths:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/objects/{object}/files:
+    parameters:
+      - $ref: "#/components/parameters/object"
+    get:
+      operationId: listFiles
+      summary: List up to 1,000 files, in ID order; needs administer
+      parameters:
+        - {name: after, in: query, description: The previous page's last ID, schema: {type: string}}
+      responses:
+        "200":
+          description: One page of files
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [files]
+                properties:
+                  files: {type: array, items: {$ref: "#/components/schemas/StoredFile"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: uploadFile
+      summary: Store a file with the object
+      requestBody:
+        required: true
+        description: The file's bytes, not a form. Content-Type becomes its type.
+        content:
+          "*/*":
+            schema: {type: string, format: binary}
+      responses:
+        "201":
+          description: The file is stored. Write this reference into the object.
+          headers:
+            Location: {schema: {type: string}}
+            ETag: {$ref: "#/components/headers/FileETag"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/FileReference"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/files/{id}:
+    parameters:
+      - $ref: "#/components/parameters/object"
+      - {name: id, in: path, required: true, description: The member "file" of a reference, schema: {type: string}}
+    get:
+      operationId: downloadFile
+      summary: Download a file, or one range of it
+      description: A script or style sheet is served as application/octet-stream.
+      parameters:
+        - {name: Range, in: header, description: Ignored if it is invalid or has several ranges, schema: {type: string}}
+        - {name: If-Range, in: header, schema: {type: string}}
+        - $ref: "#/components/parameters/ifMatch"
+        - $ref: "#/components/parameters/ifNoneMatch"
+      responses:
+        "200":
+          description: The file, as an attachment
+          headers: {ETag: {$ref: "#/components/headers/FileETag"}}
+          content:
+            "*/*":
+              schema: {type: string, format: binary}
+        "206":
+          description: The range
+          headers:
+            ETag: {$ref: "#/components/headers/FileETag"}
+            Content-Range: {schema: {type: string}}
+          content:
+            "*/*":
+              schema: {type: string, format: binary}
+        "304": {$ref: "#/components/responses/NotModified"}
+        "416": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteFile
+      summary: Delete a file, even if the object refers to it
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/objects/{object}/compact:
     parameters:
       - $ref: "#/components/parameters/object"
@@ -701,6 +778,9 @@ components:
     ETag:
       description: The state of the whole object, for conditional requests
       schema: {type: string}
+    FileETag:
+      description: The file's ID, in quotes
+      schema: {type: string}
 
   requestBodies:
     Content:
@@ -823,6 +903,22 @@ components:
         owner: {type: string}
         access: {$ref: "#/components/schemas/Access"}
         durable: {type: boolean}
+        created_ms: {type: integer}
+    FileReference:
+      type: object
+      required: [file, size, type]
+      properties:
+        file: {type: string, description: The file's ID}
+        size: {type: integer, description: In bytes}
+        type: {type: string, description: The media type}
+    StoredFile:
+      type: object
+      required: [file, size, type, by, created_ms]
+      properties:
+        file: {type: string}
+        size: {type: integer}
+        type: {type: string}
+        by: {$ref: "#/components/schemas/Identity"}
         created_ms: {type: integer}
     Metadata:
       type: object

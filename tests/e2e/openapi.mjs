@@ -66,8 +66,9 @@ async function expected(response) {
 const distinct = (names) => [...new Set(names)].sort();
 const actionOf = ({ path }) => path.split("/").slice(0, 6).join("/");
 
-function examplePath({ path, parameters }, object) {
-  const example = (name) => (name === "object" ? object : parameters.find((one) => one.name === name).example);
+/** `values` has the path parameters that cannot have a fixed example. */
+function examplePath({ path, parameters }, values) {
+  const example = (name) => values[name] ?? parameters.find((one) => one.name === name).example;
   return path.replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(example(name)));
 }
 
@@ -105,7 +106,7 @@ test("it has exactly the hub's query parameters", async () => {
 test("it has exactly the hub's body fields", async () => {
   const fieldsOf = (operation) => operation.requestBody?.content["application/json"]?.schema.properties;
   for (const operation of operations.filter(fieldsOf)) {
-    const response = await send(operation.method, examplePath(operation, "room"), '{"unknown":1}');
+    const response = await send(operation.method, examplePath(operation, { object: "room" }), '{"unknown":1}');
     assert.deepEqual(Object.keys(fieldsOf(operation)).sort(), await expected(response), operation.operationId);
   }
 });
@@ -114,6 +115,7 @@ async function checkResponse(response, documented) {
   assert.ok(documented, `undocumented status ${response.status}: ${await response.clone().text()}`);
   if (!documented.content) return assert.equal(await response.text(), "");
   const type = response.headers.get("Content-Type").split(";")[0];
+  if (documented.content["*/*"]) return void (await response.arrayBuffer());
   assert.ok(documented.content[type], `undocumented type ${type}`);
   if (type === "application/json") validate(documented.content[type].schema, await response.json());
 }
@@ -133,11 +135,12 @@ for (const operation of operations) {
     const url = unique();
     const object = await alice.create(url, { title: "Plan" });
     object.handle("execute:add", ({ value: [a, b] }) => a + b);
+    const { file } = await object.upload(new Blob(["timber"], { type: "text/plain" }));
     await alice.flush();
     const examples = operation.parameters.filter((one) => one.in === "query" && "example" in one);
     const query = Object.fromEntries(examples.map((one) => [one.name, one.example]));
     for (const { body, headers } of exampleRequests(operation)) {
-      const response = await send(operation.method, examplePath(operation, url), body, query, headers);
+      const response = await send(operation.method, examplePath(operation, { object: url, id: file }), body, query, headers);
       assert.notEqual(response.status, 415);
       await checkResponse(response, operation.responses[response.status]);
     }
@@ -148,6 +151,24 @@ test("it has exactly the hub's types of patches", async () => {
   const response = await send("PATCH", `${OBJECTS}/room/data`, "{}");
   assert.equal(response.status, 415);
   assert.deepEqual(Object.keys(api.components.requestBodies.Patch.content).sort(), await expected(response));
+});
+
+test("a file's responses have the documented statuses and headers", async () => {
+  const { url } = await alice.create(unique(), {});
+  const check = async (operationId, response, status) => {
+    assert.equal(response.status, status);
+    const documented = operations.find((one) => one.operationId === operationId).responses[status];
+    await checkResponse(response, documented);
+    const headers = status < 400 ? Object.keys(documented.headers ?? {}) : [];
+    assert.deepEqual(headers.filter((name) => !response.headers.has(name)), []);
+  };
+  const upload = await send("POST", `${OBJECTS}/${encodeURIComponent(url)}/files`, "timber");
+  await check("uploadFile", upload, 201);
+  const download = (headers) => send("GET", upload.headers.get("Location"), undefined, {}, headers);
+  await check("downloadFile", await download({}), 200);
+  await check("downloadFile", await download({ Range: "bytes=1-2" }), 206);
+  await check("downloadFile", await download({ "If-None-Match": upload.headers.get("ETag") }), 304);
+  await check("downloadFile", await download({ Range: "bytes=6-" }), 416);
 });
 
 test("an error has the documented form", async () => {
