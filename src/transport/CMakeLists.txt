@@ -9,6 +9,7 @@ syncline_layer(transport LINK ZLIB::ZLIB SOURCES
   handshake.cpp
   http.cpp
   http_parser.cpp
+  incoming_body.cpp
   loopback.cpp
   server.cpp
   websocket.cpp

@@ -32,12 +32,13 @@ struct Phrase {
   std::string_view phrase;
 };
 
-constexpr std::array<Phrase, 32> kPhrases{{
+constexpr std::array<Phrase, 34> kPhrases{{
     {101, "Switching Protocols"},
     {200, "OK"},
     {201, "Created"},
     {202, "Accepted"},
     {204, "No Content"},
+    {206, "Partial Content"},
     {301, "Moved Permanently"},
     {302, "Found"},
     {304, "Not Modified"},
@@ -55,6 +56,7 @@ constexpr std::array<Phrase, 32> kPhrases{{
     {412, "Precondition Failed"},
     {413, "Content Too Large"},
     {415, "Unsupported Media Type"},
+    {416, "Range Not Satisfiable"},
     {422, "Unprocessable Content"},
     {426, "Upgrade Required"},
     {429, "Too Many Requests"},
@@ -166,7 +168,7 @@ std::string_view status_phrase(int status) {
   return "Unknown";
 }
 
-std::string response_head(const Response& response, std::size_t content_length, bool keep_alive) {
+std::string response_head(const Response& response, std::uint64_t content_length, bool keep_alive) {
   std::string head = "HTTP/1.1 " + std::to_string(response.status) + ' ';
   head += status_phrase(response.status);
   head += "\r\n";

@@ -2,7 +2,10 @@
 // bytes is in http_parser.hpp.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <initializer_list>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,6 +14,7 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "transport/slice.hpp"
 
 namespace syncline::transport {
 
@@ -46,6 +50,17 @@ class Headers {
   std::vector<Header> headers_;
 };
 
+/// A body that is too large to hold, and is read piece by piece. Thread: the server's executor.
+class BodyStream {
+ public:
+  using Done = std::function<void(Result<Slice>)>;
+
+  virtual ~BodyStream() = default;
+  /// Calls `done` in a later turn with the next piece, which is empty at the end. REQUIRES: the
+  /// previous read is done.
+  virtual void read(Done done) = 0;
+};
+
 struct Request {
   std::string method;
   /// The path as sent, still percent-encoded, from its first `/` to before the `?`.
@@ -59,6 +74,8 @@ struct Request {
   /// The other side, "127.0.0.1:51234", and whether it is this machine.
   std::string peer;
   bool peer_is_loopback = false;
+  /// Takes the place of `body` if RequestHandler::streams_body() asks for that.
+  std::shared_ptr<BodyStream> stream = {};
 
   /// The decoded value of the first query parameter of that name; nullopt when absent or badly
   /// encoded.
@@ -71,6 +88,9 @@ struct Response {
   Headers headers;
   /// Null for none. Shared, so that an embedded page is never copied.
   SharedBytes body;
+  /// If set, the body is the `stream_bytes` bytes of this. An error ends the connection.
+  std::shared_ptr<BodyStream> stream = {};
+  std::uint64_t stream_bytes = 0;
 
   /// A line of text; the newline is added.
   static Response text(int status, std::string_view line);
@@ -83,7 +103,7 @@ std::string_view status_phrase(int status);
 
 /// Status line and headers up to the empty line. `content_length` is the body's, sent or not
 /// (HEAD); no length is written for statuses that have no body.
-std::string response_head(const Response& response, std::size_t content_length, bool keep_alive);
+std::string response_head(const Response& response, std::uint64_t content_length, bool keep_alive);
 
 /// Undoes %XX. Error: kMalformed (a `%` without two hexadecimal digits).
 Result<std::string> percent_decode(std::string_view text);

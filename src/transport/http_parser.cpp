@@ -183,7 +183,8 @@ class MessageReader final : public beast::http::basic_parser<kIsRequest> {
 
 // ---- requests -----------------------------------------------------------------------------------
 
-RequestParser::RequestParser(std::size_t body_bytes_max) : body_bytes_max_(body_bytes_max) {}
+RequestParser::RequestParser(std::size_t body_bytes_max, Streams streams)
+    : body_bytes_max_(body_bytes_max), streams_(std::move(streams)) {}
 RequestParser::~RequestParser() = default;
 
 RequestParser::State RequestParser::feed(ByteView& input) {
@@ -194,7 +195,7 @@ RequestParser::State RequestParser::feed(ByteView& input) {
     if (auto rejection = reader_->step(input)) return fail(std::move(*rejection));
     if (!reader_->is_header_done()) continue;
     if (!has_head_ && begin_body() == State::kFailed) return State::kFailed;
-    if (reader_->message().announced_body_bytes > body_bytes_max_)
+    if (!is_streaming_ && reader_->message().announced_body_bytes > body_bytes_max_)
       return fail(Response::text(413, "the request body exceeds " +
                                           std::to_string(body_bytes_max_) +
                                           " bytes: send the content in several requests"));
@@ -207,9 +208,11 @@ Request RequestParser::take() {
   SYNCLINE_CHECK(reader_ && reader_->is_done(), "take() of an unfinished request");
   request_.body = std::move(reader_->message().body);
   reader_.reset();
-  has_head_ = expects_continue_ = false;
+  has_head_ = is_streaming_ = expects_continue_ = false;
   return std::exchange(request_, {});
 }
+
+Bytes RequestParser::take_body() { return std::exchange(reader_->message().body, {}); }
 
 bool RequestParser::started() const { return reader_ && reader_->started(); }
 
@@ -234,6 +237,7 @@ RequestParser::State RequestParser::begin_body() {
   if (auto rejection = check_framing()) return fail(std::move(*rejection));
   expects_continue_ =
       request_.minor_version > 0 && request_.headers.has_token("Expect", "100-continue");
+  is_streaming_ = streams_ && streams_(request_);
   return State::kMore;
 }
 

@@ -4,6 +4,7 @@
 // Bytes in, messages out; no I/O. Only http_parser.cpp includes Beast.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,7 +24,10 @@ class RequestParser {
  public:
   enum class State { kMore, kRequest, kFailed };
 
-  explicit RequestParser(std::size_t body_bytes_max = tuning::kBodyBytesMax);
+  /// Tells by a request's head whether its body is streamed. Such a body has no limit.
+  using Streams = std::function<bool(const Request& head)>;
+
+  explicit RequestParser(std::size_t body_bytes_max = tuning::kBodyBytesMax, Streams streams = {});
   ~RequestParser();
 
   /// Consumes at most one request from the front of `input`. kFailed is final, and kRequest holds
@@ -40,6 +44,10 @@ class RequestParser {
   bool started() const;
   /// Whether the current request's head has been parsed completely.
   bool has_head() const { return has_head_; }
+  /// Whether the current request has a streamed body.
+  bool is_streaming() const { return is_streaming_; }
+  /// Removes the part of the body that has arrived. REQUIRES: has_head().
+  Bytes take_body();
   /// The current request without its body. Before has_head(), only what has been parsed so far.
   const Request& head() const { return request_; }
   /// The size of the body as announced so far: its Content-Length, or the sum of the chunk sizes.
@@ -54,10 +62,12 @@ class RequestParser {
   State fail(Response response);
 
   const std::size_t body_bytes_max_;
+  const Streams streams_;
   /// Null between requests, so that idle connections stay small.
   std::unique_ptr<MessageReader<true>> reader_;
   Request request_;
   bool has_head_ = false;
+  bool is_streaming_ = false;
   bool expects_continue_ = false;
   std::optional<Response> failure_;
 };

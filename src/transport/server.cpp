@@ -7,6 +7,7 @@
 #include "transport/deflate_handshake.hpp"
 #include "transport/handshake.hpp"
 #include "transport/http_parser.hpp"
+#include "transport/incoming_body.hpp"
 #include "transport/websocket_connection.hpp"
 
 namespace syncline::transport {
@@ -14,11 +15,15 @@ namespace syncline::transport {
 /// The HTTP conversation on one stream.
 ///
 /// kReading -> kAnswering -> kReading … -> kLingering (the last response is on its way; what still
-/// arrives is dropped)
+/// arrives is dropped). A streamed body, of the request or of the response, is part of kAnswering.
 class Server::Exchange final : public StreamEvents, public std::enable_shared_from_this<Exchange> {
  public:
   Exchange(Server& server, std::unique_ptr<Stream> stream)
-      : server_(server), stream_(std::move(stream)), parser_(server.options_.body_bytes_max) {}
+      : server_(server),
+        stream_(std::move(stream)),
+        parser_(server.options_.body_bytes_max,
+                [this](const Request& head) { return server_.handler_.streams_body(head); }) {}
+  ~Exchange() override { abandon_incoming(); }
 
   void start() {
     stream_->set_events(this);
@@ -43,6 +48,7 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
       read(bytes);
       return;
     }
+    if (incoming_) feed_incoming(bytes);
     ahead_.insert(ahead_.end(), bytes.begin(), bytes.end());
     if (ahead_.size() > tuning::kPipelineBytesMax) stream_->pause(true);
   }
@@ -51,12 +57,13 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     moved_ = true;
     if (state_ == State::kLingering)
       return input_ended_ ? server_.drop(this) : wait_for(Wait::kEnd);
+    if (outgoing_) return read_outgoing();
     if (std::exchange(unread_, false)) next_request();
   }
 
   bool on_input_ended() override {
     input_ended_ = true;
-    if (state_ == State::kReading) finish_input();
+    if (state_ == State::kReading || incoming_) finish_input();
     return state_ == State::kAnswering || stream_->queued_bytes() > 0;
   }
 
@@ -78,6 +85,10 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     while (state_ == State::kReading && stream_) {
       const auto state = parser_.feed(input);
       if (state != RequestParser::State::kFailed && wait_for_handler()) break;
+      if (state != RequestParser::State::kFailed && parser_.is_streaming()) {
+        answer_streamed(input);
+        continue;
+      }
       if (state == RequestParser::State::kMore) {
         if (input_ended_) {
           finish_input();
@@ -112,8 +123,7 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     preparing_ = server_.handler_.prepare(parser_.head(), [this] { next_request(); });
     if (!preparing_) return false;
     state_ = State::kAnswering;
-    waiting_ = std::nullopt;
-    timer_.reset();
+    stop_waiting();
     return true;
   }
 
@@ -149,8 +159,7 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
       return;
     }
     state_ = State::kAnswering;
-    waiting_ = std::nullopt;
-    timer_.reset();
+    stop_waiting();
     without_body_ = request.method == "HEAD";
     keep_alive_ = request.minor_version == 0 ? request.headers.has_token("Connection", "keep-alive")
                                              : !request.headers.has_token("Connection", "close");
@@ -165,11 +174,79 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     if (turn != turn_ || state_ != State::kAnswering) return;
     ++turn_;
     answered_ = true;
-    reply(std::move(response), keep_alive_ && !server_.shutting_down_);
-    if (state_ != State::kAnswering) return;
+    reply(std::move(response), keep_alive_ && !server_.shutting_down_ && !incoming_);
+    if (state_ == State::kAnswering && !outgoing_) finish_answer();
+  }
+
+  void finish_answer() {
     // Whoever asks on and on has to read what comes.
     unread_ = stream_->queued_bytes() > tuning::kUnreadBytesMax;
     unread_ ? wait_for(Wait::kNextRequest) : next_request();
+  }
+
+  /// Passes the request on before its body has arrived.
+  void answer_streamed(ByteView& input) {
+    Request head = parser_.head();
+    head.stream = incoming_ =
+        std::make_shared<IncomingBody>(server_.executor_, [this] { await_incoming(); });
+    feed_incoming(input);
+    if (incoming_ && input_ended_) finish_input();
+    if (state_ == State::kReading) answer(std::move(head), input);
+  }
+
+  /// Consumes the body from the front of `input`.
+  void feed_incoming(ByteView& input) {
+    const auto state = parser_.feed(input);
+    if (state == RequestParser::State::kFailed) {
+      input = {};
+      return reject(parser_.failure());
+    }
+    stop_waiting();
+    incoming_->add(parser_.take_body());
+    if (state == RequestParser::State::kRequest) {
+      parser_.take();
+      std::exchange(incoming_, nullptr)->end({});
+    } else if (incoming_->is_full()) {
+      stream_->pause(true);
+    } else if (incoming_->is_awaited()) {
+      wait_for(Wait::kBody);
+    }
+  }
+
+  /// The reader has taken all that had arrived.
+  void await_incoming() {
+    if (parser_.take_expects_continue()) stream_->write(view_of("HTTP/1.1 100 Continue\r\n\r\n"));
+    if (incoming_->is_awaited()) wait_for(Wait::kBody);
+    stream_->pause(false);
+  }
+
+  void abandon_incoming() {
+    if (!incoming_) return;
+    std::exchange(incoming_, nullptr)
+        ->end(Error(Code::kMalformed, "the request ended before the end of its body"));
+  }
+
+  void read_outgoing() {
+    if (std::exchange(reads_outgoing_, true)) return;
+    stop_waiting();
+    outgoing_->read([weak = weak_from_this()](const Result<Slice>& piece) {
+      if (const auto self = weak.lock()) self->send_outgoing(piece);
+    });
+  }
+
+  void send_outgoing(const Result<Slice>& piece) {
+    reads_outgoing_ = false;
+    // The client notices that the body is shorter than announced.
+    if (!piece.ok() || piece->bytes.empty() || piece->bytes.size() > outgoing_bytes_)
+      return server_.drop(this);
+    stream_->write_slice(*piece);
+    outgoing_bytes_ -= piece->bytes.size();
+    if (outgoing_bytes_ == 0) {
+      outgoing_.reset();
+      return keep_alive_ && !server_.shutting_down_ ? finish_answer() : linger();
+    }
+    stream_->queued_bytes() > tuning::kStreamedBytesMax ? wait_for(Wait::kNextRequest)
+                                                        : read_outgoing();
   }
 
   void next_request() {
@@ -196,15 +273,22 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
   }
 
   void send(const Response& response, bool keep_alive) {
-    const std::size_t length = response.body ? response.body->size() : 0;
+    const std::uint64_t length = response.body ? response.body->size() : response.stream_bytes;
     stream_->write(view_of(response_head(response, length, keep_alive)));
-    if (length > 0 && !without_body_) stream_->write(response.body);
-    without_body_ = false;
+    const bool has_body = !std::exchange(without_body_, false) && length > 0;
+    if (has_body && response.stream) {
+      outgoing_ = response.stream;
+      outgoing_bytes_ = length;
+      keep_alive_ = keep_alive;
+      return read_outgoing();
+    }
+    if (has_body) stream_->write(response.body);
     if (!keep_alive) linger();
   }
 
   void linger() {
     state_ = State::kLingering;
+    abandon_incoming();
     body_coming_.reset();
     ahead_ = {};
     stream_->pause(false);
@@ -275,6 +359,11 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
     timer_ = server_.executor_.after(patience(wait), [this] { on_timeout(); });
   }
 
+  void stop_waiting() {
+    waiting_ = std::nullopt;
+    timer_.reset();
+  }
+
   void on_timeout() {
     const Wait wait = *std::exchange(waiting_, std::nullopt);
     const std::size_t queued = stream_->queued_bytes();
@@ -312,6 +401,12 @@ class Server::Exchange final : public StreamEvents, public std::enable_shared_fr
   // Counts the requests, so that a second answer to one is ignored.
   std::uint64_t turn_ = 0;
   Bytes ahead_;
+  /// The streamed body of the request, until all of it has arrived.
+  std::shared_ptr<IncomingBody> incoming_;
+  /// The streamed body of the response, and how much of it is left to send.
+  std::shared_ptr<BodyStream> outgoing_;
+  std::uint64_t outgoing_bytes_ = 0;
+  bool reads_outgoing_ = false;
 
   Handle timer_;
   std::optional<Wait> waiting_;

@@ -54,6 +54,9 @@ class RequestHandler {
   /// Called first for each request, once its head has arrived. If the handle is not empty, the
   /// request waits until `ready` is called, in a later turn.
   virtual Handle prepare(const Request& /*head*/, std::function<void()> /*ready*/) { return {}; }
+  /// Whether handle() gets this request as soon as its head has arrived, with Request::stream. A
+  /// response before the end of that body closes the connection.
+  virtual bool streams_body(const Request& /*head*/) const { return false; }
   /// Called before a body of more than tuning::kStrangerBytesMax is read, and again when a chunked
   /// body outgrows `bytes`. A response rejects the request and closes the connection. Otherwise
   /// `coming` is reset when the body has arrived, before the next call, or on disconnection.

@@ -20,6 +20,8 @@ inline constexpr std::size_t kBodyBytesMax = 16 * 1024 * 1024;
 inline constexpr std::size_t kPipelineBytesMax = 64 * 1024;
 /// What may wait to be sent to a client when its next request is taken. Past it: the request waits.
 inline constexpr std::size_t kUnreadBytesMax = 64 * 1024;
+/// Of a streamed body, what may wait for its reader, or for the socket. Past it: its source waits.
+inline constexpr std::size_t kStreamedBytesMax = std::size_t{256} << 10;
 /// How much of a refusal's body the connector reads to explain the refusal. Past it: cut off.
 inline constexpr std::size_t kRefusalBytesMax = 4 * 1024;
 
