@@ -10,4 +10,9 @@ namespace syncline {
 /// most the product of the two lengths, whatever the glob is, since globs come from other people.
 bool glob_match(std::string_view glob, std::string_view text);
 
+/// The start that all matches of a glob have.
+inline std::string_view glob_prefix(std::string_view glob) {
+  return glob.substr(0, glob.find('*'));
+}
+
 }  // namespace syncline

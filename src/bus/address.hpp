@@ -19,6 +19,9 @@ inline constexpr std::string_view kAnonymous = "hyperty://local/anonymous";
 /// Where the directory listens: `list`; `hello` from a session that is there for its identity (it
 /// gets the invitations that wait, and those to come), and `unsubscribe` when it ends.
 inline constexpr std::string_view kRooms = "rooms:";
+/// Where a host's live lists listen: `watch_list`, `unwatch_list`, and `unsubscribe` when a session
+/// ends.
+inline constexpr std::string_view kLists = "lists:";
 
 /// Whether a bus address is the URL of an object, as opposed to "session:1" or kRooms.
 inline bool is_object(std::string_view address) {

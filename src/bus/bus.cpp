@@ -20,7 +20,7 @@ bool is_request(const Body& body) {
   return std::visit(
       [](const auto& message) {
         using M = std::decay_t<decltype(message)>;
-        if constexpr (ObjectRequest<M> || is_one_of<M, Hello, List>) {
+        if constexpr (ObjectRequest<M> || is_one_of<M, Hello, List, WatchList>) {
           return true;
         } else if constexpr (is_one_of<M, Unsubscribe, Event, HandleActions, Unknown>) {
           return message.request != 0;

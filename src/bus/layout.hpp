@@ -156,6 +156,24 @@ SYNCLINE_LAYOUT(Inspect, 28, "inspect") {
   io("arguments", m.arguments);
 }
 
+SYNCLINE_LAYOUT(WatchList, 57, "watch_list") {
+  io("list", m.list);
+  io("glob", m.glob);
+  io("after", m.after);
+  io("limit", m.limit);
+  io("only", m.only);
+}
+SYNCLINE_LAYOUT(UnwatchList, 58, "unwatch_list") { io("list", m.list); }
+SYNCLINE_LAYOUT(File, 61, "file") {
+  io("url", m.url);
+  io("op", m.op);
+  io("file", m.file);
+  io("offset", m.offset);
+  io("size", m.size);
+  io("media_type", m.type);
+  io("bytes", m.bytes);
+}
+
 SYNCLINE_LAYOUT(Flow, 0, "flow") {}
 SYNCLINE_LAYOUT(Internal, 0, "internal") {}
 SYNCLINE_LAYOUT(Lacks, 0, "lacks") {}
@@ -274,6 +292,19 @@ SYNCLINE_LAYOUT(Piece, 51, "piece") {
   io("last", m.last);
   io("bytes", m.bytes);
 }
+SYNCLINE_LAYOUT(ListChanged, 59, "list_changed") {
+  io("list", m.list);
+  io("entries", m.entries);
+  io("removed", m.removed);
+  io("more", m.more);
+}
+SYNCLINE_LAYOUT(ListEnded, 60, "list_ended") {
+  io("list", m.list);
+  io("code", m.code);
+  io("reason", m.reason);
+  io("message", m.message);
+}
+SYNCLINE_LAYOUT(FilePart, 62, "file_part") { io("bytes", m.bytes); }
 
 // A type gets no further fields. So a message whose newest field is set has a type of its own.
 

@@ -22,6 +22,14 @@ RequestId request_of(const Body& body) {
       body);
 }
 
+void set_request(Body& body, RequestId id) {
+  std::visit(
+      [id](auto& message) {
+        if constexpr (requires { message.request; }) message.request = id;
+      },
+      body);
+}
+
 const std::string* url_in(const Body& body) {
   return std::visit(
       [](const auto& message) -> const std::string* {

@@ -266,6 +266,30 @@ struct Inspect {
   std::string op;
   Value arguments;
 };
+/// Uploads, reads, lists or deletes the files of an object. files.hpp names the operations.
+struct File {
+  RequestId request = 0;
+  std::string url;
+  std::string op;
+  /// The file's ID. For a list: the ID behind which it begins.
+  std::string file = {};
+  std::uint64_t offset = 0;
+  std::uint64_t size = 0;
+  std::string type = {};
+  SharedBytes bytes = nullptr;
+};
+/// Opens a live list, or replaces the one with this number. Answered with ListChanged.
+struct WatchList {
+  RequestId request = 0;
+  std::uint64_t list = 0;  ///< chosen by the client
+  std::string glob;
+  std::string after;
+  std::uint64_t limit = 0;
+  std::vector<std::string> only;
+};
+struct UnwatchList {
+  std::uint64_t list = 0;
+};
 struct Ping {
   std::uint64_t nonce = 0;
 };
@@ -417,6 +441,29 @@ struct Entry {
 struct Entries {
   RequestId request = 0;
   std::vector<Entry> entries;
+  /// Bus only: the answer may change with the time of day alone.
+  bool depends_on_time = false;
+};
+/// As the answer to WatchList it has the whole page. Later ones have what differs.
+struct ListChanged {
+  RequestId request = 0;
+  std::uint64_t list = 0;
+  /// New and changed ones. `about` also has the member `value`, and perhaps `error`.
+  std::vector<Entry> entries = {};
+  std::vector<std::string> removed = {};
+  bool more = false;
+};
+/// The host no longer follows a live list.
+struct ListEnded {
+  std::uint64_t list = 0;
+  Code code = Code::kUnavailable;
+  std::string reason;
+  std::string message;
+};
+/// The answer to the file operation "read".
+struct FilePart {
+  RequestId request = 0;
+  SharedBytes bytes;
 };
 /// Done, nothing to say.
 struct Done {
@@ -454,7 +501,8 @@ using Bodies =
                  HandleActions, Answer, Execute, Ping, Pong, Flow, Internal, Unknown, Welcome,
                  Refused, Created, Provisional, Subscribed, Current, Ack, UpdateRefused, Updated,
                  Changed, Invitation, Offer, Declined, Asked, ValueReply, Entries, Done, Lacks,
-                 Unsubscribed, Deleted, Piece, Compact, IdMapRequest, History, Inspect>;
+                 Unsubscribed, Deleted, Piece, Compact, IdMapRequest, History, Inspect, File,
+                 FilePart, WatchList, UnwatchList, ListChanged, ListEnded>;
 
 /// What a message says. Copied, moved and destroyed in message.cpp alone: compiled in each file
 /// that touches a message, a variant of so many costs g++ 15 s every time.
@@ -500,6 +548,8 @@ struct Message {
 
 /// The request id of a body, 0 where it has none.
 RequestId request_of(const Body& body);
+/// Does nothing to a body that has none.
+void set_request(Body& body, RequestId id);
 
 /// The object that a body names by its URL, and by its channel; null where it names none so.
 const std::string* url_in(const Body& body);

@@ -11,14 +11,6 @@
 namespace syncline::sync {
 namespace {
 
-void set_request(bus::Body& body, bus::RequestId id) {
-  std::visit(
-      [id](auto& message) {
-        if constexpr (requires { message.request; }) message.request = id;
-      },
-      body);
-}
-
 /// The answer as a result: Refused becomes the error that it is.
 Result<Answer> result_of(bus::Body body, bool repeated) {
   if (auto* refused = std::get_if<bus::Refused>(&body))
@@ -31,7 +23,7 @@ Result<Answer> result_of(bus::Body body, bool repeated) {
 void Requests::add(bus::Body body, Repeat repeat, Done done,
                    std::shared_ptr<Withdrawal> withdrawal) {
   const bus::RequestId id = ++last_id_;
-  set_request(body, id);
+  bus::set_request(body, id);
   Open& open = open_[id];
   open.body = std::move(body);
   open.repeat = repeat;

@@ -128,6 +128,12 @@ LAYOUT = {
     "declined": (49, dict(url=string, what=string, by=string, reason=string)),
     "asked": (50, dict(channel=var_uint, question=var_uint, action=string, by=string, value=any_value)),
     "piece": (51, dict(last=flag, bytes=data)),
+    "watch_list": (57, dict(list=var_uint, glob=string, after=string, limit=var_uint, only=many(string))),
+    "unwatch_list": (58, dict(list=var_uint)),
+    "list_changed": (59, dict(list=var_uint, entries=many(entry), removed=many(string), more=flag)),
+    "list_ended": (60, dict(list=var_uint, code=var_uint, reason=string, message=string)),
+    "file": (61, dict(url=string, op=string, file=string, offset=var_uint, size=var_uint, media_type=string, bytes=data)),
+    "file_part": (62, dict(bytes=data)),
 }
 
 ALICE = "hyperty://example.org/alice"
@@ -206,6 +212,13 @@ MESSAGES = [
     ("declined", dict(type="declined", request=0, url=BOARD, what="invitation", by="hyperty://example.org/bob", reason="")),
     ("asked", dict(type="asked", request=0, channel=1, question=5, action="execute:add", by="hyperty://example.org/bob", value=[1, 2])),
     ("piece", dict(type="piece", request=0, last=True, bytes={"$hex": "2d0a"})),
+    ("watch list", dict(type="watch_list", request=11, list=1, glob="comm://example.org/*", after="", limit=200, only=["/title"])),
+    ("unwatch list", dict(type="unwatch_list", request=0, list=1)),
+    ("list changed", dict(type="list_changed", request=0, list=1, entries=[dict(url=BOARD, about={"value": {"title": "Plan"}})],
+                          removed=["comm://example.org/old"], more=True)),
+    ("list ended", dict(type="list_ended", request=0, list=1, code=503, reason="upgrading", message="")),
+    ("file", dict(type="file", request=12, url=BOARD, op="write", file="0f", offset=262144, size=0, media_type="", bytes={"$hex": "ffd8"})),
+    ("file part", dict(type="file_part", request=13, bytes={"$hex": "ffd8"})),
 ]
 
 

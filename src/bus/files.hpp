@@ -1,0 +1,23 @@
+// What the senders and the receivers of bus::File share (docs/reference/protocol.md#files).
+#pragma once
+
+#include <cstddef>
+
+namespace syncline::bus {
+
+/// The size of each part of a file but its last. It is fixed by the protocol and the stored format.
+inline constexpr std::size_t kFilePartBytes = std::size_t{256} << 10;
+
+/// The values of File::op.
+namespace file_op {
+inline constexpr const char* kBegin = "begin";
+inline constexpr const char* kWrite = "write";
+inline constexpr const char* kFinish = "finish";
+inline constexpr const char* kAbort = "abort";
+inline constexpr const char* kDescribe = "describe";
+inline constexpr const char* kRead = "read";
+inline constexpr const char* kDelete = "delete";
+inline constexpr const char* kList = "list";
+}  // namespace file_op
+
+}  // namespace syncline::bus
