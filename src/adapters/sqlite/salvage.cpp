@@ -11,8 +11,8 @@
 #include "adapters/sqlite/rows.hpp"
 #include "adapters/sqlite/schema.hpp"
 #include "adapters/sqlite/tuning.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
-#include "storage/history_keys.hpp"
 
 namespace syncline::adapters {
 namespace {
@@ -136,7 +136,7 @@ class Salvage {
       if (!best) continue;
       SYNCLINE_TRY(visit(*best));
       const bool damaged = !best->damage.problem.empty();
-      if (damaged || !storage::is_history_key(best->damage.url)) ++findings_.objects;
+      if (damaged || !storage::is_attachment_key(best->damage.url)) ++findings_.objects;
       if (damaged) findings_.damaged.push_back(std::move(best->damage));
     }
     std::ranges::sort(findings_.damaged, {}, &DamagedObject::url);

@@ -193,11 +193,17 @@ Result<void> Writer::add(const Record& record) {
 Result<void> Writer::discard_content(ObjectKey object) {
   for (const char* sql :
        {"DELETE FROM log WHERE object = ?1 AND id IN (SELECT row FROM entry WHERE object = ?1)",
-        "DELETE FROM log WHERE object = ?1 AND id > (SELECT indexed FROM state)",
         "DELETE FROM entry WHERE object = ?1"}) {
     SYNCLINE_TRY_ASSIGN(statement, database_->prepare(sql));
     SYNCLINE_TRY(statement.bind(1, object.id).run());
   }
+  std::vector<std::int64_t> unindexed;
+  if (const auto fresh = fresh_.objects.find(object.id); fresh != fresh_.objects.end())
+    unindexed = fresh->second.rows;
+  for (const AddedRow& row : added_)
+    if (row.object == object.id && row.kind == RecordKind::kUpdate) unindexed.push_back(row.row);
+  SYNCLINE_TRY_ASSIGN(drop, database_->prepare("DELETE FROM log WHERE id = ?1"));
+  for (const std::int64_t row : unindexed) SYNCLINE_TRY(drop.bind(1, row).run());
   added_.push_back({object.id, 0, RecordKind::kReset});
   return snapshots_.erase(object);
 }
