@@ -2,6 +2,8 @@
 
 #include <type_traits>
 
+#include "bus/files.hpp"
+
 namespace syncline::room {
 
 Result<void> seen(const bus::Message& message) {
@@ -16,6 +18,17 @@ Result<void> seen(const bus::Message& message) {
 }
 
 Error missing(const std::string& url) { return {Code::kNotFound, "there is no object at " + url}; }
+
+RoomGate::Question RoomGate::file_question(const std::string& op) {
+  using namespace bus::file_op;
+  if (op == kAbort) return {.free = true};
+  if (op == kList) return {.action = access::Action::kAdminister};
+  if (op == kDescribe || op == kRead)
+    return {.action = access::Action::kRead, .or_subscribe = true};
+  if (op == kBegin || op == kWrite || op == kFinish || op == kDelete)
+    return {.write = true, .action = access::Action::kChange};
+  return {.known = false};
+}
 
 RoomGate::Question RoomGate::question(const bus::Message& message) {
   using access::Action;
@@ -50,6 +63,8 @@ RoomGate::Question RoomGate::question(const bus::Message& message) {
           return {.write = true, .action = Action::kChange};
         else if constexpr (std::is_same_v<M, bus::History>)
           return {.action = Action::kHistory};
+        else if constexpr (std::is_same_v<M, bus::File>)
+          return file_question(body.op);
         else if constexpr (std::is_same_v<M, bus::Delete>)
           return {.action = Action::kDelete};
         else if constexpr (std::is_same_v<M, bus::Execute>)
@@ -103,6 +118,9 @@ access::Decision RoomGate::decide(const bus::Message& message, const Question& a
     return {verdict.verdict != access::Verdict::kNone, verdict.rule};
   }
   access::Decision decision = access::decide(head_.rules, subject, asked.action, asked.method, now);
+  if (asked.or_subscribe && !decision.allow &&
+      may(access::Action::kSubscribe, message.identity, message.token.get()))
+    decision.allow = true;
   // Past versions have no authorship to apply the rules with.
   if (decision.allow && asked.action == access::Action::kHistory &&
       sight(message.identity, message.token.get()))

@@ -59,7 +59,9 @@ class RoomGate final : public bus::Gate {
     bool write = false;
     access::Action action = access::Action::kRead;
     std::string_view method = {};  ///< for kExecute
+    bool or_subscribe = false;     ///< the right to subscribe is enough too
   };
+  static Question file_question(const std::string& op);
   static Question question(const bus::Message& message);
   access::Decision decide(const bus::Message& message, const Question& question) const;
   Result<void> judge(const bus::Message& message, const Question& asked) const;

@@ -35,6 +35,7 @@ struct Ports {
   std::size_t object_bytes = kObjectBytesMost;
   /// What one conversion may take in memory. Past it: 413.
   std::uint64_t conversion_bytes = kConversionBytes;
+  FileLimits files = {};
   /// Shared, because the storage may call back after the rooms are gone.
   std::shared_ptr<Backlog> backlog = std::make_shared<Backlog>();
   /// Runs long jobs. If null, they run as tasks of the executor.

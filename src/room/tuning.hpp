@@ -282,4 +282,41 @@ inline constexpr std::size_t kOpenSpots = 10'000;
 inline constexpr std::size_t kWithheldUpdates = 256;
 inline constexpr std::size_t kWithheldBytes = std::size_t{1} << 20;
 
+// ---- live lists
+
+/// Live lists of one connection. Past it: 429.
+inline constexpr std::size_t kListsPerSession = 100;
+/// The encoded value of one entry. The hub keeps each list in memory. Past it: the entry has an
+/// error instead.
+inline constexpr std::size_t kListValueBytes = std::size_t{16} << 10;
+/// Rooms that one list reads at once, so that it leaves the disk to others. Past it: they wait.
+inline constexpr std::size_t kEntryReadsPerList = 16;
+/// Changed objects that one list remembers for its next round. Past it: it reads its page anew.
+inline constexpr std::size_t kTouchedPerList = 10'000;
+/// Between two rounds of one list, which gathers the changes of a typist.
+inline constexpr Duration kListRoundPause = std::chrono::milliseconds(50);
+/// The same after a round that could not read everything.
+inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
+
+// ---- files
+
+/// The defaults of the settings. Past them: 413.
+struct FileLimits {
+  std::uint64_t file_bytes = std::uint64_t{4} << 30;
+  /// Of all files of one object.
+  std::uint64_t object_bytes = std::uint64_t{32} << 30;
+
+  friend bool operator==(const FileLimits&, const FileLimits&) = default;
+};
+/// Their records are in the room's memory. Past it: 413.
+inline constexpr std::size_t kFilesPerObject = 100'000;
+/// Uploads in progress. Past it: 429.
+inline constexpr std::size_t kUploadsPerObject = 1000;
+/// How long an upload waits for its next part. Past it: the upload is erased.
+inline constexpr Duration kUploadPause = std::chrono::minutes(2);
+/// Past it: 400.
+inline constexpr std::size_t kMediaTypeBytes = 255;
+/// Parts that one commit erases. Other writers wait for that commit.
+inline constexpr std::size_t kErasedPartsAtOnce = 8;
+
 }  // namespace syncline::room

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
-#include "storage/history_keys.hpp"
 
 namespace syncline::room {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "room/history/changes.hpp"
 #include "room/state/object_state.hpp"
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 
 namespace syncline::room {
 

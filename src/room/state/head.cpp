@@ -28,7 +28,10 @@ constexpr std::uint64_t kPartialFormat = 12;
 /// Adds `has_credits`. Only objects with that flag have it, and those with rules of version 2,
 /// which older versions must refuse to open.
 constexpr std::uint64_t kCreditsFormat = 13;
-constexpr std::uint64_t kFormat = kCreditsFormat;
+/// Adds `has_files`. Only objects with that flag have it: older versions would not erase their
+/// files.
+constexpr std::uint64_t kFilesFormat = 14;
+constexpr std::uint64_t kFormat = kFilesFormat;
 
 bool needs_partial_format(const access::Rule& rule) {
   return rule.reads_part() || rule.asks(access::Who::Kind::kSelf);
@@ -164,6 +167,7 @@ Bytes Head::encode() const {
   if (!templates.empty()) format = kTemplatesFormat;
   if (std::ranges::any_of(rules.rules(), needs_partial_format)) format = kPartialFormat;
   if (has_credits || rules.version() > 1) format = kCreditsFormat;
+  if (has_files) format = kFilesFormat;
   writer.var_uint(format);
   writer.var_string(url);
   writer.var_string(owner);
@@ -223,6 +227,7 @@ Bytes Head::encode() const {
   if (history) history->write(writer);
   if (format >= kTemplatesFormat) templates.write(writer);
   if (format >= kCreditsFormat) writer.u8(has_credits ? 1 : 0);
+  if (format >= kFilesFormat) writer.u8(has_files ? 1 : 0);
   return writer.take();
 }
 
@@ -306,6 +311,7 @@ Result<Head> Head::decode(ByteView bytes) {
     head.history = HistoryMark::read(reader);
   if (format >= kTemplatesFormat) head.templates = Templates::read(reader);
   if (format >= kCreditsFormat) head.has_credits = read_flag(reader);
+  if (format >= kFilesFormat) head.has_files = read_flag(reader);
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");
   if (reader.failed())
     return Error(Code::kMalformed,

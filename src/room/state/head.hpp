@@ -103,6 +103,8 @@ struct Head {
   bool auto_compact = false;
   /// Its log may have Credits, which older versions cannot read.
   bool has_credits = false;
+  /// Set by its first upload. A tombstone keeps it.
+  bool has_files = false;
   /// Log records up to this one belong to earlier incarnations.
   std::uint64_t base_seq = 0;
   /// Units that were refused while the rest of their update was taken (verdicts by path): refused

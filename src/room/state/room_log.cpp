@@ -4,11 +4,17 @@
 #include <utility>
 
 #include "base/log.hpp"
+#include "room/files/file_store.hpp"
 #include "room/history/archive.hpp"
 #include "room/replication.hpp"
 #include "room/tuning.hpp"
 
 namespace syncline::room {
+
+void erase_attachments(storage::Storage& storage, const Head& tombstone) {
+  HistoryArchive::erase(storage, tombstone);
+  if (tombstone.has_files) FileStore(storage, tombstone.origin()).erase_all();
+}
 
 RoomLog::RoomLog(const Ports& ports, ObjectState& state, Events& events)
     : ports_(ports),
@@ -284,7 +290,7 @@ void RoomLog::drop_content() {
   // The head stays, so that the URL stays gone. If this fails, the content still does not come
   // back: the next incarnation ignores older records (Head::base_seq).
   const std::string& url = state_.head.url;
-  HistoryArchive::erase(ports_.storage, state_.head);
+  erase_attachments(ports_.storage, state_.head);
   ports_.storage.fold(url, state_.seq, {}, state_.seq, [url](const Result<void>& done) {
     if (!done.ok())
       log::warning("room", url + ": cannot remove the content of the deleted object: " +

@@ -1,0 +1,202 @@
+#include "room/files/file_store.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "base/log.hpp"
+#include "bus/files.hpp"
+#include "room/tuning.hpp"
+#include "storage/attachment_keys.hpp"
+#include "storage/contents.hpp"
+
+namespace syncline::room {
+namespace {
+
+constexpr std::uint8_t kFileFormat = 1;
+constexpr std::size_t kAllKeys = std::numeric_limits<std::size_t>::max();
+
+std::string record_prefix(const std::string& incarnation) {
+  return std::string(storage::kFileRecordPrefix) + incarnation + "/";
+}
+
+std::string part_prefix(const std::string& incarnation) {
+  return std::string(storage::kFilePartPrefix) + incarnation + "/";
+}
+
+storage::Record reset_of(std::string key) {
+  return {.object = std::move(key), .kind = storage::RecordKind::kReset};
+}
+
+}  // namespace
+
+std::uint64_t FileRecord::parts() const {
+  return (size + bus::kFilePartBytes - 1) / bus::kFilePartBytes;
+}
+
+Bytes FileRecord::encode() const {
+  encoding::Writer writer;
+  writer.var_uint(kFileFormat);
+  writer.var_string(url);
+  writer.u8(complete ? 1 : 0);
+  writer.var_uint(size);
+  writer.var_string(type);
+  writer.var_string(by);
+  writer.var_uint(static_cast<std::uint64_t>(std::max<std::int64_t>(created_ms, 0)));
+  return writer.take();
+}
+
+Result<std::optional<FileRecord>> FileRecord::decode(ByteView bytes) {
+  if (bytes.empty()) return std::optional<FileRecord>();
+  encoding::Reader reader(bytes);
+  if (const std::uint64_t format = reader.var_uint(); format > kFileFormat)
+    return Error(Code::kUnavailable, "a file was stored by a newer version of Syncline (format " +
+                                         std::to_string(format) + "): run that version");
+  FileRecord record{.url = std::string(reader.var_string()),
+                    .complete = reader.u8() != 0,
+                    .size = reader.var_uint(),
+                    .type = std::string(reader.var_string()),
+                    .by = std::string(reader.var_string()),
+                    .created_ms = static_cast<std::int64_t>(reader.var_uint())};
+  if (reader.failed()) return reader.error();
+  return std::optional(std::move(record));
+}
+
+FileKey FileKey::parse(std::string_view key) {
+  key.remove_prefix(storage::is_file_record_key(key) ? storage::kFileRecordPrefix.size()
+                                                     : storage::kFilePartPrefix.size());
+  const std::string_view incarnation = key.substr(0, key.find('/'));
+  key.remove_prefix(std::min(key.size(), incarnation.size() + 1));
+  return {std::string(incarnation), std::string(key.substr(0, key.find('/')))};
+}
+
+std::string FileKey::record() const { return record_prefix(incarnation) + file; }
+
+std::string FileKey::part(std::uint64_t number) const {
+  return part_prefix(incarnation) + file + "/" + std::to_string(number);
+}
+
+std::vector<std::string> file_prefixes(const std::string& incarnation) {
+  return {record_prefix(incarnation), part_prefix(incarnation)};
+}
+
+Error FileStore::failure(const Error& cause) const {
+  if (cause.reason() == storage::kClusterFault) return cause;
+  const bool damaged = cause.code() == Code::kMalformed || cause.reason() == storage::kDamaged;
+  const std::string what =
+      "a file of " + object_.url + (damaged ? " is damaged: " : " cannot be accessed: ");
+  log::error("files", what + cause.message());
+  return {Code::kInternal, "storage", what + "see the hub's log"};
+}
+
+void FileStore::list(Done<Records> done) const {
+  storage_->list(
+      record_prefix(object_.incarnation) + "*", {}, kAllKeys,
+      [*this, done = std::move(done)](const Result<std::vector<storage::ListEntry>>& keys) {
+        if (!keys.ok()) return done(failure(keys.error()));
+        Records records;
+        for (const storage::ListEntry& key : *keys) {
+          auto record = FileRecord::decode(key.head);
+          if (!record.ok()) return done(failure(record.error()));
+          if (*record) records.emplace(FileKey::parse(key.object).file, **std::move(record));
+        }
+        done(std::move(records));
+      });
+}
+
+void FileStore::load(const std::string& file, Done<std::optional<FileRecord>> done) const {
+  storage_->load(key_of(file).record(), [*this, done = std::move(done)](
+                                            const Result<std::optional<storage::Stored>>& stored) {
+    if (!stored.ok()) return done(failure(stored.error()));
+    auto record = FileRecord::decode(*stored ? ByteView((*stored)->head) : ByteView());
+    record.ok() ? done(std::move(record)) : done(failure(record.error()));
+  });
+}
+
+void FileStore::store(const std::string& file, const FileRecord& record, Done<void> done) const {
+  append({{.object = key_of(file).record(),
+           .kind = storage::RecordKind::kHead,
+           .bytes = record.encode()}},
+         std::move(done));
+}
+
+void FileStore::store_part(const std::string& file, std::uint64_t number, Bytes bytes,
+                           Done<void> done) const {
+  const std::string key = key_of(file).part(number);
+  std::vector<storage::Record> records;
+  records.push_back({.object = key, .seq = 1, .bytes = std::move(bytes)});
+  records.push_back({.object = key, .kind = storage::RecordKind::kHead, .bytes = {kFileFormat}});
+  append(std::move(records), std::move(done));
+}
+
+void FileStore::load_part(const std::string& file, std::uint64_t number,
+                          Done<SharedBytes> done) const {
+  storage_->load(key_of(file).part(number),
+                 [*this, done = std::move(done)](Result<std::optional<storage::Stored>> stored) {
+                   if (!stored.ok()) return done(failure(stored.error()));
+                   const bool exists = *stored && !(*stored)->tail.empty();
+                   done(share(exists ? std::move((*stored)->tail.back().bytes) : Bytes()));
+                 });
+}
+
+void FileStore::append(std::vector<storage::Record> records, Done<void> done) const {
+  std::vector<std::string> keys;
+  keys.reserve(records.size());
+  for (const storage::Record& record : records) keys.push_back(record.object);
+  storage_->append(std::move(records), [*this, keys = std::move(keys), done = std::move(done)](
+                                           const Result<storage::Ticket>& stored) {
+    if (stored.ok()) return done({});
+    // A cluster takes no further append to a key until it is loaded again.
+    if (stored.error().reason() == storage::kClusterFault)
+      for (const std::string& key : keys) storage_->load(key, [](const auto&) {});
+    done(failure(stored.error()));
+  });
+}
+
+// An erasure that fails leaves an incomplete record. The next load of the object's files, or a
+// FileSweep, repeats it.
+
+void FileStore::erase(const std::string& file, Done<void> marked) const {
+  store(file, {.url = object_.url},
+        [*this, file, marked = std::move(marked)](const Result<void>& stored) {
+          if (stored.ok()) erase_content({file});
+          if (marked) marked(stored);
+        });
+}
+
+void FileStore::erase_all() const {
+  list([*this](const Result<Records>& records) {
+    if (!records.ok()) return;
+    std::vector<std::string> files;
+    for (const auto& [file, record] : *records) files.push_back(file);
+    erase_content(std::move(files));
+  });
+}
+
+void FileStore::erase_content(std::vector<std::string> files) const {
+  if (files.empty()) return;
+  const std::string parts = part_prefix(object_.incarnation) + files.back() + "/*";
+  storage_->list(parts, {}, kAllKeys,
+                 [*this, files = std::move(files)](
+                     const Result<std::vector<storage::ListEntry>>& keys) mutable {
+                   // A cluster may have one more part, whose hub died before it was listed.
+                   if (keys.ok()) erase_parts(std::move(files), keys->size() + 1);
+                 });
+}
+
+void FileStore::erase_parts(std::vector<std::string> files, std::uint64_t end) const {
+  const FileKey key = key_of(files.back());
+  const bool has_parts = end > 0;
+  std::vector<storage::Record> resets;
+  while (end > 0 && resets.size() < kErasedPartsAtOnce) resets.push_back(reset_of(key.part(--end)));
+  if (!has_parts) {
+    resets.push_back(reset_of(key.record()));
+    files.pop_back();
+  }
+  append(std::move(resets),
+         [*this, files = std::move(files), end, has_parts](const Result<void>& erased) mutable {
+           if (!erased.ok()) return;
+           has_parts ? erase_parts(std::move(files), end) : erase_content(std::move(files));
+         });
+}
+
+}  // namespace syncline::room

@@ -1,0 +1,95 @@
+// FileStore: the stored files of one object.
+//
+// A file is a record and its parts, each under a key of its own in the storage that holds the
+// objects. So every storage, backup and repair handles files without knowing about them. The record
+// is stored before the first part and erased after the last, and says whether the file is complete.
+// The keys contain the object's incarnation, so an object that is created again has no files.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "room/state/head.hpp"
+#include "storage/storage.hpp"
+
+namespace syncline::room {
+
+/// Value type.
+struct FileRecord {
+  /// Of its object.
+  std::string url;
+  /// False while the file is uploaded or erased.
+  bool complete = false;
+  std::uint64_t size = 0;
+  std::string type = {};
+  std::string by = {};
+  std::int64_t created_ms = 0;
+
+  std::uint64_t parts() const;
+  Bytes encode() const;
+  /// Returns nullopt for an erased record. Errors: kMalformed, or kUnavailable for a newer format.
+  static Result<std::optional<FileRecord>> decode(ByteView bytes);
+};
+
+/// What the key of a record or a part names.
+struct FileKey {
+  std::string incarnation;
+  std::string file;
+
+  /// REQUIRES: storage::is_file_key(key).
+  static FileKey parse(std::string_view key);
+  std::string record() const;
+  std::string part(std::uint64_t number) const;
+};
+
+/// The starts of all keys that the files of an object have.
+std::vector<std::string> file_prefixes(const std::string& incarnation);
+
+/// Value type; an operation goes on when the value is gone. Callbacks come in a later turn, and
+/// their errors may be shown to clients. Thread: the storage's executor.
+class FileStore {
+ public:
+  template <typename T>
+  using Done = std::function<void(Result<T>)>;
+  /// By the files' IDs.
+  using Records = std::map<std::string, FileRecord>;
+
+  FileStore(storage::Storage& storage, Origin object)
+      : storage_(&storage), object_(std::move(object)) {}
+
+  void list(Done<Records> done) const;
+  /// In a cluster, an earlier owner of the object can no longer change the record afterwards.
+  void load(const std::string& file, Done<std::optional<FileRecord>> done) const;
+  void store(const std::string& file, const FileRecord& record, Done<void> done) const;
+  /// REQUIRES: the record and all earlier parts are stored.
+  void store_part(const std::string& file, std::uint64_t number, Bytes bytes,
+                  Done<void> done) const;
+  /// Returns no bytes for a part that does not exist.
+  void load_part(const std::string& file, std::uint64_t number, Done<SharedBytes> done) const;
+
+  /// Marks the file as incomplete and calls `marked`, which may be null. Then it frees the space.
+  void erase(const std::string& file, Done<void> marked = nullptr) const;
+  /// Erases all files of a deleted object, one after another.
+  void erase_all() const;
+
+ private:
+  FileKey key_of(const std::string& file) const { return {object_.incarnation, file}; }
+  void append(std::vector<storage::Record> records, Done<void> done) const;
+  /// Erases the parts of the last of `files`, its record, and then the other files.
+  void erase_content(std::vector<std::string> files) const;
+  /// Continues that with the parts below `end`.
+  void erase_parts(std::vector<std::string> files, std::uint64_t end) const;
+  /// Logs `cause`, and returns the error for a client.
+  Error failure(const Error& cause) const;
+
+  storage::Storage* storage_;
+  Origin object_;
+};
+
+}  // namespace syncline::room

@@ -1,0 +1,345 @@
+#include "room/files/files.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "bus/files.hpp"
+#include "room/tuning.hpp"
+
+namespace syncline::room {
+namespace {
+
+namespace file_op = bus::file_op;
+
+std::size_t bytes_in(const bus::File& request) { return request.bytes ? request.bytes->size() : 0; }
+
+/// A media type goes into an HTTP header as it is.
+Result<std::string> media_type(const std::string& type) {
+  if (type.empty()) return std::string("application/octet-stream");
+  const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
+  if (type.size() > kMediaTypeBytes || !std::ranges::all_of(type, is_printable) ||
+      type.find('/') == std::string::npos)
+    return Error(Code::kMalformed,
+                 "invalid media type: expected TYPE/SUBTYPE, such as image/jpeg, in at most " +
+                     std::to_string(kMediaTypeBytes) + " ASCII characters");
+  return type;
+}
+
+Value file_reference(const std::string& file, const FileRecord& record) {
+  return Value::object({{"file", file}, {"size", record.size}, {"type", record.type}});
+}
+
+Error no_such_file(const std::string& url) {
+  return {Code::kNotFound, "no_file", url + " has no file with this ID"};
+}
+
+Error interrupted_upload(const std::string& url, const std::string& why) {
+  return {Code::kUnavailable, "upload_interrupted",
+          "the upload to " + url + " was interrupted (" + why + "): upload the file again"};
+}
+
+}  // namespace
+
+// ---- requests ----
+
+const bus::File& Files::request_of(Call call) const {
+  return std::get<bus::File>(open_.at(call).message.body);
+}
+
+template <typename T, typename Next>
+FileStore::Done<T> Files::in_turn(Next next) {
+  return scope_.bind([this, next = std::move(next)](Result<T> result) {
+    room_.jobs.when_free(scope_.bind([next, result = std::move(result)] { next(result); }));
+  });
+}
+
+void Files::reply(Call call, bus::Body body) {
+  room_.send(open_.at(call).message.from, std::move(body));
+  open_.erase(call);
+}
+
+void Files::reply_value(Call call, Value value) {
+  reply(call, bus::ValueReply{.request = request_of(call).request, .value = std::move(value)});
+}
+
+void Files::reject(Call call, const Error& error) {
+  room_.refuse(open_.at(call).message, error);
+  open_.erase(call);
+}
+
+void Files::receive(const bus::Message& message) {
+  if (room_.log.replicated() || !room_.state.head.durable)
+    return room_.refuse(
+        message, Error(Code::kMalformed, "unsupported",
+                       room_.url() + " cannot have files: only a durable object at a hub can"));
+  const std::size_t bytes = bytes_in(std::get<bus::File>(message.body));
+  room_.ports.backlog->add(bytes);
+  const Call call = ++last_call_;
+  open_.emplace(
+      call,
+      Open{message, Handle([backlog = room_.ports.backlog, bytes] { backlog->remove(bytes); })});
+  is_loaded_ = is_loaded_ || !room_.state.head.has_files;
+  if (is_loaded_) return dispatch(call);
+  if (open_.size() == 1) load_records();
+}
+
+void Files::dispatch(Call call) {
+  const bus::File& request = request_of(call);
+  if (request.op == file_op::kBegin) return begin(call);
+  if (request.op == file_op::kWrite || request.op == file_op::kFinish) return enqueue(call);
+  if (request.op == file_op::kAbort) return abort_uploads(call);
+  if (request.op == file_op::kList) return list(call);
+  const auto found = files_.find(request.file);
+  if (found == files_.end()) return reject(call, no_such_file(room_.url()));
+  if (request.op == file_op::kRead) return read(call, found->second);
+  if (request.op == file_op::kDelete) return remove(call, found->second);
+  reply_value(call, file_reference(found->first, found->second));
+}
+
+void Files::abort() {
+  scope_.cancel();
+  for (const auto& [file, upload] : std::exchange(uploads_, {})) store_.erase(file);
+  const Error why = room_.ended();
+  for (const auto& [call, open] : std::exchange(open_, {}))
+    room_.subscribers.send(open.message.from,
+                           bus::Refused{.request = bus::request_of(open.message.body),
+                                        .code = why.code(),
+                                        .reason = std::string(why.reason()),
+                                        .message = why.message(),
+                                        .rule = {}});
+}
+
+// ---- loading ----
+
+void Files::load_records() {
+  files_.clear();
+  file_bytes_ = unsettled_ = 0;
+  store_.list(in_turn<FileStore::Records>([this](const Result<FileStore::Records>& records) {
+    if (!records.ok()) return finish_loading(records.error());
+    for (const auto& [file, record] : *records)
+      record.complete ? add_file(file, record) : settle(file);
+    if (unsettled_ == 0) finish_loading({});
+  }));
+}
+
+void Files::settle(const std::string& file) {
+  using Loaded = std::optional<FileRecord>;
+  ++unsettled_;
+  store_.load(file, in_turn<Loaded>([this, file](const Result<Loaded>& record) {
+                if (!record.ok()) return finish_loading(record.error());
+                if (*record) (*record)->complete ? add_file(file, **record) : store_.erase(file);
+                if (--unsettled_ == 0) finish_loading({});
+              }));
+}
+
+void Files::add_file(const std::string& file, FileRecord record) {
+  file_bytes_ += record.size;
+  files_.emplace(file, std::move(record));
+}
+
+void Files::finish_loading(const Result<void>& loaded) {
+  is_loaded_ = loaded.ok();
+  if (!is_loaded_) scope_.cancel();
+  std::vector<Call> waiting;
+  waiting.reserve(open_.size());
+  for (const auto& [call, open] : open_) waiting.push_back(call);
+  for (const Call call : waiting) is_loaded_ ? dispatch(call) : reject(call, loaded.error());
+}
+
+// ---- uploads ----
+
+void Files::begin(Call call) {
+  const bus::Message& message = open_.at(call).message;
+  const bus::File& request = request_of(call);
+  const Result<std::string> type = media_type(request.type);
+  if (!type.ok()) return reject(call, type.error());
+  if (const Result<void> fits = check_space(request.size, nullptr); !fits.ok())
+    return reject(call, fits.error());
+  if (uploads_.size() >= kUploadsPerObject)
+    return reject(call, {Code::kTooFast, room_.url() + " has " + std::to_string(kUploadsPerObject) +
+                                             " uploads in progress: try again later"});
+  std::string file = draw_incarnation(room_.ports.random);
+  file += draw_incarnation(room_.ports.random);
+  uploads_.emplace(file,
+                   Upload{.session = message.from,
+                          .record = {.url = room_.url(), .type = *type, .by = message.identity},
+                          .announced_bytes = request.size,
+                          .calls = {call}});
+  // The deletion of the object looks for files only if the head says so.
+  if (!std::exchange(room_.state.head.has_files, true)) room_.log_head(message.identity);
+  room_.when_durable(scope_.bind([this, file] {
+    if (uploads_.contains(file)) store_next(file);
+  }));
+}
+
+void Files::enqueue(Call call) {
+  const std::string file = request_of(call).file;
+  const auto found = uploads_.find(file);
+  if (found == uploads_.end() || found->second.session != open_.at(call).message.from)
+    return reject(call, interrupted_upload(room_.url(), "the hub does not know it"));
+  found->second.calls.push_back(call);
+  if (found->second.calls.size() == 1) store_next(file);
+}
+
+void Files::store_next(const std::string& file) {
+  Upload& upload = uploads_.at(file);
+  upload.timeout.reset();
+  FileRecord& record = upload.record;
+  const bus::File& request = request_of(upload.calls.front());
+  const auto done =
+      in_turn<void>([this, file](const Result<void>& result) { stored(file, result); });
+  if (request.op == file_op::kBegin) return store_.store(file, record, done);
+  if (const Result<void> valid = check_write(upload, request); !valid.ok())
+    return end_upload(file, valid.error());
+  if (request.op == file_op::kWrite) {
+    store_.store_part(file, record.parts(), *request.bytes, done);
+    record.size += request.bytes->size();
+    return;
+  }
+  record.complete = true;
+  record.created_ms = room_.ports.clock.wall_ms();
+  store_.store(file, record, done);
+}
+
+Result<void> Files::check_write(const Upload& upload, const bus::File& request) const {
+  const std::uint64_t size = upload.record.size;
+  if (request.op == file_op::kFinish) {
+    if (request.size == size) return {};
+    return Error(Code::kMalformed, "the upload has " + std::to_string(size) + " bytes, not " +
+                                       std::to_string(request.size));
+  }
+  const std::size_t bytes = bytes_in(request);
+  if (request.offset != size || size % bus::kFilePartBytes != 0 || bytes == 0 ||
+      bytes > bus::kFilePartBytes)
+    return Error(Code::kMalformed, "invalid part at offset " + std::to_string(request.offset) +
+                                       ": send the parts in order, each but the last with " +
+                                       std::to_string(bus::kFilePartBytes) + " bytes");
+  return check_space(size + bytes, &upload);
+}
+
+Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const {
+  const FileLimits& limits = room_.ports.files;
+  if (bytes > limits.file_bytes)
+    return Error(Code::kTooLarge, "file_too_large",
+                 "the file exceeds the limit of " + std::to_string(limits.file_bytes) +
+                     " bytes (limits.file_bytes)");
+  std::uint64_t total = file_bytes_ + bytes;
+  for (const auto& [file, upload] : uploads_)
+    if (&upload != except) total += std::max(upload.announced_bytes, upload.record.size);
+  if (total > limits.object_bytes)
+    return Error(Code::kTooLarge, "files_full",
+                 "the files of " + room_.url() + " would exceed the limit of " +
+                     std::to_string(limits.object_bytes) +
+                     " bytes (limits.object_file_bytes): delete unused ones");
+  if (except == nullptr && files_.size() + uploads_.size() >= kFilesPerObject)
+    return Error(Code::kTooLarge, "files_full",
+                 room_.url() + " has " + std::to_string(kFilesPerObject) +
+                     " files, which is the limit: delete unused ones");
+  return {};
+}
+
+void Files::stored(const std::string& file, const Result<void>& result) {
+  const auto found = uploads_.find(file);
+  if (found == uploads_.end()) return;
+  if (!result.ok()) return end_upload(file, result.error());
+  Upload& upload = found->second;
+  const Call call = upload.calls.front();
+  upload.calls.pop_front();
+  if (request_of(call).op == file_op::kWrite)
+    reply(call, bus::Done{.request = request_of(call).request});
+  else
+    reply_value(call, file_reference(file, upload.record));
+  if (upload.record.complete) {
+    for (const Call late : upload.calls)
+      reject(late, interrupted_upload(room_.url(), "it was finished"));
+    add_file(file, std::move(upload.record));
+    uploads_.erase(found);
+  } else if (!upload.calls.empty()) {
+    store_next(file);
+  } else {
+    upload.timeout = room_.jobs.after(kUploadPause, [this, file] {
+      if (uploads_.contains(file))
+        end_upload(file, interrupted_upload(room_.url(), "it timed out"));
+    });
+  }
+}
+
+void Files::abort_uploads(Call call) {
+  const std::string& named = request_of(call).file;
+  std::vector<std::string> aborted;
+  for (const auto& [file, upload] : uploads_)
+    if (upload.session == open_.at(call).message.from && (named.empty() || named == file))
+      aborted.push_back(file);
+  for (const std::string& file : aborted)
+    end_upload(file, interrupted_upload(room_.url(), "it was aborted"));
+  reply(call, bus::Done{.request = request_of(call).request});
+}
+
+void Files::end_upload(const std::string& file, const Error& why) {
+  store_.erase(file);
+  const auto ended = uploads_.extract(file);
+  for (const Call call : ended.mapped().calls) reject(call, why);
+}
+
+// ---- stored files ----
+
+void Files::read(Call call, const FileRecord& record) {
+  const bus::File& request = request_of(call);
+  if (request.offset >= record.size || request.offset % bus::kFilePartBytes != 0)
+    return reject(
+        call, {Code::kMalformed,
+               "invalid offset " + std::to_string(request.offset) + ": expected a multiple of " +
+                   std::to_string(bus::kFilePartBytes) + " below " + std::to_string(record.size)});
+  const std::uint64_t expected =
+      std::min<std::uint64_t>(record.size - request.offset, bus::kFilePartBytes);
+  const auto answer = [this, call, expected](const Result<SharedBytes>& part) {
+    if (!files_.contains(request_of(call).file)) return reject(call, no_such_file(room_.url()));
+    if (!part.ok()) return reject(call, part.error());
+    if ((*part)->size() != expected)
+      return reject(call, {Code::kInternal, "storage",
+                           "a file of " + room_.url() +
+                               " is damaged: a part is missing; run `syncline check`"});
+    reply(call, bus::FilePart{.request = request_of(call).request, .bytes = *part});
+  };
+  store_.load_part(request.file, request.offset / bus::kFilePartBytes,
+                   in_turn<SharedBytes>(answer));
+}
+
+void Files::remove(Call call, const FileRecord& record) {
+  const bus::Message& message = open_.at(call).message;
+  const bool is_own = !access::is_anonymous(message.identity) && message.identity == record.by;
+  if (!is_own &&
+      !room_.gate.may(access::Action::kAdminister, message.identity, message.token.get()) &&
+      room_.gate.write_verdict(message.identity, message.token.get()).verdict !=
+          access::Verdict::kAll)
+    return reject(call, {Code::kDenied, "denied",
+                         message.identity + " may delete only its own files in " + room_.url() +
+                             ": the others need the right to administer, or to write everywhere"});
+  const std::string& file = request_of(call).file;
+  store_.erase(file, in_turn<void>([this, call, file](const Result<void>& marked) {
+                 if (!marked.ok()) return reject(call, marked.error());
+                 if (const auto removed = files_.extract(file))
+                   file_bytes_ -= removed.mapped().size;
+                 reply(call, bus::Done{.request = request_of(call).request});
+               }));
+}
+
+void Files::list(Call call) {
+  const bus::Message& message = open_.at(call).message;
+  // The IDs would reveal the files at hidden paths.
+  if (room_.gate.sight(message.identity, message.token.get()))
+    return reject(call, {Code::kDenied, kPartialRead,
+                         message.identity + " may read only a part of " + room_.url() +
+                             ", so it may not list its files"});
+  Value::Array page;
+  for (auto at = files_.upper_bound(request_of(call).file);
+       at != files_.end() && page.size() < kListEntries; ++at) {
+    Value& entry = page.emplace_back(file_reference(at->first, at->second));
+    entry.set("by", at->second.by);
+    entry.set("created_ms", at->second.created_ms);
+  }
+  reply_value(call, std::move(page));
+}
+
+}  // namespace syncline::room

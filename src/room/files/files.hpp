@@ -1,0 +1,94 @@
+// Files: answers the requests for one object's files, and keeps its uploads in progress.
+//
+// An upload lives in this room's memory. If the room ends first, the upload fails and is erased.
+// See docs/internals/decisions/0103-files.md.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+
+#include "base/callback_scope.hpp"
+#include "room/files/file_store.hpp"
+#include "room/services.hpp"
+
+namespace syncline::room {
+
+/// Identity. Thread: the room's executor.
+class Files {
+ public:
+  /// `room` must outlive it.
+  explicit Files(const RoomServices& room)
+      : room_(room), store_(room.ports.storage, room.state.head.origin()) {}
+
+  /// Takes a bus::File that has passed the gate.
+  void receive(const bus::Message& message);
+  /// Rejects the open requests, and erases the uploads in progress.
+  void abort();
+  bool idle() const { return open_.empty() && uploads_.empty(); }
+
+ private:
+  /// Numbers an open request.
+  using Call = std::uint64_t;
+  struct Open {
+    bus::Message message;
+    /// Counts its bytes in the host's backlog.
+    Handle counted;
+  };
+  struct Upload {
+    bus::Address session;
+    /// `size` counts the stored bytes.
+    FileRecord record;
+    std::uint64_t announced_bytes = 0;
+    /// Its open requests. The first one is being stored.
+    std::deque<Call> calls = {};
+    Handle timeout = {};
+  };
+
+  const bus::File& request_of(Call call) const;
+  /// Wraps a callback of the store, so that it runs in a turn of the room unless abort() came
+  /// first.
+  template <typename T, typename Next>
+  FileStore::Done<T> in_turn(Next next);
+  void reply(Call call, bus::Body body);
+  void reply_value(Call call, Value value);
+  void reject(Call call, const Error& error);
+
+  void load_records();
+  /// Finds out whether the upload of an incomplete file has been finished since it was listed.
+  void settle(const std::string& file);
+  void add_file(const std::string& file, FileRecord record);
+  /// Dispatches the requests that have waited for the records.
+  void finish_loading(const Result<void>& loaded);
+  void dispatch(Call call);
+
+  void begin(Call call);
+  void enqueue(Call call);
+  void store_next(const std::string& file);
+  Result<void> check_write(const Upload& upload, const bus::File& request) const;
+  /// Whether the object may have a further file of `bytes`, beside the upload `except`.
+  Result<void> check_space(std::uint64_t bytes, const Upload* except) const;
+  void stored(const std::string& file, const Result<void>& result);
+  void abort_uploads(Call call);
+  void end_upload(const std::string& file, const Error& why);
+
+  void read(Call call, const FileRecord& record);
+  void remove(Call call, const FileRecord& record);
+  void list(Call call);
+
+  const RoomServices& room_;
+  const FileStore store_;
+  std::map<Call, Open> open_;
+  Call last_call_ = 0;
+  /// The complete files, once they are loaded.
+  FileStore::Records files_;
+  std::uint64_t file_bytes_ = 0;
+  bool is_loaded_ = false;
+  /// The incomplete files that the load has yet to settle.
+  std::size_t unsettled_ = 0;
+  std::map<std::string, Upload> uploads_;
+  CallbackScope scope_;
+};
+
+}  // namespace syncline::room
