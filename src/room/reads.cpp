@@ -8,6 +8,7 @@
 #include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
 #include "room/inspection.hpp"
+#include "room/lists/list_entry.hpp"
 #include "room/request_copy.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/precondition.hpp"
@@ -136,6 +137,7 @@ void Reads::id_map(const bus::Message& message, const bus::IdMapRequest& request
 
 void Reads::inspect(const bus::Message& message, const bus::Inspect& request,
                     const Presence& presence) {
+  if (request.op == kListEntryOp) return answer_list_entry(room_, message, request.arguments);
   const Result<Inspection> asked = Inspection::parse(request);
   if (!asked.ok()) return reply(message, asked.error());
   if (asked->topic == Inspection::Topic::kRules)

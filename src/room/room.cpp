@@ -39,6 +39,8 @@ std::size_t payload_bytes(const bus::Body& body) {
     return update->update->size();
   if (const auto* frame = std::get_if<bus::Presence>(&body); frame != nullptr && frame->awareness)
     return frame->awareness->size();
+  if (const auto* file = std::get_if<bus::File>(&body); file != nullptr && file->bytes)
+    return file->bytes->size();
   return 0;
 }
 
@@ -139,6 +141,8 @@ void Room::dispatch(const bus::Message& message) {
           reads_.id_map(message, body);
         else if constexpr (std::is_same_v<M, bus::History>)
           history_.ask(message, body);
+        else if constexpr (std::is_same_v<M, bus::File>)
+          files_.receive(message);
         else if constexpr (ChangesPeople<M>)
           finish_change(
               message,
@@ -187,6 +191,7 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
   // A new object needs no baseline.
   history_.follow_configuration();
   writes_.create(message, std::move(initial), [this](const bus::Message& request) {
+    list_notices_.entry_changed();
     answer_created(request);
     for (const Invited& invited : state_.head.invited)
       announce({invited.identity, bus::Invitation{.url = url(), .from = invited.from}});

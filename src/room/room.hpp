@@ -1,9 +1,9 @@
 // Room: the authority of one object. It authorizes, orders, logs and fans out its updates.
 //
 // A message comes from the bus, through the gate, and the room passes it to one of its parts:
-// Writes, Reads, PresenceRelay, Calls or HistoryRecorder. A change is applied in memory at once and
-// appended to the log. What depends on it leaves when the log is durable up to there (output
-// commit).
+// Writes, Reads, PresenceRelay, Calls, Files or HistoryRecorder. A change is applied in memory at
+// once and appended to the log. What depends on it leaves when the log is durable up to there
+// (output commit).
 //
 // The room itself keeps what joins the parts: subscriptions, rights, turns, and the object's life.
 // A new feature gets a part of its own.
@@ -15,7 +15,9 @@
 #include <string>
 #include <vector>
 
+#include "room/files/files.hpp"
 #include "room/history/recorder.hpp"
+#include "room/lists/list_notices.hpp"
 #include "room/members/calls.hpp"
 #include "room/members/people.hpp"
 #include "room/members/presence_relay.hpp"
@@ -49,6 +51,8 @@ class RoomEvents {
                                const Namer& by) = 0;
   /// It has other rights, and so have its subdocuments.
   virtual void on_rights(const Room& room) = 0;
+  /// The live lists that want to hear of changes. They outlive the room.
+  virtual ListTopics& list_topics() = 0;
 };
 
 /// Identity; owned by shared_ptr, since storage and timers call back. Thread: the executor.
@@ -212,6 +216,8 @@ class Room final : public std::enable_shared_from_this<Room>,
   Calls calls_{services_};
   Writes writes_;
   HistoryRecorder history_{services_, writes_};
+  Files files_{services_};
+  ListNotices list_notices_{services_, events_.list_topics()};
 
   /// Head::is_public() when the rights last changed.
   bool public_;

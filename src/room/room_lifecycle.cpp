@@ -28,6 +28,7 @@ void Room::finish_turn() {
   // A recipient may answer at once. The answer joins this turn, and its outputs come behind.
   for (bool more = true; more;) {
     jobs_.run_deferred();
+    if (!jobs_.running() && life_ != Life::kFailed) list_notices_.publish();
     flush();
     if (life_ == Life::kOpen && jobs_.free() && writes_.is_compaction_due()) {
       start_compaction(state_.head.owner, nullptr);
@@ -91,6 +92,7 @@ void Room::remove(const bus::Message& message, const bus::Delete& request) {
   state_.head.bury(state_.doc->state_vector(), state_.compactions.retired_runs());
   if (state_.stored) log_.record_event(EventKind::kDeleted, message.identity);
   services_.log_head(message.identity);
+  list_notices_.entry_changed();
   services_.send(message.from, bus::Done{.request = request.request});
   log_.outputs().push(ActionOutput{[this] {
     end_members(bus::Deleted{.url = url()});
@@ -123,12 +125,12 @@ void Room::end_replica(ReplicaEnd reason) {
 
 bool Room::idle() const {
   return subscribers_.empty() && log_.outputs().settled() && !log_.folding() && jobs_.free() &&
-         life_ == Life::kOpen && history_.idle();
+         life_ == Life::kOpen && history_.idle() && files_.idle();
 }
 
 bool Room::between_requests() const {
   return life_ == Life::kOpen && jobs_.free() && !log_.folding() && calls_.idle() &&
-         history_.idle();
+         history_.idle() && files_.idle();
 }
 
 void Room::close(const char* reason, std::function<void()> done) {
@@ -197,6 +199,7 @@ void Room::end_members(const bus::Body& farewell) {
   for (auto& [session, member] : subscribers_) writes_.drop_pending(member);
   calls_.abort();
   history_.abort();
+  files_.abort();
   subscribers_.remove_all(farewell);
 }
 

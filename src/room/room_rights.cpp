@@ -65,6 +65,7 @@ void Room::renew_token(const bus::Message& message) {
 
 void Room::rights_changed(const bus::Message& message) {
   heritage_.reset();
+  list_notices_.entry_changed();
   renew_rights();
   events_.on_rights(*this);
   if (std::exchange(public_, state_.head.is_public()) && !public_)
@@ -189,6 +190,7 @@ void Room::inherit(const Origin& parent, std::shared_ptr<const Heritage> rights)
 
 void Room::take_rights(std::shared_ptr<const Heritage> rights) {
   heritage_.reset();
+  list_notices_.entry_changed();
   state_.head.inherit(std::move(rights));
   ++state_.head.epoch;
   services_.log_head(state_.head.owner);

@@ -8,7 +8,7 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/tuning.hpp"
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 
 namespace syncline::room {
 
@@ -68,20 +68,20 @@ void add_entry(const Head& head, const std::string& identity, const access::Toke
                                               {"created_ms", head.created_ms}})});
 }
 
+Result<std::string> list_glob(const std::string& text) {
+  Result<std::string> glob = bus::url_glob(text);
+  if (!glob.ok() || glob->size() <= kGlobBytes) return glob;
+  return Error(Code::kTooLarge, "the glob has " + std::to_string(glob->size()) +
+                                    " bytes; the limit is " + std::to_string(kGlobBytes));
+}
+
 void Directory::list(const bus::Message& message, const bus::List& request) {
-  const Result<std::string> glob = bus::url_glob(request.glob);
+  const Result<std::string> glob = list_glob(request.glob);
   if (!glob.ok()) return ports_.bus.refuse(message, glob.error());
-  if (glob->size() > kGlobBytes)
-    return ports_.bus.refuse(
-        message, Error(Code::kTooLarge, "the glob has " + std::to_string(glob->size()) +
-                                            " bytes; the limit is " + std::to_string(kGlobBytes)));
   const std::uint64_t limit =
       std::min(request.limit == 0 ? kListEntries : request.limit, kListEntries);
   const std::uint64_t id = ++last_listing_;
-  std::vector<bus::Address> tables;
-  if (const bus::Gateway* const gateway = ports_.bus.gateway()) tables = gateway->remote_tables();
-  for (std::size_t shard = 0; shard < ports_.bus.shards(); ++shard)
-    tables.push_back(table_address(shard));
+  const std::vector<bus::Address> tables = all_tables(ports_.bus);
   listings_.emplace(id, Listing{.request = message,
                                 .glob = *glob,
                                 .after = request.after,
@@ -112,11 +112,13 @@ void Directory::read_page(std::uint64_t id) {
       [this, &listing, id, page](const Result<std::vector<storage::ListEntry>>& entries) {
         if (!entries.ok()) return fail_list(id, entries.error());
         for (const storage::ListEntry& entry : *entries) {
-          if (storage::is_history_key(entry.object)) return finish_list(id);
+          if (storage::is_attachment_key(entry.object)) return finish_list(id);
           listing.after = entry.object;
-          if (const Result<Head> head = Head::decode(entry.head); head.ok())
+          if (const Result<Head> head = Head::decode(entry.head); head.ok()) {
             add_entry(*head, listing.request.identity, listing.request.token.get(), ports_,
                       listing.stored);
+            listing.depends_on_time |= !head->deleted_ms && head->rules.depends_on_time();
+          }
           if (listing.stored.size() == listing.limit) return finish_list(id);
         }
         entries->size() == page ? read_page(id) : finish_list(id);
@@ -130,8 +132,10 @@ void Directory::finish_list(std::uint64_t id) {
   std::ranges::move(listing.in_memory, std::back_inserter(entries));
   std::ranges::sort(entries, {}, &bus::Entry::url);
   if (entries.size() > listing.limit) entries.resize(listing.limit);
+  listing.depends_on_time |= ports_.policy != nullptr && ports_.policy->rules().depends_on_time();
   send(listing.request.from, bus::Entries{.request = bus::request_of(listing.request.body),
-                                          .entries = std::move(entries)});
+                                          .entries = std::move(entries),
+                                          .depends_on_time = listing.depends_on_time});
 }
 
 void Directory::fail_list(std::uint64_t id, const Error& error) {
@@ -182,10 +186,10 @@ void Directory::index_invitations(const std::string& after) {
       scope_.bind([this](const Result<std::vector<storage::ListEntry>>& page) {
         if (page.ok()) {
           for (const storage::ListEntry& entry : *page) {
-            if (storage::is_history_key(entry.object)) break;
+            if (storage::is_attachment_key(entry.object)) break;
             if (const Result<Head> head = Head::decode(entry.head); head.ok()) index_head(*head);
           }
-          if (page->size() == kListEntries && !storage::is_history_key(page->back().object))
+          if (page->size() == kListEntries && !storage::is_attachment_key(page->back().object))
             return index_invitations(page->back().object);
         } else {
           log::warning("room", "invitations cannot be read: " + page.error().message());

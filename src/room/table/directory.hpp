@@ -19,6 +19,9 @@ namespace syncline::room {
 void add_entry(const Head& head, const std::string& identity, const access::Token* token,
                const Ports& ports, std::vector<bus::Entry>& entries);
 
+/// The canonical form of the glob of a list. Errors: kMalformed, kTooLarge.
+Result<std::string> list_glob(const std::string& text);
+
 /// The receiver at bus::kRooms; one per hub. Identity. Thread: the executor of its ports.
 class Directory final : private bus::Gate {
  public:
@@ -40,6 +43,7 @@ class Directory final : private bus::Gate {
     std::size_t tables_left = 0;
     std::vector<bus::Entry> in_memory = {};
     std::vector<bus::Entry> stored = {};
+    bool depends_on_time = false;
   };
   enum class Index { kNone, kBuilding, kReady };
 

@@ -43,6 +43,25 @@ struct VolatileListed {
   Result<std::vector<bus::Entry>> entries;
 };
 
+// ---- live lists ----
+
+/// Asks a table for TopicChanged, until UnwatchTopic.
+struct WatchTopic {
+  std::uint64_t topic = 0;
+  std::string glob;
+  std::vector<std::string> only;
+};
+struct UnwatchTopic {
+  std::uint64_t topic = 0;
+};
+/// The entry of the object at `url` may have changed. Without a URL, that of any object may have.
+struct TopicChanged {
+  std::uint64_t topic = 0;
+  std::string url;
+  /// Its rights may change again with the time of day alone.
+  bool depends_on_time = false;
+};
+
 // ---- subdocuments ----
 
 /// The addition of subdocuments to an object.
@@ -75,7 +94,8 @@ namespace syncline::bus {
 
 struct Internal::Content {
   std::variant<room::NoticeAdded, room::NoticeRemoved, room::ListVolatile, room::VolatileListed,
-               room::SubdocumentsNamed, room::WatchRights, room::UnwatchRights, room::ParentRights>
+               room::SubdocumentsNamed, room::WatchRights, room::UnwatchRights, room::ParentRights,
+               room::WatchTopic, room::UnwatchTopic, room::TopicChanged>
       message;
 };
 
@@ -85,13 +105,26 @@ namespace syncline::room {
 
 inline bus::Address table_address(std::size_t shard) { return "table:" + std::to_string(shard); }
 
-/// Sends `message` in the name of the table of `bus`.
+/// The tables of this hub and of all others.
+inline std::vector<bus::Address> all_tables(const bus::Bus& bus) {
+  std::vector<bus::Address> tables;
+  if (const bus::Gateway* const gateway = bus.gateway()) tables = gateway->remote_tables();
+  for (std::size_t shard = 0; shard < bus.shards(); ++shard) tables.push_back(table_address(shard));
+  return tables;
+}
+
+/// Wraps `message` as one from the table of `bus`.
+template <typename M>
+bus::Message internal_message(const bus::Bus& bus, bus::Address to, M message) {
+  return {.from = table_address(bus.shard()),
+          .to = std::move(to),
+          .body = bus::Internal{std::make_shared<const bus::Internal::Content>(
+              bus::Internal::Content{std::move(message)})}};
+}
+
 template <typename M>
 void send_internal(bus::Bus& bus, bus::Address to, M message) {
-  bus.send({.from = table_address(bus.shard()),
-            .to = std::move(to),
-            .body = bus::Internal{std::make_shared<const bus::Internal::Content>(
-                bus::Internal::Content{std::move(message)})}});
+  bus.send(internal_message(bus, std::move(to), std::move(message)));
 }
 
 /// Returns the content of `message` if it is an M, else null.

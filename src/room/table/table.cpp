@@ -9,7 +9,6 @@
 #include "bus/address.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
-#include "room/history/archive.hpp"
 #include "room/table/directory.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
@@ -58,6 +57,7 @@ void RoomTable::renew_rights() {
   std::vector<std::shared_ptr<Room>> rooms;
   for (const auto& [url, loaded] : rooms_) rooms.push_back(loaded.room);
   for (const std::shared_ptr<Room>& room : rooms) room->policy_changed();
+  list_topics_.notify_all();
 }
 
 void RoomTable::abandon(const std::string& url, const Error& error) {
@@ -103,17 +103,39 @@ void RoomTable::receive(const bus::Message& message) {
                                                                    : list_volatile(*list)});
   } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
     for (const std::string& url : named->urls) give_rights(url, named->naming);
+  } else if (const auto* watch = internal_in<WatchTopic>(message)) {
+    watch_topic(message.from, *watch);
+  } else if (const auto* unwatch = internal_in<UnwatchTopic>(message)) {
+    list_topics_.remove(message.from, unwatch->topic);
   } else {
     families_.receive(message);
   }
 }
 
+void RoomTable::watch_topic(const bus::Address& watcher, const WatchTopic& request) {
+  const ListTopics::Topic topic = list_topics_.add(watcher, request);
+  // The directory finds such rules only in stored heads.
+  for (const Head* const head : volatile_heads(request.glob))
+    if (head->rules.depends_on_time())
+      ports_.bus.send(list_topics_.notice(*topic, head->url, true));
+}
+
+std::vector<const Head*> RoomTable::volatile_heads(const std::string& glob) const {
+  const std::string prefix(glob_prefix(glob));
+  std::vector<const Head*> heads;
+  for (auto at = rooms_.lower_bound(prefix); at != rooms_.end() && at->first.starts_with(prefix);
+       ++at)
+    if (const Head& head = at->second.room->head(); !head.durable && glob_match(glob, head.url))
+      heads.push_back(&head);
+  return heads;
+}
+
 Result<std::vector<bus::Entry>> RoomTable::list_volatile(const ListVolatile& request) const {
   if (closing_) return Error(Code::kUnavailable, "shutdown", "the hub is shutting down");
   std::vector<bus::Entry> entries;
-  for (const auto& [url, loaded] : rooms_)
-    if (!loaded.room->head().durable && url > request.after && glob_match(request.glob, url))
-      add_entry(loaded.room->head(), request.identity, request.token.get(), ports_, entries);
+  for (const Head* const head : volatile_heads(request.glob))
+    if (head->url > request.after)
+      add_entry(*head, request.identity, request.token.get(), ports_, entries);
   return entries;
 }
 
@@ -261,7 +283,7 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
                                const Head* tombstone) {
   const bool gone = tombstone != nullptr;
   // A crash may have interrupted the deletion.
-  if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
+  if (gone) erase_attachments(ports_.storage, *tombstone);
   Waiting& waiting = loading.waiting;
   const auto validate = [&](const bus::Message& message) {
     return &message == loading.validated ? std::move(*loading.creation)
@@ -370,6 +392,8 @@ void RoomTable::on_failed(Room& room, const Error& error) {
                            error.message());
   }
   detach(room.url());
+  // The write may have been stored all the same.
+  list_topics_.notify(room.url());
 }
 
 void RoomTable::on_replaced(Room& room) { detach(room.url()); }

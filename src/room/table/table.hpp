@@ -33,6 +33,7 @@ class RoomTable final : private RoomEvents {
   void close(std::function<void()> done);
 
   const Ports& ports() const { return ports_; }
+  ListTopics& list_topics() override { return list_topics_; }
   /// The hub's policy, or null.
   const access::Policy* policy() const { return ports_.policy; }
   /// The hub's policy has changed: everybody has the rights that they have now.
@@ -159,6 +160,9 @@ class RoomTable final : private RoomEvents {
   void receive(const bus::Message& message);
   /// Tells the directory that the notices of a deleted object are over.
   void withdraw_notices(const Head& head);
+  void watch_topic(const bus::Address& watcher, const WatchTopic& request);
+  /// The heads of the objects that match `glob` and are not durable.
+  std::vector<const Head*> volatile_heads(const std::string& glob) const;
   Result<std::vector<bus::Entry>> list_volatile(const ListVolatile& request) const;
 
   void refuse(const bus::Message& message, const Error& error) {
@@ -167,6 +171,7 @@ class RoomTable final : private RoomEvents {
 
   const Ports ports_;
   TableGate gate_;
+  ListTopics list_topics_{ports_.bus};
   std::map<std::string, Loaded> rooms_;
   std::map<std::string, Loading> loading_;
   Families families_;

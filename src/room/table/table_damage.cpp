@@ -5,7 +5,6 @@
 #include "access/decide.hpp"
 #include "base/log.hpp"
 #include "room/creation.hpp"
-#include "room/history/archive.hpp"
 #include "room/table/table.hpp"
 
 namespace syncline::room {
@@ -112,7 +111,8 @@ void RoomTable::discard(const Head& tombstone, std::optional<bus::Message> reque
           return fail_load(url, stored.error());
         }
         withdraw_notices(tombstone);
-        HistoryArchive::erase(ports_.storage, tombstone);
+        erase_attachments(ports_.storage, tombstone);
+        list_topics_.notify(url);
         if (request)
           ports_.bus.send({.from = url,
                            .to = request->from,

@@ -58,6 +58,7 @@ void RoomTable::store_subdocument(const std::string& url, const Naming& named) {
   ports_.storage.append(
       {std::move(record)}, scope_.bind([this, url](const Result<storage::Ticket>& stored) {
         if (!stored.ok()) return fail_load(url, stored.error());
+        list_topics_.notify(url);
         loading_.at(url).waiting.empty() ? void(loading_.erase(url)) : start_load(url);
       }));
 }

@@ -1,0 +1,64 @@
+#include "room/lists/list_entry.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "room/request_copy.hpp"
+#include "room/table/directory.hpp"
+#include "room/write/edits.hpp"
+
+namespace syncline::room {
+namespace {
+
+Result<Value> selected_value(const ObjectState& state, const access::Sight& sight) {
+  Result<Value> value = read_value(*visible_copy(state, sight), {}, kQuickReadBytes);
+  encoding::Writer encoded;
+  if (value.ok()) encoded.any(*value);
+  if (value.ok() ? encoded.bytes().size() <= kListValueBytes
+                 : value.error().code() != Code::kTooLarge)
+    return value;
+  return Error(Code::kTooLarge, "the selected paths of " + state.head.url + " exceed " +
+                                    std::to_string(kListValueBytes) +
+                                    " bytes: select less, or subscribe");
+}
+
+}  // namespace
+
+void set_entry_error(Value& about, const Error& error) {
+  about.set("value", Value::object());
+  about.set("error", Value::object({{"code", static_cast<int>(error.code())},
+                                    {"reason", error.reason()},
+                                    {"message", error.message()}}));
+}
+
+void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only) {
+  Result<access::Selection> selection =
+      access::parse_selection(only.is_null() ? Value::array() : only);
+  if (!selection.ok()) return room.refuse(message, selection.error());
+  // A list judges a subdocument by its stored head, which lacks the rights of its parent.
+  const Head& head = room.state.head;
+  std::vector<bus::Entry> listed;
+  add_entry(head.parent ? Head::decode(head.encode()).value() : head, message.identity,
+            message.token.get(), room.ports, listed);
+  if (listed.empty()) return room.refuse(message, missing(room.url()));
+  const bool selects = !(*selection)->empty();
+  room.jobs.run(
+      selects && room.jobs.is_large(), message,
+      [&state = room.state, selects,
+       sight = room.gate.sight(message.identity, message.token.get(), *std::move(selection))](
+          const bus::Message&) {
+        return selects ? selected_value(state, sight ? *sight : access::Sight::everything())
+                       : Value::object();
+      },
+      [&room, about = std::move(listed.front().about)](const bus::Message& request,
+                                                       Result<Value> value) mutable {
+        if (value.ok())
+          about.set("value", *std::move(value));
+        else
+          set_entry_error(about, value.error());
+        room.send(request.from, bus::ValueReply{.request = bus::request_of(request.body),
+                                                .value = std::move(about)});
+      });
+}
+
+}  // namespace syncline::room

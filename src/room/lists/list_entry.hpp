@@ -1,0 +1,18 @@
+// What a room answers when a live list asks for its entry.
+#pragma once
+
+#include "room/services.hpp"
+
+namespace syncline::room {
+
+/// The `op` of the bus::Inspect request. Its arguments are the list's `only`.
+inline constexpr const char* kListEntryOp = "entry";
+
+/// Answers with what a list has about the object, and the member `value`. The gate has checked
+/// `read`. REQUIRES: as JobQueue::run().
+void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only);
+
+/// Gives `about` an empty `value`, and the member `error`.
+void set_entry_error(Value& about, const Error& error);
+
+}  // namespace syncline::room
