@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "bus/address.hpp"
+#include "bus/files.hpp"
 #include "room/table/internal.hpp"
 #include "storage/storage.hpp"
 
@@ -21,6 +22,9 @@ bool subscribes(const bus::Body& body) {
 
 bool is_repeatable(const bus::Body& body) {
   if (const auto* const history = std::get_if<bus::History>(&body)) return history->op != "revert";
+  if (const auto* const file = std::get_if<bus::File>(&body))
+    return file->op == bus::file_op::kDescribe || file->op == bus::file_op::kRead ||
+           file->op == bus::file_op::kList;
   return holds_any<bus::Subscribe, bus::Unsubscribe, bus::Read, bus::Describe, bus::IdMapRequest,
                    bus::Inspect>(body);
 }

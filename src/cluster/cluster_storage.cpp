@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 
 namespace syncline::cluster {
 
@@ -18,7 +18,7 @@ ClusterStorage::ClusterStorage(Streams& streams, Hooks hooks)
 ObjectLog& ClusterStorage::log_of(const std::string& url) {
   Known& known = objects_.try_emplace(url, context_, url).first->second;
   known.used = true;
-  if (storage::is_history_key(url)) history_keys_.insert(url);
+  if (storage::is_attachment_key(url)) attachment_keys_.insert(url);
   return known.log;
 }
 
@@ -46,7 +46,7 @@ std::vector<std::string> ClusterStorage::known_objects() const {
   return urls;
 }
 
-void ClusterStorage::hand_over(const std::string& url, const std::string& history_prefix,
+void ClusterStorage::hand_over(const std::string& url, const std::vector<std::string>& prefixes,
                                Endpoint successor, Done<void> done) {
   const auto left = std::make_shared<std::size_t>(1);
   const Done<void> proceed = [this, url, left, successor = std::move(successor),
@@ -57,10 +57,12 @@ void ClusterStorage::hand_over(const std::string& url, const std::string& histor
       done(handed);
     });
   };
-  for (auto key = history_keys_.lower_bound(history_prefix);
-       key != history_keys_.end() && key->starts_with(history_prefix); ++key) {
-    ++*left;
-    log_of(*key).hand_over(std::nullopt, proceed);
+  for (const std::string& prefix : prefixes) {
+    for (auto key = attachment_keys_.lower_bound(prefix);
+         key != attachment_keys_.end() && key->starts_with(prefix); ++key) {
+      ++*left;
+      log_of(*key).hand_over(std::nullopt, proceed);
+    }
   }
   proceed({});
 }
@@ -80,14 +82,14 @@ void ClusterStorage::sweep(const std::function<bool(const std::string&)>& in_use
       continue;
     }
     if (blank_claims == BlankClaims::kRemove) known.log.remove_if_blank();
-    history_keys_.erase(at->first);
+    attachment_keys_.erase(at->first);
     at = objects_.erase(at);
   }
 }
 
 std::size_t ClusterStorage::objects_owned() const {
   return static_cast<std::size_t>(std::ranges::count_if(objects_, [](const auto& one) {
-    return one.second.log.owned() && !storage::is_history_key(one.first);
+    return one.second.log.owned() && !storage::is_attachment_key(one.first);
   }));
 }
 

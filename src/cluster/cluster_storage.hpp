@@ -39,9 +39,9 @@ class ClusterStorage final : public storage::Storage {
   bool owns(const std::string& url) const;
   std::vector<std::string> known_objects() const;
   /// Makes `successor` the owner of `url`, once the pending writes of the object and of the keys
-  /// that begin with `history_prefix` have ended. After a failure either hub may own it.
-  void hand_over(const std::string& url, const std::string& history_prefix, Endpoint successor,
-                 Done<void> done);
+  /// that begin with one of `prefixes` have ended. After a failure either hub may own it.
+  void hand_over(const std::string& url, const std::vector<std::string>& prefixes,
+                 Endpoint successor, Done<void> done);
 
   /// What becomes of the claim of an object that was never written.
   enum class BlankClaims { kKeep, kRemove };
@@ -77,8 +77,8 @@ class ClusterStorage final : public storage::Storage {
   LogContext context_;
   const std::function<Result<void>()> health_;
   std::unordered_map<std::string, Known> objects_;
-  /// Those keys of `objects_` that are parts of a history.
-  std::set<std::string> history_keys_;
+  /// Those keys of `objects_` that are attachments.
+  std::set<std::string> attachment_keys_;
   /// The number of open appends of each object that has some.
   std::unordered_map<std::string, std::size_t> appending_;
   Catalog catalog_;

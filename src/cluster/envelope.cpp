@@ -60,6 +60,12 @@ void fields(Io& io, T& m) {
     io(m.urls, m.naming);
   } else if constexpr (is_any<T, room::WatchRights, room::UnwatchRights>) {
     io(m.parent);
+  } else if constexpr (is_any<T, room::WatchTopic>) {
+    io(m.topic, m.glob, m.only);
+  } else if constexpr (is_any<T, room::UnwatchTopic>) {
+    io(m.topic);
+  } else if constexpr (is_any<T, room::TopicChanged>) {
+    io(m.topic, m.url, m.depends_on_time);
   } else {
     static_assert(is_any<T, room::ParentRights>);
     io(m.parent, m.rights);

@@ -71,7 +71,7 @@ void Membership::register_id() {
 }
 
 Bytes Membership::own_record(const std::string& id) const {
-  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}});
+  return encode_hub({id, threads_, HubLoad{load_, clock_.now() < joined_at_ + kNewHubTime}, true});
 }
 
 void Membership::append(const std::string& hub, const Bytes& record,
@@ -198,7 +198,8 @@ void Membership::apply(const HubRecord& record, std::uint64_t sequence) {
   other->second = {.threads = record.threads,
                    .sequence = sequence,
                    .seen_at = clock_.now(),
-                   .load = record.load};
+                   .load = record.load,
+                   .lacks_live_lists = sequence > 0 && !record.has_live_lists};
   if (!added) return;
   log::info("cluster", "hub " + record.hub + " is a member");
   publish();
@@ -211,6 +212,7 @@ void Membership::publish() {
   for (const auto& [hub, other] : others_) {
     view->hubs.emplace(hub, other.threads);
     if (other.load) view->loads.emplace(hub, *other.load);
+    view->lacks_live_lists |= other.lacks_live_lists;
   }
   for (const auto& [hub, since] : gone_) view->gone.insert(hub);
   view->failure = failure_;

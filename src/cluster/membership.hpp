@@ -35,6 +35,8 @@ struct View {
   std::set<std::string> gone;
   /// Why this hub is not a member; nullopt while joining may still succeed at once.
   std::optional<Error> failure;
+  /// The stored record of one of `hubs` shows that it lacks live lists.
+  bool lacks_live_lists = false;
 
   /// Whether all hubs cope with an object that leaves a live owner. Release 0.2 does not.
   bool all_can_move() const { return !self.empty() && loads.size() == hubs.size(); }
@@ -69,6 +71,7 @@ class Membership {
     Duration seen_at{0};
     bool evicting = false;
     std::optional<HubLoad> load = {};
+    bool lacks_live_lists = false;
   };
 
   void join();

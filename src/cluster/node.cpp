@@ -109,10 +109,14 @@ void Node::balance() {
 
 void Node::publish(const std::shared_ptr<const View>& view) {
   const std::shared_ptr<const View> before = std::exchange(published_, view);
+  const bool hubs_changed = view->self != before->self || view->hubs != before->hubs ||
+                            view->lacks_live_lists != before->lacks_live_lists;
   for (std::size_t shard = 0; shard < host_->bus().shards(); ++shard) {
-    post(shard, [view](Node& node) {
+    post(shard, [view, hubs_changed](Node& node) {
       node.view_ = view;
       node.router_->set_view(view);
+      if (room::LiveLists* const lists = node.host_->live_lists(); lists != nullptr && hubs_changed)
+        lists->cluster_changed(view->lacks_live_lists);
     });
   }
   if (view->self.empty()) return;
@@ -124,6 +128,7 @@ void Node::publish(const std::shared_ptr<const View>& view) {
     refresh_timer_ = executor_.after(2 * kRenewEvery, [this] {
       host_->directory()->refresh();
       host_->webhooks().recover();
+      host_->file_sweep()->start();
     });
 }
 

@@ -4,8 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
-#include "storage/history_keys.hpp"
 
 namespace syncline::cluster {
 namespace {
@@ -162,8 +162,8 @@ void ObjectLog::acquire(bool create, Done<std::optional<Endpoint>> done) {
 
 void ObjectLog::take_over(const Endpoint& owner, LogRange range,
                           const Done<std::optional<Endpoint>>& done) {
-  // A history belongs to the owner of its object, and only that hub asks for it.
-  if (storage::is_history_key(url_))
+  // An attachment belongs to the owner of its object, and only that hub asks for it.
+  if (storage::is_attachment_key(url_))
     return !context_.holds_lease || context_.holds_lease() ? claim(range, done)
                                                            : done(std::optional(owner));
   context_.is_alive(owner.hub, scope_.bind([this, range, owner, done](const Result<bool>& alive) {

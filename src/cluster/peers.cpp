@@ -19,6 +19,7 @@ constexpr std::uint8_t kAnnouncement = 1;
 /// The sender of an internal message does not know the threads of the receiver.
 bus::Address recipient_of_internal(const bus::Message& message, std::size_t shard) {
   if (room::internal_in<room::ParentRights>(message) != nullptr) return message.to;
+  if (room::internal_in<room::TopicChanged>(message) != nullptr) return bus::Address(bus::kLists);
   const bool to_directory = room::internal_in<room::NoticeAdded>(message) != nullptr ||
                             room::internal_in<room::NoticeRemoved>(message) != nullptr ||
                             room::internal_in<room::VolatileListed>(message) != nullptr;

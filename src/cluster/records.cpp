@@ -156,6 +156,7 @@ Bytes encode_hub(const HubRecord& record) {
   if (record.load) {
     writer.var_uint(record.load->objects);
     writer.u8(record.load->is_new ? 1 : 0);
+    if (record.has_live_lists) writer.u8(1);
   }
   return writer.take();
 }
@@ -168,6 +169,7 @@ Result<HubRecord> decode_hub(ByteView bytes) {
   record.threads = reader.var_uint();
   if (!reader.at_end())
     record.load = HubLoad{static_cast<std::size_t>(reader.var_uint()), reader.u8() != 0};
+  if (!reader.at_end()) record.has_live_lists = reader.u8() != 0;
   return unless_failed(reader, std::move(record));
 }
 

@@ -112,6 +112,8 @@ struct HubRecord {
   std::size_t threads = 0;
   /// Missing in announcements, and in the records of release 0.2.
   std::optional<HubLoad> load = {};
+  /// Whether the hub answers WatchTopic. Only a record with a `load` can say so.
+  bool has_live_lists = false;
 };
 
 Bytes encode_hub(const HubRecord& record);

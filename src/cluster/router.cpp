@@ -7,6 +7,7 @@
 #include "bus/address.hpp"
 #include "cluster/envelope.hpp"
 #include "cluster/tuning.hpp"
+#include "room/files/file_store.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
 #include "room/table/internal.hpp"
@@ -232,10 +233,12 @@ void Router::move_objects(const std::string& hub, std::size_t count) {
     const room::Room* const room = table_.find(url);
     if (room == nullptr) continue;
     const Endpoint successor{hub, bus::shard_of_object(url, target->second)};
-    const std::string history = room::history_prefix(room->head().origin().incarnation);
+    const std::string incarnation = room->head().origin().incarnation;
+    std::vector<std::string> attachments = room::file_prefixes(incarnation);
+    attachments.push_back(room::history_prefix(incarnation));
     waiting_[url].locating = true;
-    table_.give_away(url, scope_.bind([this, url, history, successor] {
-      storage_.hand_over(url, history, successor,
+    table_.give_away(url, scope_.bind([this, url, attachments, successor] {
+      storage_.hand_over(url, attachments, successor,
                          scope_.bind([this, url](const Result<void>&) { locate(url, false); }));
     }));
   }
@@ -247,6 +250,10 @@ void Router::set_view(std::shared_ptr<const View> view) {
   if (!same_self || before->gone != view_->gone)
     std::erase_if(routes_, [&](const auto& route) {
       return !same_self || view_->gone.contains(route.second.owner.hub);
+    });
+  if (before->gone != view_->gone)
+    table_.list_topics().remove_watchers([this](const bus::Address& watcher) {
+      return bus::is_remote(watcher) && view_->gone.contains(split_remote(watcher).first.hub);
     });
   std::vector<bus::Message> clean_up = peers_.set_view(view_);
   if (!same_self && !before->self.empty()) give_up_objects();

@@ -52,6 +52,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
               .history = options.history,
               .object_bytes = options.object_bytes,
               .conversion_bytes = options.conversion_bytes,
+              .files = options.files,
               .backlog = backlog_,
               .workers = options.workers,
               .replicator = options.replicator,
@@ -75,6 +76,8 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   if (options.shard != 0) return;
   if (options.quotas != nullptr) sweep_quotas();
   directory_.emplace(rooms_.ports());
+  live_lists_.emplace(rooms_.ports());
+  file_sweep_.emplace(rooms_.ports());
   ports_.uploads.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
                                             transport::tuning::kMessageBytesMax);
 }

@@ -21,6 +21,8 @@
 #include "host/shard.hpp"
 #include "host/tuning.hpp"
 #include "host/y_session.hpp"
+#include "room/files/file_sweep.hpp"
+#include "room/lists/live_lists.hpp"
 #include "room/table/directory.hpp"
 #include "room/table/table.hpp"
 #include "storage/storage.hpp"
@@ -48,6 +50,7 @@ struct HostOptions {
   std::size_t object_bytes = room::kObjectBytesMost;
   /// What one conversion may take in memory. Past it: 413.
   std::uint64_t conversion_bytes = room::kConversionBytes;
+  room::FileLimits files = {};
   /// Null outside a cluster. The host's storage must be that of the member.
   ClusterMember* cluster = nullptr;
   /// Runs long jobs of rooms; null: they run as tasks of the executor.
@@ -110,8 +113,10 @@ class Host {
   /// For callers in this process that send requests to rooms without a session.
   bus::Bus& bus() { return bus_; }
   const room::Counters& counters() const { return counters_; }
-  /// Null except on the first shard.
+  // These three are null except on the first shard.
   room::Directory* directory() { return directory_ ? &*directory_ : nullptr; }
+  room::LiveLists* live_lists() { return live_lists_ ? &*live_lists_ : nullptr; }
+  room::FileSweep* file_sweep() { return file_sweep_ ? &*file_sweep_ : nullptr; }
   ClusterMember* cluster() { return cluster_; }
   /// May be null.
   Quotas* quotas() { return ports_.quotas; }
@@ -174,6 +179,8 @@ class Host {
   room::RoomTable rooms_;
   /// On the first shard only.
   std::optional<room::Directory> directory_;
+  std::optional<room::LiveLists> live_lists_;
+  std::optional<room::FileSweep> file_sweep_;
   const SessionPorts ports_;
   /// A copy without quotas.
   SessionPorts internal_ports_ = ports_;

@@ -38,6 +38,8 @@ Cost QuotaGate::cost_of(const bus::Body& body) {
   } else if (std::holds_alternative<bus::Edit>(body)) {
     cost[kUpdates] = 1;
     cost[kBytes] = bus::encode(body).size();
+  } else if (const auto* file = std::get_if<bus::File>(&body)) {
+    cost[kBytes] = file->bytes ? file->bytes->size() : 0;
   } else if (const auto* history = std::get_if<bus::History>(&body)) {
     cost[kUpdates] = history->op == "revert" ? 1 : 0;
   }
@@ -52,8 +54,10 @@ void QuotaGate::send(bus::Message message) {
   const bool limited = queue_ || (ports_.quotas != nullptr && ports_.quotas->enabled());
   if (!limited || may_overtake(message.body)) return ports_.bus.send(std::move(message));
   const Cost cost = cost_of(message.body);
-  const bool is_update = std::holds_alternative<bus::Update>(message.body);
-  if (is_update && queue_ && (cost != Cost{} || queue_->objects.contains(message.to)))
+  // Updates and the parts of an upload are delayed. Other requests are rejected.
+  const bool may_wait = std::holds_alternative<bus::Update>(message.body) ||
+                        (std::holds_alternative<bus::File>(message.body) && cost != Cost{});
+  if (may_wait && queue_ && (cost != Cost{} || queue_->objects.contains(message.to)))
     return push({std::move(message), cost});
 
   const std::optional<QuotaExceeded> exceeded = spend(message.identity, cost);
@@ -63,7 +67,7 @@ void QuotaGate::send(bus::Message message) {
   }
   ports_.quotas->count_exceeded(exceeded->quota);
   ports_.rejections.warning(exceeded->error.message(), exceeded->error.message());
-  if (!is_update) return ports_.bus.refuse(message, exceeded->error);
+  if (!may_wait) return ports_.bus.refuse(message, exceeded->error);
   push({std::move(message), cost});
   wait(*exceeded);
 }

@@ -24,7 +24,9 @@ Result<void> SessionGate::pass(const bus::Message& message) const {
                       std::is_same_v<M, bus::Entries> || std::is_same_v<M, bus::Done> ||
                       std::is_same_v<M, bus::Unsubscribed> || std::is_same_v<M, bus::Deleted> ||
                       std::is_same_v<M, bus::Presence> || std::is_same_v<M, bus::Event> ||
-                      std::is_same_v<M, bus::Asked> || std::is_same_v<M, bus::Lacks>) {
+                      std::is_same_v<M, bus::Asked> || std::is_same_v<M, bus::Lacks> ||
+                      std::is_same_v<M, bus::FilePart> || std::is_same_v<M, bus::ListChanged> ||
+                      std::is_same_v<M, bus::ListEnded>) {
           return {};
         } else {
           return Error(Code::kDenied, "a session accepts only messages from rooms");

@@ -10,6 +10,7 @@
 #include "access/claims.hpp"
 #include "bus/address.hpp"
 #include "bus/codec.hpp"
+#include "bus/files.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "host/logins.hpp"
@@ -265,10 +266,17 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
           ask_object(std::move(body), Asked::Kind::kFollow);
+        } else if constexpr (std::is_same_v<M, bus::File>) {
+          take_file(std::move(message));
         } else if constexpr (bus::ObjectRequest<M>) {
           ask_object(std::move(body), Asked::Kind::kOther);
         } else if constexpr (std::is_same_v<M, bus::List>) {
           ask(std::string(bus::kRooms), Asked::Kind::kOther, std::move(body));
+        } else if constexpr (std::is_same_v<M, bus::WatchList>) {
+          has_lists_ = true;
+          ask(std::string(bus::kLists), Asked::Kind::kOther, std::move(body));
+        } else if constexpr (std::is_same_v<M, bus::UnwatchList>) {
+          post(std::string(bus::kLists), std::move(body));
         } else if constexpr (std::is_same_v<M, bus::Update>) {
           take_update(std::move(message));
         } else if constexpr (std::is_same_v<M, bus::Unsubscribe>) {
@@ -331,6 +339,18 @@ void SyncApiSession::take_on_channel(bus::Channel channel, bus::Body body) {
   }
 }
 
+void SyncApiSession::take_file(bus::File file) {
+  const bool begins = file.op == bus::file_op::kBegin;
+  const bool ends = file.op == bus::file_op::kFinish || file.op == bus::file_op::kAbort;
+  if (const Result<std::string> url = bus::object_url(file.url); ends && url.ok())
+    forget_upload(*url);
+  ask_object(std::move(file), begins ? Asked::Kind::kUpload : Asked::Kind::kOther);
+}
+
+void SyncApiSession::forget_upload(const std::string& url) {
+  if (const auto found = uploads_.find(url); found != uploads_.end()) uploads_.erase(found);
+}
+
 void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
   const auto found = channels_.find(unsubscribe.channel);
   if (found != channels_.end()) {
@@ -368,7 +388,9 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   // object that exists is not created, and whoever follows it goes on.
   if (kind == Asked::Kind::kFollow && !std::holds_alternative<bus::Create>(body)) end_channel(to);
   const bool may_take_long =
-      std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body);
+      std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body) ||
+      std::holds_alternative<bus::File>(body) || std::holds_alternative<bus::WatchList>(body);
+  if (kind == Asked::Kind::kUpload) uploads_.insert(to);
   asked_.emplace(request, Asked{.kind = kind, .url = to});
   if (may_take_long) report_progress(request, ports_.clock.now() + tuning::kProgressMost);
   post(to, std::move(body));
@@ -396,6 +418,7 @@ void SyncApiSession::tell_flow(bool congested) {
   // Rooms answer at once, also that they are gone.
   std::vector<std::string> urls;
   for (const auto& [channel, following] : channels_) urls.push_back(following.url);
+  if (has_lists_) urls.emplace_back(bus::kLists);
   for (const std::string& url : urls) post(url, bus::Flow{.congested = congested});
 }
 
@@ -481,6 +504,9 @@ void SyncApiSession::deliver_answer(bus::Message message) {
     return send_subscribed(std::move(*subscribed));
   } else if (asked.kind == Asked::Kind::kUnsubscribe) {
     end_channel(asked.url);
+  } else if (asked.kind == Asked::Kind::kUpload &&
+             std::holds_alternative<bus::Refused>(message.body)) {
+    forget_upload(asked.url);
   } else if (asked.kind == Asked::Kind::kFollow && !channel_of_.contains(asked.url)) {
     // Refused; a subscription from before would go on without a channel.
     leave(asked.url);
@@ -494,7 +520,7 @@ void SyncApiSession::deliver_news(bus::Message message) {
   // To an identity, wherever it is: no subscription is needed for these.
   if (std::holds_alternative<bus::Invitation>(message.body) ||
       std::holds_alternative<bus::Offer>(message.body) ||
-      std::holds_alternative<bus::Declined>(message.body))
+      std::holds_alternative<bus::Declined>(message.body) || message.from == bus::kLists)
     return send(message.body);
   const auto found = channel_of_.find(message.from);
   if (found == channel_of_.end()) return;
@@ -569,6 +595,9 @@ void SyncApiSession::on_closed(const transport::Close&) {
   channel_of_.clear();
   channels_.clear();
   for (const std::string& url : urls) post(url, bus::Unsubscribe{});
+  for (const std::string& url : std::exchange(uploads_, {}))
+    post(url, bus::File{.request = ++last_request_, .url = url, .op = bus::file_op::kAbort});
+  if (has_lists_) post(std::string(bus::kLists), bus::Unsubscribe{});
   if (greeted_) post(std::string(bus::kRooms), bus::Unsubscribe{});
   end();
 }

@@ -5,6 +5,7 @@
 // nothing of it was taken from a later frame. And here URLs become channel numbers.
 #pragma once
 
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -47,7 +48,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   };
   /// A request on its way through the bus.
   struct Asked {
-    enum class Kind { kOther, kFollow, kUnsubscribe };
+    enum class Kind { kOther, kFollow, kUnsubscribe, kUpload };
     Kind kind = Kind::kOther;
     std::string url;
     Handle progress = {};
@@ -72,6 +73,8 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void take(bus::Body body, std::size_t bytes);
   void take_update(bus::Update update);
   void take_on_channel(bus::Channel channel, bus::Body body);
+  void take_file(bus::File file);
+  void forget_upload(const std::string& url);
   void take_unsubscribe(const bus::Unsubscribe& unsubscribe);
   void ask(std::string to, Asked::Kind kind, bus::Body body);
   void ask_object(bus::Body body, Asked::Kind kind);
@@ -124,12 +127,15 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   bool takes_deadlines_ = false;
   bool takes_partial_ = false;
   bool takes_warnings_ = false;
+  bool has_lists_ = false;
   bool closed_ = false;
   /// When it was told last that its message is coming.
   Duration told_{0};
   std::unordered_map<bus::Channel, Following> channels_;
   std::unordered_map<std::string, bus::Channel> channel_of_;
   bus::Channel last_channel_ = 0;
+  /// The object of each upload that has begun, and was not finished or aborted.
+  std::multiset<std::string> uploads_;
   std::unordered_map<bus::RequestId, Asked> asked_;
   bus::RequestId last_request_ = 0;
 };

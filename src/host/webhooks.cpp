@@ -5,7 +5,7 @@
 
 #include "base/log.hpp"
 #include "host/host.hpp"
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 
 namespace syncline::host {
 
@@ -68,7 +68,7 @@ void Webhooks::scan(const std::string& after) {
         if (!page.ok()) return end_scan(page.error());
         distribute(*page);
         const bool more =
-            page->size() == room::kListEntries && !storage::is_history_key(page->back().object);
+            page->size() == room::kListEntries && !storage::is_attachment_key(page->back().object);
         more ? scan(page->back().object) : end_scan({});
       }));
 }
