@@ -11,6 +11,8 @@ syncline_layer(hub SOURCES
   rest_call.cpp
   rest_content.cpp
   rest_edit.cpp
+  rest_files.cpp
+  rest_upload.cpp
   rest_quota.cpp
   rest_inspect.cpp
   rest_history.cpp

@@ -8,9 +8,9 @@ namespace syncline::hub {
 
 void allow_origin(std::string_view origin, transport::Response& response) {
   response.headers.add("Access-Control-Allow-Origin", std::string(origin));
-  response.headers.add(
-      "Access-Control-Expose-Headers",
-      "ETag, Location, Retry-After, WWW-Authenticate, Allow, Warning, Accept-Patch");
+  response.headers.add("Access-Control-Expose-Headers",
+                       "ETag, Location, Retry-After, WWW-Authenticate, Allow, Warning, "
+                       "Accept-Patch, Accept-Ranges, Content-Range");
 }
 
 transport::Response preflight_response(const transport::Headers& request) {

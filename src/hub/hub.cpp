@@ -11,6 +11,7 @@
 #include "hub/metrics.hpp"
 #include "hub/responses.hpp"
 #include "hub/rest_request.hpp"
+#include "hub/rest_upload.hpp"
 #include "hub/tuning.hpp"
 
 namespace syncline::hub {
@@ -150,6 +151,8 @@ void Hub::handle(Request request, Respond respond) {
   access::Claim claim = claim_of(request);
   rest_.handle(std::move(request), std::move(claim), std::move(respond));
 }
+
+bool Hub::streams_body(const Request& head) const { return is_upload(head); }
 
 std::optional<Response> Hub::refuse_body(const Request& head, std::size_t bytes, Handle& coming) {
   if (auto rejection = reject_origin(head)) return rejection;

@@ -73,6 +73,7 @@ class Hub final : private transport::RequestHandler {
  private:
   Handle prepare(const transport::Request& head, std::function<void()> ready) override;
   void handle(transport::Request request, Respond respond) override;
+  bool streams_body(const transport::Request& head) const override;
   std::optional<transport::Response> refuse_body(const transport::Request& head, std::size_t bytes,
                                                  Handle& coming) override;
   void add_headers(const transport::Headers& request, bool complete,

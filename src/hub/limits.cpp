@@ -10,22 +10,32 @@ namespace {
 struct Field {
   std::string_view name;
   std::uint64_t max;
-  void (*set)(Limits& limits, std::size_t value);
+  void (*set)(Limits& limits, std::uint64_t value);
 };
 
-constexpr std::array<Field, 6> kFields{{
+constexpr std::array<Field, 8> kFields{{
     {"connections", 1'000'000,
-     [](Limits& limits, std::size_t value) { limits.connections = value; }},
+     [](Limits& limits, std::uint64_t value) {
+       limits.connections = static_cast<std::size_t>(value);
+     }},
     {"yjs_message_bytes", 1 << 30,
-     [](Limits& limits, std::size_t value) { limits.yjs_message_bytes = value; }},
+     [](Limits& limits, std::uint64_t value) {
+       limits.yjs_message_bytes = static_cast<std::size_t>(value);
+     }},
     {"handshake_seconds", 3600,
-     [](Limits& limits, std::size_t value) { limits.handshake = std::chrono::seconds(value); }},
+     [](Limits& limits, std::uint64_t value) { limits.handshake = std::chrono::seconds(value); }},
     {"stalled_seconds", 3600,
-     [](Limits& limits, std::size_t value) { limits.stalled = std::chrono::seconds(value); }},
+     [](Limits& limits, std::uint64_t value) { limits.stalled = std::chrono::seconds(value); }},
     {"object_bytes", room::kObjectBytesMost,
-     [](Limits& limits, std::size_t value) { limits.object_bytes = value; }},
+     [](Limits& limits, std::uint64_t value) {
+       limits.object_bytes = static_cast<std::size_t>(value);
+     }},
     {"conversion_bytes", std::uint64_t{1} << 40,
-     [](Limits& limits, std::size_t value) { limits.conversion_bytes = value; }},
+     [](Limits& limits, std::uint64_t value) { limits.conversion_bytes = value; }},
+    {"file_bytes", std::uint64_t{1} << 40,
+     [](Limits& limits, std::uint64_t value) { limits.files.file_bytes = value; }},
+    {"object_file_bytes", std::uint64_t{1} << 50,
+     [](Limits& limits, std::uint64_t value) { limits.files.object_bytes = value; }},
 }};
 
 }  // namespace

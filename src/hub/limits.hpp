@@ -20,10 +20,11 @@ struct Limits {
   Duration stalled = host::tuning::kStalledTimeout;
   std::size_t object_bytes = room::kObjectBytesMost;
   std::uint64_t conversion_bytes = room::kConversionBytes;
+  room::FileLimits files;
 
   /// `{"connections": 20000, "yjs_message_bytes": 104857600, "handshake_seconds": 10,
-  /// "stalled_seconds": 60, "object_bytes": 402653184, "conversion_bytes": 536870912}`, or some of
-  /// it. kMalformed names what is wrong.
+  /// "stalled_seconds": 60, "object_bytes": 402653184, "conversion_bytes": 536870912, "file_bytes":
+  /// 4294967296, "object_file_bytes": 34359738368}`, or some of it. kMalformed names what is wrong.
   static Result<Limits> parse(const Value& value);
 
   friend bool operator==(const Limits&, const Limits&) = default;

@@ -53,15 +53,18 @@ std::optional<Response> Rest::refuse_body(const Request& head, const access::Cla
   return std::nullopt;
 }
 
-void Rest::count_unread(const std::string& identity, SharedBytes& body) {
+void Rest::count_unread(const std::string& identity, Response& response) {
+  if (!response.body && !response.stream) return;
   struct Answer {
     SharedBytes bytes;
+    std::shared_ptr<transport::BodyStream> stream;
     Handle unread;
   };
-  const std::size_t size = body->size();
+  const std::size_t size = response.body ? response.body->size() : tuning::kTransferBytes;
   turns_.answer(identity, size);
   const auto answer = std::make_shared<Answer>();
-  answer->bytes = std::move(body);
+  answer->bytes = std::move(response.body);
+  answer->stream = std::move(response.stream);
   answer->unread = Handle([this, identity, size, alive = scope_.watch()] {
     if (alive.expired()) return;
     // Whoever lets it go is in the middle of something.
@@ -71,14 +74,15 @@ void Rest::count_unread(const std::string& identity, SharedBytes& body) {
       start_next();
     });
   });
-  body = SharedBytes(answer, answer->bytes.get());
+  if (answer->bytes) response.body = SharedBytes(answer, answer->bytes.get());
+  if (answer->stream) response.stream = {answer, answer->stream.get()};
 }
 
 void Rest::handle(Request request, access::Claim claim,
                   transport::RequestHandler::Respond respond) {
   const auto answer = [respond = std::move(respond)](Response response) {
     // Browsers cache a 410, but an object can be created again.
-    response.headers.add("Cache-Control", "no-store");
+    if (!response.headers.find("Cache-Control")) response.headers.add("Cache-Control", "no-store");
     respond(std::move(response));
   };
   if (request.method == "OPTIONS") return answer(preflight_response(request.headers));
@@ -97,12 +101,16 @@ void Rest::handle(Request request, access::Claim claim,
 
   const std::uint64_t id = ++last_call_;
   const std::size_t bytes = tuning::kWaitingBytes + parsed->http.body.size();
-  if (scope_.is_closed() || !turns_.wait(who->identity, id, bytes)) return answer(queue_full());
+  // An upload lasts as long as its client likes, so it must not take another request's place.
+  const bool streams = parsed->http.stream != nullptr;
+  if (scope_.is_closed() || !(streams ? turns_.expect(who->identity, tuning::kTransferBytes)
+                                      : turns_.wait(who->identity, id, bytes)))
+    return answer(queue_full());
   // A call cannot be destroyed from inside its own answer.
   const auto end = [this, id, identity = who->identity, alive = scope_.watch(), answer,
                     settle](Response response) {
     if (settle) response = settle(std::move(response));
-    if (!alive.expired() && response.body) count_unread(identity, response.body);
+    if (!alive.expired()) count_unread(identity, response);
     answer(std::move(response));
     if (alive.expired()) return;
     executor_.post([this, id, alive] {
@@ -117,7 +125,7 @@ void Rest::handle(Request request, access::Claim claim,
   calls_[id] =
       std::make_unique<RestCall>(RestCall::Ports{executor_, random_, host_}, id, *who,
                                  *std::move(parsed), std::get<RestCall::Handler>(route), end);
-  start_next();
+  streams ? calls_.at(id)->start() : start_next();
 }
 
 void Rest::start_next() {
@@ -130,7 +138,8 @@ void Rest::start_next() {
 
 void Rest::finish(std::uint64_t id) {
   const auto found = calls_.find(id);
-  turns_.end(found->second->caller().identity);
+  const std::string& identity = found->second->caller().identity;
+  found->second->streams() ? turns_.came(identity, tuning::kTransferBytes) : turns_.end(identity);
   calls_.erase(found);
 }
 

@@ -39,7 +39,7 @@ class Rest {
   /// Verifies `claim`, and logs a failure.
   Result<access::Verified> authenticate(const transport::Request& request, access::Claim claim);
   /// Counts an answer until its last byte has gone.
-  void count_unread(const std::string& identity, SharedBytes& body);
+  void count_unread(const std::string& identity, transport::Response& response);
   void start_next();
   void finish(std::uint64_t id);
 

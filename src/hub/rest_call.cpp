@@ -24,11 +24,21 @@ RestCall::~RestCall() {
   fail({Code::kUnavailable, "shutdown", "the hub is shutting down: retry later"});
 }
 
-void RestCall::start() {
-  started_ = true;
+void RestCall::prolong() {
   timeout_ = ports_.executor.after(tuning::kErrandTimeout, [this] {
     fail({Code::kTimeout, "request timed out after 60 s; a write may still have been applied"});
   });
+}
+
+std::unique_ptr<RoomClient> RestCall::open_transfer() const {
+  bus::Bus& bus = ports_.host.bus();
+  return std::make_unique<RoomClient>(ports_.executor, bus, bus.local_address("transfer", id_),
+                                      caller_, to_);
+}
+
+void RestCall::start() {
+  started_ = true;
+  prolong();
   const Result<void> begun = handler_(*this, request_);
   request_.http.body = Bytes();
   if (!begun.ok()) fail(begun.error());

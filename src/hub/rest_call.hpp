@@ -42,6 +42,15 @@ class RestCall {
   bool answered() const { return !respond_; }
   const access::Verified& caller() const { return caller_; }
   Random& random() const { return ports_.random; }
+  const Ports& ports() const { return ports_; }
+  /// Whether the request's body is streamed.
+  bool streams() const { return request_.http.stream != nullptr; }
+  /// Starts the call's timeout again.
+  void prolong();
+  /// Keeps `state` until the call is destroyed.
+  void keep(std::shared_ptr<void> state) { state_ = std::move(state); }
+  /// Returns a client of the room that may outlive the call. REQUIRES: called at most once.
+  std::unique_ptr<RoomClient> open_transfer() const;
 
   /// Sends `message` to the room of the request's object, then calls `next` with the reply, unless
   /// the call was answered meanwhile. `precondition` may be null.
@@ -91,6 +100,7 @@ class RestCall {
   RestWarnings warnings_;
   std::optional<RoomClient> room_;
   Handle timeout_;
+  std::shared_ptr<void> state_;
 };
 
 }  // namespace syncline::hub

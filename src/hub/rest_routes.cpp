@@ -12,9 +12,11 @@
 #include "hub/responses.hpp"
 #include "hub/rest_content.hpp"
 #include "hub/rest_edit.hpp"
+#include "hub/rest_files.hpp"
 #include "hub/rest_history.hpp"
 #include "hub/rest_inspect.hpp"
 #include "hub/rest_updates.hpp"
+#include "hub/rest_upload.hpp"
 #include "object/client_id.hpp"
 #include "object/initial.hpp"
 
@@ -326,6 +328,9 @@ constexpr std::array kRoutes = {
     Route{"POST", "update", import_update, Conditions::kAll},
     Route{"PUT", "access", set_access, Conditions::kAll},
     Route{"POST", "compact", compact, Conditions::kAll},
+    Route{"POST", "files", upload_file},
+    Route{"GET", "files", get_files},
+    Route{"DELETE", "files", delete_file},
     Route{"GET", "subscribers", get_subscribers},
     Route{"GET", "rules", get_rules},
     Route{"POST", "check", post_check},

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "bus/files.hpp"
+
 namespace syncline::hub {
 
 RoomClient::RoomClient(Executor& executor, bus::Bus& bus, bus::Address address,
@@ -18,6 +20,8 @@ RoomClient::~RoomClient() {
   attached_.reset();
   // The request id makes it queue behind a subscription that still waits for the room to load.
   if (subscribed_) post(bus::Unsubscribe{.request = kRequest}, nullptr);
+  if (has_uploaded_)
+    post(bus::File{.request = kRequest, .url = url_, .op = bus::file_op::kAbort}, nullptr);
 }
 
 void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition> precondition,
@@ -25,6 +29,8 @@ void RoomClient::send(bus::Body request, std::shared_ptr<const bus::Precondition
   const auto* const subscribe = std::get_if<bus::Subscribe>(&request);
   if ((subscribe != nullptr && subscribe->live) || std::holds_alternative<bus::Create>(request))
     subscribed_ = true;
+  if (const auto* const file = std::get_if<bus::File>(&request))
+    has_uploaded_ |= file->op == bus::file_op::kBegin;
   on_reply_ = std::move(on_reply);
   post(std::move(request), std::move(precondition));
 }

@@ -28,7 +28,7 @@ class RoomClient {
   /// bus::kRooms.
   RoomClient(Executor& executor, bus::Bus& bus, bus::Address address, access::Verified caller,
              std::string url);
-  /// Ends any subscription. A pending reply is dropped.
+  /// Ends any subscription or upload. A pending reply is dropped.
   ~RoomClient();
   RoomClient(const RoomClient&) = delete;
   RoomClient& operator=(const RoomClient&) = delete;
@@ -52,6 +52,7 @@ class RoomClient {
   Handle attached_;
   OnReply on_reply_;
   bool subscribed_ = false;  ///< or about to be
+  bool has_uploaded_ = false;
   CallbackScope scope_;
 };
 

@@ -5,12 +5,28 @@
 #include <utility>
 
 #include "adapters/sqlite/sqlite_storage.hpp"
+#include "room/files/file_store.hpp"
 #include "server/cluster_copier.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
-#include "storage/history_keys.hpp"
 
 namespace syncline::server {
 namespace {
+
+/// An attachment may be newer than its object but not older, so it is listed and copied afterwards.
+/// A file is whole only if its record was the same before and after its parts were copied.
+enum class CopyStep : std::uint8_t { kObjects, kAttachments, kFileRecords };
+
+CopyStep step_of(const std::string& key) {
+  if (storage::is_file_record_key(key)) return CopyStep::kFileRecords;
+  return storage::is_attachment_key(key) ? CopyStep::kAttachments : CopyStep::kObjects;
+}
+
+/// Returns a record that makes a hub erase the parts of the file.
+Bytes incomplete_file(ByteView listed) {
+  const auto record = room::FileRecord::decode(listed);
+  return record.ok() && *record ? room::FileRecord{.url = (*record)->url}.encode() : Bytes();
+}
 
 /// Throws unless the cluster exists and is whole.
 void require_readable(ClusterCopier& copier, const std::string& name) {
@@ -40,13 +56,17 @@ std::vector<adapters::DamagedObject> copy_from_cluster(const adapters::NatsOptio
   const auto target =
       adapters::SqliteStorage::open_file(database, copier.executor(), {}).take_or_throw();
   std::vector<adapters::DamagedObject> damaged;
-  const auto copy = [&](const std::string& url) {
+  const auto copy = [&](const storage::ListEntry& listed) {
     cluster::read_object(
-        copier.streams(), url,
-        [&, url, done = copier.begin_copy().take_or_throw()](
+        copier.streams(), listed.object,
+        [&, listed, done = copier.begin_copy().take_or_throw()](
             Result<std::optional<storage::Stored>> stored) {
-          if (stored.ok() && *stored)
+          const std::string& url = listed.object;
+          if (stored.ok() && *stored) {
+            if (storage::is_file_record_key(url) && (*stored)->head != listed.head)
+              (*stored)->head = incomplete_file(listed.head);
             return store_object(*target, url, std::move(**stored), Existing::kNone, done);
+          }
           if (!stored.ok() && stored.error().reason() != storage::kDamaged)
             return done(stored.error());
           damaged.push_back({url, stored.ok() ? "its log is missing" : stored.error().message()});
@@ -54,14 +74,13 @@ std::vector<adapters::DamagedObject> copy_from_cluster(const adapters::NatsOptio
         });
   };
   std::size_t started = 0;
-  // A history may be newer than its object but not older, so it is listed and copied afterwards.
-  for (const bool histories : {false, true}) {
-    const std::vector<storage::ListEntry> all =
-        copier.list(std::numeric_limits<std::size_t>::max());
+  std::vector<storage::ListEntry> all;
+  for (const CopyStep step : {CopyStep::kObjects, CopyStep::kAttachments, CopyStep::kFileRecords}) {
+    if (step != CopyStep::kFileRecords) all = copier.list(std::numeric_limits<std::size_t>::max());
     for (const storage::ListEntry& entry : all) {
-      if (storage::is_history_key(entry.object) != histories) continue;
+      if (step_of(entry.object) != step) continue;
       progress(std::min(started++, all.size()), all.size());
-      copy(entry.object);
+      copy(entry);
     }
     copier.wait_for_copies(0).or_throw();
   }

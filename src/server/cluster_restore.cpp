@@ -8,8 +8,8 @@
 #include "adapters/openssl/hmac.hpp"
 #include "adapters/sqlite/maintenance.hpp"
 #include "server/cluster_copier.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
-#include "storage/history_keys.hpp"
 
 namespace syncline::server {
 namespace {
@@ -18,7 +18,7 @@ namespace {
 constexpr std::uint64_t kEntryOverheadBytes = 600;
 
 struct BackupSummary {
-  /// Objects and parts of histories.
+  /// Objects and their attachments.
   std::size_t entries = 0;
   /// About what they take in NATS.
   std::uint64_t bytes = 0;
@@ -40,7 +40,7 @@ Bytes hash_object(Bytes before, const storage::Stored& stored) {
 BackupSummary verify_backup(const std::string& backup) {
   BackupSummary summary;
   const auto verify = [&](const std::string& url, const storage::Stored& stored) -> Result<void> {
-    if (url.find("://") == std::string::npos && !storage::is_history_key(url))
+    if (url.find("://") == std::string::npos && !storage::is_attachment_key(url))
       return Error(Code::kConflict, backup + " has the data of a client or peer, not of a hub");
     ++summary.entries;
     summary.bytes += kEntryOverheadBytes + 2 * stored.head.size() + stored.snapshot.size();
@@ -156,7 +156,7 @@ ClusterRestore copy_to_cluster(const adapters::NatsOptions& nats, const std::str
         [&, url, stored, finish = done](const Result<std::optional<storage::Stored>>& found) {
           if (!found.ok() || !*found || hash_object({0}, **found) != hash_object({0}, stored))
             return store_object(copier.storage(), url, stored, existing, finish);
-          if (!storage::is_history_key(url)) ++restore.resumed;
+          if (!storage::is_attachment_key(url)) ++restore.resumed;
           finish({});
         });
     return {};

@@ -112,6 +112,7 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .stalled = options.hub.limits.stalled,
                           .object_bytes = options.hub.limits.object_bytes,
                           .conversion_bytes = options.hub.limits.conversion_bytes,
+                          .files = options.hub.limits.files,
                           .cluster = thread.cluster.get(),
                           .workers = &workers_,
                           .group = group,
@@ -127,6 +128,8 @@ void HubProcess::open(const HubProcessOptions& options) {
   if (peer_) peer_->start(*threads_.front().host);
   const Executor::Guard guard = first().enter();
   threads_.front().hub->start(std::move(others)).or_throw();
+  // A cluster sweeps whenever its hubs change.
+  if (!options.cluster) threads_.front().host->file_sweep()->start();
   address_ = threads_.front().hub->address();
 }
 
