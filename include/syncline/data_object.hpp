@@ -19,6 +19,7 @@
 #include "syncline/callback.hpp"
 #include "syncline/changes.hpp"
 #include "syncline/edit.hpp"
+#include "syncline/files.hpp"
 #include "syncline/handle.hpp"
 #include "syncline/live_text.hpp"
 #include "syncline/live_xml.hpp"
@@ -38,6 +39,7 @@ class Pending;
 class Set;
 class Tree;
 class UndoHistory;
+struct Unit;
 
 /// Specialize this to read and assign your own type; described.hpp does it for structs. It needs
 /// `static T read(const Value&, const Path&)` and `static void write(const Node&, const T&)`. With
@@ -379,6 +381,26 @@ class DataObject {
                         UpdateOptions options = UpdateOptions()) const;
   /// Runs `body` with no change in between.
   void read(const std::function<void()>& body) const;
+
+  // Files (docs/guides/files.md). They belong to the object, and stay outside its document. A
+  // `file` is the result of an upload, or its ID. Pending::cancel() stops a transfer. Errors:
+  // kUnavailable "offline"; kDenied; kNotFound "no_file"; kMalformed "unsupported" for peer://.
+
+  /// Stores a file at the hub. Completes, once it is durable, with `{file, size, type}`, which the
+  /// program writes into the object. Further errors: kTooLarge.
+  Pending<Value> upload(Value::Binary bytes, UploadOptions options = UploadOptions()) const;
+  /// The same for the local file at `path`, which is read part by part.
+  Pending<Value> upload_from(const std::string& path,
+                             UploadOptions options = UploadOptions()) const;
+  Pending<Value::Binary> download(const Value& file,
+                                  DownloadOptions options = DownloadOptions()) const;
+  /// Replaces the local file at `path` once the download is complete.
+  Pending<Unit> download_to(const Value& file, const std::string& path,
+                            DownloadOptions options = DownloadOptions()) const;
+  /// Deletes a file, even if the object or its history refers to it.
+  Pending<Unit> remove_file(const Value& file) const;
+  /// Returns `{file, size, type, by, created_ms}` for each file. Needs the right `administer`.
+  Pending<std::vector<Value>> files() const;
 
   /// Calls `observer` with the local and remote changes at any depth, or with those of `types`.
   /// docs/guides/objects.md has the full contract.

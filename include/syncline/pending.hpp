@@ -111,7 +111,8 @@ class [[nodiscard]] Pending {
   /// Withdraws a request that has not been sent yet, and returns true. It then fails with
   /// kUnavailable "cancelled". Returns false, and changes nothing, if the request was sent or has
   /// finished. Calls that act on the local copy cannot be withdrawn: flush(), save(), catch_up(),
-  /// unsubscribe(), resume(), drop(), and creating an object in a data file.
+  /// unsubscribe(), resume(), drop(), and creating an object in a data file. The transfer of a file
+  /// can be cancelled until its last step.
   bool cancel() const {
     bool withdrawn = false;
     waiter_->locked([&] { withdrawn = !state_->done && state_->withdraw && state_->withdraw(); });

@@ -22,6 +22,7 @@
 #include "syncline/edit.hpp"
 #include "syncline/error.hpp"
 #include "syncline/handle.hpp"
+#include "syncline/live_list.hpp"
 #include "syncline/peer.hpp"
 #include "syncline/pending.hpp"
 #include "syncline/value.hpp"
@@ -340,6 +341,10 @@ class Syncer {
   /// Returns the sorted URLs of the subscribed objects, including those in `data`. A hosting syncer
   /// returns all hosted objects that it may read.
   Pending<std::vector<std::string>> objects();
+  /// Lists the objects that match `glob` and that this identity may read, and keeps that list
+  /// current (docs/guides/lists.md). Errors: kMalformed; kUnavailable; kTooFast for too many lists.
+  Pending<LiveList> watch_list(const std::string& glob,
+                               const WatchListOptions& options = WatchListOptions());
 
   /// Local edits that wait for a decision: refused ones, and objects that stopped syncing.
   std::vector<Parked> parked() const;

@@ -24,5 +24,7 @@ syncline_layer(sync SOURCES
   syncer_talks.cpp
   talk.cpp
   talks.cpp
+  transfers.cpp
   value_updates.cpp
+  watched_lists.cpp
   write_rights.cpp)

@@ -17,6 +17,10 @@ Error too_large(const std::string& url) {
               " exceeds the hub's message size limit: split it into smaller writes"};
 }
 
+Error offline_for_files(const Error& why) {
+  return {Code::kUnavailable, "offline", "files need a connection to the hub: " + why.message()};
+}
+
 /// What a host answers that does not want the message.
 bus::Body refusal_of(const bus::Body& body, const Error& why) {
   const std::string reason(why.reason());
@@ -67,6 +71,8 @@ Syncer::~Syncer() {
   for (const auto& [url, replica] : replicas_) replica->detach();
   for (const auto& replica : ended_) replica->detach();
   const Error ended(Code::kUnavailable, "the syncer was destroyed");
+  lists_.close(ended);
+  transfers_.fail_all(ended);
   requests_.fail_all(ended);
   flushes_.close(ended);
   for (auto& [url, creating] : std::exchange(creating_, {})) {
@@ -100,6 +106,7 @@ void Syncer::on_up(const bus::Welcome& welcome) {
   requests_.on_up();
   // Subscribing calls nobody back, so the map stays as it is.
   for (const auto& [url, replica] : replicas_) replica->on_up();
+  lists_.on_up();
   flushes_.finish_later();
 }
 
@@ -113,6 +120,9 @@ void Syncer::on_down(const Error& why, bool final) {
   flushes_.on_down();
   while (!creating_.empty()) create_offline(creating_.begin()->first);
   if (options_.hooks.on_connection) options_.hooks.on_connection(&why);
+  lists_.on_down(why);
+  transfers_.fail_all(hopeless() != nullptr || !options_.wait_for_host ? why
+                                                                       : offline_for_files(why));
   if (hopeless() != nullptr || !options_.wait_for_host) {
     requests_.fail_all(why);
   } else {
@@ -140,6 +150,7 @@ void Syncer::on_body(bus::Body body) {
     if (options_.hooks.on_declined) options_.hooks.on_declined(*declined);
     return;
   }
+  if (lists_.receive(body)) return;
   const bus::RequestId id = bus::request_of(body);
   if (const auto* notice = std::get_if<bus::Refused>(&body);
       notice != nullptr && id == 0 && notice->code == Code::kTooFast) {
@@ -234,6 +245,20 @@ void Syncer::send_request(const bus::Body& body) {
   bus::Execute sent = *call;
   sent.deadline_ms = link_.host_clock().earliest_at(deadline);
   send(sent);
+}
+
+void Syncer::request_file(bus::File request, Requests::Done done) {
+  std::optional<Error> error;
+  if (down_) error = hopeless() != nullptr ? *down_ : offline_for_files(*down_);
+  if (request.url.starts_with("peer://"))
+    error = Error(Code::kMalformed, "unsupported",
+                  request.url + " cannot have files: only a durable object at a hub can");
+  if (error) return later([done = std::move(done), error = *error] { done(error); });
+  const std::string url = request.url;
+  once_shared(url, [this, request = std::move(request),
+                    done = std::move(done)](const Result<void>& shared) {
+    shared.ok() ? this->request(request, Repeat::kNo, done) : done(shared.error());
+  });
 }
 
 void Syncer::withdrawably(std::shared_ptr<Withdrawal> withdrawal, FunctionRef<void()> start) {

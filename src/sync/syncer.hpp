@@ -22,6 +22,8 @@
 #include "sync/replica_store.hpp"
 #include "sync/requests.hpp"
 #include "sync/talks.hpp"
+#include "sync/transfers.hpp"
+#include "sync/watched_lists.hpp"
 
 namespace syncline::sync {
 
@@ -188,6 +190,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   void compact(const std::string& url, Done<Value> done);
   void set_auto_compact(const std::string& url, bool enabled, Done<void> done);
 
+  WatchedLists& lists() { return lists_; }
+  /// Its calls fail at once while the host is out of reach: kUnavailable "offline".
+  Transfers& transfers() { return transfers_; }
+
   /// Sends a `history` request (docs/reference/protocol.md#history).
   void history(const std::string& url, std::string op, Value arguments, Done<Value> done);
 
@@ -314,6 +320,7 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Wraps the next step of such a request, which stays withdrawable while it waits for that step.
   Done<void> withdrawable(Done<void> next);
   void send_request(const bus::Body& body);
+  void request_file(bus::File request, Requests::Done done);
   /// Why it is of no use to wait for the host; null: it is.
   const Error* hopeless() const;
   /// A request whose answer says no more than that it was done.
@@ -367,6 +374,10 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   std::map<std::string, Error> denied_;
   std::map<std::string, std::vector<Done<Object>>> subscribing_;
   Flushes flushes_;
+  WatchedLists lists_{
+      executor_,
+      {std::bind_front(&Syncer::request_for_caller, this), std::bind_front(&Syncer::send, this)}};
+  Transfers transfers_{executor_, std::bind_front(&Syncer::request_file, this)};
   MessageTrace message_trace_;
   /// Of the request that is being made.
   std::shared_ptr<Withdrawal> withdrawal_;

@@ -99,4 +99,12 @@ inline constexpr std::int64_t kClockDriftDivisor = 10'000;
 inline constexpr Duration kUpdatePauseFirst = std::chrono::milliseconds(10);
 inline constexpr Duration kUpdatePauseMost = std::chrono::milliseconds(500);
 
+/// Until a live list that the host has ended, or has not taken again, is asked for once more.
+inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
+
+/// Uploads and downloads in progress, and the parts that each has on their way. Edits share the
+/// connection, and wait behind those parts. More wait for their turn.
+inline constexpr std::size_t kTransfersAtOnce = 2;
+inline constexpr std::size_t kFilePartsAtOnce = 3;
+
 }  // namespace syncline::sync::tuning

@@ -3,8 +3,11 @@ syncline_layer(syncline SOURCES
   client.cpp
   conditional_writes.cpp
   late_shutdown.cpp
+  live_list.cpp
+  local_files.cpp
   local_peer.cpp
   moves_back.cpp
+  object_files.cpp
   peer_commands.cpp
   runtime.cpp
   syncer.cpp

@@ -1,4 +1,5 @@
-// Updater: what the objects of one public Syncer share to run DataObject::update.
+// Updater: what the objects of one public Syncer share to run DataObject::update and to reach
+// files.
 #pragma once
 
 #include <memory>
@@ -13,12 +14,14 @@ class Updater {
  public:
   Updater(std::shared_ptr<Runtime> its_runtime, sync::Syncer& syncer)
       : runtime(std::move(its_runtime)),
-        updates(std::in_place, syncer, runtime->executor(), runtime->executor(),
-                runtime->random()) {}
+        updates(std::in_place, syncer, runtime->executor(), runtime->executor(), runtime->random()),
+        transfers(syncer.transfers()) {}
 
   const std::shared_ptr<Runtime> runtime;
   /// Empty once the syncer has ended. Under the runtime's executor.
   std::optional<sync::ValueUpdates> updates;
+  /// Valid while there are `updates`.
+  sync::Transfers& transfers;
 };
 
 }  // namespace syncline::object

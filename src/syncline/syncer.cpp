@@ -189,6 +189,7 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
   adapters::AsioExecutor& executor = runtime->executor();
   if (!storage) storage = std::make_unique<storage::MemoryStorage>(executor);
   if (!host) host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
+  host->file_sweep()->start();
   if (options.listen.empty()) return;
   hub = std::make_unique<hub::Hub>(
       executor, executor, runtime->random(), runtime->network(), *host,

@@ -1,0 +1,119 @@
+// The calls of DataObject that upload, download, list and delete files.
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "syncline/local_files.hpp"
+#include "syncline/syncer_impl.hpp"
+
+namespace syncline {
+namespace {
+
+/// Throws kUnavailable for an object without a syncer. Under the object's lock.
+std::shared_ptr<object::Updater> file_updater(object::LiveObject& object) {
+  std::shared_ptr<object::Updater> updater = object.updater().lock();
+  if (updater && updater->updates) return updater;
+  throw object.ended().value_or(
+      Error(Code::kUnavailable, "files need a hub, but the object has no syncer"));
+}
+
+/// Starts the transfer that `prepare(transfer, done, random)` fills in, unless that returns an
+/// error.
+template <typename T, typename Prepare>
+Pending<T> start_transfer(object::LiveObject& object, const std::string& url,
+                          Callback<void(const TransferProgress&)> on_progress, Prepare prepare) {
+  const Executor::Guard guard = object.enter();
+  const std::shared_ptr<object::Updater> updater = file_updater(object);
+  const auto id = std::make_shared<sync::Transfers::Id>(0);
+  const auto start = [&](auto done) {
+    sync::Transfer transfer{.url = url};
+    if (on_progress)
+      transfer.on_progress =
+          unless_abandoned(*updater->runtime, [on_progress](const TransferProgress& progress) {
+            call_contained([&] { on_progress(progress); });
+          });
+    if (const Result<void> prepared = prepare(transfer, done, updater->runtime->random());
+        !prepared.ok())
+      return done(prepared.error());
+    *id = updater->transfers.start(std::move(transfer));
+  };
+  return ask<T>(updater->runtime, start, [id, weak = std::weak_ptr(updater)] {
+    const auto alive = weak.lock();
+    return alive && alive->updates && alive->transfers.cancel(*id);
+  });
+}
+
+}  // namespace
+
+Pending<Value> DataObject::upload(Value::Binary bytes, UploadOptions options) const {
+  const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) -> Result<void> {
+    transfer.type = options.type;
+    transfer.size = bytes.size();
+    const SharedBytes all = share(std::move(bytes));
+    transfer.read = [all, rest = ByteView(*all)](std::size_t count) mutable -> Result<Bytes> {
+      const ByteView part = rest.first(std::min(count, rest.size()));
+      rest = rest.subspan(part.size());
+      return Bytes(part.begin(), part.end());
+    };
+    transfer.done = std::move(done);
+    return {};
+  };
+  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), prepare);
+}
+
+Pending<Value> DataObject::upload_from(const std::string& path, UploadOptions options) const {
+  const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) {
+    transfer.type = options.type;
+    transfer.done = std::move(done);
+    return read_from_path(path, transfer);
+  };
+  return start_transfer<Value>(*checked(), url(), std::move(options.on_progress), prepare);
+}
+
+Pending<Value::Binary> DataObject::download(const Value& file, DownloadOptions options) const {
+  const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) -> Result<void> {
+    SYNCLINE_TRY_ASSIGN(id, sync::file_id(file));
+    transfer.file = std::move(id);
+    const auto all = std::make_shared<Bytes>();
+    transfer.write = [all](ByteView part) -> Result<void> {
+      all->insert(all->end(), part.begin(), part.end());
+      return {};
+    };
+    transfer.done = [all, done](const Result<Value>& result) {
+      result.ok() ? done(std::move(*all)) : done(result.error());
+    };
+    return {};
+  };
+  return start_transfer<Value::Binary>(*checked(), url(), std::move(options.on_progress), prepare);
+}
+
+Pending<Unit> DataObject::download_to(const Value& file, const std::string& path,
+                                      DownloadOptions options) const {
+  const auto prepare = [&](sync::Transfer& transfer, auto done, Random& random) -> Result<void> {
+    SYNCLINE_TRY_ASSIGN(id, sync::file_id(file));
+    transfer.file = std::move(id);
+    transfer.done = [done](const Result<Value>& result) {
+      result.ok() ? done(Unit()) : done(result.error());
+    };
+    return write_to_path(path, random, transfer);
+  };
+  return start_transfer<Unit>(*checked(), url(), std::move(options.on_progress), prepare);
+}
+
+Pending<Unit> DataObject::remove_file(const Value& file) const {
+  const Executor::Guard guard = checked()->enter();
+  const std::shared_ptr<object::Updater> updater = file_updater(*object_);
+  return ask<Unit>(updater->runtime, [&](auto done) {
+    const Result<std::string> id = sync::file_id(file);
+    id.ok() ? updater->transfers.remove(url(), *id, unit(std::move(done))) : done(id.error());
+  });
+}
+
+Pending<std::vector<Value>> DataObject::files() const {
+  const Executor::Guard guard = checked()->enter();
+  const std::shared_ptr<object::Updater> updater = file_updater(*object_);
+  return ask<std::vector<Value>>(
+      updater->runtime, [&](auto done) { updater->transfers.list(url(), {}, std::move(done)); });
+}
+
+}  // namespace syncline
