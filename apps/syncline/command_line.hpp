@@ -47,6 +47,7 @@ class CommandLine {
 
 void add_hub_commands(CommandLine& line);
 void add_object_commands(CommandLine& line);
+void add_file_commands(CommandLine& line);
 void add_people_commands(CommandLine& line);
 void add_peer_commands(CommandLine& line);
 void add_engine_commands(CommandLine& line);

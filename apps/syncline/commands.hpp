@@ -197,6 +197,28 @@ struct List {
   Caller caller;
   std::string glob;
   bool json = false;
+  bool watch = false;
+  std::vector<std::string> only;
+  std::string after;
+  std::uint64_t limit = 1000;
+};
+struct Upload {
+  Caller caller;
+  std::string object;
+  std::string file;
+  std::string type;
+};
+struct Download {
+  Caller caller;
+  std::string object;
+  std::string file;
+  std::string output = "-";
+};
+struct Files {
+  Caller caller;
+  std::string object;
+  std::optional<std::string> remove;
+  bool json = false;
 };
 struct Info {
   Caller caller;
@@ -390,6 +412,10 @@ int run(const Edit& arguments);
 int run(const Delete& arguments);
 int run(const Watch& arguments);
 int run(const List& arguments);
+int watch_list(const List& arguments);
+int run(const Upload& arguments);
+int run(const Download& arguments);
+int run(const Files& arguments);
 int run(const Info& arguments);
 int run(const Compact& arguments);
 int run(const Log& arguments);
@@ -422,7 +448,8 @@ using Command =
                  BenchPeers, Check, Backup, Restore, Token, Demo, DemoPartner, Create, Get, Set,
                  Edit, Delete, Watch, List, Info, Compact, Export, Import, Invite, Kick, Transfer,
                  Accept, Decline, Access, Execute, Event, PolicyCheck, ParkedEdits, Engine,
-                 BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory>;
+                 BenchEngine, BenchHub, Log, Revert, NameVersion, BenchHistory, Upload, Download,
+                 Files>;
 
 /// Reads the command line and the environment. Everything of CLI11, which is slow to compile, stays
 /// behind this function.

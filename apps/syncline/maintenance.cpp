@@ -16,9 +16,10 @@
 #include "peer/gossip/receipt_log.hpp"
 #include "peer/object/entry_store.hpp"
 #include "peer/settings.hpp"
+#include "room/files/file_check.hpp"
 #include "room/history/check.hpp"
 #include "room/state/object_state.hpp"
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 #include "sync/queue/kept.hpp"
 #include "temporary_directory.hpp"
 #include "terminal.hpp"
@@ -34,6 +35,7 @@ class ObjectDecoder final : private Random {
     if (url == peer::kSettingsRecord || url == peer::kReceiptsRecord || url.starts_with("ssb:"))
       return {};
     if (storage::is_history_key(url)) return histories_.add_part(url, stored);
+    if (storage::is_file_key(url)) return files_.add_key(url, stored);
     // A client's data file begins with a record that names its owner and is not an object.
     if (url.find("://") == std::string::npos) {
       client_file_ = true;
@@ -45,18 +47,24 @@ class ObjectDecoder final : private Random {
   }
   bool client_file() const { return client_file_; }
 
-  /// Adds the missing parts of histories to `findings`, and names the objects of damaged parts.
+  /// Adds the missing parts of histories and files to `findings`, and names the objects of damaged
+  /// parts.
   void finish(adapters::Findings& findings) const {
-    for (const std::string& key : histories_.missing_parts()) {
+    std::vector<std::string> missing = histories_.missing_parts();
+    for (std::string& key : files_.missing_parts()) missing.push_back(std::move(key));
+    for (const std::string& key : missing) {
       if (std::ranges::count(findings.damaged, key, &adapters::DamagedObject::url) > 0) continue;
       findings.damaged.push_back({.url = key, .problem = "it is missing"});
       ++findings.objects;
     }
     for (adapters::DamagedObject& part : findings.damaged) {
-      if (!storage::is_history_key(part.url)) continue;
-      const std::optional<std::string> object = histories_.object_of(part.url);
+      const bool of_file = storage::is_file_key(part.url);
+      if (!of_file && !storage::is_history_key(part.url)) continue;
+      const std::optional<std::string> object =
+          of_file ? files_.object_of(part.url) : histories_.object_of(part.url);
       if (!object) continue;
-      part.problem = "a part of its history (" + part.url + "): " + part.problem;
+      part.problem = (of_file ? "a part of a file (" : "a part of its history (") + part.url +
+                     "): " + part.problem;
       part.url = *object;
     }
   }
@@ -69,6 +77,7 @@ class ObjectDecoder final : private Random {
   Result<void> load(const storage::Stored& stored) {
     SYNCLINE_TRY_ASSIGN(head, room::Head::decode(stored.head));
     histories_.add_object(head);
+    files_.add_object(head);
     if (peer::owner_of(head.url).ok()) return outcome(peer::decode_stored(*crypto_, stored));
     return head.deleted_ms ? Result<void>() : outcome(room::load_state(stored, *this));
   }
@@ -77,6 +86,7 @@ class ObjectDecoder final : private Random {
 
   bool client_file_ = false;
   room::HistoryCheck histories_;
+  room::FileCheck files_;
   const std::shared_ptr<ssb::Crypto> crypto_ = adapters::make_sodium_crypto();
 };
 

@@ -10,33 +10,11 @@
 #include "forms.hpp"
 #include "history.hpp"
 #include "kept.hpp"
+#include "table.hpp"
 #include "terminal.hpp"
 
 namespace syncline::command {
 namespace {
-
-/// A cell of a table: strings as they are, everything else as JSON.
-std::string cell(const Value* value) {
-  if (value == nullptr) return "";
-  return value->is_string() ? value->string() : encoding::write_json(*value);
-}
-
-/// Rows in columns, two spaces apart; the first row is the heading.
-std::string table(const std::vector<std::vector<std::string>>& rows) {
-  std::vector<std::size_t> widths(rows.front().size());
-  for (const auto& row : rows)
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-  std::string out;
-  for (std::size_t n = 0; n < rows.size(); ++n) {
-    std::string line;
-    for (std::size_t i = 0; i < rows[n].size(); ++i) {
-      line += rows[n][i];
-      if (i + 1 < rows[n].size()) line.append(widths[i] - rows[n][i].size() + 2, ' ');
-    }
-    out += (n == 0 ? styled(Style::kBold, line) : line) + "\n";
-  }
-  return out;
-}
 
 std::string access_name(const Value* access) {
   return access != nullptr && !access->is_string() ? "rules" : cell(access);
@@ -177,6 +155,7 @@ int run(const Delete& arguments) {
 }
 
 int run(const List& arguments) {
+  if (arguments.watch) return watch_list(arguments);
   ask_hub(arguments.caller, [&](Client& hub) {
     const std::vector<bus::Entry> entries = hub.list(object_glob(arguments.glob));
     std::string lines;

@@ -97,6 +97,7 @@ Command read_command_line(int count, char** arguments) {
       "Exit status: 0 success, 1 rejected or failed, 2 usage error.");
   add_hub_commands(line);
   add_object_commands(line);
+  add_file_commands(line);
   add_people_commands(line);
   add_peer_commands(line);
   add_engine_commands(line);

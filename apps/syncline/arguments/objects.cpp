@@ -148,10 +148,23 @@ void add_watch(CommandLine& line) {
 void add_list(CommandLine& line) {
   auto [sub, to] = line.add<List>("ls", "List the hub's objects",
                                   "  syncline ls\n"
-                                  "  syncline ls 'comm://local/**' --json");
+                                  "  syncline ls 'comm://local/**' --json\n"
+                                  "  syncline ls 'comm://local/boards/*' --watch --only /title");
   sub.add_option("GLOB", to.glob,
                  "URL pattern: * matches within a path segment, ** across segments [all]")
       ->type_name("");
+  CLI::Option* watch = sub.add_flag(
+      "--watch", to.watch, "Print each entry, then each change, as a JSON line, until interrupted");
+  sub.add_option("--only", to.only, "Path whose value each entry shows; repeatable")
+      ->type_name("POINTER")
+      ->allow_extra_args(false)
+      ->needs(watch);
+  sub.add_option("--after", to.after, "Begin the page behind this URL")
+      ->type_name("URL")
+      ->needs(watch);
+  sub.add_option("--limit", to.limit, "Most entries of the page [1000]")
+      ->type_name("N")
+      ->needs(watch);
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }
