@@ -37,6 +37,7 @@ set(hot_sources
   native/session.cpp)
 set(warm_sources
   native/bind_collections.cpp
+  native/bind_lists.cpp
   native/bind_notices.cpp
   native/bind_objects.cpp
   native/bind_requests.cpp

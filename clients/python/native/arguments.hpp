@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "bus/address.hpp"
@@ -26,6 +27,11 @@ class Arguments {
   std::string text(const char* name) const { return std::string(text_of(object(name), name)); }
   /// Reads `url`, which may be a bare name, as the command does.
   std::string url() const { return bus::named_object(text("url")).take_or_throw(); }
+  /// The view lives as long as the arguments.
+  std::string_view bytes(const char* name) const {
+    const auto given = as<nb::bytes>(name, "bytes");
+    return {given.c_str(), given.size()};
+  }
   bool flag(const char* name) const { return as<bool>(name, "a bool"); }
   std::uint64_t count(const char* name) const {
     return as<std::uint64_t>(name, "an int that is not negative");

@@ -89,6 +89,8 @@ struct AnyPending {
         result([pending](const std::shared_ptr<Session>& session) {
           if constexpr (std::same_as<T, DataObject>) {
             return view_of(session, pending.await_resume());
+          } else if constexpr (std::same_as<T, LiveList>) {
+            return nb::cast(Guarded<LiveList>(session, pending.await_resume()));
           } else {
             return to_python(result_of(pending.await_resume()));
           }
@@ -143,8 +145,20 @@ PeerRole role_of(const Arguments& given) {
 
 /// A syncer with the arguments of one call.
 struct Call : Arguments {
-  Syncer& syncer;
+  Session& session;
+  Syncer& syncer = session.syncer();
 
+  const DataObject& data_object() const {
+    return nb::cast<Place&>(object("object")).document()->object();
+  }
+  std::string path() const { return std::string(bytes("path")); }
+  /// Posts the progress of a transfer to the callback `progress`, if there is one.
+  Callback<void(const TransferProgress&)> on_progress() const {
+    if (!has("progress")) return nullptr;
+    return [to = &session, receiver = count("progress")](const TransferProgress& progress) {
+      to->post({receiver, Value::array({progress.bytes, progress.total})});
+    };
+  }
   PeerCommands peer() const { return PeerCommands(syncer); }
   Parked parked() const { return {.url = url(), .id = count("id")}; }
 };
@@ -177,6 +191,12 @@ AnyPending get(const Call& c) {
           }};
 }
 
+AnyPending upload(const Call& c) {
+  const std::string_view content = c.bytes("content");
+  return c.data_object().upload({content.begin(), content.end()},
+                                {c.text("type"), c.on_progress()});
+}
+
 AnyPending history(const Call& c) {
   VersionQuery query{
       .after = c.count("after"), .limit = c.count("limit"), .named = c.flag("named")};
@@ -206,6 +226,11 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"unsubscribe", [](C c) { return c.syncer.unsubscribe(c.url()); }},
       {"remove", [](C c) { return c.syncer.remove(c.url()); }},
       {"objects", [](C c) { return c.syncer.objects(); }},
+      {"watch_list",
+       [](C c) {
+         return c.syncer.watch_list(bus::named_glob(c.text("glob")).take_or_throw(),
+                                    {c.texts("only"), c.text("after"), c.count("limit")});
+       }},
       {"edit", edit},
       {"get", get},
       {"flush", [](C c) { return c.syncer.flush(); }},
@@ -216,6 +241,20 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"compact", [](C c) { return c.syncer.compact(c.url()); }},
       {"set_auto_compact",
        [](C c) { return c.syncer.set_auto_compact(c.url(), c.flag("enabled")); }},
+
+      {"upload", upload},
+      {"upload_from",
+       [](C c) {
+         return c.data_object().upload_from(c.path(), {c.text("type"), c.on_progress()});
+       }},
+      {"download",
+       [](C c) { return c.data_object().download(c.value("file"), {c.on_progress()}); }},
+      {"download_to",
+       [](C c) {
+         return c.data_object().download_to(c.value("file"), c.path(), {c.on_progress()});
+       }},
+      {"remove_file", [](C c) { return c.data_object().remove_file(c.value("file")); }},
+      {"files", [](C c) { return c.data_object().files(); }},
 
       {"set_access",
        [](C c) { return c.syncer.set_access(c.url(), c.value("access"), c.count("if_epoch")); }},
@@ -260,7 +299,7 @@ Request start_request(const std::shared_ptr<Session>& session, const std::string
                       const nb::dict& arguments) {
   session->require_outside();
   const Session::Entry entry(*session);
-  return {session, requests().at(name)({Arguments(arguments), session->syncer()})};
+  return {session, requests().at(name)({Arguments(arguments), *session})};
 }
 
 }  // namespace

@@ -18,6 +18,7 @@ namespace syncline::python {
 void bind_session(nb::module_& module);
 void bind_requests(nb::module_& module);
 void bind_notices(nb::module_& module);
+void bind_lists(nb::module_& module);
 void bind_places(nb::module_& module);
 void bind_objects(nb::module_& module);
 void bind_texts(nb::module_& module);

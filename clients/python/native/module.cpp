@@ -51,8 +51,8 @@ void bind_module(nb::module_& module) {
     adapters::set_system_certificates(file.c_str(), directory.c_str());
   });
   module.def("take_log_records", [] { return to_python(take_log_records()); });
-  for (const auto bind : {bind_session, bind_requests, bind_notices, bind_places, bind_objects,
-                          bind_texts, bind_collections})
+  for (const auto bind : {bind_session, bind_requests, bind_notices, bind_lists, bind_places,
+                          bind_objects, bind_texts, bind_collections})
     bind(module);
 }
 

@@ -30,6 +30,7 @@ from ._errors import (
     UnavailableError,
 )
 from ._errors import make_error as _make_error
+from ._lists import ListEntry, LiveList
 from ._object import DataObject
 from ._observing import ChangeStream
 from ._peers import (
@@ -85,6 +86,8 @@ __all__ = [
     "History",
     "InternalError",
     "Invitation",
+    "ListEntry",
+    "LiveList",
     "MalformedError",
     "NotFoundError",
     "Offer",

@@ -101,6 +101,12 @@ class AsyncSyncer(Calls, Awaiting):
         finally:
             task.cancel()
 
+    async def _perform_transfer(self, request: Request[Any]) -> Any:
+        if request.cancel is not None:
+            raise TypeError("with an AsyncSyncer, cancel the task instead of passing `cancel`")
+        with self._reporting_progress(request):
+            return await self._perform(request)
+
     async def _perform(self, request: Request[Any]) -> Any:
         if not self.closed and not self._dispatcher.is_on_loop():
             raise RuntimeError("this AsyncSyncer belongs to another event loop")

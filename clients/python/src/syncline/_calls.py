@@ -9,6 +9,7 @@ from . import _native
 from ._connection import Connection
 from ._dispatch import Subscription, log
 from ._errors import DeniedError, Error, InternalError, UnavailableError, make_error
+from ._lists import LiveList
 from ._object import DataObject, Editor, Format, editor_text
 from ._records import (
     Call,
@@ -131,6 +132,23 @@ class Calls(Connection):
     def objects(self, *, timeout: float | None = None) -> Request[list[str]]:
         """Returns the URLs of the subscribed or hosted objects, including those in the data file."""
         return Request("objects", timeout)
+
+    @request
+    def watch_list(
+        self,
+        glob: str,
+        *,
+        only: Sequence[str] = (),
+        after: str = "",
+        limit: int = 1000,
+        timeout: float | None = None,
+    ) -> Request[LiveList]:
+        """Lists the objects that match `glob` and that this identity may read, and keeps that current.
+
+        Each entry has the values at the paths `only`. The page begins behind the URL `after`.
+        """
+        query = {"glob": glob, "only": only, "after": after, "limit": limit}
+        return Request("watch_list", timeout, query, lambda page: LiveList(self._dispatcher, page))
 
     @request
     def compact(self, url: str, *, timeout: float | None = None) -> Request[Compacted]:

@@ -6,7 +6,7 @@ import os
 import threading
 import weakref
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from typing import Any
 
@@ -102,6 +102,7 @@ class Connection(ABC):
             dispatcher.check_callback(on_conflict)
         dispatcher.conflict_hook = on_conflict
         dispatcher.updater = weakref.WeakMethod(self._update)
+        dispatcher.performer = weakref.WeakMethod(self._perform_transfer)
         dispatcher.token_hook = token if callable(token) else None
         if isinstance(hub, str) and hub.lower().startswith(("wss:", "https:")):
             _process.use_system_certificates()
@@ -139,6 +140,22 @@ class Connection(ABC):
     @abstractmethod
     def _update(self, update: Update, is_acknowledged: bool) -> Any:
         """Returns the result of `DataObject.update`, or a coroutine for it."""
+
+    @abstractmethod
+    def _perform_transfer(self, request: Request[Any]) -> Any:
+        """Returns the result of a call for a file, or a coroutine for it."""
+
+    @contextlib.contextmanager
+    def _reporting_progress(self, request: Request[Any]) -> Iterator[None]:
+        """Gives `request` the argument "progress", and passes those events to its callback."""
+        if (on_progress := request.on_progress) is None:
+            yield
+            return
+        with self._dispatcher.register(
+            lambda progress, _: on_progress(*progress),
+            lambda number: request.arguments.update(progress=number),
+        ):
+            yield
 
     @property
     def identity(self) -> str:

@@ -50,6 +50,8 @@ class Dispatcher:
         self.conflict_hook: ConflictHook | None = None
         # Returns the function that runs `DataObject.update`, or None without a syncer.
         self.updater: Callable[[], Callable[..., Any] | None] = lambda: None
+        # The same for the function that makes a request.
+        self.performer: Callable[[], Callable[..., Any] | None] = lambda: None
         self._numbers = itertools.count(1)
         self._receivers: dict[int, Receiver] = {}
         # Each keeps a callback registered in the library, and the object that it observes alive.

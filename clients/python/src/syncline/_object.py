@@ -9,6 +9,7 @@ from . import _native
 from ._containers import SharedDict, SharedList
 from ._dispatch import Dispatcher, Subscription, log
 from ._errors import Error, UnavailableError, error_or_none
+from ._files import FileCalls
 from ._text import SharedText
 from ._updates import Update
 from ._xml import SharedXml
@@ -21,7 +22,7 @@ def editor_text(editor: Editor | None) -> str:
     return json.dumps(dict(editor)) if isinstance(editor, Mapping) else editor or ""
 
 
-class DataObject(SharedDict):
+class DataObject(FileCalls):
     """A JSON tree that is identical in every program that shares it.
 
     A write changes the local copy at once, and is sent in the background. Thread: any.

@@ -5,6 +5,7 @@ for the result or returns a coroutine.
 """
 
 import functools
+import threading
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass, field
 from typing import Any, Concatenate, Generic, ParamSpec, Protocol, TypeVar, cast, overload
@@ -27,6 +28,9 @@ class Request(Generic[_Result_co]):
     convert: Callable[[Any], _Result_co] = _unchanged
     # Whether a timeout leaves it unknown if the hub has written something.
     is_once: bool = False
+    # For the transfer of a file.
+    on_progress: Callable[[int, int], object] | None = None
+    cancel: threading.Event | None = None
 
 
 class Blocking:

@@ -14,6 +14,9 @@ from ._updates import Update
 if TYPE_CHECKING:
     from typing_extensions import Self
 
+# Between two looks at a transfer's progress and its event `cancel`.
+TRANSFER_LOOK_SECONDS = 0.02
+
 
 class Syncer(Calls, Blocking):
     """One identity's connection to a hub. It runs until `close()` or the interpreter's exit.
@@ -77,6 +80,26 @@ class Syncer(Calls, Blocking):
         except StopIteration as end:
             return end.value
 
+    def _perform_transfer(self, request: Request[Any]) -> Any:
+        with self._reporting_progress(request):
+            running, _ = self._start(request)
+            try:
+                while not running.is_ready():
+                    if request.cancel is not None and request.cancel.is_set():
+                        running.cancel()
+                    running.wait(TRANSFER_LOOK_SECONDS)
+                    self._deliver_arrived()
+            finally:
+                running.cancel()
+            self._deliver_arrived()
+        return running.result()
+
+    def _deliver_arrived(self) -> None:
+        if self._thread is None or self.closed:
+            self._dispatcher.deliver()
+        else:
+            self._session.await_delivery()
+
     def _perform(self, request: Request[Any]) -> Any:
         running, timeout = self._start(request)
         is_done = False
@@ -84,10 +107,7 @@ class Syncer(Calls, Blocking):
             is_done = running.wait(timeout)
         finally:
             was_sent = is_done or not running.cancel()
-        if self._thread is None or self.closed:
-            self._dispatcher.deliver()
-        else:
-            self._session.await_delivery()
+        self._deliver_arrived()
         if not is_done:
             raise self._timed_out(request, timeout, was_sent)
         return request.convert(running.result())

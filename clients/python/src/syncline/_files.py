@@ -1,0 +1,101 @@
+"""The calls of DataObject for its files (docs/guides/files.md)."""
+
+import math
+import os
+import threading
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ._containers import SharedDict
+from ._errors import UnavailableError
+from ._requests import Request
+
+# The result of an upload, or its member "file".
+File = Mapping[str, Any] | str
+Path = str | os.PathLike[str]
+# Gets the bytes that are done, and the total.
+Progress = Callable[[int, int], object]
+
+
+class FileCalls(SharedDict):
+    """With an AsyncSyncer, await each of these calls, and cancel a transfer through its task.
+
+    With a Syncer, setting the event `cancel` stops a transfer with UnavailableError "cancelled".
+    All raise UnavailableError "offline" without a connection, and NotFoundError "no_file".
+    """
+
+    __slots__ = ()
+
+    def upload(
+        self,
+        content: bytes | bytearray | memoryview,
+        *,
+        type: str = "",
+        on_progress: Progress | None = None,
+        cancel: threading.Event | None = None,
+    ) -> Any:
+        """Stores a file at the hub, outside the document. `type` is its media type.
+
+        Returns `{"file", "size", "type"}` once the file is durable. Write that into the object.
+        """
+        if not isinstance(content, (bytes, bytearray, memoryview)):
+            raise TypeError("upload() takes bytes; upload_from() takes a path")
+        arguments = {"content": bytes(content), "type": type}
+        return self._ask_files("upload", arguments, on_progress, cancel)
+
+    def upload_from(
+        self,
+        path: Path,
+        *,
+        type: str = "",
+        on_progress: Progress | None = None,
+        cancel: threading.Event | None = None,
+    ) -> Any:
+        """As `upload`, for a local file, which is read part by part."""
+        arguments = {"path": os.fsencode(path), "type": type}
+        return self._ask_files("upload_from", arguments, on_progress, cancel)
+
+    def download(
+        self,
+        file: File,
+        *,
+        on_progress: Progress | None = None,
+        cancel: threading.Event | None = None,
+    ) -> Any:
+        """Returns the bytes of a file."""
+        return self._ask_files("download", {"file": file}, on_progress, cancel)
+
+    def download_to(
+        self,
+        file: File,
+        path: Path,
+        *,
+        on_progress: Progress | None = None,
+        cancel: threading.Event | None = None,
+    ) -> Any:
+        """Replaces the local file at `path` once the download is complete."""
+        arguments = {"file": file, "path": os.fsencode(path)}
+        return self._ask_files("download_to", arguments, on_progress, cancel)
+
+    def remove_file(self, file: File) -> Any:
+        """Deletes a file, even if the object or its history refers to it."""
+        return self._ask_files("remove_file", {"file": file})
+
+    def files(self) -> Any:
+        """Returns `{"file", "size", "type", "by", "created_ms"}` for each. Needs `administer`."""
+        return self._ask_files("files", {})
+
+    def _ask_files(
+        self,
+        name: str,
+        arguments: dict[str, Any],
+        on_progress: Progress | None = None,
+        cancel: threading.Event | None = None,
+    ) -> Any:
+        if (perform := self._dispatcher.performer()) is None:
+            raise UnavailableError("files need a hub, but the object has no syncer")
+        if on_progress is not None:
+            self._dispatcher.check_callback(on_progress)
+        arguments["object"] = self._place
+        # Each part has a timeout of its own.
+        return perform(Request(name, math.inf, arguments, on_progress=on_progress, cancel=cancel))

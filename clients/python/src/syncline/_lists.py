@@ -1,0 +1,80 @@
+"""LiveList: a page of the objects that match a glob, which the hub keeps current."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from . import _native
+from ._dispatch import Dispatcher, Subscription
+from ._errors import Error, error_or_none
+
+if TYPE_CHECKING:
+    from typing_extensions import Self
+
+
+@dataclass(frozen=True, slots=True)
+class ListEntry:
+    """One object of a live list.
+
+    Attributes:
+        about: The members "owner", "access", "durable" and "created_ms".
+        value: The selected paths that the object has and the caller may read.
+        error: Why `value` is empty: it is too large, or the hub cannot read the object.
+    """
+
+    url: str
+    about: dict[str, Any]
+    value: dict[str, Any]
+    error: Error | None
+
+
+def _entries_of(listed: list[dict[str, Any]]) -> list[ListEntry]:
+    return [
+        ListEntry(one["url"], one["about"], one["value"], error_or_none(one["error"]))
+        for one in listed
+    ]
+
+
+class LiveList:
+    """It stays open until `close()`, or until it is neither referenced nor observed. Thread: any."""
+
+    def __init__(self, dispatcher: Dispatcher, native: _native.LiveList) -> None:
+        self._dispatcher = dispatcher
+        self._native = native
+        self._observers: list[Subscription] = []
+
+    @property
+    def entries(self) -> list[ListEntry]:
+        """A copy, in the order of the URLs. Offline, these are the last known ones."""
+        return _entries_of(self._native.entries())
+
+    @property
+    def more(self) -> bool:
+        """Whether more objects follow the page."""
+        return self._native.more()
+
+    @property
+    def error(self) -> Error | None:
+        """Why the list does not follow the hub now. Unless it is closed, it catches up later."""
+        return error_or_none(self._native.error())
+
+    def observe(self, callback: Callable[[list[ListEntry]], object]) -> Subscription:
+        """Calls `callback` with the entries after they, `more` or `error` have changed."""
+        self._dispatcher.check_callback(callback)
+        subscription = self._dispatcher.register(
+            lambda listed, _: callback(_entries_of(listed)), self._native.observe
+        )
+        self._observers.append(subscription)
+        return subscription
+
+    def close(self) -> None:
+        """Stops following the hub, and cancels the observers."""
+        while self._observers:
+            self._observers.pop().cancel()
+        self._native.close()
+
+    def __enter__(self) -> "Self":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
