@@ -6,6 +6,7 @@ import { randomId } from "../random.js";
 import { OBJECT } from "./journal.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
+import { LISTS } from "./stored_lists.js";
 
 const LIST = "syncline://storage/users";
 /** Where a storage has the list if it was made there. Not every Storage accepts this URL. */
@@ -201,7 +202,7 @@ export class UserStorage implements Storage {
 
   /** Whether the hub has one of a part's objects. One that does not answer may. "unconfirmed": no hub has had any. */
   private async probe(prefix: string): Promise<"present" | "absent" | "unconfirmed"> {
-    const keys = (await this.storage.keys()).filter(([url]) => urlIn({ prefix }, url));
+    const keys = (await this.storage.keys()).filter(([url]) => urlIn({ prefix }, url) && url !== prefix + LISTS);
     const urls = keys.filter(([, key]) => key === OBJECT).map(([url]) => url);
     const mayHave = async (url: string): Promise<boolean> => {
       const record = (await this.storage.read(url)).get(OBJECT);
