@@ -88,6 +88,28 @@ for (const framework of ["vue", "svelte"]) {
       }
     }));
 
+  test(`${framework}: useList follows the objects and the component's glob`, () =>
+    withPage(framework, "Steps", async (page) => {
+      const [folder, other] = [unique(), unique()];
+      const lists = (text) => eventually(async () => (await page.locator("nav").textContent()) === text, `the list "${text}"`);
+      const watch = async (glob) => {
+        await page.getByLabel("Glob").fill(glob);
+        await page.getByLabel("Glob").blur();
+      };
+      const roof = await bob.create(`${folder}/b`, { title: "Roof" });
+      await bob.create(`${other}/a`, { title: "Pond" });
+      await lists("loading");
+      await watch(`${folder}/*`);
+      await lists("Roof");
+      await bob.create(`${folder}/a`, { title: "Fence" });
+      roof.value.title = "Shed";
+      await lists("Fence,Shed");
+      await bob.delete(roof.url);
+      await lists("Fence");
+      await watch(`${other}/*`);
+      await lists("Pond");
+    }));
+
   test(`${framework}: lists, component state, presence and undo follow a shared object`, () =>
     withPage(framework, "Steps", async (page) => {
       const steps = ["plan", "paint", "sand"].map((what) => ({ id: what, what, done: false }));

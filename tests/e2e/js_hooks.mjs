@@ -1,10 +1,14 @@
-// useObject and useValue with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
+// useObject, useValue and useList with a real hub. The three frameworks share this code; js_frameworks.mjs runs the other two.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { useObject, useValue } from "@syncline/client/react";
-import { DEADLINE, holds, startHub, syncer, unique } from "./support.mjs";
+import { WebSocket } from "ws";
+import { Syncer } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
+import { useList, useObject, useValue } from "@syncline/client/react";
+import { DEADLINE, holds, startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 // The client's own React, which the hooks import too.
 const require = createRequire(new URL("../../clients/js/", import.meta.url));
@@ -69,4 +73,57 @@ test("useValue sees a change inside XML", async () => {
   theirs.data.get("card").get("body").get(0).get(0).insert(1, "b");
   await act(() => holds(ours, ({ card }) => card.body === "<p>ab</p>", "the typing"));
   for (const page of pages) await page.shows("<p>ab</p>");
+});
+
+const listing = (client, glob) =>
+  mount(() => {
+    const { entries, more, loading, error } = useList(client, glob, { only: ["/title"], limit: 2 });
+    return loading ? "loading" : `[${entries.map(({ value }) => value.title)}]${more ? " more" : ""}${error ? ` ${error.code}` : ""}`;
+  });
+
+test("useList follows creations, changes and deletions", async () => {
+  const folder = unique();
+  const page = await listing(alice, `${folder}/*`);
+  await page.shows("[]");
+  const second = await bob.create(`${folder}/b`, { title: "Roof" });
+  await bob.create(`${folder}/a`, { title: "Fence" });
+  await page.shows("[Fence,Roof]");
+  second.value.title = "Shed";
+  await bob.create(`${folder}/c`, { title: "Pond" });
+  await page.shows("[Fence,Shed] more");
+  await bob.delete(`${folder}/a`);
+  await page.shows("[Shed,Pond]");
+  await page.unmount();
+  await (await listing(alice, null)).shows("loading");
+});
+
+test("with a storage, useList shows its last page after an offline start, and then catches up", async (t) => {
+  let away = await startHub();
+  const path = join(temporaryDirectory(), "carol.db");
+  const start = () => new Syncer({ url: away.url, identity: "hyperty://example.org/carol", WebSocket, storage: fileStorage(path) });
+  let carol = start();
+  t.after(() => Promise.all([carol.close(), away.stop()]));
+  const { url } = await carol.create("comm://example.org/boards/a", { title: "Fence" });
+  await (await listing(carol, "**")).shows("[Fence]");
+  await carol.close();
+  await away.stop();
+
+  carol = start();
+  const page = await listing(carol, "**");
+  await page.shows("[Fence] 503");
+  away = await startHub({ port: away.port, data: away.data });
+  carol.reconnect();
+  await page.shows("[Fence]");
+  await carol.delete(url);
+  await page.shows("[]");
+});
+
+test("a storage keeps the pages of 32 lists", async () => {
+  const storage = fileStorage(join(temporaryDirectory(), "dave.db"));
+  const dave = new Syncer({ url: hub.url, identity: "hyperty://example.org/dave", WebSocket, storage });
+  for (let count = 0; count < 40; count++) (await dave.watchList(`${unique()}/*`)).close();
+  await dave.save();
+  const { size } = await storage.read("syncline://storage/lists");
+  await dave.close();
+  assert.equal(size, 32);
 });

@@ -1,6 +1,6 @@
 <!-- Uses every function of @syncline/client/svelte. Steps.vue is the same page. -->
 <script>
-  import { useConnectionState, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
+  import { useConnectionState, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/svelte";
   import { syncer } from "./syncer.js";
 
   let url = $state(null);
@@ -14,11 +14,15 @@
   const history = useUndo(() => opened.object);
   const pending = usePending(() => opened.object);
   const connection = useConnectionState(syncer);
+  let glob = $state(null);
+  const list = useList(syncer, () => glob, { only: ["/title"] });
 </script>
 
 <input aria-label="URL" onchange={(event) => (url = event.target.value || null)} />
 <input aria-label="Only" onchange={(event) => (only = event.target.value.split(" "))} />
 <h1>{Object.keys(board ?? {}).sort().join()}</h1>
+<input aria-label="Glob" onchange={(event) => (glob = event.target.value)} />
+<nav>{list.current.loading ? "loading" : list.current.entries.map((entry) => entry.value.title).join()}</nav>
 <input aria-label="Name" bind:value={name} />
 <p>{connection.current}, {pending.current} pending, with {peers.current.map((peer) => peer.state.name).join()}, {snapshot.current?.steps.length} steps</p>
 {#if board}

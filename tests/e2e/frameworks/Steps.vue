@@ -1,6 +1,6 @@
 <!-- Uses every composable of @syncline/client/vue. Steps.svelte is the same page. -->
 <script setup>
-import { useConnectionState, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
+import { useConnectionState, useList, useObject, usePending, usePresence, useUndo, useValue } from "@syncline/client/vue";
 import { ref } from "vue";
 import { syncer } from "./syncer.js";
 
@@ -14,12 +14,16 @@ const snapshot = useValue(board);
 const history = useUndo(object);
 const pending = usePending(object);
 const state = useConnectionState(syncer);
+const glob = ref(null);
+const list = useList(syncer, glob, { only: ["/title"] });
 </script>
 
 <template>
   <input aria-label="URL" @change="url = $event.target.value || null" />
   <input aria-label="Only" @change="only = $event.target.value.split(' ')" />
   <h1>{{ Object.keys(board ?? {}).sort().join() }}</h1>
+  <input aria-label="Glob" v-model.lazy="glob" />
+  <nav>{{ list.loading ? "loading" : list.entries.map((entry) => entry.value.title).join() }}</nav>
   <input aria-label="Name" v-model="name" />
   <p>{{ state }}, {{ pending }} pending, with {{ peers.map((peer) => peer.state.name).join() }}, {{ snapshot?.steps.length }} steps</p>
   <template v-if="board">
