@@ -34,7 +34,7 @@ git ls-files -z '*.py' '*.pyi' ':!tests/release/*/*' ':!tests/unit/bus/golden/ma
 
 echo "check: types of the Python sources"
 MYPYPATH=clients/python/src build/python/bin/mypy --config-file clients/python/pyproject.toml --cache-dir build/mypy \
-  --no-error-summary clients/python/src clients/python/tests/typed_usage.py examples/python tools/select_tests.py
+  --no-error-summary clients/python/src clients/python/tests/typed_usage.py examples/python examples/kanban/bot.py tools/select_tests.py
 # Conan has no type information.
 build/python/bin/mypy --strict --ignore-missing-imports --allow-subclassing-any --cache-dir build/mypy-conan \
   --no-error-summary packaging/conan/conanfile.py
@@ -43,4 +43,4 @@ echo "check: types of the TypeScript sources"
 # The examples import the client as users do, so they need its declarations.
 npm run --silent build --workspace clients/js
 npm run --silent typecheck --workspaces --if-present
-for project in conditions gossip partial tree writes; do node_modules/.bin/tsc --project bench/$project --noEmit; done
+for project in applications conditions gossip partial tree writes; do node_modules/.bin/tsc --project bench/$project --noEmit; done

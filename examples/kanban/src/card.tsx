@@ -1,0 +1,76 @@
+// The parts of a card: votes, a photo, and the panel that edits it.
+import { SharedSet } from "@syncline/client";
+import type { DataObject, FileReference } from "@syncline/client";
+import { Editor } from "@tiptap/core";
+import { Collaboration } from "@tiptap/extension-collaboration";
+import { StarterKit } from "@tiptap/starter-kit";
+import { useEffect, useRef, useState } from "react";
+import type { ChangeEvent } from "react";
+import type * as Y from "yjs";
+import { me, useOnline } from "./model";
+import type { Board, Card } from "./model";
+
+export function Votes({ card }: { card: Card }) {
+  const votes = new SharedSet(card.votes);
+  const toggle = () => votes.delete(me) || votes.add(me);
+  return <button aria-label={`Votes: ${votes.size}`} aria-pressed={votes.has(me)} title={votes.values().join(", ")} onClick={toggle}>▲ {votes.size}</button>;
+}
+
+/** The board holds only a reference to the photo. The hub stores the file. */
+export function Photo({ board, photo: { file } }: { board: DataObject<Board>; photo: FileReference }) {
+  const [url, setUrl] = useState("");
+  const online = useOnline();
+  useEffect(() => {
+    if (url || !online) return;
+    const stop = new AbortController();
+    // A data URL, since an SVG file at an object URL could run scripts in this page's origin.
+    const reader = new FileReader();
+    reader.onload = () => setUrl(reader.result as string);
+    // After a failure, the next connection tries again.
+    board.download(file, { signal: stop.signal }).then((blob) => reader.readAsDataURL(blob), () => {});
+    return () => stop.abort();
+  }, [board, file, url, online]);
+  return url ? <img className="photo" src={url} alt="Photo" draggable={false} /> : <small className="photo">{online ? "Photo" : "The photo needs a connection"}</small>;
+}
+
+interface DetailsProps {
+  board: DataObject<Board>;
+  card: Card;
+  onError: (error: Error) => void;
+  onClose: () => void;
+  onDelete: () => void;
+}
+
+export function Details({ board, card, onError, onClose, onDelete }: DetailsProps) {
+  const online = useOnline();
+  const upload = ({ target }: ChangeEvent<HTMLInputElement>) => {
+    const file = target.files?.[0];
+    if (file) board.upload(file).then((photo) => (card.photo = photo)).catch(onError);
+    target.value = "";
+  };
+  return (
+    <aside aria-label="Card" onKeyDown={(event) => event.key === "Escape" && onClose()}>
+      <input autoFocus className="title" aria-label="Card title" value={card.title} onChange={(event) => (card.title = event.target.value)} />
+      <Description fragment={card.description} />
+      <label><small>Photo</small> <input type="file" accept="image/*" disabled={!online} onChange={upload} /></label>
+      <footer>
+        <button onClick={onDelete}>Delete card</button>
+        <button onClick={onClose}>Close</button>
+      </footer>
+    </aside>
+  );
+}
+
+/** A rejected edit replaces the Yjs document, and so `fragment`. The effect then binds a new editor. */
+function Description({ fragment }: { fragment: Y.XmlFragment }) {
+  const element = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const editor = new Editor({
+      element: element.current,
+      extensions: [StarterKit.configure({ undoRedo: false, trailingNode: false }), Collaboration.configure({ fragment })],
+      editorProps: { attributes: { role: "textbox", "aria-label": "Description" } },
+    });
+    return () => editor.destroy();
+  }, [fragment]);
+  return <div><small>Description</small><div ref={element} /></div>;
+}

@@ -1,0 +1,53 @@
+// The page: a live list of boards, and the board that the address names.
+import { useList, useObject } from "@syncline/client/react";
+import { StrictMode, useState, useSyncExternalStore } from "react";
+import { createRoot } from "react-dom/client";
+import { BoardView } from "./board";
+import { BOARDS, createBoard, me, syncer, useOnline } from "./model";
+import type { Board } from "./model";
+import { AddField, Avatar } from "./widgets";
+
+function onHashChange(changed: () => void) {
+  addEventListener("hashchange", changed);
+  return () => removeEventListener("hashchange", changed);
+}
+
+function App() {
+  const id = useSyncExternalStore(onHashChange, () => location.hash.slice(1));
+  const { object, error } = useObject<Board>(syncer, id ? BOARDS + id : null);
+  const [failure, setFailure] = useState<Error | null>(null);
+  const online = useOnline();
+  const waiting = online ? "Loading…" : "This board is not stored in this browser. It opens when the hub is reachable.";
+  const problem = error?.code === 410 ? "This board was deleted." : error?.message;
+  return (
+    <>
+      <Sidebar current={id} onError={setFailure} />
+      <main>
+        {!online && <p className="offline"><b>Offline.</b> Your edits are saved in this browser. Photos and new card numbers need the hub, and the list of boards may be out of date.</p>}
+        {failure && <p role="alert">{failure.message} <button onClick={() => setFailure(null)}>Dismiss</button></p>}
+        {object && !error
+          ? <BoardView key={id} board={object} onError={setFailure} />
+          : <p className="empty">{id ? (problem ?? waiting) : "Choose a board on the left, or add one."}</p>}
+      </main>
+    </>
+  );
+}
+
+function Sidebar({ current, onError }: { current: string; onError: (error: Error) => void }) {
+  // The hub sends these two members of each board, and nothing when a card changes.
+  const { entries } = useList<Board>(syncer, `${BOARDS}*`, { only: ["/title", "/progress"] });
+  return (
+    <nav>
+      <h1>Boards</h1>
+      {entries.map(({ url, value: { title, progress } }) => (
+        <a key={url} href={`#${url.slice(BOARDS.length)}`} aria-current={url === BOARDS + current}>
+          {title || "Untitled"} {progress && <small>{progress.done}/{progress.total} done</small>}
+        </a>
+      ))}
+      <AddField label="Add a board" onEnter={(title) => createBoard(title).then((id) => (location.hash = id), onError)} />
+      <footer><Avatar name={me} /> {me}</footer>
+    </nav>
+  );
+}
+
+createRoot(document.getElementById("root")!).render(<StrictMode><App /></StrictMode>);

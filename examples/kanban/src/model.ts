@@ -1,0 +1,56 @@
+// The content of a board, and the page's connection to the hub.
+import { indexedDbStorage, Syncer, Tree } from "@syncline/client";
+import type { FileReference, OrderedEntries, SetElements } from "@syncline/client";
+import { useConnectionState } from "@syncline/client/react";
+import * as Y from "yjs";
+
+export interface Column {
+  title: string;
+}
+
+export interface Card {
+  title: string;
+  description: Y.XmlFragment;
+  votes: SetElements<string>;
+  photo?: FileReference;
+}
+
+export interface Board {
+  title: string;
+  /** A Tree with the columns at its top level, and the cards below them. */
+  nodes: OrderedEntries<Column | Card>;
+  /** Each card's number, by its ID. Only `update` writes it. */
+  numbers: Record<string, number>;
+  /** Only leads may write it; see hub.json. */
+  goal?: string;
+  /** The bot writes it. */
+  progress?: { done: number; total: number };
+}
+
+/** A user's presence, with the ID of the card that the user has open. */
+export interface Visitor {
+  name: string;
+  card?: string | null;
+}
+
+export const BOARDS = "comm://example.org/boards/";
+export const me = new URLSearchParams(location.search).get("name") ?? "alice";
+
+export const syncer = new Syncer({
+  url: import.meta.env.VITE_HUB ?? "ws://127.0.0.1:4455",
+  identity: `hyperty://example.org/${encodeURIComponent(me)}`,
+  storage: indexedDbStorage("kanban"),
+});
+
+export const useOnline = () => useConnectionState(syncer) === "connected";
+
+/** Returns the new board's ID. IDs sort by age, and so does the list of boards. */
+export async function createBoard(title: string): Promise<string> {
+  const id = Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
+  const board = await syncer.create<Board>(BOARDS + id, { title, nodes: {}, numbers: {} }, { access: "open" });
+  const tree = new Tree(board.value.nodes);
+  for (const title of ["To do", "Doing", "Done"]) tree.push(null, { title });
+  return id;
+}
+
+export const newCard = (title: string): Card => ({ title, description: new Y.XmlFragment(), votes: {} });

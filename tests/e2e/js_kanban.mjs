@@ -1,0 +1,234 @@
+// examples/kanban as its start command runs it, with Alice and Bob in a browser context each.
+// The tests build on each other. The second argument is a Python that can import syncline.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { resolve } from "node:path";
+import process from "node:process";
+import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { isDeepStrictEqual } from "node:util";
+import { launchChromium } from "./browser.mjs";
+import { asking, command, DEADLINE, temporaryDirectory, when, within } from "./support.mjs";
+
+// Vite takes 0 for its default port. If this one is gone again, it takes the next.
+const probe = createServer().listen(0, "127.0.0.1");
+await once(probe, "listening");
+const { port } = probe.address();
+await once(probe.close(), "close");
+
+const options = ["--syncline", resolve(command), "--python", process.argv[3] ?? "python3", "--listen", "127.0.0.1:0", "--port", `${port}`, "--data", temporaryDirectory()];
+const root = fileURLToPath(new URL("../..", import.meta.url));
+// A process group of its own, which receives a signal as it does from a terminal.
+const started = spawn("npm", ["start", "--workspace", "examples/kanban", "--", ...options], { cwd: root, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+// "close" waits for every process that has inherited the pipes: the hub, the bot and the page's server.
+const closed = once(started, "close");
+const kill = () => process.kill(-started.pid, "SIGKILL");
+process.on("exit", kill);
+started.on("close", () => process.off("exit", kill));
+let output = "";
+for (const stream of [started.stdout, started.stderr]) stream.setEncoding("utf8").on("data", (text) => (output += text));
+const browser = await launchChromium();
+test.after(async () => {
+  await browser.close();
+  if (started.exitCode === null && started.signalCode === null) kill();
+});
+await when(() => output.includes("name=bob"), (check) => started.stdout.on("data", check), "address from the start command").catch((error) => assert.fail(`${error.message}\n${output}`));
+const hub = asking({ env: { SYNCLINE_HUB: `ws://${/listening on (127\.0\.0\.1:\d+)/.exec(output)[1]}` } });
+const complaints = [];
+const callSyncer = (page, method) => page.evaluate(async (name) => (await import("/src/model.ts")).syncer[name](), method);
+
+/** Opens the address that the command has printed for `name`. `page.setOnline` cuts or restores its way to the hub. */
+async function visit(name) {
+  const context = await browser.newContext();
+  context.setDefaultTimeout(DEADLINE);
+  context.on("weberror", (failure) => complaints.push(failure.error().stack));
+  context.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
+  let [online, sockets] = [true, []];
+  await context.routeWebSocket(/\/sync/, (socket) => (online ? void sockets.push(socket, socket.connectToServer()) : socket.close()));
+  const page = await context.newPage();
+  page.setOnline = async (value) => {
+    online = value;
+    if (online) await callSyncer(page, "reconnect"); // instead of a pause of up to 15 s
+    else await Promise.all(sockets.splice(0).map((socket) => socket.close()));
+  };
+  await page.goto(new RegExp(`http\\S+name=${name}`).exec(output)[0]);
+  return page;
+}
+const [alice, bob] = [await visit("alice"), await visit("bob")];
+const both = (check) => Promise.all([alice, bob].map(check));
+
+async function becomes(read, expected) {
+  for (const end = Date.now() + DEADLINE; !isDeepStrictEqual(await read(), expected) && Date.now() < end; ) await sleep(20);
+  assert.deepEqual(await read(), expected);
+}
+
+const column = (page, title) => page.getByRole("region", { name: title });
+const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+const card = (page, title) => page.locator("section li").filter({ has: button(page, title) });
+const says = (page, text) => page.getByText(text).waitFor();
+const lists = (page, ...boards) => becomes(() => page.locator("nav a").allTextContents(), boards);
+const describes = (page, html) => becomes(() => page.getByLabel("Description").innerHTML(), html);
+const showsPhoto = (page) => page.waitForFunction(() => document.querySelector("li img")?.naturalWidth > 0);
+const numbersOf = (page) => page.locator("li footer small").allTextContents();
+
+/** Waits for the columns and their cards, as in "To do: Saw Paint | Done:". */
+function shows(page, expected) {
+  const describe = (sections) => sections.map((section) => [`${section.ariaLabel}:`, ...[...section.querySelectorAll(".title")].map(({ textContent }) => textContent)].join(" "));
+  return becomes(async () => (await page.locator("section").evaluateAll(describe)).join(" | "), expected);
+}
+
+async function enter(scope, label, text) {
+  await scope.getByLabel(label).fill(text);
+  await scope.getByLabel(label).press("Enter");
+}
+
+async function append(page, text) {
+  await page.getByLabel("Description").evaluate(({ editor }) => {
+    editor.commands.setTextSelection(editor.state.doc.content.size);
+    editor.view.focus();
+  });
+  await page.keyboard.type(text);
+}
+
+test("the sidebar follows new and renamed boards, and the bot joins them", async () => {
+  await both((page) => says(page, "Choose a board on the left, or add one."));
+  await enter(alice, "Add a board", "Garden");
+  await alice.getByLabel("Board title").fill("Fence");
+  await lists(bob, "Fence 0/0 done");
+  await bob.getByRole("link", { name: "Fence" }).click();
+  await both((page) => shows(page, "To do: | Doing: | Done:"));
+  await becomes(() => alice.locator("header .avatar").allTextContents(), ["bob", "bot"]);
+});
+
+test("cards that two users add at once get different numbers", async () => {
+  await Promise.all([enter(column(alice, "To do"), "Add a card", "Saw"), enter(column(bob, "Doing"), "Add a card", "Dig")]);
+  await enter(column(alice, "To do"), "Add a card", "Paint");
+  await both((page) => shows(page, "To do: Saw Paint | Doing: Dig | Done:"));
+  await both((page) => becomes(async () => (await numbersOf(page)).sort(), ["#1", "#2", "#3"]));
+  assert.deepEqual(await numbersOf(alice), await numbersOf(bob));
+});
+
+test("the mouse moves cards and columns, and the bot counts the finished cards", async () => {
+  await card(alice, "Paint").dragTo(card(alice, "Saw"));
+  await both((page) => shows(page, "To do: Paint Saw | Doing: Dig | Done:"));
+  await card(bob, "Dig").dragTo(column(bob, "Done"));
+  await both((page) => shows(page, "To do: Paint Saw | Doing: | Done: Dig"));
+  await both((page) => lists(page, "Fence 1/3 done"));
+  await column(bob, "Done").getByRole("heading").dragTo(column(bob, "Doing"));
+  await both((page) => shows(page, "To do: Paint Saw | Done: Dig | Doing:"));
+});
+
+test("the keyboard moves cards and columns, and the focus stays with them", async () => {
+  await column(alice, "Done").getByRole("heading").press("Shift+ArrowRight");
+  await shows(alice, "To do: Paint Saw | Doing: | Done: Dig");
+  await button(alice, "Paint").focus();
+  for (const [key, expected] of [
+    ["Down", "To do: Saw Paint | Doing: | Done: Dig"],
+    ["Right", "To do: Saw | Doing: Paint | Done: Dig"],
+    ["Right", "To do: Saw | Doing: | Done: Dig Paint"],
+    ["Up", "To do: Saw | Doing: | Done: Paint Dig"],
+    ["Left", "To do: Saw | Doing: Paint | Done: Dig"],
+  ]) {
+    await alice.keyboard.press(`Shift+Arrow${key}`);
+    await both((page) => shows(page, expected));
+  }
+});
+
+test("votes add up, and a second click takes one back", async () => {
+  await both((page) => card(page, "Saw").getByLabel("Votes").click());
+  await both((page) => button(card(page, "Saw"), "Votes: 2").waitFor());
+  await card(bob, "Saw").getByLabel("Votes").click();
+  await card(alice, "Saw").getByRole("button", { name: "Votes: 1", pressed: true }).waitFor();
+});
+
+test("two users see each other on a card, and share its description and photo", async () => {
+  await both((page) => button(page, "Saw").click());
+  await card(alice, "Saw").getByRole("img", { name: "bob" }).waitFor();
+  await alice.getByLabel("Description").pressSequentially("Use **oak** ");
+  await describes(bob, "<p>Use <strong>oak</strong> </p>");
+  await append(bob, "beams");
+  await describes(alice, "<p>Use <strong>oak</strong> beams</p>");
+
+  const buffer = await card(bob, "Saw").screenshot();
+  await bob.locator("input[type=file]").setInputFiles({ name: "saw.png", mimeType: "image/png", buffer });
+  await both(showsPhoto);
+});
+
+test("only a lead sets the goal, and an open editor survives the rejection", async () => {
+  await enter(alice, "Set the goal", "Finish by May");
+  await says(bob, "Goal: Finish by May");
+  await enter(bob, "Set the goal", "Take it easy");
+  await bob.getByRole("alert").getByText("only leads set the goal").waitFor();
+  await says(bob, "Goal: Finish by May");
+  assert.equal(await hub.json(["get", `comm://example.org/boards/${new URL(bob.url()).hash.slice(1)}`, "/goal"]), "Finish by May");
+  await button(bob, "Dismiss").click();
+
+  await append(bob, "!");
+  await describes(alice, "<p>Use <strong>oak</strong> beams!</p>");
+});
+
+test("undo restores a deleted card with all its content", async () => {
+  const numbers = await numbersOf(bob);
+  const isGone = () => Promise.all([shows(bob, "To do: | Doing: Paint | Done: Dig"), lists(bob, "Fence 1/2 done")]);
+  const isBack = () => Promise.all([shows(bob, "To do: Saw | Doing: Paint | Done: Dig"), lists(bob, "Fence 1/3 done")]);
+  await sleep(500); // a later edit is an undo step of its own
+  await button(alice, "Delete card").click();
+  await isGone();
+  await button(alice, "Undo").click();
+  await isBack();
+  await describes(bob, "<p>Use <strong>oak</strong> beams!</p>");
+  await showsPhoto(bob);
+  assert.deepEqual(await numbersOf(bob), numbers);
+  await button(alice, "Redo").click();
+  await isGone();
+  await button(alice, "Undo").click();
+  await isBack();
+});
+
+test("offline edits survive a reload, and merge with those of others", async () => {
+  await bob.setOnline(false);
+  await says(bob, "Offline. Your edits are saved in this browser.");
+  assert.ok(await bob.locator("input[type=file]").isDisabled());
+  await append(bob, "!");
+  await enter(column(bob, "Done"), "Add a card", "Sand");
+  await enter(column(alice, "To do"), "Add a card", "Nail");
+  await button(alice, "Saw").press("Shift+ArrowRight");
+  await says(card(alice, "Nail"), "#4");
+
+  await callSyncer(bob, "save");
+  await bob.reload();
+  await shows(bob, "To do: Saw | Doing: Paint | Done: Dig Sand");
+  await lists(bob, "Fence 1/3 done");
+  for (const text of ["Not synced yet", "The photo needs a connection", "#…"]) await says(bob, text);
+
+  await bob.setOnline(true);
+  await both((page) => shows(page, "To do: Nail | Doing: Paint Saw | Done: Dig Sand"));
+  await both((page) => says(card(page, "Sand"), "#5"));
+  await both((page) => lists(page, "Fence 2/5 done"));
+  await describes(alice, "<p>Use <strong>oak</strong> beams!!</p>");
+  await showsPhoto(bob);
+});
+
+test("a board that was added offline reaches the others, and a deleted one leaves", async () => {
+  await bob.setOnline(false);
+  await says(bob, "Offline.");
+  await enter(bob, "Add a board", "Shed");
+  await shows(bob, "To do: | Doing: | Done:");
+  await bob.setOnline(true);
+  await alice.getByRole("link", { name: "Shed 0/0 done" }).click();
+  bob.once("dialog", (dialog) => dialog.accept());
+  await button(bob, "Delete board").click();
+  await says(alice, "This board was deleted.");
+  await both((page) => lists(page, "Fence 2/5 done"));
+  assert.deepEqual(complaints, []);
+  assert.doesNotMatch(output, /Traceback|The bot has stopped/);
+});
+
+test("Ctrl-C stops the hub, the bot and the page's server", async () => {
+  process.kill(-started.pid, "SIGINT");
+  await within(closed, "end of the start command");
+  assert.doesNotMatch(output, /Traceback|The bot has stopped/);
+});
