@@ -159,6 +159,9 @@ const layouts = {
   whole_update: [54, { channel: uint, sequence: uint, relayed: flag, update: bytes, tentative: bytes }],
   partial_subscribe: [31, { url: string, since: optional(position), state_vector: bytes, live: flag, only: any }],
   conditional_edit: [56, { url: string, root: string, kind: string, ops: list(fullOp) }],
+  watch_list: [57, { list: uint, glob: string, after: string, limit: uint, only: list(string) }],
+  unwatch_list: [58, { list: uint }],
+  file: [61, { url: string, op: string, file: string, offset: uint, size: uint, media_type: string, bytes }],
   // From the room.
   welcome: [32, { identity: string, session: string, limits: any, features: list(string) }],
   refused: [33, { code: uint, reason: string, message: string, rule: string }],
@@ -210,6 +213,9 @@ const layouts = {
   declined: [49, { url: string, what: string, by: string, reason: string }],
   asked: [50, { channel: uint, question: uint, action: string, by: string, value: any }],
   piece: [51, { last: flag, bytes }],
+  list_changed: [59, { list: uint, entries: list(entry), removed: list(string), more: flag }],
+  list_ended: [60, { list: uint, code: uint, reason: string, message: string }],
+  file_part: [62, { bytes }],
 } as const;
 
 /** `mode` of `compact`. */

@@ -11,6 +11,7 @@ import { Draft } from "./draft.js";
 import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
+import type { FileReference, StoredFile, TransferOptions, UploadOptions } from "./files.js";
 import { plain } from "./json.js";
 import { LocalUpdates } from "./local_updates.js";
 import { Presence } from "./presence.js";
@@ -200,6 +201,29 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
    */
   update<V = any>(pointer: string, change: UpdateFunction<V>, options: UpdateOptions = {}): Promise<V> {
     return this.valueUpdates.update(pointer, change, options);
+  }
+
+  /**
+   * Stores a file at the hub, outside the document. Resolves, once it is durable, to the reference that
+   * the program writes into the object. Errors: 403, 413; 503 "offline"; 400 "unsupported" for peer://.
+   */
+  upload(data: Blob | ArrayBuffer | ArrayBufferView, options: UploadOptions = {}): Promise<FileReference> {
+    return this.wire.files.upload(this, data as Blob | BufferSource, options);
+  }
+
+  /** Fetches a file by its reference or ID. Errors: 403; 404 "no_file"; 503 "offline". */
+  download(file: Pick<FileReference, "file"> | string, options: TransferOptions = {}): Promise<Blob> {
+    return this.wire.files.download(this, file, options);
+  }
+
+  /** Deletes a file, even if the object or its history refers to it. Errors: as `download`. */
+  deleteFile(file: Pick<FileReference, "file"> | string): Promise<void> {
+    return this.wire.files.delete(this, file);
+  }
+
+  /** All files of the object. Needs the right `administer`. */
+  files(): Promise<StoredFile[]> {
+    return this.wire.files.list(this);
   }
 
   /** Resolves when the hub has acknowledged or rejected every local change so far. Rejects if the copy ends. */

@@ -5,6 +5,8 @@ import { NO_HISTORY } from "./bindings/history.js";
 import type { UndoState } from "./bindings/history.js";
 import { OPENING } from "./bindings/leases.js";
 import type { ObjectState } from "./bindings/leases.js";
+import { listKey, listSource, LOADING } from "./bindings/lists.js";
+import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
 import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js";
@@ -12,10 +14,11 @@ import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
 import { isContainer, isPlain } from "./json.js";
+import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 import { revisionOf } from "./view/tree.js";
 
-export type { ObjectState, Peer, Snapshot, UndoState };
+export type { ListState, ObjectState, Peer, Snapshot, UndoState };
 
 /**
  * Opens an object while the component is mounted: with `options` as `syncer.open` does; without, or with nothing
@@ -24,6 +27,11 @@ export type { ObjectState, Peer, Snapshot, UndoState };
  */
 export function useObject<T extends object = Content>(syncer: Syncer, url: string | null | undefined, options?: OpenOptions<T>): ObjectState<T> {
   return useSource(() => objectSource(syncer, url, options), [syncer, objectKey(url, options)], OPENING);
+}
+
+/** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
+export function useList<T extends object = Content>(syncer: Syncer, glob: string | null | undefined, options?: WatchListOptions): ListState<T> {
+  return useSource(() => listSource<T>(syncer, glob, options), [syncer, listKey(glob, options)], LOADING);
 }
 
 /**

@@ -5,6 +5,8 @@ import { createSubscriber } from "svelte/reactivity";
 import { toStore } from "svelte/store";
 import type { UndoState } from "./bindings/history.js";
 import type { ObjectState } from "./bindings/leases.js";
+import { listKey, listSource } from "./bindings/lists.js";
+import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
@@ -12,9 +14,10 @@ import type { MaybeObject, Peer, Snapshot, Source } from "./bindings/sources.js"
 import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content } from "./data_object.js";
+import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 
-export type { Peer, Snapshot, UndoState };
+export type { ListState, Peer, Snapshot, UndoState };
 
 export type MaybeGetter<T> = T | (() => T);
 
@@ -60,6 +63,11 @@ export function useObject<T extends object = Content>(syncer: Syncer, url: Maybe
       return state.current.error;
     },
   };
+}
+
+/** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
+export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeGetter<string | null | undefined>, options?: MaybeGetter<WatchListOptions | undefined>): Current<ListState<T>> {
+  return useSource(() => listKey(valueOf(glob), valueOf(options)), () => listSource<T>(syncer, valueOf(glob), valueOf(options)));
 }
 
 /** An immutable snapshot of a view. Use it in place of `$state.snapshot`. */

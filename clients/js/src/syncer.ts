@@ -14,8 +14,11 @@ import { isConditional, mayWrite, sendEdit } from "./edit.js";
 import type { ConditionalEditResult, EditResult, PlainEditOp } from "./edit.js";
 import { Emitter } from "./emitter.js";
 import { logError, refuseUnknown, SynclineError } from "./error.js";
+import { Files } from "./files.js";
 import { baseOf, stateOf } from "./incarnation.js";
 import { fill } from "./json.js";
+import { LiveLists } from "./live_list.js";
+import type { LiveList, WatchListOptions } from "./live_list.js";
 import { placeOf } from "./place.js";
 import type { ReadOptions } from "./place.js";
 import { RejectedEdits } from "./recovery/rejected.js";
@@ -25,6 +28,7 @@ import type { Request, RequestOptions } from "./requests.js";
 import { selectionOf } from "./selection.js";
 import type { Storage } from "./storage/storage.js";
 import { StorageFailure, Store } from "./storage/store.js";
+import { StoredLists } from "./storage/stored_lists.js";
 import { UserStorage } from "./storage/users.js";
 import type { Login } from "./storage/users.js";
 import { Subscriptions } from "./subscriptions.js";
@@ -108,6 +112,7 @@ export class Syncer extends Emitter<SyncerEvents> {
   private readonly store: Store | null;
   private readonly wire: Wire;
   private readonly subscriptions: Subscriptions;
+  private readonly lists: LiveLists;
   /** Resolves when the storage has been searched for unsent and rejected edits. */
   private readonly resumed: Promise<void>;
   private identityNow: string;
@@ -135,6 +140,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.requests = new Requests(this.link, timeout);
     this.userStorage = storage === undefined ? null : this.partOf(storage, hub, token);
     this.store = this.userStorage && new Store(this.userStorage, storageFailed, () => this.subscriptions.objects.forEach(({ replica }) => replica.journal?.pageHidden()));
+    const attempted = (): Promise<ConnectionState> => this.offline(this.state === "connecting" ? this.once("state") : Promise.resolve()).then(() => this.state);
+    this.lists = new LiveLists(this.requests, (message) => this.link.send(message), this.store && new StoredLists(this.store), attempted);
     this.wire = this.makeWire(trace, typedForms);
     const session = { requests: this.requests, state: () => this.state, offline: (until: Promise<unknown>) => this.offline(until) };
     this.subscriptions = new Subscriptions(session, this.wire, this.store);
@@ -366,6 +373,15 @@ export class Syncer extends Emitter<SyncerEvents> {
   }
 
   /**
+   * As `list`, but the hub keeps the page current, and each entry has the values at the paths `only`.
+   * With a storage and offline, it resolves to the page that this query had last.
+   * Close the list when it is no longer needed. Errors: 400, 408; 429 for too many lists.
+   */
+  watchList<T extends object = Content>(glob = "**", options: WatchListOptions = {}): Promise<LiveList<T>> {
+    return this.lists.open(glob, options) as Promise<LiveList<T>>;
+  }
+
+  /**
    * Has the hub apply `ops` in one step, all or none, without a subscription. It is never sent twice.
    * Errors: 409 "test_failed" or "base_conflict"; "unknown_outcome"; those of a write.
    */
@@ -405,6 +421,8 @@ export class Syncer extends Emitter<SyncerEvents> {
     const error = new SynclineError(503, "unavailable", "the syncer is closed");
     const { objects } = this.subscriptions;
     for (const object of objects) object.end(error);
+    this.lists.close();
+    this.wire.files.disconnected(error);
     this.requests.failAll(error);
     this.link.close();
     return Promise.allSettled([this.resumed, ...objects.map(({ replica }) => replica.journal?.close())]).then(() => this.store?.close());
@@ -461,6 +479,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       typedForms,
       channels: new Map(),
       rejected: new RejectedEdits(this.store),
+      files: new Files(requests, () => link.state),
       trace: trace ? (step) => trace({ ...step, at: Date.now() }) : null,
       changesRights: (url) => requests.isWaiting(url, "set_access", "transfer", "take_over"),
       send: (message) => link.send(message),
@@ -498,7 +517,10 @@ export class Syncer extends Emitter<SyncerEvents> {
 
   private stateChanged(state: ConnectionState, error: SynclineError | null): void {
     if (state !== "connected") {
-      this.requests.disconnected(error ?? new SynclineError(503, "unavailable", "the connection was lost"), state === "refused");
+      const why = error ?? new SynclineError(503, "unavailable", "the connection was lost");
+      if (state !== "connecting") this.wire.files.disconnected(why);
+      this.requests.disconnected(why, state === "refused");
+      this.lists.disconnected(why);
       this.subscriptions.disconnected();
     }
     this.emit("state", { state, error });
@@ -511,12 +533,14 @@ export class Syncer extends Emitter<SyncerEvents> {
     this.identityNow = identity;
     this.requests.connected();
     this.subscriptions.connected();
+    this.lists.connected();
   }
 
   private received(message: Message | UnknownMessage): void {
     if (message.type === "unknown") return;
     if (message.request !== 0) this.requests.received(message);
     else if (message.type === "pong") this.requests.ponged(message.nonce);
+    else if ("list" in message) this.lists.received(message);
     else if (message.type === "invitation") {
       const { url, from, schema, summary } = message;
       this.emit("invitation", { url, from, schema, summary });

@@ -2,6 +2,8 @@
 import { computed, getCurrentScope, onScopeDispose, shallowRef, toRaw, toValue, triggerRef, watch } from "vue";
 import type { MaybeRefOrGetter, Ref } from "vue";
 import type { UndoState } from "./bindings/history.js";
+import { listKey, listSource } from "./bindings/lists.js";
+import type { ListState } from "./bindings/lists.js";
 import { OwnPresence } from "./bindings/own_presence.js";
 import { wrapperFor } from "./bindings/reactive.js";
 import { connectionSource, objectKey, objectSource, peersSource, pendingSource, undoSource, viewSource } from "./bindings/sources.js";
@@ -10,9 +12,10 @@ import type { Json } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import type { Content, DataObject } from "./data_object.js";
 import type { SynclineError } from "./error.js";
+import type { WatchListOptions } from "./live_list.js";
 import type { OpenOptions, Syncer } from "./syncer.js";
 
-export type { Peer, Snapshot, UndoState };
+export type { ListState, Peer, Snapshot, UndoState };
 
 /** The result of `useObject`. All three hold null while the object is opening. */
 export interface ObjectRefs<T extends object> {
@@ -41,6 +44,11 @@ export function useObject<T extends object = Content>(syncer: Syncer, url: Maybe
   const state = useSource(() => objectKey(toValue(url), toValue(options)), () => objectSource(toRaw(syncer), toValue(url), toRaw(toValue(options))));
   const object = computed(() => state.value.object);
   return { object, value: computed(() => reactiveView(object.value?.value ?? null)), error: computed(() => state.value.error) };
+}
+
+/** Watches a list as `syncer.watchList` does, while the component is mounted. A null `glob` watches nothing. */
+export function useList<T extends object = Content>(syncer: Syncer, glob: MaybeRefOrGetter<string | null | undefined>, options?: MaybeRefOrGetter<WatchListOptions | undefined>): Readonly<Ref<ListState<T>>> {
+  return useSource(() => listKey(toValue(glob), toValue(options)), () => listSource<T>(toRaw(syncer), toValue(glob), toRaw(toValue(options))));
 }
 
 /** An immutable snapshot of a view. Watch it to learn of changes at any depth. */

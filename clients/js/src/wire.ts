@@ -1,6 +1,7 @@
 // What a data object needs from its syncer.
 import type { EditOp, Message } from "./codec.js";
 import type { ConditionalEditResult } from "./edit.js";
+import type { Files } from "./files.js";
 import type { RejectedEdits } from "./recovery/rejected.js";
 import type { Trace } from "./trace.js";
 
@@ -22,6 +23,7 @@ export interface Wire {
   /** The receiver of each channel's messages. Replicas add and remove themselves. */
   readonly channels: Map<number, { received(message: Message): void }>;
   readonly rejected: RejectedEdits;
+  readonly files: Files;
   /** Null unless the program passed the `trace` option. */
   readonly trace: ((step: Omit<Trace, "at">) => void) | null;
   /** Whether a request to change the object's rules or owner is waiting for its answer. */

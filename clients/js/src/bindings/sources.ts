@@ -30,7 +30,7 @@ export interface Peer<P> {
 
 export type MaybeObject = DataObject<object> | null | undefined;
 
-function constant<T>(value: T): Source<T> {
+export function constant<T>(value: T): Source<T> {
   return { subscribe: () => () => {}, read: () => value };
 }
 
