@@ -314,6 +314,8 @@ inline constexpr std::size_t kFilesPerObject = 100'000;
 inline constexpr std::size_t kUploadsPerObject = 1000;
 /// How long an upload waits for its next part. Past it: the upload is erased.
 inline constexpr Duration kUploadPause = std::chrono::minutes(2);
+/// Between two sweeps, which repeat the erasures that have failed. Each reads all file records.
+inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
 /// Past it: 400.
 inline constexpr std::size_t kMediaTypeBytes = 255;
 /// Parts that one commit erases. Other writers wait for that commit.

@@ -96,8 +96,12 @@ void FileStore::list(Done<Records> done) const {
         Records records;
         for (const storage::ListEntry& key : *keys) {
           auto record = FileRecord::decode(key.head);
-          if (!record.ok()) return done(failure(record.error()));
-          if (*record) records.emplace(FileKey::parse(key.object).file, **std::move(record));
+          if (!record.ok()) {
+            const Error error = failure(record.error());
+            // One damaged record must not block the object's other files.
+            if (record.error().code() != Code::kMalformed) return done(error);
+          } else if (*record)
+            records.emplace(FileKey::parse(key.object).file, **std::move(record));
         }
         done(std::move(records));
       });
@@ -152,8 +156,7 @@ void FileStore::append(std::vector<storage::Record> records, Done<void> done) co
   });
 }
 
-// An erasure that fails leaves an incomplete record. The next load of the object's files, or a
-// FileSweep, repeats it.
+// An erasure that fails leaves its record, and the next FileSweep repeats it.
 
 void FileStore::erase(const std::string& file, Done<void> marked) const {
   store(file, {.url = object_.url},
@@ -161,6 +164,12 @@ void FileStore::erase(const std::string& file, Done<void> marked) const {
           if (stored.ok()) erase_content({file});
           if (marked) marked(stored);
         });
+}
+
+void FileStore::erase_if_incomplete(const std::string& file) const {
+  load(file, [*this, file](const Result<std::optional<FileRecord>>& record) {
+    if (record.ok() && *record && !(*record)->complete) erase_content({file});
+  });
 }
 
 void FileStore::erase_all() const {

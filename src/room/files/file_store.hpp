@@ -75,6 +75,8 @@ class FileStore {
 
   /// Marks the file as incomplete and calls `marked`, which may be null. Then it frees the space.
   void erase(const std::string& file, Done<void> marked = nullptr) const;
+  /// REQUIRES: this hub owns the object, and the file is not being uploaded.
+  void erase_if_incomplete(const std::string& file) const;
   /// Erases all files of a deleted object, one after another.
   void erase_all() const;
 

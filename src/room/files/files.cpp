@@ -267,10 +267,13 @@ void Files::stored(const std::string& file, const Result<void>& result) {
 
 void Files::abort_uploads(Call call) {
   const std::string& named = request_of(call).file;
+  const bus::Message& message = open_.at(call).message;
+  if (!named.empty() && !uploads_.contains(named) &&
+      access::role_on(message.token.get(), room_.url()) == access::Role::kAdmin)
+    store_.erase_if_incomplete(named);
   std::vector<std::string> aborted;
   for (const auto& [file, upload] : uploads_)
-    if (upload.session == open_.at(call).message.from && (named.empty() || named == file))
-      aborted.push_back(file);
+    if (upload.session == message.from && (named.empty() || named == file)) aborted.push_back(file);
   for (const std::string& file : aborted)
     end_upload(file, interrupted_upload(room_.url(), "it was aborted"));
   reply(call, bus::Done{.request = request_of(call).request});
