@@ -61,6 +61,8 @@ printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline reco
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
+printf 'file_kills env SYNCLINE_KILLS=30 node tests/e2e/files.mjs build/release/syncline\n' >>"$plan"
+printf 'cluster_file_kills env SYNCLINE_KILLS=30 node tests/e2e/cluster_applications.mjs build/release/syncline\n' >>"$plan"
 printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\n' $((minutes * 100)) >>"$plan"
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
 printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline_shutdown\n' $((minutes * 200)) >>"$plan"
@@ -69,6 +71,7 @@ printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n'
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"
+printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions\n' $((minutes * 100)) >>"$plan"
 printf 'ConditionsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions\n' $((minutes * 500)) >>"$plan"
 printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/release/tests/sim/sim_peers\n' >>"$plan"
 printf 'Simulation env -u SYNCLINE_SEEDS build/release/tests/sim/sim_convergence\n' >>"$plan"

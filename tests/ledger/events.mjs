@@ -192,12 +192,14 @@ export const EVENTS = {
       await hub.start();
     },
   },
+  "upload a file": { needs: "files", weight: 4, perform: (run) => run.files.upload() },
   "back up": {
     needs: "restore",
     weight: 6,
     async perform(run) {
       if (run.backupTime) return;
       await run.hub.backUp();
+      run.files.backedUp();
       run.backupTime = run.ledger.time;
     },
   },
@@ -211,6 +213,7 @@ export const EVENTS = {
       const isText = async () => kindOf((await run.hub.stored()).get("summary")) === "text";
       const [before, wasText] = [await places(), await isText()];
       await run.hub.restore();
+      run.files.restored();
       if (wasText && !(await isText())) run.ledger.resentSummary();
       const after = await places();
       const lost = before.filter((place) => !after.includes(place));

@@ -8,7 +8,7 @@ import { LAYOUT } from "./board.mjs";
 const ALL_MEMBERS = Object.keys(LAYOUT.members).filter((name) => name !== "archive");
 /** Every profile draws these, beside its JavaScript writers. */
 const WRITERS = { cat: ["cpp", 0.4], eve: ["cpp without a file", 0.35], pam: ["python", 0.4], rest: ["rest", 0.3] };
-const FEATURES = { presence: 0.9, "two places": 0.7 };
+const FEATURES = { presence: 0.9, "two places": 0.7, files: 0.2 };
 
 export const PROFILES = {
   writes: {

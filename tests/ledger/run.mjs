@@ -7,6 +7,7 @@ import { Chance } from "../property/support.mjs";
 import { INITIAL, LAYOUT, RULES, SCHEMA, toYjs } from "./board.mjs";
 import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
+import { Files } from "./files.mjs";
 import { Fault, Ledger } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
 import { describeStep } from "./script.mjs";
@@ -37,7 +38,7 @@ export class Run {
 
   /** `setup` comes from profiles.mjs. `processOf(name, kind)` returns the process of a C++ or Python writer. */
   constructor(setup, hub, processOf) {
-    Object.assign(this, { setup, hub, processOf });
+    Object.assign(this, { setup, hub, processOf, files: new Files(hub) });
   }
 
   /** Plays `script`, or else steps that the seed draws. Throws a Fault if the promise is broken. */
@@ -183,6 +184,7 @@ export class Run {
       for (const writer of this.writers) await this.sync(writer);
     }
     this.ledger.audit(await this.hub.stored());
+    await this.files.audit();
     await this.hub.secrets?.audit(this.writers);
   }
 

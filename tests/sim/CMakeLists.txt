@@ -11,7 +11,7 @@ syncline_test(sim_cluster LABEL sim TIMEOUT none
 syncline_test(sim_partial LABEL sim TIMEOUT none
   SOURCES nats.cpp partial_test.cpp partial_storm_test.cpp tap.cpp
   LINK syncline::cluster syncline::sync syncline::simulation)
-syncline_test(sim_conditions LABEL sim TIMEOUT none SOURCES conditions_test.cpp nats.cpp
+syncline_test(sim_conditions LABEL sim TIMEOUT none SOURCES applications_test.cpp conditions_test.cpp nats.cpp
   LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp

@@ -1,7 +1,7 @@
 // A room table whose object has a history, and requests to that history.
 #pragma once
 
-#include "storage/history_keys.hpp"
+#include "storage/attachment_keys.hpp"
 #include "support.hpp"
 
 namespace syncline::room::testing {

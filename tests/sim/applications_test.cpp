@@ -1,0 +1,266 @@
+// Files and live lists on three hubs, with crashes, takeovers, moves and broken connections. In the
+// end each acknowledged file is whole, nothing is left of the others, and each live list equals a
+// new one.
+#include <map>
+#include <set>
+
+#include "base/iso_time.hpp"
+#include "bus/files.hpp"
+#include "room/files/file_store.hpp"
+#include "sim/hubs.hpp"
+#include "sync/syncer.hpp"
+
+namespace syncline::sim {
+namespace {
+
+constexpr std::uint64_t kBoards = 5;
+constexpr const char* kAlbum = "comm://sim/album";
+constexpr const char* kBoardGlob = "comm://sim/boards/*";
+
+class Studio : SimulatedHubs {
+ public:
+  explicit Studio(std::uint64_t seed) : SimulatedHubs(seed) {}
+  ~Studio() {
+    for (const auto& node : world.nodes()) node->crash();
+  }
+  Studio(const Studio&) = delete;
+  Studio& operator=(const Studio&) = delete;
+
+  void play() {
+    for (std::size_t i = 0; i < users_.size(); ++i) start(i);
+    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
+                  syncer(0).create(kAlbum, Value::object(), {.access = "open"}, done);
+                }).ok());
+    for (std::size_t i = 0; i < users_.size(); ++i) users_[i].list = watch(i);
+    for (int step = 0; step < 60; ++step) act();
+    network.heal();
+    world.run_for(room::kUploadPause + room::kFileSweepPause + std::chrono::seconds(40));
+    EXPECT_EQ(open_uploads_, 0);
+    for (std::size_t i = 0; i < users_.size(); ++i) {
+      EXPECT_FALSE(users_[i].list->error);
+      EXPECT_EQ(shown(*users_[i].list), shown(*watch(i))) << "user " << i;
+    }
+    check_files();
+  }
+
+  /// Nothing but the clock changes the rights, while the list keeps no room in memory.
+  void follow_the_clock() {
+    start(0);
+    start(1);
+    const std::string url = "comm://sim/boards/shop";
+    const auto in_minutes = [this](std::int64_t minutes) {
+      return format_iso_time(users_[0].node->wall_ms() + minutes * 60'000).substr(11, 5);
+    };
+    Value rules = Value::parse(R"({"rules": [
+        {"effect": "allow", "actions": ["read", "subscribe"], "who": "owner"},
+        {"effect": "allow", "actions": ["read"], "who": "*", "when": {"time": {}}}]})");
+    rules["rules"][1]["when"]["time"].set("between", Value::array({in_minutes(3), in_minutes(6)}));
+    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
+                  syncer(0).create(url, {{"title", "Shop"}}, {.access = rules}, done);
+                }).ok());
+    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
+    const auto list = watch(1);
+    for (const std::size_t expected : {0U, 1U, 0U}) {
+      EXPECT_EQ(list->entries.size(), expected);
+      world.run_for(std::chrono::minutes(4));
+    }
+  }
+
+  void watch_an_idle_object() {
+    start(0);
+    const std::string url = "comm://sim/boards/idle";
+    ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
+                  syncer(0).create(url, {{"title", "Idle"}}, {}, done);
+                }).ok());
+    ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
+    const auto list = watch(0);
+    world.run_for(2 * room::kIdleBeforeUnload);
+    EXPECT_EQ(hub(0).room(url), nullptr);
+
+    // So it is while the cluster has a hub of an earlier version.
+    hub(0).hosts[0].live_lists()->cluster_changed(true);
+    world.run_for(std::chrono::seconds(3));
+    EXPECT_EQ(list->error.value().reason(), "upgrading");
+    hub(0).hosts[0].live_lists()->cluster_changed(false);
+    syncer(0).edit(url, {}, {{.op = "set", .pointer = "/title", .value = "Awake"}},
+                   [](const auto&) {});
+    world.run_for(std::chrono::seconds(3));
+    EXPECT_FALSE(list->error);
+    EXPECT_EQ(list->entries.at(url).value["title"], "Awake");
+  }
+
+ private:
+  struct Process {
+    Process(simulation::Node& node, simulation::Network& network, const std::string& hub)
+        : connector(network.connector(node)),
+          syncer(node, node, node.random(), *connector,
+                 {.link = {.url = hub, .identity = "hyperty://sim/" + node.name(), .token = {}}}) {}
+    std::unique_ptr<transport::Connector> connector;
+    sync::Syncer syncer;
+  };
+  struct User {
+    simulation::Node* node = nullptr;
+    std::weak_ptr<Process> process;
+    std::shared_ptr<sync::WatchedList> list;
+  };
+
+  sync::Syncer& syncer(std::size_t user) { return users_[user].process.lock()->syncer; }
+
+  void start(std::size_t index) {
+    User& user = users_[index];
+    user.node = &world.add_node("user" + std::to_string(index));
+    user.node->start([this, &user, index](simulation::Node& node) {
+      const auto process = std::make_shared<Process>(
+          node, network, "ws://hub" + std::to_string(index % kHubs) + ":1/sync");
+      user.process = process;
+      return process;
+    });
+  }
+
+  template <typename T, typename Start>
+  Result<T> await(Start start) {
+    const auto answer = std::make_shared<std::optional<Result<T>>>();
+    start([answer](Result<T> result) { answer->emplace(std::move(result)); });
+    world.run_until([&] { return answer->has_value(); }, std::chrono::minutes(2));
+    return std::move(answer->value());
+  }
+
+  /// Each user has another limit, so that entries enter and leave the page.
+  std::shared_ptr<sync::WatchedList> watch(std::size_t user) {
+    return await<std::shared_ptr<sync::WatchedList>>([&](auto done) {
+             syncer(user).lists().open(kBoardGlob, {.only = {"/title"}, .limit = 1 + 2 * user},
+                                       done);
+           })
+        .take_or_throw();
+  }
+
+  static Value shown(const sync::WatchedList& list) {
+    Value::Array all{list.more};
+    for (const auto& [url, entry] : list.entries)
+      all.push_back(Value::array({url, entry.about, entry.value, entry.error.has_value()}));
+    return all;
+  }
+
+  void act() {
+    simulation::SeededRandom& random = world.random();
+    const std::size_t user = random.below(users_.size());
+    const std::uint64_t event = random.below(40);
+    if (event < 2) {
+      simulation::Node& crashed = *nodes[random.below(kHubs)];
+      crashed.crash();
+      crashed.restart();
+      world.run_for(random.below(2) == 0 ? kTakeover : Duration(std::chrono::seconds(1)));
+    } else if (event < 5) {
+      move_objects(random.below(kHubs), random.below(kHubs));
+    } else if (event < 8) {
+      network.part({users_[user].node}, simulation::Partition::kBreak);
+      world.run_for(std::chrono::milliseconds(50));
+      network.heal();
+    } else if (event < 15) {
+      upload(user);
+    } else if (event < 17) {
+      remove_a_file(user);
+    } else {
+      change_a_board(user);
+    }
+    const std::uint64_t pause = random.below(16);
+    world.run_for(pause == 0
+                      ? room::kIdleBeforeUnload
+                      : std::chrono::microseconds(random.below(pause < 4 ? 800'000 : 20'000)));
+  }
+
+  void change_a_board(std::size_t user) {
+    simulation::SeededRandom& random = world.random();
+    const std::string url = "comm://sim/boards/" + std::to_string(random.below(kBoards));
+    const char* const access = random.below(3) == 0 ? "private" : "open";
+    const auto ignore = [](const auto&) {};
+    const std::uint64_t change = random.below(10);
+    if (change < 3) return syncer(user).create(url, {{"title", 0}}, {.access = access}, ignore);
+    if (change < 4) return syncer(user).remove(url, ignore);
+    if (change < 5) return syncer(user).set_access(url, access, 0, ignore);
+    syncer(user).edit(
+        url, {},
+        {{.op = "set", .pointer = change < 8 ? "/title" : "/other", .value = random.below(1000)}},
+        ignore);
+  }
+
+  void upload(std::size_t user) {
+    const SharedBytes content = share(Bytes(world.random().below(3 * bus::kFilePartBytes),
+                                            static_cast<std::uint8_t>(++uploads_)));
+    ++open_uploads_;
+    const auto read = [content,
+                       rest = ByteView(*content)](std::size_t count) mutable -> Result<Bytes> {
+      const ByteView part = rest.first(std::min(count, rest.size()));
+      rest = rest.subspan(part.size());
+      return Bytes(part.begin(), part.end());
+    };
+    const sync::Transfers::Id id = syncer(user).transfers().start(
+        {.url = kAlbum, .read = read, .done = [this, content](const Result<Value>& file) {
+           --open_uploads_;
+           if (file.ok()) files_.emplace((*file)["file"].string(), content);
+         }});
+    if (world.random().below(5) > 0) return;
+    world.run_for(std::chrono::microseconds(world.random().below(30'000)));
+    syncer(user).transfers().cancel(id);
+  }
+
+  void remove_a_file(std::size_t user) {
+    if (files_.empty()) return;
+    const std::string file = files_.extract(files_.begin()).key();
+    syncer(user).transfers().remove(kAlbum, file, [this, file](const Result<void>& removed) {
+      if (removed.ok()) removed_.insert(file);
+    });
+  }
+
+  void check_files() {
+    // This comes first, since a request for a file would make its room tidy up.
+    const auto keys = await<std::vector<storage::ListEntry>>([&](auto done) {
+                        hub(0).parts[0].storage().list("~files/**", {}, 100'000, done);
+                      }).take_or_throw();
+    std::set<std::string> listed;
+    for (const Value& file : await<std::vector<Value>>([&](auto done) {
+                               syncer(0).transfers().list(kAlbum, {}, done);
+                             }).take_or_throw())
+      listed.insert(file["file"].string());
+    for (const storage::ListEntry& key : keys)
+      EXPECT_TRUE(key.head.empty() || listed.contains(room::FileKey::parse(key.object).file))
+          << key.object << " is left over";
+    for (const std::string& file : removed_) EXPECT_FALSE(listed.contains(file));
+    for (const auto& [file, content] : files_) EXPECT_TRUE(listed.contains(file));
+    for (const std::string& file : listed) {
+      Bytes bytes;
+      const auto write = [&bytes](ByteView part) -> Result<void> {
+        bytes.insert(bytes.end(), part.begin(), part.end());
+        return {};
+      };
+      const Result<Value> about = await<Value>([&](auto done) {
+        syncer(1).transfers().start({.url = kAlbum, .file = file, .write = write, .done = done});
+      });
+      ASSERT_TRUE(about.ok()) << about.error().message();
+      EXPECT_TRUE(!files_.contains(file) || bytes == *files_.at(file));
+    }
+  }
+
+  std::array<User, 3> users_;
+  /// The acknowledged files, unless their deletion was asked for.
+  std::map<std::string, SharedBytes> files_;
+  std::set<std::string> removed_;
+  int uploads_ = 0;
+  int open_uploads_ = 0;
+};
+
+TEST(ApplicationsSimulation, FilesAreWholeOrGoneAndListsAreCurrent) {
+  test::for_each_sim_seed({.seconds = 8, .cost = 10},
+                          [](std::uint64_t seed) { Studio(seed).play(); });
+}
+
+TEST(ApplicationsSimulation, AListFollowsRulesThatNameATime) {
+  Studio(test::unit_seed()).follow_the_clock();
+}
+
+TEST(ApplicationsSimulation, AListKeepsNoRoomAndOutlastsAnUpgrade) {
+  Studio(test::unit_seed()).watch_an_idle_object();
+}
+
+}  // namespace
+}  // namespace syncline::sim

@@ -1,0 +1,124 @@
+// The files of a DataObject, and Syncer::watch_list.
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <future>
+
+#include "people.hpp"
+
+namespace syncline {
+namespace {
+
+Value::Binary photo_of(std::size_t size) {
+  Value::Binary bytes(size);
+  for (std::size_t i = 0; i < size; ++i) bytes[i] = static_cast<std::uint8_t>(i % 251);
+  return bytes;
+}
+
+TEST(Files, AnotherUserGetsTheSameBytes) {
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(hub, kAlice));
+  Syncer bob(through(hub, kBob));
+  const DataObject hers = alice.create(kBoard).get();
+  const DataObject his = bob.subscribe(kBoard).get();
+  for (const std::size_t size : {0U, 1U, 262'144U, 1'500'000U}) {
+    TransferProgress last;
+    const UploadOptions options{"image/png", [&](const TransferProgress& now) { last = now; }};
+    const Value file = hers.upload(photo_of(size), options).get();
+    EXPECT_EQ(file["size"], size);
+    EXPECT_EQ(file["type"], "image/png");
+    EXPECT_EQ(last.bytes, size);
+    EXPECT_EQ(last.total, size);
+    EXPECT_TRUE(his.download(file).get() == photo_of(size));
+  }
+  const std::vector<Value> files = hers.files().get();
+  ASSERT_EQ(files.size(), 4U);
+  EXPECT_EQ(reason([&] { his.upload({1}).get(); }), "denied");
+  EXPECT_EQ(reason([&] { his.remove_file(files[0]).get(); }), "denied");
+  hers.remove_file(files[0]["file"]).get();
+  EXPECT_EQ(reason([&] { his.download(files[0]).get(); }), "no_file");
+  EXPECT_EQ(reason([&] { his.download(Value()).get(); }), "malformed");
+}
+
+TEST(Files, ALocalFileIsReplacedOnlyByAWholeDownload) {
+  Syncer alice({.identity = kAlice});
+  const DataObject board = alice.create(kBoard).get();
+  const Value file = board.upload(photo_of(700'000)).get();
+  const std::filesystem::path folder =
+      std::filesystem::path(::testing::TempDir()) / file["file"].string();
+  std::filesystem::create_directory(folder);
+  const std::string path = (folder / "photo").string();
+  board.download_to(file, path).get();
+  EXPECT_EQ(reason([&] { board.download_to("none", path).get(); }), "no_file");
+  EXPECT_TRUE(board.download(board.upload_from(path).get()).get() == photo_of(700'000));
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder), {}), 1);
+  std::filesystem::remove_all(folder);
+  EXPECT_EQ(reason([&] { board.upload_from(path).get(); }), "not_found");
+  EXPECT_EQ(reason([&] { board.download_to(file, path).get(); }), "storage");
+}
+
+TEST(Files, ATransferCanBeCancelledFromItsCallback) {
+  Syncer alice({.identity = kAlice, .poll = true});
+  const DataObject board = alice.create(kBoard).get();
+  std::optional<Pending<Value>> upload;
+  upload = board.upload(photo_of(2'000'000), {.on_progress = [&](const TransferProgress&) {
+                          EXPECT_TRUE(upload->cancel());
+                        }});
+  EXPECT_EQ(reason([&] { upload->get(); }), "cancelled");
+  EXPECT_TRUE(board.files().get().empty());
+}
+
+TEST(Files, TheCallsFailWithoutAHub) {
+  EXPECT_EQ(reason([] { DataObject::local().upload({1}).get(); }), "unavailable");
+  std::optional<HubProcess> hub(std::in_place, HubProcessOptions{.hub = {.listen = "127.0.0.1:0"}});
+  std::optional<Syncer> alice(std::in_place, through(*hub, kAlice));
+  const DataObject board = alice->create(kBoard).get();
+  std::promise<void> offline;
+  Handle watching =
+      alice->on_connection([&, is_told = false](const ConnectionStatus& status) mutable {
+        if (!status.connected && !std::exchange(is_told, true)) offline.set_value();
+      });
+  hub.reset();
+  offline.get_future().wait();
+  EXPECT_EQ(reason([&] { board.upload({1}).get(); }), "offline");
+  EXPECT_EQ(reason([&] { board.files().get(); }), "offline");
+  Pending<Value> unfinished = board.upload({1});
+  alice.reset();
+  EXPECT_THROW(unfinished.get(), Error);
+  EXPECT_THROW(board.upload({1}).get(), Error);
+
+  Syncer peer({.peer = PeerOptions()});
+  EXPECT_EQ(reason([&] { peer.create("peer://self/board").get().upload({1}).get(); }),
+            "unsupported");
+  EXPECT_EQ(reason([&] { peer.watch_list("**").get(); }), "unsupported");
+}
+
+TEST(LiveLists, AListFollowsUntilItIsClosed) {
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(hub, kAlice));
+  std::optional<Syncer> bob(std::in_place, through(hub, kBob));
+  const DataObject board = alice.create(kBoard, {{"title", "Plan"}, {"cards", 1}}).get();
+  const LiveList list = bob->watch_list("comm://example.org/*", {.only = {"/title"}}).get();
+  ASSERT_EQ(list.entries().size(), 1U);
+  EXPECT_EQ(list.entries()[0].value, Value::object({{"title", "Plan"}}));
+  EXPECT_EQ(list.entries()[0].about["owner"], kAlice);
+
+  std::promise<Value> changed;
+  const Handle watching = list.observe([&](const std::vector<ListEntry>& entries) {
+    list.close();
+    changed.set_value(entries[0].value["title"]);
+  });
+  board["title"] = "Plan B";
+  EXPECT_EQ(changed.get_future().get(), "Plan B");
+  EXPECT_EQ(list.error()->reason(), "closed");
+
+  EXPECT_EQ(reason([&] { bob->watch_list("**", {.limit = 0}).get(); }), "malformed");
+  EXPECT_EQ(reason([&] { bob->watch_list("**", {.only = {"notes:"}}).get(); }), "malformed");
+  const LiveList outliving = bob->watch_list("**").get();
+  bob.reset();
+  EXPECT_EQ(outliving.entries().size(), 1U);
+  EXPECT_TRUE(outliving.error());
+}
+
+}  // namespace
+}  // namespace syncline
