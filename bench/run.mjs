@@ -24,17 +24,18 @@ const hubJob = 'hub'
 const clusterJob = 'cluster'
 // Measured by game/run.sh, in one long round.
 const gameJob = 'game'
-// Measured by gossip/run.sh, history/run.sh, partial/run.sh and conditions/run.sh, likewise.
+// Measured by gossip/run.sh, history/run.sh, partial/run.sh, conditions/run.sh and applications/run.sh, likewise.
 const gossipJob = 'gossip'
 const historyJob = 'history'
 const partialJob = 'partial'
 const conditionsJob = 'conditions'
+const applicationsJob = 'applications'
 // Measured by writes/run.sh, beside the built checkout that --baseline names.
 const writesJob = 'writes'
 // Measured by python/run.sh and tree/run.sh.
 const pythonJob = 'python'
 const treeJob = 'tree'
-const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, conditionsJob, writesJob, apiJob, pythonJob, treeJob]
+const jobNames = [...Object.keys(jobs), ...clientJobs, hubJob, clusterJob, gameJob, gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, treeJob]
 // Nobody waits longer for one answer.
 const processTimeout = 600_000
 
@@ -157,7 +158,7 @@ if (given.jobs.includes(gameJob)) {
   given.jobs = given.jobs.filter(job => job !== gameJob)
   if (given.jobs.length === 0) process.exit(0)
 }
-for (const own of [gossipJob, historyJob, partialJob, conditionsJob, writesJob, apiJob, pythonJob, treeJob].filter(job => given.jobs.includes(job))) {
+for (const own of [gossipJob, historyJob, partialJob, conditionsJob, applicationsJob, writesJob, apiJob, pythonJob, treeJob].filter(job => given.jobs.includes(job))) {
   // History costs a few percent, which fewer rounds cannot tell from noise.
   const rounds = given.rounds * (own === historyJob ? 3 : 1)
   const baseline = own === writesJob && given.baseline ? ['--baseline', given.baseline] : []

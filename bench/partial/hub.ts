@@ -12,11 +12,17 @@ import { WebSocket } from "ws";
 export const identityOf = (name: string): string => `hyperty://bench/${name}`;
 export const median = (values: number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1];
 
+/** The CPU time of all threads of a process, with the kernel's share. */
+export function cpuMicrosecondsOf(pid: number): number {
+  const tasks = `/proc/${pid}/task`;
+  return readdirSync(tasks).reduce((sum, task) => sum + Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, "utf8")) / 1000, 0);
+}
+
 export class Hub {
   /** The bytes of all messages that its clients have received, without compression. */
   received = 0;
   private log = "";
-  private url = "";
+  url = "";
   private readonly clients: Syncer[] = [];
   private readonly directory = mkdtempSync(join(tmpdir(), "syncline-bench-"));
   private readonly process: ChildProcess;
@@ -62,10 +68,12 @@ export class Hub {
     if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
   }
 
-  /** The CPU time of all its threads, with the kernel's share. */
+  get pid(): number {
+    return this.process.pid!;
+  }
+
   cpuMicroseconds(): number {
-    const tasks = `/proc/${this.process.pid}/task`;
-    return readdirSync(tasks).reduce((sum, task) => sum + Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, "utf8")) / 1000, 0);
+    return cpuMicrosecondsOf(this.pid);
   }
 
   /** Returns the median CPU time for each of `jobs`, which alternate. One further round warms up. */

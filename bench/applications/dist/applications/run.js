@@ -1,0 +1,22 @@
+// Measures what files and live lists cost a hub, and prints a table. README.md has the method.
+import { mkdirSync, writeFileSync } from "node:fs";
+import { parseArgs } from "node:util";
+import { measureFiles } from "./files.js";
+import { measureLists } from "./lists.js";
+const { values: given } = parseArgs({
+    options: {
+        rounds: { type: "string", default: "3" },
+        jobs: { type: "string", default: "files,lists" },
+        syncline: { type: "string", default: "build/release/syncline" },
+    },
+});
+const lines = ["| Job | Result | Target | Met |", "|---|---|---|---|"];
+const report = (job, result, target, met) => void lines.push(`| ${job} | ${result} | ${target} | ${met ? "yes" : "no"} |`);
+if (given.jobs.includes("files"))
+    await measureFiles(given.syncline, Number(given.rounds), report);
+if (given.jobs.includes("lists"))
+    await measureLists(given.syncline, Number(given.rounds), report);
+const table = lines.join("\n");
+console.log(table);
+mkdirSync("build/bench", { recursive: true });
+writeFileSync("build/bench/applications.md", `${table}\n`);
