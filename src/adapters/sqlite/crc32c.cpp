@@ -1,9 +1,10 @@
-// Eight bytes a step through eight tables ("slicing by eight": Kounavis and Berry, 2005): about 1
-// GB/s, without asking what the processor can do.
+// Uses the processor's instruction on Linux for x86-64. Elsewhere it takes eight bytes a step through eight
+// tables ("slicing by eight": Kounavis and Berry, 2005), at about 1 GB/s.
 #include "adapters/sqlite/crc32c.hpp"
 
 #include <array>
 #include <cstddef>
+#include <cstring>
 
 namespace syncline::adapters {
 namespace {
@@ -28,11 +29,31 @@ constexpr Tables make_tables() {
 
 constexpr Tables kCrcTables = make_tables();
 
+#if defined(__x86_64__) && defined(__GNUC__) && defined(__linux__)
+[[gnu::target("sse4.2")]] std::size_t add_words_with_sse(std::uint32_t& crc, ByteView bytes) {
+  std::uint64_t state = crc;
+  std::size_t at = 0;
+  for (std::uint64_t word = 0; at + sizeof(word) <= bytes.size(); at += sizeof(word)) {
+    std::memcpy(&word, bytes.data() + at, sizeof(word));
+    state = __builtin_ia32_crc32di(state, word);
+  }
+  crc = static_cast<std::uint32_t>(state);
+  return at;
+}
+
+/// Adds whole words to `crc` if the processor has an instruction for that. Returns their bytes.
+std::size_t add_words(std::uint32_t& crc, ByteView bytes) {
+  return __builtin_cpu_supports("sse4.2") ? add_words_with_sse(crc, bytes) : 0;
+}
+#else
+std::size_t add_words(std::uint32_t& /*crc*/, ByteView /*bytes*/) { return 0; }
+#endif
+
 }  // namespace
 
 std::uint32_t crc32c(std::uint32_t crc, ByteView bytes) {
   crc = ~crc;
-  std::size_t at = 0;
+  std::size_t at = add_words(crc, bytes);
   for (; at + 8 <= bytes.size(); at += 8) {
     const std::uint32_t low =
         crc ^ (std::uint32_t{bytes[at]} | std::uint32_t{bytes[at + 1]} << 8 |

@@ -30,6 +30,9 @@ inline constexpr std::size_t kFreshRowsMax = 8192;
 /// between two commits (10 ms or so); only a reader that stays in an old state makes the file grow
 /// beyond.
 inline constexpr int kWalPagesMax = 1000;
+/// A commit of this size, such as the part of a file, is copied back at once. Other writers then
+/// wait briefly for each, instead of long for many.
+inline constexpr std::size_t kLargeCommitBytes = std::size_t{256} << 10;
 
 /// Names (object URLs, authors) whose row id is remembered. Past it all are forgotten and looked up
 /// again.

@@ -456,7 +456,8 @@ void Writer::distrust(const Error& error) {
 // ---- between commits ----
 
 void Writer::keep_up() {
-  if (!distrusted_ && database_->wal_pages() >= kWalPagesMax) {
+  const bool was_large = std::exchange(open_bytes_, 0) >= kLargeCommitBytes;
+  if (!distrusted_ && (was_large || database_->wal_pages() >= kWalPagesMax)) {
     const Result<void> done = database_->checkpoint();
     if (done.ok()) upkeep_warned_ = false;
     handle_upkeep(done);
