@@ -1,5 +1,5 @@
-// Uses the processor's instruction on Linux for x86-64. Elsewhere it takes eight bytes a step through eight
-// tables ("slicing by eight": Kounavis and Berry, 2005), at about 1 GB/s.
+// Uses the processor's instruction on Linux for x86-64. Elsewhere it takes eight bytes a step
+// through eight tables ("slicing by eight": Kounavis and Berry, 2005), at about 1 GB/s.
 #include "adapters/sqlite/crc32c.hpp"
 
 #include <array>

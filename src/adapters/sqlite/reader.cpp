@@ -81,8 +81,9 @@ void Reader::run() {
 
 void Reader::answer(const LoadCall& call) {
   progress_.wait_for(call.after);
-  call.caller->report([number = call.call, result = with_repair([&] { return load(call.object); })](
-                          Callbacks& callbacks) mutable { callbacks.loads.answer(number, std::move(result)); });
+  call.caller->report(
+      [number = call.call, result = with_repair([&] { return load(call.object); })](
+          Callbacks& callbacks) mutable { callbacks.loads.answer(number, std::move(result)); });
 }
 
 /// Gives a list its turn. True: it is answered.

@@ -14,6 +14,16 @@ namespace syncline::adapters {
 using storage::Record;
 using storage::RecordKind;
 
+namespace {
+
+std::size_t bytes_of(const AppendCall& call) {
+  std::size_t bytes = 0;
+  for (const Record& record : call.records) bytes += record.bytes.size();
+  return bytes;
+}
+
+}  // namespace
+
 Result<std::unique_ptr<Writer>> Writer::start(Database database, Fresh& fresh, Progress& progress,
                                               Options options) {
   auto owned = std::make_unique<Database>(std::move(database));
@@ -157,9 +167,15 @@ void Writer::carry_out(std::vector<WriteCall>& calls) {
 void Writer::carry_out(AppendCall& call) {
   if (call.generation <= call.caller->failed_generation) return;
   if (distrusted_) return fail_appends(call, *distrusted_);
+  const std::size_t bytes = bytes_of(call);
+  // Small appends need not wait for a large one that came after them.
+  if (bytes >= kLargeCommitBytes && open_bytes_ < kLargeCommitBytes) {
+    commit_appends();
+    if (call.generation <= call.caller->failed_generation) return;
+  }
   if (open_.empty()) open_bytes_ = 0;
   open_.push_back(&call);
-  for (const Record& record : call.records) open_bytes_ += record.bytes.size();
+  open_bytes_ += bytes;
   if (Result<void> added = add(call); !added.ok()) return finish_appends(std::move(added));
   if (open_bytes_ >= kCommitBytesMax) commit_appends();
 }
