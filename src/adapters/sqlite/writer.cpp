@@ -119,7 +119,13 @@ void Writer::run() {
     if (calls.empty() && stopping) break;
     const std::optional<CommitPacer::Time> next_commit = pace(calls);
     carry_out(calls);
-    keep_up();
+    const bool was_large = std::exchange(open_bytes_, 0) >= kLargeCommitBytes;
+    if (was_large) {
+      // What has waited for that commit does not wait for its checkpoint too.
+      calls = calls_.take_now();
+      carry_out(calls);
+    }
+    keep_up(was_large);
     // Not a wait on the queue, so that the calls that arrive meanwhile wake no thread.
     if (next_commit) std::this_thread::sleep_until(*next_commit);
   }
@@ -471,9 +477,8 @@ void Writer::distrust(const Error& error) {
 
 // ---- between commits ----
 
-void Writer::keep_up() {
-  const bool was_large = std::exchange(open_bytes_, 0) >= kLargeCommitBytes;
-  if (!distrusted_ && (was_large || database_->wal_pages() >= kWalPagesMax)) {
+void Writer::keep_up(bool after_large_commit) {
+  if (!distrusted_ && (after_large_commit || database_->wal_pages() >= kWalPagesMax)) {
     const Result<void> done = database_->checkpoint();
     if (done.ok()) upkeep_warned_ = false;
     handle_upkeep(done);

@@ -93,7 +93,7 @@ class Writer {
   Error give_up(const Error& error, std::size_t bytes);
   bool repair_file();
   void distrust(const Error& error);
-  void keep_up();
+  void keep_up(bool after_large_commit);
   void handle_upkeep(const Result<void>& outcome);
 
   std::unique_ptr<Database> database_;
