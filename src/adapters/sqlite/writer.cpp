@@ -136,7 +136,7 @@ std::optional<CommitPacer::Time> Writer::pace(const std::vector<WriteCall>& call
   if (!pacer_) return std::nullopt;
   for (const WriteCall& call : calls) {
     const auto* const append = std::get_if<AppendCall>(&call);
-    if (append != nullptr && !append->records.empty())
+    if (append != nullptr && !append->records.empty() && bytes_of(*append) < kLargeCommitBytes)
       pacer_->add(append->records.front().object, append->called);
   }
   return pacer_->begin_commit(std::chrono::steady_clock::now());
