@@ -182,7 +182,9 @@ Result<Body> decode_as(Reader& reader, RequestId request) {
   M message;
   if constexpr (std::is_same_v<Wire, Layout<WholeUpdate>>) message.whole = true;
   if constexpr (requires { message.request; }) message.request = request;
-  Decoder decoder(reader, std::is_same_v<M, ValueReply> ? reader.left() : kValuesMax);
+  Decoder decoder(reader, std::is_same_v<M, ValueReply> || std::is_same_v<M, ListChanged>
+                              ? reader.left()
+                              : kValuesMax);
   Wire::fields(decoder, message);
   if (decoder.has_too_many_values()) return too_many_values();
   if (!reader.failed() && !reader.at_end()) reader.fail("bytes after the last field");

@@ -289,6 +289,8 @@ inline constexpr std::size_t kListsPerSession = 100;
 /// The encoded value of one entry. The hub keeps each list in memory. Past it: the entry has an
 /// error instead.
 inline constexpr std::size_t kListValueBytes = std::size_t{16} << 10;
+/// The encoded entries of all lists of one connection. Past it: the same.
+inline constexpr std::size_t kListBytesPerSession = std::size_t{32} << 20;
 /// Rooms that one list reads at once, so that it leaves the disk to others. Past it: they wait.
 inline constexpr std::size_t kEntryReadsPerList = 16;
 /// Changed objects that one list remembers for its next round. Past it: it reads its page anew.

@@ -117,7 +117,8 @@ test("a list catches up after a reconnection, and keeps its unchanged entries", 
 });
 
 test("a room of Yjs clients is listed from its first write on", async (t) => {
-  const list = await bob.watchList("yjs://local/*", TITLE);
+  const list = await bob.watchList("*es", { ...TITLE, after: "lines" });
+  await alice.create("lines", { title: "Lines" });
   const { doc } = yWebsocket(t, hub.url, "notes");
   doc.getMap("data").set("title", "Notes");
   await shows(list, [{ title: "Notes" }]);
@@ -151,6 +152,18 @@ test("a page has up to 1,000 entries, and a connection up to 100 lists", async (
   await assert.rejects(carol.watchList("comm://none/*"), { code: 429, reason: "too_many_lists" });
   next.close();
   await carol.watchList("comm://none/*");
+});
+
+test("the lists of one connection have a limit in bytes", async (t) => {
+  const [folder, carol] = [unique(), syncer(hub, "carol")];
+  t.after(() => carol.close());
+  await Promise.all(Array.from({ length: 100 }, (_, i) => alice.create(`${folder}/${i}`, { title: "x".repeat(16_000) })));
+  const lists = [];
+  const errors = (list) => list.entries.filter(({ error }) => error?.code === 413).length;
+  while (lists.length < 22) lists.push(await carol.watchList(`${folder}/*`, TITLE));
+  assert.deepEqual([errors(lists[0]), errors(lists[21])], [0, 100]);
+  for (const list of lists) list.close();
+  assert.equal(errors(await carol.watchList(`${folder}/*`, TITLE)), 0);
 });
 
 test("the command prints each entry and each change", async () => {

@@ -37,6 +37,7 @@ class Studio : SimulatedHubs {
     world.run_for(room::kUploadPause + room::kFileSweepPause + std::chrono::seconds(40));
     EXPECT_EQ(open_uploads_, 0);
     for (std::size_t i = 0; i < users_.size(); ++i) {
+      if (!users_[i].list) continue;
       EXPECT_FALSE(users_[i].list->error);
       EXPECT_EQ(shown(*users_[i].list), shown(*watch(i))) << "user " << i;
     }
@@ -44,7 +45,7 @@ class Studio : SimulatedHubs {
   }
 
   /// Nothing but the clock changes the rights, while the list keeps no room in memory.
-  void follow_the_clock() {
+  void follow_the_clock(bool durable) {
     start(0);
     start(1);
     const std::string url = "comm://sim/boards/shop";
@@ -56,9 +57,11 @@ class Studio : SimulatedHubs {
         {"effect": "allow", "actions": ["read"], "who": "*", "when": {"time": {}}}]})");
     rules["rules"][1]["when"]["time"].set("between", Value::array({in_minutes(3), in_minutes(6)}));
     ASSERT_TRUE(await<sync::Syncer::Object>([&](auto done) {
-                  syncer(0).create(url, {{"title", "Shop"}}, {.access = rules}, done);
+                  syncer(0).create(url, {{"title", "Shop"}}, {.access = rules, .durable = durable},
+                                   done);
                 }).ok());
     ASSERT_TRUE(await<void>([&](auto done) { syncer(0).unsubscribe(url, done); }).ok());
+    const auto earlier = watch(1);
     const auto list = watch(1);
     for (const std::size_t expected : {0U, 1U, 0U}) {
       EXPECT_EQ(list->entries.size(), expected);
@@ -126,12 +129,21 @@ class Studio : SimulatedHubs {
   }
 
   /// Each user has another limit, so that entries enter and leave the page.
+  static WatchListOptions options_of(std::size_t user) {
+    return {.only = {"/title"}, .limit = 1 + 2 * user};
+  }
+
   std::shared_ptr<sync::WatchedList> watch(std::size_t user) {
-    return await<std::shared_ptr<sync::WatchedList>>([&](auto done) {
-             syncer(user).lists().open(kBoardGlob, {.only = {"/title"}, .limit = 1 + 2 * user},
-                                       done);
-           })
+    return await<std::shared_ptr<sync::WatchedList>>(
+               [&](auto done) { syncer(user).lists().open(kBoardGlob, options_of(user), done); })
         .take_or_throw();
+  }
+
+  /// It races with the changes that are under way.
+  void open_a_list(std::size_t user) {
+    syncer(user).lists().open(kBoardGlob, options_of(user), [this, user](const auto& list) {
+      if (list.ok()) users_[user].list = *list;
+    });
   }
 
   static Value shown(const sync::WatchedList& list) {
@@ -160,6 +172,10 @@ class Studio : SimulatedHubs {
       upload(user);
     } else if (event < 17) {
       remove_a_file(user);
+    } else if (event < 19) {
+      users_[user].list.reset();
+      change_a_board(random.below(users_.size()));
+      open_a_list(user);
     } else {
       change_a_board(user);
     }
@@ -255,7 +271,7 @@ TEST(ApplicationsSimulation, FilesAreWholeOrGoneAndListsAreCurrent) {
 }
 
 TEST(ApplicationsSimulation, AListFollowsRulesThatNameATime) {
-  Studio(test::unit_seed()).follow_the_clock();
+  for (const bool durable : {true, false}) Studio(test::unit_seed()).follow_the_clock(durable);
 }
 
 TEST(ApplicationsSimulation, AListKeepsNoRoomAndOutlastsAnUpgrade) {

@@ -228,7 +228,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
       {"objects", [](C c) { return c.syncer.objects(); }},
       {"watch_list",
        [](C c) {
-         return c.syncer.watch_list(bus::named_glob(c.text("glob")).take_or_throw(),
+         return c.syncer.watch_list(c.text("glob"),
                                     {c.texts("only"), c.text("after"), c.count("limit")});
        }},
       {"edit", edit},

@@ -12,14 +12,18 @@ namespace {
 
 Result<Value> selected_value(const ObjectState& state, const access::Sight& sight) {
   Result<Value> value = read_value(*visible_copy(state, sight), {}, kQuickReadBytes);
-  encoding::Writer encoded;
-  if (value.ok()) encoded.any(*value);
-  if (value.ok() ? encoded.bytes().size() <= kListValueBytes
-                 : value.error().code() != Code::kTooLarge)
-    return value;
+  if (!value.ok() && value.error().code() != Code::kTooLarge) return value;
+  if (value.ok()) {
+    // The entry around the value is one level deeper, and must stay readable.
+    encoding::Writer encoded;
+    encoded.any(Value::array({*value}));
+    encoding::Reader reader(encoded.bytes());
+    if (encoded.bytes().size() <= kListValueBytes && reader.any().is_array() && !reader.failed())
+      return value;
+  }
   return Error(Code::kTooLarge, "the selected paths of " + state.head.url + " exceed " +
                                     std::to_string(kListValueBytes) +
-                                    " bytes: select less, or subscribe");
+                                    " bytes, or are nested too deeply: select less, or subscribe");
 }
 
 }  // namespace

@@ -10,12 +10,18 @@ void ListNotices::publish_changes() {
   // A room that Yjs clients have opened becomes an object with its first write.
   const bool is_new = std::exchange(stored_, room_.state.stored) != room_.state.stored;
   const bool concerns_all = std::exchange(entry_changed_, false) || is_new;
+  const bool depends_on_time = room_.state.head.rules.depends_on_time();
+  // A list that opens before the change is durable may not find it in the storage.
+  if (concerns_all)
+    room_.when_durable([this, depends_on_time] {
+      for (const ListTopics::Topic& topic : topics_.matching(room_.url()))
+        room_.subscribers.send(topics_.notice(*topic, room_.url(), depends_on_time));
+    });
   if (topics_.empty()) return sights_.clear();
   decltype(sights_) sights;
   for (const ListTopics::Topic& topic : topics_.matching(room_.url())) {
-    if (concerns_all || concerns(topic, after))
-      room_.log.outputs().push(
-          topics_.notice(*topic, room_.url(), room_.state.head.rules.depends_on_time()));
+    if (!concerns_all && concerns(topic, after))
+      room_.log.outputs().push(topics_.notice(*topic, room_.url(), depends_on_time));
     if (auto known = sights_.extract(topic))
       sights.insert(std::move(known));
     else if (topic->selection)

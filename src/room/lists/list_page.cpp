@@ -4,6 +4,7 @@
 
 #include "bus/address.hpp"
 #include "bus/requests.hpp"
+#include "encoding/lib0.hpp"
 #include "room/lists/list_entry.hpp"
 
 namespace syncline::room {
@@ -13,7 +14,7 @@ ListPage::ListPage(const Ports& ports, bus::Message watch, Hooks hooks)
   wake();
 }
 
-void ListPage::touch(const std::string& url, bool depends_on_time) {
+void ListPage::touch(const std::string& url) {
   if (url.empty() || touched_.size() >= kTouchedPerList) {
     all_touched_ = true;
     touched_.clear();
@@ -21,7 +22,6 @@ void ListPage::touch(const std::string& url, bool depends_on_time) {
              access::role_on(watch_.token.get(), url) != access::Role::kNone) {
     touched_.insert(url);
   }
-  if (depends_on_time) watch_clock();
   wake();
 }
 
@@ -57,8 +57,32 @@ void ListPage::watch_clock() {
   next_minute_ =
       ports_.executor.after(std::chrono::milliseconds(access::next_minute(now) - now), [this] {
         next_minute_.reset();
-        touch({}, false);
+        watch_clock();
+        touch({});
       });
+}
+
+SharedBytes ListPage::keep(const Value& about) const {
+  encoding::Writer writer;
+  writer.any(about);
+  Bytes bytes = writer.take();
+  if (*hooks_.session_bytes + bytes.size() > kListBytesPerSession) {
+    Value failed = Value::object();
+    set_entry_error(failed, {Code::kTooLarge, "the live lists of this connection exceed " +
+                                                  std::to_string(kListBytesPerSession) + " bytes"});
+    encoding::Writer other;
+    other.any(failed);
+    bytes = other.take();
+  }
+  struct Counted {
+    Bytes bytes;
+    Handle counted;
+  };
+  bytes.shrink_to_fit();
+  *hooks_.session_bytes += bytes.size();
+  Handle counted([total = hooks_.session_bytes, size = bytes.size()] { *total -= size; });
+  const auto kept = std::make_shared<const Counted>(Counted{std::move(bytes), std::move(counted)});
+  return {kept, &kept->bytes};
 }
 
 // ---- rounds ----
@@ -100,15 +124,15 @@ void ListPage::finish_round() {
 
 void ListPage::read_entry(const std::string& url) {
   ask(url, bus::Inspect{.url = url, .op = kListEntryOp, .arguments = query().only},
-      [this, url](Result<bus::Body> reply) {
-        if (covers(url)) entry_read(url, std::move(reply));
+      [this, url](const Result<bus::Body>& reply) {
+        if (covers(url)) entry_read(url, reply);
         continue_round();
       });
 }
 
-void ListPage::entry_read(const std::string& url, Result<bus::Body> reply) {
-  if (auto* const entry = reply.ok() ? std::get_if<bus::ValueReply>(&*reply) : nullptr) {
-    entries_[url] = std::move(entry->value);
+void ListPage::entry_read(const std::string& url, const Result<bus::Body>& reply) {
+  if (const auto* const entry = reply.ok() ? std::get_if<bus::ValueReply>(&*reply) : nullptr) {
+    entries_[url] = keep(entry->value);
     if (entries_.size() <= query().limit + 1) return;
     entries_.erase(std::prev(entries_.end()));
     known_upto_ = entries_.rbegin()->first;
@@ -127,10 +151,13 @@ void ListPage::entry_read(const std::string& url, Result<bus::Body> reply) {
   // The caller may have no right to learn of an object that is not listed.
   const auto listed = entries_.find(url);
   if (listed == entries_.end()) return;
-  if (const auto sent = sent_.find(url); may_pass && sent != sent_.end())
+  if (const auto sent = sent_.find(url); may_pass && sent != sent_.end()) {
     listed->second = sent->second;
-  else
-    set_entry_error(listed->second, error);
+    return;
+  }
+  Value about = encoding::Reader(*listed->second).any();
+  set_entry_error(about, error);
+  listed->second = keep(about);
 }
 
 void ListPage::list_more() {
@@ -157,7 +184,7 @@ void ListPage::listed(std::uint64_t wanted, Result<bus::Body> reply) {
     known_upto_ = entry.url;
     if (!query().only.empty()) due_.insert(entry.url);
     entry.about.set("value", Value::object());
-    entries_[std::move(entry.url)] = std::move(entry.about);
+    entries_[std::move(entry.url)] = keep(entry.about);
   }
   continue_round();
 }
@@ -174,8 +201,9 @@ void ListPage::publish() {
     return is_removed;
   });
   for (auto at = entries_.begin(); at != end; ++at) {
-    if (Value& sent = sent_[at->first]; sent != at->second)
-      change.entries.push_back({at->first, sent = at->second});
+    const SharedBytes sent = std::exchange(sent_[at->first], at->second);
+    if (!sent || (sent != at->second && *sent != *at->second))
+      change.entries.push_back({at->first, encoding::Reader(*at->second).any()});
   }
   const bool differs =
       !change.entries.empty() || !change.removed.empty() || change.more != sent_more_;

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 
@@ -26,6 +27,8 @@ class ListPage {
     std::function<void(bus::Message request, OnReply on_reply)> ask;
     /// The list has failed before its first answer, and must be ended.
     std::function<void(const Error&)> on_failed;
+    /// The bytes of the entries of all lists of the caller's session.
+    std::shared_ptr<std::size_t> session_bytes;
   };
 
   /// `watch` has a valid WatchList with a canonical glob. `ports` must outlive the page. The first
@@ -33,7 +36,10 @@ class ListPage {
   ListPage(const Ports& ports, bus::Message watch, Hooks hooks);
 
   /// The object at `url` may have changed. Without a URL, any may have.
-  void touch(const std::string& url, bool depends_on_time);
+  void touch(const std::string& url);
+  /// Reads the page again at each full minute, from now on.
+  void watch_clock();
+  const std::shared_ptr<std::size_t>& session_bytes() const { return hooks_.session_bytes; }
   /// No round starts while the caller's connection is congested.
   void set_congested(bool congested);
   /// Tells the caller why the list ends. If it has closed the list itself, only a pending request
@@ -45,16 +51,18 @@ class ListPage {
   bool covers(const std::string& url) const { return is_complete_ || url <= known_upto_; }
   void ask(bus::Address to, bus::Body body, OnReply on_reply);
 
+  /// Encodes an entry, and counts it while it is kept. One that does not fit becomes an error.
+  SharedBytes keep(const Value& about) const;
+
   void wake();
   void start_round();
   void continue_round();
   void finish_round();
   void read_entry(const std::string& url);
-  void entry_read(const std::string& url, Result<bus::Body> reply);
+  void entry_read(const std::string& url, const Result<bus::Body>& reply);
   void list_more();
   void listed(std::uint64_t wanted, Result<bus::Body> reply);
   void publish();
-  void watch_clock();
 
   const Ports& ports_;
   const bus::Message watch_;
@@ -62,11 +70,11 @@ class ListPage {
 
   /// The objects that the caller may read, up to `known_upto_` or, if `is_complete_`, to the end.
   /// It has at most one more than the limit, which shows that more follow.
-  std::map<std::string, Value> entries_;
+  std::map<std::string, SharedBytes> entries_;
   std::string known_upto_;
   bool is_complete_ = false;
   /// What the caller has.
-  std::map<std::string, Value> sent_;
+  std::map<std::string, SharedBytes> sent_;
   bool sent_more_ = false;
   bool is_answered_ = false;
 

@@ -23,9 +23,7 @@ LiveLists::LiveLists(Ports ports)
 
 void LiveLists::receive(bus::Message message) {
   if (const auto* changed = internal_in<TopicChanged>(message)) {
-    if (const auto topic = topics_.find(changed->topic); topic != topics_.end())
-      for (ListPage* const page : topic->second.pages)
-        page->touch(changed->url, changed->depends_on_time);
+    topic_changed(*changed);
   } else if (std::holds_alternative<bus::WatchList>(message.body)) {
     if (const Result<void> opened = watch(message); !opened.ok())
       ports_.bus.refuse(message, opened.error());
@@ -41,6 +39,16 @@ void LiveLists::receive(bus::Message message) {
   }
 }
 
+void LiveLists::topic_changed(const TopicChanged& notice) {
+  const auto topic = topics_.find(notice.topic);
+  if (topic == topics_.end()) return;
+  topic->second.depends_on_time |= notice.depends_on_time;
+  for (ListPage* const page : topic->second.pages) {
+    page->touch(notice.url);
+    if (notice.depends_on_time) page->watch_clock();
+  }
+}
+
 std::vector<LiveLists::ListId> LiveLists::lists_of(const bus::Address& session) const {
   std::vector<ListId> ids;
   for (auto at = lists_.lower_bound({session, 0}); at != lists_.end() && at->first.first == session;
@@ -53,7 +61,12 @@ Result<void> LiveLists::validate(const bus::Address& session, bus::WatchList& re
   if (ports_.replicator != nullptr)
     return Error(Code::kMalformed, "unsupported", "a peer has no live lists: they need a hub");
   if (is_outdated_) return outdated_cluster();
-  SYNCLINE_TRY_ASSIGN(glob, list_glob(request.glob));
+  SYNCLINE_TRY_ASSIGN(named, bus::named_glob(request.glob));
+  SYNCLINE_TRY_ASSIGN(glob, list_glob(named));
+  if (!request.after.empty() && !bus::is_object(request.after)) {
+    SYNCLINE_TRY_ASSIGN(url, bus::named_object(request.after));
+    request.after = std::move(url);
+  }
   request.glob = std::move(glob);
   SYNCLINE_TRY(parse_list_selection(request.only));
   if (request.limit == 0 || request.limit > kListEntries)
@@ -80,12 +93,16 @@ Result<void> LiveLists::watch(bus::Message message) {
     // The directory asks every table before it reads the storage, so no change falls in between.
     register_topic(topic);
   }
+  const std::vector<ListId> others = lists_of(id.first);
   auto page = std::make_unique<ListPage>(
       ports_, std::move(message),
       ListPage::Hooks{
           .ask = [this](bus::Message asked,
                         ListPage::OnReply on_reply) { ask(std::move(asked), std::move(on_reply)); },
-          .on_failed = [this, id](const Error& why) { end(id, why, false); }});
+          .on_failed = [this, id](const Error& why) { end(id, why, false); },
+          .session_bytes = others.empty() ? std::make_shared<std::size_t>(0)
+                                          : lists_.at(others.front()).page->session_bytes()});
+  if (topics_.at(topic).depends_on_time) page->watch_clock();
   topics_.at(topic).pages.insert(page.get());
   lists_.emplace(id, Watched{topic, std::move(page)});
   return {};
@@ -117,7 +134,7 @@ void LiveLists::cluster_changed(bool is_outdated) {
   while (is_outdated && !lists_.empty())
     end(ListId(lists_.begin()->first), outdated_cluster(), false);
   for (const auto& [number, topic] : topics_) register_topic(number);
-  for (const auto& [id, list] : lists_) list.page->touch({}, false);
+  for (const auto& [id, list] : lists_) list.page->touch({});
 }
 
 void LiveLists::ask(bus::Message request, ListPage::OnReply on_reply) {

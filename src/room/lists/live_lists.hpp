@@ -35,6 +35,8 @@ class LiveLists final : private bus::Gate {
   struct Topic {
     TopicKey key;
     std::set<ListPage*> pages = {};
+    /// The rules of one of its objects have named a time.
+    bool depends_on_time = false;
   };
   struct Watched {
     std::uint64_t topic = 0;
@@ -43,8 +45,9 @@ class LiveLists final : private bus::Gate {
 
   Result<void> pass(const bus::Message& /*message*/) const override { return {}; }
   void receive(bus::Message message);
+  void topic_changed(const TopicChanged& notice);
   Result<void> watch(bus::Message message);
-  /// Makes the glob canonical.
+  /// Makes the glob canonical, and turns the names of Yjs rooms into URLs.
   Result<void> validate(const bus::Address& session, bus::WatchList& request) const;
   void end(const ListId& id, const Error& why, bool was_closed);
   std::vector<ListId> lists_of(const bus::Address& session) const;

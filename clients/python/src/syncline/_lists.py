@@ -78,3 +78,9 @@ class LiveList:
 
     def __exit__(self, *exception: object) -> None:
         self.close()
+
+    async def __aenter__(self) -> "Self":
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        self.close()
