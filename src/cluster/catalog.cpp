@@ -5,6 +5,7 @@
 
 #include "base/glob.hpp"
 #include "cluster/log_reader.hpp"
+#include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
 
 namespace syncline::cluster {
@@ -48,7 +49,13 @@ void Catalog::update() {
     const std::uint64_t position = entries->empty() ? position_ : entries->back().sequence;
     resolve(*entries, scope_.bind([this, position](Result<Entries> resolved) {
       if (!resolved.ok()) return finish_update(resolved.error());
-      for (storage::ListEntry& entry : *resolved) heads_[entry.object] = std::move(entry.head);
+      for (storage::ListEntry& entry : *resolved) {
+        // The keys of an erased file are never used again.
+        if (entry.head.empty() && storage::is_file_key(entry.object))
+          heads_.erase(entry.object);
+        else
+          heads_[entry.object] = std::move(entry.head);
+      }
       position_ = position;
       finish_update({});
     }));

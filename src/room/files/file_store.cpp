@@ -1,6 +1,7 @@
 #include "room/files/file_store.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <limits>
 
 #include "base/log.hpp"
@@ -21,6 +22,12 @@ std::string record_prefix(const std::string& incarnation) {
 
 std::string part_prefix(const std::string& incarnation) {
   return std::string(storage::kFilePartPrefix) + incarnation + "/";
+}
+
+std::uint64_t part_number(std::string_view key) {
+  std::uint64_t number = 0;
+  std::from_chars(key.data() + key.rfind('/') + 1, key.data() + key.size(), number);
+  return number;
 }
 
 storage::Record reset_of(std::string key) {
@@ -184,12 +191,16 @@ void FileStore::erase_all() const {
 void FileStore::erase_content(std::vector<std::string> files) const {
   if (files.empty()) return;
   const std::string parts = part_prefix(object_.incarnation) + files.back() + "/*";
-  storage_->list(parts, {}, kAllKeys,
-                 [*this, files = std::move(files)](
+  auto on_keys = [*this, files = std::move(files)](
                      const Result<std::vector<storage::ListEntry>>& keys) mutable {
-                   // A cluster may have one more part, whose hub died before it was listed.
-                   if (keys.ok()) erase_parts(std::move(files), keys->size() + 1);
-                 });
+    if (!keys.ok()) return;
+    std::uint64_t end = 0;
+    for (const storage::ListEntry& key : *keys)
+      if (!key.head.empty()) end = std::max(end, part_number(key.object) + 1);
+    // A cluster may have one more part, whose hub died before it was listed.
+    erase_parts(std::move(files), end + 1);
+  };
+  storage_->list(parts, {}, kAllKeys, std::move(on_keys));
 }
 
 void FileStore::erase_parts(std::vector<std::string> files, std::uint64_t end) const {

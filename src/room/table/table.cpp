@@ -9,6 +9,7 @@
 #include "bus/address.hpp"
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
+#include "room/history/archive.hpp"
 #include "room/table/directory.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
@@ -282,8 +283,8 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
 void RoomTable::answer_missing(const std::string& url, Loading loading, std::uint64_t base_seq,
                                const Head* tombstone) {
   const bool gone = tombstone != nullptr;
-  // A crash may have interrupted the deletion.
-  if (gone) erase_attachments(ports_.storage, *tombstone);
+  // A crash may have interrupted the deletion. FileSweep finishes that of the files.
+  if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
   Waiting& waiting = loading.waiting;
   const auto validate = [&](const bus::Message& message) {
     return &message == loading.validated ? std::move(*loading.creation)
