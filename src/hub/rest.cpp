@@ -53,18 +53,15 @@ std::optional<Response> Rest::refuse_body(const Request& head, const access::Cla
   return std::nullopt;
 }
 
-void Rest::count_unread(const std::string& identity, Response& response) {
-  if (!response.body && !response.stream) return;
+void Rest::count_unread(const std::string& identity, SharedBytes& body) {
   struct Answer {
     SharedBytes bytes;
-    std::shared_ptr<transport::BodyStream> stream;
     Handle unread;
   };
-  const std::size_t size = response.body ? response.body->size() : tuning::kTransferBytes;
+  const std::size_t size = body->size();
   turns_.answer(identity, size);
   const auto answer = std::make_shared<Answer>();
-  answer->bytes = std::move(response.body);
-  answer->stream = std::move(response.stream);
+  answer->bytes = std::move(body);
   answer->unread = Handle([this, identity, size, alive = scope_.watch()] {
     if (alive.expired()) return;
     // Whoever lets it go is in the middle of something.
@@ -74,8 +71,25 @@ void Rest::count_unread(const std::string& identity, Response& response) {
       start_next();
     });
   });
-  if (answer->bytes) response.body = SharedBytes(answer, answer->bytes.get());
-  if (answer->stream) response.stream = {answer, answer->stream.get()};
+  body = SharedBytes(answer, answer->bytes.get());
+}
+
+std::shared_ptr<Handle> Rest::count_transfer(const std::string& identity) {
+  if (transfers_[identity] >= tuning::kTransfersOfOneMax) return nullptr;
+  ++transfers_[identity];
+  return std::make_shared<Handle>(scope_.bind([this, identity] {
+    if (--transfers_[identity] == 0) transfers_.erase(identity);
+  }));
+}
+
+void Rest::count_download(const std::string& identity, Response& response) {
+  const auto counted =
+      std::make_shared<std::pair<decltype(response.stream), std::shared_ptr<Handle>>>(
+          std::move(response.stream), count_transfer(identity));
+  if (counted->second)
+    response.stream = {counted, counted->first.get()};
+  else
+    response = queue_full();
 }
 
 void Rest::handle(Request request, access::Claim claim,
@@ -101,16 +115,16 @@ void Rest::handle(Request request, access::Claim claim,
 
   const std::uint64_t id = ++last_call_;
   const std::size_t bytes = tuning::kWaitingBytes + parsed->http.body.size();
-  // An upload lasts as long as its client likes, so it must not take another request's place.
   const bool streams = parsed->http.stream != nullptr;
-  if (scope_.is_closed() || !(streams ? turns_.expect(who->identity, tuning::kTransferBytes)
-                                      : turns_.wait(who->identity, id, bytes)))
+  const std::shared_ptr<Handle> upload = streams ? count_transfer(who->identity) : nullptr;
+  if (scope_.is_closed() || (streams ? !upload : !turns_.wait(who->identity, id, bytes)))
     return answer(queue_full());
   // A call cannot be destroyed from inside its own answer.
-  const auto end = [this, id, identity = who->identity, alive = scope_.watch(), answer,
-                    settle](Response response) {
+  const auto end = [this, id, identity = who->identity, alive = scope_.watch(), answer, settle,
+                    upload](Response response) {
     if (settle) response = settle(std::move(response));
-    if (!alive.expired()) count_unread(identity, response);
+    if (!alive.expired() && response.stream) count_download(identity, response);
+    if (!alive.expired() && response.body) count_unread(identity, response.body);
     answer(std::move(response));
     if (alive.expired()) return;
     executor_.post([this, id, alive] {
@@ -138,8 +152,7 @@ void Rest::start_next() {
 
 void Rest::finish(std::uint64_t id) {
   const auto found = calls_.find(id);
-  const std::string& identity = found->second->caller().identity;
-  found->second->streams() ? turns_.came(identity, tuning::kTransferBytes) : turns_.end(identity);
+  if (!found->second->streams()) turns_.end(found->second->caller().identity);
   calls_.erase(found);
 }
 

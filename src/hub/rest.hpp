@@ -39,7 +39,11 @@ class Rest {
   /// Verifies `claim`, and logs a failure.
   Result<access::Verified> authenticate(const transport::Request& request, access::Claim claim);
   /// Counts an answer until its last byte has gone.
-  void count_unread(const std::string& identity, transport::Response& response);
+  void count_unread(const std::string& identity, SharedBytes& body);
+  /// Counts an upload or a download while the result is kept. Null if `identity` has too many.
+  std::shared_ptr<Handle> count_transfer(const std::string& identity);
+  /// Counts the streamed body of `response`, or replaces the response with 503.
+  void count_download(const std::string& identity, transport::Response& response);
   void start_next();
   void finish(std::uint64_t id);
 
@@ -52,6 +56,8 @@ class Rest {
   /// Requests on their way, those that wait among them.
   std::unordered_map<std::uint64_t, std::unique_ptr<class RestCall>> calls_;
   std::uint64_t last_call_ = 0;
+  /// By identity.
+  std::unordered_map<std::string, std::size_t> transfers_;
   /// Closed once this ends, so that posted tasks and late requests know.
   CallbackScope scope_;
 };

@@ -120,6 +120,8 @@ Result<void> upload_file(RestCall& call, const RestRequest& request) {
     return Error(Code::kMalformed,
                  "an upload is no form: send the file's bytes as the body, as with curl "
                  "--data-binary @FILE");
+  if (request.http.headers.find("Content-Encoding").value_or("identity") != "identity")
+    return Error(Code::kMalformed, "an upload is stored as it is sent: omit Content-Encoding");
   const auto upload = std::make_shared<RestUpload>(call, request);
   call.keep(upload);
   upload->begin();

@@ -26,9 +26,9 @@ inline constexpr std::size_t kWaitingBytesOfOneMax = std::size_t{128} << 20;
 inline constexpr std::size_t kWaitingBytes = std::size_t{16} << 10;
 /// Of the answers to one identity, what is not read yet. Past it: their next request waits.
 inline constexpr std::size_t kUnreadBytesOfOneMax = std::size_t{64} << 20;
-/// What an upload counts against kWaitingBytesOfOneMax, and a download against
-/// kUnreadBytesOfOneMax.
-inline constexpr std::size_t kTransferBytes = std::size_t{512} << 10;
+/// Uploads and downloads of one identity, each of which holds about two parts in memory. They last
+/// as long as their clients like, so they take no place of another request. Past it: 503.
+inline constexpr std::size_t kTransfersOfOneMax = 500;
 /// Values in the JSON of one body: each takes much more memory than its few bytes. Past it: 413.
 inline constexpr std::size_t kJsonValuesMax = 1'000'000;
 /// How long one may wait, and then take: longer than whoever is asked to execute something has.

@@ -115,6 +115,7 @@ test("REST serves ranges and ETags, and never an active page", async (t) => {
   const script = await postFile(send, "alert(1)", { "Content-Type": "Text/JavaScript" });
   assert.equal((await send("HEAD", script.file)).headers.get("Content-Type"), "application/octet-stream");
   assert.equal((await send("POST", "", { body: new FormData() })).status, 400);
+  assert.equal((await send("POST", "", { body: "x", headers: { "Content-Encoding": "gzip" } })).status, 400);
   assert.equal((await send("POST", file, { body: "x" })).status, 404);
   assert.equal((await send("DELETE", file)).status, 204);
   assert.equal((await get()).status, 404);
@@ -127,6 +128,16 @@ test("an upload may be followed by another request on its connection", async (t)
   assert.match(String((await once(socket, "data"))[0]), /^HTTP\/1.1 100 /);
   socket.end("hiGET /healthz HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   assert.match((await socket.toArray()).join(""), /^HTTP\/1.1 201 [^]*"size":2[^]*HTTP\/1.1 200 /);
+});
+
+test("downloads that are not read hold up no other request", async (t) => {
+  const [hub, url] = [await hubWith(t), unique()];
+  const { file } = await (await client(t, hub, "alice").create(url)).upload(randomBytes(20e6));
+  const stalled = Array.from({ length: 140 }, () => connect(hub.port, "127.0.0.1"));
+  for (const socket of stalled) socket.write(`GET ${filesPath(url, "alice", file)} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n`);
+  await Promise.all(stalled.map((socket) => once(socket, "readable")));
+  assert.equal((await filesOf(hub, url, "alice").list()).status, 200);
+  for (const socket of stalled) socket.destroy();
 });
 
 test("the object's rules decide", async (t) => {
@@ -153,6 +164,7 @@ test("the object's rules decide", async (t) => {
   await assert.rejects((await alice.create(unique(), {}, { durable: false })).upload(PHOTO), { code: 400, reason: "unsupported" });
   await assert.rejects(hers.upload(PHOTO, { type: "text/html\r\nSet-Cookie: a=b" }), { code: 400 });
   await assert.rejects(hers.upload("text"), { code: 400 });
+  for (const options of ["image/png", { signal: new AbortController() }, { onProgress: 1 }]) await assert.rejects(hers.upload(PHOTO, options), { code: 400 });
 });
 
 test("limits give 413, and a rejected upload leaves nothing", async (t) => {

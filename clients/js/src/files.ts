@@ -63,7 +63,8 @@ export class Files {
     for (const call of [...this.calls]) call.abort(error.code === 503 ? offline(error.message) : error);
   }
 
-  async upload(object: FileOwner, data: Blob | BufferSource, { type, signal, onProgress, ...rest }: UploadOptions): Promise<FileReference> {
+  async upload(object: FileOwner, data: Blob | BufferSource, options: UploadOptions): Promise<FileReference> {
+    const { type, signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
     const blob = blobOf(data);
     const { size } = blob;
@@ -83,7 +84,8 @@ export class Files {
     );
   }
 
-  async download(object: FileOwner, reference: Pick<FileReference, "file"> | string, { signal, onProgress, ...rest }: TransferOptions): Promise<Blob> {
+  async download(object: FileOwner, reference: Pick<FileReference, "file"> | string, options: TransferOptions): Promise<Blob> {
+    const { signal, onProgress, ...rest } = checked(options);
     refuseUnknown(rest);
     const file = idOf(reference);
     return this.call(object, signal, (ask, stop) =>
@@ -191,6 +193,14 @@ async function eachPart(total: number, stop: AbortSignal, onProgress: TransferOp
     undisturbed(() => onProgress?.({ bytes, total }));
   }
   stop.throwIfAborted();
+}
+
+function checked<Options extends TransferOptions>(options: Options): Options {
+  if (typeof options !== "object" || options === null) throw new SynclineError(400, "malformed", 'invalid options: expected an object, such as { type: "image/png" }');
+  const { signal, onProgress } = options;
+  if (signal !== undefined && typeof signal?.throwIfAborted !== "function") throw new SynclineError(400, "malformed", 'invalid option "signal": expected an AbortSignal, such as controller.signal');
+  if (onProgress !== undefined && typeof onProgress !== "function") throw new SynclineError(400, "malformed", 'invalid option "onProgress": expected a function');
+  return options;
 }
 
 function offline(why: string): SynclineError {
