@@ -49,7 +49,7 @@ Value run_transfer(Client& hub, sync::Transfer transfer,
   std::optional<ProgressBar> bar;
   transfer.on_progress = [&bar](const TransferProgress& progress) {
     if (!bar && progress.total > progress.bytes && progress.total >= kMegabyte)
-      bar.emplace(static_cast<std::size_t>(progress.total / kMegabyte), "MB");
+      bar.emplace(static_cast<std::size_t>((progress.total + kMegabyte - 1) / kMegabyte), "MB");
     if (bar) bar->show(static_cast<std::size_t>(progress.bytes / kMegabyte));
   };
   Value file;

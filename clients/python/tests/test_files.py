@@ -36,6 +36,36 @@ def test_another_user_gets_the_same_bytes(ann, bob, url, tmp_path):
         his.download(copy)
 
 
+def test_a_local_file_keeps_its_mode_and_its_links(ann, url, tmp_path):
+    board, secret, link = ann.open(url), tmp_path / ("s" * 250), tmp_path / "link"
+    secret.touch(0o600)
+    link.symlink_to(secret)
+    board.download_to(board.upload(PHOTO), link)
+    assert link.is_symlink() and secret.read_bytes() == PHOTO
+    assert secret.stat().st_mode & 0o777 == 0o600
+    board.download_to(board.upload(b""), link)
+    assert secret.read_bytes() == b""
+    with raises(syncline.MalformedError, "local_file"):
+        board.download_to("0f", f"{link}\0.jpg")
+
+
+def test_a_waiting_transfer_holds_no_file_and_notices_a_change(hub, url, tmp_path):
+    async def main():
+        async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann")) as ann:
+            board, photo = await ann.open(url), tmp_path / "photo"
+            photo.write_bytes(PHOTO)
+            before = len(os.listdir("/dev/fd"))
+            uploads = [asyncio.create_task(board.upload_from(photo)) for _ in range(50)]
+            await asyncio.sleep(0)
+            assert len(os.listdir("/dev/fd")) < before + 10
+            os.truncate(photo, 1000)
+            for error in await asyncio.gather(*uploads, return_exceptions=True):
+                assert isinstance(error, syncline.ConflictError)
+            assert await board.files() == []
+
+    asyncio.run(main())
+
+
 def test_an_event_cancels_a_transfer(connect, url):
     board, cancel = connect("ann", poll=True).open(url), threading.Event()
     cancel.set()

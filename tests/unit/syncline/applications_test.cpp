@@ -53,8 +53,8 @@ TEST(Files, ALocalFileIsReplacedOnlyByAWholeDownload) {
   EXPECT_TRUE(board.download(board.upload_from(path).get()).get() == photo_of(700'000));
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(folder), {}), 1);
   std::filesystem::remove_all(folder);
-  EXPECT_EQ(reason([&] { board.upload_from(path).get(); }), "not_found");
-  EXPECT_EQ(reason([&] { board.download_to(file, path).get(); }), "storage");
+  EXPECT_EQ(reason([&] { board.upload_from(path).get(); }), "local_file");
+  EXPECT_EQ(reason([&] { board.download_to(file, path).get(); }), "local_file");
 }
 
 TEST(Files, ATransferCanBeCancelledFromItsCallback) {

@@ -96,6 +96,8 @@ class FileCalls(SharedDict):
             raise UnavailableError("files need a hub, but the object has no syncer")
         if on_progress is not None:
             self._dispatcher.check_callback(on_progress)
+        if cancel is not None and not isinstance(cancel, threading.Event):
+            raise TypeError(f"cancel must be a threading.Event, not {cancel.__class__.__name__}")
         arguments["object"] = self._place
         # Each part has a timeout of its own.
         return perform(Request(name, math.inf, arguments, on_progress=on_progress, cancel=cancel))
