@@ -98,7 +98,7 @@ for (const framework of ["vue", "svelte"]) {
       };
       const roof = await bob.create(`${folder}/b`, { title: "Roof" });
       await bob.create(`${other}/a`, { title: "Pond" });
-      await lists("loading");
+      await lists("");
       await watch(`${folder}/*`);
       await lists("Roof");
       await bob.create(`${folder}/a`, { title: "Fence" });

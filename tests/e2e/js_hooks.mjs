@@ -94,7 +94,7 @@ test("useList follows creations, changes and deletions", async () => {
   await bob.delete(`${folder}/a`);
   await page.shows("[Shed,Pond]");
   await page.unmount();
-  await (await listing(alice, null)).shows("loading");
+  await (await listing(alice, null)).shows("[]");
 });
 
 test("with a storage, useList shows its last page after an offline start, and then catches up", async (t) => {
