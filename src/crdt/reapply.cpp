@@ -162,13 +162,16 @@ Bytes Reapplier::reapply(Update update) {
 }
 
 void Reapplier::skip(Update update, const IdSet& except) {
+  skipped_deletes_.add(update.deletes);
   for (const Struct& item : in_causal_order(update)) {
-    if (!item.origin || !update.deletes.contains(*item.origin) || except.contains(item.id))
+    if (!item.origin || !skipped_deletes_.contains(*item.origin) || except.contains(item.id))
       continue;
     const ID last{item.id.client, item.id.clock + item.length - 1};
     const ID old = standing_for(*item.origin);
     const Item* const value = find_item(doc_, new_id(old));
-    if (value != nullptr && (value->key() != kNone || tentative_.contains(last)))
+    const bool replaces_element =
+        tentative_.contains(last) && update.deletes.contains(*item.origin);
+    if (value != nullptr && (value->key() != kNone || replaces_element))
       replaced_.emplace(last, old);
   }
 }

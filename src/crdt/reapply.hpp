@@ -106,6 +106,8 @@ class Reapplier {
   IdSet returned_;
   /// By the last unit of a rejected value: the old ID of the value that still has its place.
   std::map<ID, ID> replaced_;
+  /// What the rejected updates would have deleted.
+  IdSet skipped_deletes_;
 };
 
 }  // namespace syncline::crdt

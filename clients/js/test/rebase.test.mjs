@@ -37,6 +37,15 @@ test("a rebase returns the document, the queue, the new IDs and the rejected edi
   assert.deepEqual(result.rejected, [{ error: invalid.error, paths: ["/n"], writes: [{ type: "set", root: "data", path: ["n"], value: "one" }] }]);
 });
 
+test("deleting a rejected value deletes the member, although its earlier deletion was rejected too", () => {
+  const { before, data, hub, queue } = scene();
+  data.delete("n");
+  data.set("n", "two");
+  for (const item of queue.items) queue.outcomes.set(item, invalid);
+  data.delete("n");
+  assert.deepEqual(contentOf(rebase(before, hub, queue, origin).doc), {});
+});
+
 test("a rebase changes no argument, and gives the same result again", () => {
   const { before, data, hub, queue } = scene();
   for (const key of ["a", "b"]) data.set(key, key);

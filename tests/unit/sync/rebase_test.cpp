@@ -63,5 +63,19 @@ TEST(Rebase, ARestoredQueueThatWasReappliedBeforeAddsNothing) {
   EXPECT_TRUE(again.queue.empty());
 }
 
+TEST(Rebase, DeletingARejectedValueDeletesAMemberWhoseEarlierDeletionWasRejected) {
+  const std::unique_ptr<crdt::Doc> before = with_member("n", 1);
+  Queue queue;
+  const Handle listening = before->on_update(
+      [&](const Bytes& update, crdt::Transaction&) { queue.push_back({.update = share(update)}); });
+  crdt::Map data(*before->root("data", crdt::TypeKind::kMap).value());
+  data.remove("n");
+  data.set("n", Value(2));
+  for (Outbox::Entry& edit : queue) edit.refused = true;
+  data.remove("n");
+
+  EXPECT_EQ(value_of(*rebase(*before, with_member("n", 1), queue, {}).doc), Value::object({}));
+}
+
 }  // namespace
 }  // namespace syncline::sync

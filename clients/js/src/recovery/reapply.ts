@@ -533,14 +533,22 @@ export class Reapplier {
   private noteAbsent(edit: Edit): Units[] {
     const marked = deletionsFrom(edit.marks);
     return partsOf(edit.update, this.before, edit.viaView).flatMap(({ head, deletes }) => {
-      if (!head || !this.isAbsent(head) || deletes.length === 0) return [];
+      if (!head || !this.isAbsent(head)) return [];
+      const originals = deletes.length > 0 ? deletes : this.deletedUnder(head);
+      if (originals.length === 0) return [];
       const { client, clock } = head.lastId;
       const isElementOfUndo = edit.isUndo && itemAt(this.before, head.id)?.parentSub === null && !Y.isDeleted(marked, head.id);
       if (head.content instanceof Y.ContentString || isElementOfUndo) return deletes;
       if (!this.replaced.has(client)) this.replaced.set(client, new Map());
-      this.replaced.get(client)!.set(clock, deletes.flatMap((each) => [each, ...this.originalsOf(each)]));
+      this.replaced.get(client)!.set(clock, originals.flatMap((each) => [each, ...this.originalsOf(each)]));
       return deletes;
     });
+  }
+
+  /** The former value of the member that `struct` sets, if an earlier edit has deleted it. That edit may be rejected. */
+  private deletedUnder({ id, origin }: Y.Item): Units[] {
+    const isMember = typeof itemAt(this.before, id)?.parentSub === "string";
+    return isMember && origin && Y.isDeleted(this.context.queue.deleted, origin) ? [{ ...origin, len: 1 }] : [];
   }
 
   /** The deletions of an edit that lacks some values: all, except of what those would have replaced, and of its content. */
