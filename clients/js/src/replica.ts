@@ -240,6 +240,7 @@ export class Replica {
   disconnected(): void {
     this.closeChannel();
     this.whole = false;
+    this.recovery.confirmed.disconnected(this.position);
   }
 
   /** Ends the subscription. Edits that can never reach the hub are kept as rejected. */

@@ -68,6 +68,11 @@ export class ConfirmedState {
     if (!this.lost) this.end = position;
   }
 
+  /** Forgets the position if updates up to `reached` have followed it. A restored hub may know it, and lack those updates. */
+  disconnected(reached: Position | null): void {
+    if (this.end?.seq !== reached?.seq) this.end = null;
+  }
+
   /** Notes that the hub has sent a state-vector difference, as it does after a restore from a backup. */
   noteDifference(updates: Uint8Array[]): void {
     if (this.count > 0) this.difference = { updates, count: this.count };
