@@ -97,10 +97,11 @@ class Session:
         """Holds each card's view. Whatever happens later, it must show that card or none."""
         self.cards = {name: card for name, card in self.cards.items() if card.attached}
         # A view follows its card into the archive.
-        shown = [*self.board.get("cards", ()), *self.board.get("archive", ())]
+        archived = {card.get("id") for card in self.board.get("archive", ())}
         for name, card in self.cards.items():
             assert card["id"] == name, f"the view of {name} shows another card"
-            assert any(card is one for one in shown), f"{name} has two views"
+            is_listed = any(card is one for one in self.board["cards"])
+            assert is_listed or name in archived, f"{name} has two views"
         for card in self.board.get("cards", ()):
             if "id" in card:
                 self.cards.setdefault(card["id"], card)

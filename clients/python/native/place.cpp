@@ -189,7 +189,14 @@ Place::Key Place::key_of(const Step& step) {
   return list != nullptr ? Key(content::element_id(*list, index)) : Key(index);
 }
 
-Step Place::current_step() const { return object::Located(target_).path().back(); }
+std::optional<Step> Place::current_step() {
+  if (!is_attached() || !parent_->is_attached()) return std::nullopt;
+  Path path = object::Located(target_).path();
+  Step last = std::move(path.back());
+  path.pop_back();
+  if (path != object::Located(parent_->target_).path()) return std::nullopt;
+  return last;
+}
 
 void Place::link(std::shared_ptr<Place> parent, Key key) {
   unlink();
@@ -210,7 +217,7 @@ void Place::unlink() {
 
 void Place::rekey() {
   if (!is_attached()) return detach(nullptr);
-  link(parent_, parent_->key_of(current_step()));
+  if (const std::optional<Step> step = current_step()) link(parent_, parent_->key_of(*step));
 }
 
 void Place::rekey_children() {
@@ -219,7 +226,9 @@ void Place::rekey_children() {
   // An old ID of one child may be the new ID of another.
   for (const auto& [key, child] : std::exchange(children_, {})) {
     if (child->is_attached()) {
-      child->key_ = key_of(child->current_step());
+      const std::optional<Step> step = child->current_step();
+      if (!step) continue;
+      child->key_ = key_of(*step);
       if (children_.emplace(child->key_, child).second) continue;
     }
     child->parent_ = nullptr;
@@ -230,7 +239,8 @@ void Place::rekey_children() {
 std::vector<std::pair<Step, std::shared_ptr<Place>>> Place::children() {
   std::vector<std::pair<Step, std::shared_ptr<Place>>> found;
   for (const auto& [key, child] : children_)
-    if (child->is_attached()) found.emplace_back(child->current_step(), child->shared_from_this());
+    if (std::optional<Step> step = child->current_step())
+      found.emplace_back(std::move(*step), child->shared_from_this());
   return found;
 }
 

@@ -103,8 +103,9 @@ class Place : public std::enable_shared_from_this<Place> {
   [[noreturn]] void throw_removed() const;
   /// REQUIRES: a member or element is at `step`.
   Key key_of(const Step& step);
-  /// Returns the last step of its current path. REQUIRES: is_attached().
-  Step current_step() const;
+  /// Returns its current step in its parent. It has none if it is gone, or if a resumed edit has
+  /// moved it to another list. REQUIRES: it has a parent.
+  std::optional<Step> current_step();
   void link(std::shared_ptr<Place> parent, Key key);
   void unlink();
   /// Files it under its element's current ID, or drops it if that is gone.

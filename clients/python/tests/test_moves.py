@@ -133,6 +133,27 @@ def test_offline_edits_of_moved_cards_are_kept_as_rejected(connect, ann, url, tm
         assert "his" in [change.new for change in changes]
 
 
+def test_a_view_that_a_resumed_move_took_along_stands_for_no_other_card(
+    connect, ann, url, tmp_path
+):
+    board = ann.create(url, board_of(1, 2, 3), access="open")
+    ann.flush()
+    with connect("bob", data=tmp_path / "bob", poll=True) as bob:
+        refusals_of(bob)
+        his = bob.subscribe(url)
+        board["todo"][0]["title"] = "hers"
+        ann.flush()
+        with his.transaction():
+            his["done"].append(his["todo"].pop(0))
+        bob.flush()
+        card = his["todo"][0]
+        bob.resume(bob.parked()[0])
+        bob.flush()
+        ann.compact(url)
+        bob.catch_up(url)
+        assert (card["id"], ids(his["todo"]), ids(his["done"])) == (1, [2, 3], [1])
+
+
 def test_an_edit_of_a_card_that_was_moved_meanwhile_is_reported(pair):
     users = pair(board_of(1, 2))
     refusals = refusals_of(users.syncers[1])
