@@ -162,12 +162,20 @@ class Rebaser {
 
   /// Returns the writes of `queue` inside removed elements that reapply() has not reported.
   Changes overtaken(const Queue& queue) const {
-    // In another view, a hidden element looks removed.
-    if (view_ != old_view_ || (!options_.has_same_ids && options_.ids == nullptr)) return {};
-    const auto is_gone = [this](crdt::ID old) {
-      if (rejected_.contains(old)) return false;
-      const std::optional<crdt::ID> id = reapplier_ ? new_id(old) : old;
-      return !id || crdt::live_type_at(doc_, *id) == nullptr;
+    if (!options_.has_same_ids && options_.ids == nullptr) return {};
+    const auto now = [this](crdt::ID old) { return reapplier_ ? new_id(old) : old; };
+    const auto is_live = [&](crdt::ID old) {
+      const std::optional<crdt::ID> id = now(old);
+      return id && crdt::live_type_at(doc_, *id) != nullptr;
+    };
+    const auto is_gone = [&](crdt::ID old) {
+      if (rejected_.contains(old) || is_live(old)) return false;
+      if (view_ == old_view_) return true;
+      // Another view may lack the whole list. A hidden element stays in it.
+      if (const auto list = crdt::unit_at(before_, old)->parent.holder) return is_live(*list);
+      const std::optional<crdt::ID> id = now(old);
+      const auto unit = id ? crdt::unit_at(doc_, *id) : std::nullopt;
+      return unit && !unit->is_gc();
     };
     return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, lost_);
   }

@@ -165,8 +165,12 @@ export class Reapplier {
   overtaken(edit: Queued): Write[] {
     const { views } = this.context;
     const isGone = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && this.targets.item(id)?.deleted !== false;
-    // In another view, a hidden element looks removed.
-    return edit.unapplied || views.before !== views.now ? [] : writesOvertaken(edit, this.before, isGone);
+    // Another view may lack the whole list. A hidden element stays in it.
+    const hasList = (id: Y.ID): boolean => {
+      const { parent } = placeOf(itemAt(this.before, id));
+      return this.targets.item(id) !== null || (parent instanceof Y.ID && this.targets.typeOf(parent) !== null);
+    };
+    return edit.unapplied ? [] : writesOvertaken(edit, this.before, (id) => isGone(id) && (views.before === views.now || hasList(id)));
   }
 
   /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */
@@ -414,7 +418,21 @@ export class Reapplier {
   private valueInPlace(list: Type, left: Y.ID | null, right: Y.ID | null): unknown {
     // This client's own insertion may have come between the old element and its rival.
     const between = this.valueBetween(list, left, right);
-    return between === undefined ? this.valueBehind(left, right) : between;
+    const behind = between === undefined ? this.valueBehind(left, right) : between;
+    return behind === undefined ? this.valueBefore(left) : behind;
+  }
+
+  /** If the deleted unit `lost` was a replacement, the unseen value that has won before it, or undefined. */
+  private valueBefore(lost: Y.ID | null): unknown {
+    const isUnseen = ({ id }: Y.Item): boolean => id.clock >= Y.getState(this.before.store, id.client) && !this.context.made.has(id);
+    for (let at = lost && itemAt(this.doc, lost); at?.deleted && at.origin; ) {
+      const replaced: Y.Item | null = itemAt(this.doc, at.origin);
+      for (let item = replaced?.deleted ? replaced.right : null; item && item !== at; item = item.right) {
+        if (!item.deleted && isUnseen(item)) return valueAt(this.doc, item.id) ?? null;
+      }
+      at = replaced;
+    }
+    return undefined;
   }
 
   /** The first live value behind the unit `right` that has `origin` as its origin, or undefined. */
