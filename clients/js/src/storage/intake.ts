@@ -1,5 +1,7 @@
 // Brings stored records into a replica: at opening, and those that other tabs have written since.
 import * as Y from "yjs";
+import { isLive } from "../insertions.js";
+import { Sources } from "../moves/sources.js";
 import type { Outbox } from "../queue/outbox.js";
 import type { Queued } from "../queue/queue.js";
 import type { Recovery } from "../recovery/recovery.js";
@@ -9,6 +11,7 @@ import { isReapplied } from "../successors.js";
 import { meetsRival } from "../tentative/rivals.js";
 import { idsOf, needs, rangeOf, standsOn, unitsIn } from "../updates.js";
 import type { Ids, Struct } from "../updates.js";
+import { viewOfDocument } from "../view_mark.js";
 import { precedes, writerOf } from "./journal.js";
 import type { Journal, StoredCopy, StoredEdit } from "./journal.js";
 
@@ -97,6 +100,12 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
   return used.some((id) => id && ids.some(({ client, from }) => client === id.client && from <= id.clock));
 }
 
+/** Whether an edit writes into a container that another tab has deleted, or has stored as deleted. A rebuild has not reported that yet. */
+function hasLostPlace({ edit, view }: StoredEdit, doc: Y.Doc): boolean {
+  if (edit.rebased || edit.relayed || view !== viewOfDocument(doc)) return false;
+  return [...(edit.places?.values() ?? [])].some(({ parent }) => parent instanceof Y.ID && parent.clock < Y.getState(doc.store, parent.client) && !isLive(doc, parent));
+}
+
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
 function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]): StoredEdit[] {
   const { outbox, journal, doc, incarnation } = recipient;
@@ -107,6 +116,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
     standsOn(edit.update, doc) &&
     keptAgainst(edit.update, doc).length === 0 &&
     !meetsRival(edit.update, doc, edit.marks) &&
+    !(edit.declared && new Sources(edit.update, edit.declared.moves, doc, doc, new Translation(doc, null)).isOutdated) &&
     !isReapplied(edit.update, (client) => doc.store.clients.has(client)) &&
     !Y.decodeUpdate(edit.update).structs.some(hasOriginal);
   let waiting = edits;
@@ -116,7 +126,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
       if (!fits(stored)) return true;
       // A merged edit takes the place of its first part, on which this tab's edits may depend.
       const first = ended.find(({ keys: [key] }) => stored.key.startsWith(key!.slice(0, key!.indexOf("-"))) && writerOf(key!) === writerOf(stored.key));
-      journal.adopt(stored.key, outbox.add(stored.edit, first));
+      journal.adopt(stored.key, outbox.add(hasLostPlace(stored, doc) ? { ...stored.edit, unaware: true } : stored.edit, first));
       recipient.apply([stored.edit.update], true);
       return false;
     });
