@@ -117,7 +117,7 @@ export class Targets {
   /** For a struct that the old document lacks: another tab wrote it, or a later edit deleted its container. */
   private byOrigins(struct: Y.Item, id: Y.ID, stored?: Place): Target | null {
     const origin = id.clock > struct.id.clock ? Y.createID(id.client, id.clock - 1) : struct.origin;
-    const [left, right] = [this.item(origin), this.item(struct.rightOrigin)];
+    const [left, right] = [origin, struct.rightOrigin].map((old) => (old && !this.returned.has(idKey(old)) ? this.item(old) : null));
     const earlier = origin && this.behind(origin);
     const neighbour = left ?? right;
     const place = origin || struct.rightOrigin ? stored : { parent: struct.parent as Place["parent"], key: struct.parentSub };
