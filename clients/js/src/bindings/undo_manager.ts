@@ -88,17 +88,18 @@ export class SharedUndoManager extends Y.UndoManager {
   private restoreElement(inserted: Y.Item, step: Step): Units[] {
     const old = Y.isDeleted(step.deletions, inserted.lastId) ? null : replacedBy(inserted, step, this.doc);
     if (!old) return [];
-    let current = inserted;
-    while (current.redone) current = itemAt(this.doc, current.redone)!;
+    const list = inserted.parent as Y.Array<unknown>;
+    // Yjs merges a plain value with those that were appended behind it.
+    let current = isolate(list, inserted.id)!;
+    while (current.redone) current = isolate(list, current.redone)!;
     if (current.deleted) {
       const byThisUser = [...this.undoStack, ...this.redoStack].some(({ deletions }) => Y.isDeleted(deletions, current.lastId));
       return byThisUser ? [] : [{ ...old, len: 1 }];
     }
-    const list = current.parent as Y.Array<unknown>;
     const item = isolate(list, old);
-    if (!item || item.redone || current.length > 1 || item.content instanceof Y.ContentDeleted || item.content instanceof Y.ContentDoc) return [];
+    if (!item || item.redone || item.content instanceof Y.ContentDeleted || item.content instanceof Y.ContentDoc) return [];
     // Yjs fills a restored container with its old content.
-    item.redone = replaceElement(list, current.id, item.content.copy().getContent()[0], true);
+    item.redone = replaceElement(current.parent as Y.Array<unknown>, current.id, item.content.copy().getContent()[0], true);
     itemAt(this.doc, item.redone)!.keep = true;
     return [];
   }
