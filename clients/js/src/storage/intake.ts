@@ -1,9 +1,10 @@
 // Brings stored records into a replica: at opening, and those that other tabs have written since.
 import * as Y from "yjs";
-import { isLive } from "../insertions.js";
+import { idKey, isLive } from "../insertions.js";
+import { writesOvertaken } from "../moves/overtaken.js";
 import { Sources } from "../moves/sources.js";
 import type { Outbox } from "../queue/outbox.js";
-import type { Queued } from "../queue/queue.js";
+import type { Edit, Queued } from "../queue/queue.js";
 import type { Recovery } from "../recovery/recovery.js";
 import { Translation } from "../recovery/translation.js";
 import { keptAgainst } from "../recovery/unnoticed.js";
@@ -100,10 +101,20 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
   return used.some((id) => id && ids.some(({ client, from }) => client === id.client && from <= id.clock));
 }
 
-/** Whether an edit writes into a container that another tab has deleted, or has stored as deleted. A rebuild has not reported that yet. */
-function hasLostPlace({ edit, view }: StoredEdit, doc: Y.Doc): boolean {
+/** Whether `edit`, which `doc` lacks, moves a record without the writes that `queue` has made in it. */
+function overtakes({ update, declared }: Edit, queue: readonly Queued[], doc: Y.Doc): boolean {
+  if (!declared?.moves.length) return false;
+  const sources = new Set(declared.moves.map(({ from }) => idKey(from)));
+  const writesInSource = (item: Queued): boolean => !item.unapplied && writesOvertaken(item, doc, (id) => sources.has(idKey(id))).length > 0;
+  return new Sources(update, declared.moves, doc, doc, new Translation(doc, null)).isOutdated && queue.some(writesInSource);
+}
+
+/** Whether an edit writes into a container that the hub has deleted or `queue` has moved, and no rebuild has reported that yet. */
+function hasLostPlace({ edit, view }: StoredEdit, queue: readonly Queued[], doc: Y.Doc): boolean {
   if (edit.rebased || edit.relayed || view !== viewOfDocument(doc)) return false;
-  return [...(edit.places?.values() ?? [])].some(({ parent }) => parent instanceof Y.ID && parent.clock < Y.getState(doc.store, parent.client) && !isLive(doc, parent));
+  const isRemovedBy = (id: Y.ID, { update, declared }: Queued): boolean => !declared?.moves.length && Y.isDeleted(Y.decodeUpdate(update).ds, id);
+  const isLost = (id: Y.ID): boolean => id.clock < Y.getState(doc.store, id.client) && !isLive(doc, id) && !queue.some((item) => isRemovedBy(id, item));
+  return [...(edit.places?.values() ?? [])].some(({ parent }) => parent instanceof Y.ID && isLost(parent));
 }
 
 /** Applies and queues each edit after those that it depends on. Returns those that do not fit. */
@@ -116,7 +127,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
     standsOn(edit.update, doc) &&
     keptAgainst(edit.update, doc).length === 0 &&
     !meetsRival(edit.update, doc, edit.marks) &&
-    !(edit.declared && new Sources(edit.update, edit.declared.moves, doc, doc, new Translation(doc, null)).isOutdated) &&
+    !overtakes(edit, outbox.items, doc) &&
     !isReapplied(edit.update, (client) => doc.store.clients.has(client)) &&
     !Y.decodeUpdate(edit.update).structs.some(hasOriginal);
   let waiting = edits;
@@ -126,7 +137,7 @@ function applyEdits(edits: StoredEdit[], recipient: Recipient, ended: Queued[]):
       if (!fits(stored)) return true;
       // A merged edit takes the place of its first part, on which this tab's edits may depend.
       const first = ended.find(({ keys: [key] }) => stored.key.startsWith(key!.slice(0, key!.indexOf("-"))) && writerOf(key!) === writerOf(stored.key));
-      journal.adopt(stored.key, outbox.add(hasLostPlace(stored, doc) ? { ...stored.edit, unaware: true } : stored.edit, first));
+      journal.adopt(stored.key, outbox.add(hasLostPlace(stored, outbox.items, doc) ? { ...stored.edit, unaware: true } : stored.edit, first));
       recipient.apply([stored.edit.update], true);
       return false;
     });
