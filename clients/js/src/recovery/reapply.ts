@@ -292,7 +292,8 @@ export class Reapplier {
     // The hub has made the deletions of an edit that it has accepted.
     if (structs.length > 0 && !structs.some((struct) => this.isUnsent(struct))) return false;
     const overwritten = structs.flatMap((struct) => (struct.origin && typeof this.targetOf(struct, struct.id, edit)?.key === "string" ? [{ ...struct.origin, len: 1 }] : []));
-    return !outside(unitsIn(deleted), deletionsFrom([...structs.map(rangeOf), ...overwritten])).every((units) => this.ids.isLive(units));
+    const isThere = (units: Units): boolean => this.ids.isLive(units) || (units.len === 1 && this.originalsOf(units).some((each) => this.ids.isLive(each)));
+    return !outside(unitsIn(deleted), deletionsFrom([...structs.map(rangeOf), ...overwritten])).every(isThere);
   }
 
   /** Whether these are the structs of a reapplied edit that the new document has as it was first made. */
