@@ -128,7 +128,8 @@ export class Ledger {
     const archives = ({ puts, takes }) => takes.length > 0 && puts.some(({ place }) => isWithin(place, "archive"));
     if (wholeTurn.length > 1 && wholeTurn.some((each) => moves(each) || archives(each))) for (const each of wholeTurn) each.mayBeRejected = true;
     // A turn's earlier writes in a moved element are sent only as a part of its copy.
-    const isMovedAlong = (other) => other.turn === turn && other.puts.some(({ place }) => edit.declared.some((element) => isWithin(place, element)));
+    const sources = archives(edit) ? [...edit.declared, ...edit.destroyed] : edit.declared;
+    const isMovedAlong = (other) => other.turn === turn && [...other.puts, ...other.takes].some(({ place }) => sources.some((element) => isWithin(place, element)));
     if (turn && this.hasHub) for (const other of this.edits.filter(isMovedAlong)) other.mayBeRejected = true;
     if (turn) this.#joinTurn(edit);
     for (const { token, place, register, count, copy, cause } of effects.puts) {
