@@ -184,7 +184,7 @@ export class Reapplier {
     const holderOf = (id: Y.ID): unknown => (edit.unapplied ? edit.places?.get(idKey(id))?.parent : placeOf(itemAt(this.before, id)).parent);
     // A container that another client has deleted takes only the writes in it along, as it does without a rebuild.
     const isDeletedByOther = (holder: unknown): boolean =>
-      holder instanceof Y.ID && !this.targets.typeOf(holder) && (holder.clock < this.ids.end(holder.client) || this.ids.isDropped(holder) || !!this.ids.find(holder) || isDeletedByOther(holderOf(holder)));
+      holder instanceof Y.ID && !this.targets.typeOf(holder) && !this.unmade.has(idKey(holder)) && (holder.clock < this.ids.end(holder.client) || this.ids.isDropped(holder) || !!this.ids.find(holder) || isDeletedByOther(holderOf(holder)));
     return structs.some((struct) => {
       const parent = holderOf(struct.id);
       if (!(parent instanceof Y.ID) || Y.isDeleted(own, parent) || this.targets.typeOf(parent) || isDeletedByOther(parent)) return false;
