@@ -81,6 +81,8 @@ export class Reapplier {
   private readonly undone = new Set<string>();
   /** The records of absent edits without moves. Moving such a record only inserts it. */
   private readonly unmade = new Set<string>();
+  /** The edits that have those. */
+  readonly unmadeEdits = new Set<Edit>();
   /** By ID, for each value that was not made: what it had replaced. Deleting the value deletes that instead. */
   private readonly replaced = new Map<number, Map<number, Units[]>>();
   /** The list elements of absent edits that also removed some. Those are back, so moving one of these again would double it. */
@@ -227,7 +229,9 @@ export class Reapplier {
     const absent = structs.filter((struct) => this.isAbsent(struct));
     if (result.invalid) for (const struct of absent) if (!totals.includes(struct)) this.undone.add(idKey(struct.lastId));
     if (absent.length === 0) return false;
-    if (!this.sourcesOf(edit)) for (const { id, content } of absent) if (content instanceof Y.ContentType) this.unmade.add(idKey(id));
+    const containers = this.sourcesOf(edit) ? [] : absent.filter(({ content }) => content instanceof Y.ContentType);
+    for (const { id } of containers) this.unmade.add(idKey(id));
+    if (containers.length > 0) this.unmadeEdits.add(edit);
     if (totals.some((total) => this.isAbsent(total))) {
       this.amounts.reject(edit);
       this.mergedEdits.add(edit);

@@ -202,8 +202,8 @@ class Run {
       const isInDoubt: boolean = hasProvisional || (step.gaveWay === true && [...writers].some((each) => each !== writer));
       // No later rebuild knows how the IDs of `initial` were paired.
       if (isInDoubt && step.edit?.update !== item.update && !this.outcomes.has(item) && !item.relayed && !origin.initial) {
-        const { mergedEdits } = this.reapplier(item);
-        const past = steps.slice(passed.get(incarnation), -1).filter((each) => each.item.incarnation === incarnation && (each.gaveWay || mergedEdits.has(each.item)));
+        const { mergedEdits, unmadeEdits } = this.reapplier(item);
+        const past = steps.slice(passed.get(incarnation), -1).filter((each) => each.item.incarnation === incarnation && (each.gaveWay || mergedEdits.has(each.item) || unmadeEdits.has(each.item)));
         const original = { ...item, madeIn: step.edit?.madeIn ?? item.madeIn, incarnation: origin.maps.get(incarnation ?? "")?.from, past: past.map((each) => each.item) };
         Object.assign(step, { edit: { ...(step.edit ?? deletionOf([])), original }, lost: [] });
         passed.set(incarnation, steps.length);
