@@ -65,6 +65,8 @@ export class Ledger {
   #syncedAt = new Map();
   /** The tokens whose rejection a writer was told. */
   #reported = new Set();
+  /** "USER MEMBER" for each top-level member in which a user was told of a rejected write. */
+  #told = new Set();
   /** The `{ place, time }` of the rule that now denies writes, or null. */
   #lock = null;
   #summaryLostAt = 0;
@@ -187,6 +189,7 @@ export class Ledger {
       ? this.editsOf(writer).flatMap(({ puts }) => puts).filter(({ place }) => isWithin(place, path[0])).map(({ token }) => token)
       : this.tokensIn({ path, content });
     for (const token of tokens) this.#reported.add(token);
+    this.#told.add(`${userOf(writer)} ${path[0]}`);
   }
 
   /** The tokens in the content of a rejected write. */
@@ -222,6 +225,8 @@ export class Ledger {
       const count = present.get(token)?.count ?? 0;
       const most = this.#most(entry);
       if (count > most) throw new Fault(most === 0 ? "removal lost" : "duplicated", `${whose} has ${count} of ${token} at ${place}`);
+      const untold = count > 0 && this.#untoldRemover(entry);
+      if (untold) throw new Fault("removal lost", `${whose} has ${token} at ${place} again after a move, and ${untold} got no report`);
       if (count === 0 && this.#isRequired(entry, present)) {
         throw new Fault(this.#reported.has(token) ? "wrongly rejected" : "lost", `${whose} has no ${token} at ${place}`);
       }
@@ -289,6 +294,15 @@ export class Ledger {
       certain.some(({ edit }) => precedes(put.edit, edit) || (put === puts[0] && put.edit !== edit && !(puts[1]?.edit.time < edit.time)));
     const left = puts.filter((put) => !isTaken(put));
     return left.reduce((sum, { copy, count }) => sum + (copy ? count : 0), 0) + (left.some(({ copy }) => !copy) ? 1 : 0);
+  }
+
+  /** The writer who removed a token from a record, if only declared moves of that record have brought it back and she was not told. */
+  #untoldRemover({ token, place, register, puts, takes }) {
+    const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => place.startsWith(`${element}/`)));
+    if (register || records.includes(undefined)) return undefined;
+    const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || records.some((record) => edit.destroyed.includes(record));
+    const removers = takes.filter(({ edit, all }) => all && !has(edit.puts, token) && !isExcused(edit)).map(({ edit }) => edit.writer);
+    return removers.find((writer) => !this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`));
   }
 
   #isRequired(entry, present) {

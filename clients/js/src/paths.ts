@@ -1,10 +1,11 @@
 // The paths of places in a document that does not change meanwhile.
 import * as Y from "yjs";
 import type { Path } from "./changes.js";
-import { hasContent, idKey, insertionsOf, placeOf } from "./insertions.js";
+import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "./insertions.js";
 import type { Place } from "./insertions.js";
 import { liveItems } from "./live_items.js";
-import { itemAt } from "./updates.js";
+import { deletionsFrom, itemAt, outside, rangeOf, structsIn, unitsIn } from "./updates.js";
+import type { Units } from "./updates.js";
 
 /** Both are empty if the place no longer exists. */
 export interface Location {
@@ -18,8 +19,11 @@ const SEARCHES_MAX = 8;
 /** Finding an index in a longer list would take most of the time of an edit. A recorded path is only a last resort. */
 const RECORDED_LENGTH_MAX = 2000;
 
-/** The place of each value that an edit writes, by the value's ID. */
-export type Places = Map<string, Place & Location>;
+/** A run of deleted units. In a map, the index is 0. */
+export type Removal = [index: number, count: number];
+
+/** By ID: the place of each value that an edit writes, and of each run that it deletes inside a list element. */
+export type Places = Map<string, Place & Location & { removal?: Removal | undefined }>;
 
 /** The places of `update`, which `doc` has applied. `earlier` has those that `doc` no longer knows. */
 export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Places {
@@ -34,7 +38,47 @@ export function placesOf(update: Uint8Array, doc: Y.Doc, earlier?: Places): Plac
     const place = location.root === "" ? earlier?.get(id) : { parent, key, ...location };
     if (place) places.set(id, place);
   }
+  addRemovals(places, update, doc, paths, earlier);
   return places;
+}
+
+/** A move of a list element undoes a concurrent deletion inside it, and Yjs then forgets where that was. */
+function addRemovals(places: Places, update: Uint8Array, doc: Y.Doc, paths: Paths, earlier?: Places): void {
+  let written: Set<string> | undefined;
+  for (const units of deletedBy(update)) {
+    for (const struct of structsIn(doc, units)) {
+      const id = Y.createID(units.client, Math.max(units.clock, struct.id.clock));
+      const len = Math.min(units.clock + units.len, struct.id.clock + struct.length) - id.clock;
+      if (struct instanceof Y.Item && isInLiveElement(struct)) {
+        const place = placeOf(struct);
+        const isOverwritten = place.key !== null && (written ??= new Set(Array.from(places.values(), placeKey))).has(placeKey(place));
+        if (!isOverwritten) places.set(idKey(id), { ...place, ...paths.locate(place), removal: [place.key === null ? paths.indexOf(id) : 0, len] });
+      } else {
+        for (const [key, place] of removalsIn({ ...id, len }, earlier)) places.set(key, place);
+      }
+    }
+  }
+}
+
+/** The units that `update` deletes, apart from its own. */
+export function deletedBy(update: Uint8Array): Units[] {
+  const { structs, ds } = Y.decodeUpdate(update);
+  return outside(unitsIn(ds), deletionsFrom(structs.map(rangeOf)));
+}
+
+/** Whether a list element that is not deleted holds `item`. */
+function isInLiveElement({ parent }: Y.Item): boolean {
+  const holder = (parent as Y.AbstractType<unknown>)._item;
+  return holder !== null && !holder.deleted && (holder.parent instanceof Y.Array || isInLiveElement(holder));
+}
+
+/** The recorded runs that start in these units. The parts of a divided edit share its places, so it does not scan those. */
+export function* removalsIn({ client, clock, len }: Units, places?: Places): Generator<[id: string, place: Place & Location & { removal: Removal }]> {
+  for (let at = clock; places?.size && at < clock + len; ++at) {
+    const id = idKey(Y.createID(client, at));
+    const place = places.get(id);
+    if (place?.removal) yield [id, { ...place, removal: place.removal }];
+  }
 }
 
 export class Paths {

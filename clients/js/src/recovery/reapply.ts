@@ -7,7 +7,7 @@ import { clocksOf } from "../incarnation.js";
 import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
 import { writesOvertaken } from "../moves/overtaken.js";
 import { Sources } from "../moves/sources.js";
-import { Paths } from "../paths.js";
+import { deletedBy, Paths, removalsIn } from "../paths.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
@@ -109,11 +109,20 @@ export class Reapplier {
 
   /** Makes the writes of `edit` that the new document lacks. */
   reapply(edit: Queued): Reapplied {
+    if (!edit.unaware) return this.make(edit);
+    const inVain = this.unplacedRemovals(edit);
     const result = this.make(edit);
-    if (!edit.unaware) return result;
     // Stored edits that its author could not see may have taken its values away.
     const vanished = this.describe(edit, { inserted: (id) => !Y.isDeleted(this.context.queue.deleted, id) && this.targets.item(id)?.deleted !== false, deleted: () => false });
-    return { ...result, lost: [...result.lost, ...vanished.filter((write) => !result.lost.some((each) => equalityDeep(each, write)))] };
+    return { ...result, lost: [...result.lost, ...[...vanished, ...inVain].filter((write) => !result.lost.some((each) => equalityDeep(each, write)))] };
+  }
+
+  /** The deletions of `edit` inside list elements that the new document lacks. */
+  private unplacedRemovals({ update, places }: Edit): Write[] {
+    return deletedBy(update)
+      .flatMap((units) => [...removalsIn(units, places)])
+      .filter(([, { parent }]) => !this.targets.typeOf(parent))
+      .map(([, { key, root, path, removal: [index, removed] }]) => (key === null ? { type: "splice", root, path, index, removed, inserted: [] } : { type: "delete", root, path }));
   }
 
   private make(edit: Queued): Reapplied {
