@@ -14,6 +14,8 @@
 namespace syncline::object {
 namespace {
 
+constexpr const char* kOutdatedMove = "outdated_move";
+
 /// The text or XML node that a change applies to now, and the index in it.
 struct Target {
   Path path;
@@ -107,6 +109,12 @@ Result<void> reapply_at_path(const Change& change, content::Tree& tree) {
   return {};
 }
 
+Error outdated_move(const Path& list) {
+  return {Code::kConflict, "moved_meanwhile",
+          "the edit cannot be reapplied: an element that it moves in " + to_pointer(list) +
+              " has since been changed, moved or removed"};
+}
+
 }  // namespace
 
 crdt::TypeKind root_kind_for(const Change& change) {
@@ -124,7 +132,16 @@ Result<void> reapply(const Change& change, content::Tree& tree) {
   return reapply_at_path(moved, tree);
 }
 
+void mark_outdated_move(Changes& edit) {
+  for (Change& change : edit) {
+    if (change.rich || !change.inserted.is_array() || change.inserted.items().empty()) continue;
+    if (!change.context.is_object()) change.context = Value::object();
+    change.context.set(kOutdatedMove, true);
+  }
+}
+
 Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree) {
+  if (change.context.find(kOutdatedMove) != nullptr) return outdated_move(change.path);
   if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
   const Value::Array& removed = change.removed.items();
   SYNCLINE_TRY_ASSIGN(path, path_now(change, tree));
@@ -136,9 +153,7 @@ Result<void> check_move(const Change& change, const Changes& edit, const content
                other.inserted.items().end();
   };
   if (std::ranges::none_of(edit, inserts_it)) return {};
-  return Error(Code::kConflict, "moved_meanwhile",
-               "the edit cannot be reapplied: it moves an element of " + to_pointer(path) +
-                   " that has since been changed, moved or removed");
+  return outdated_move(path);
 }
 
 }  // namespace syncline::object

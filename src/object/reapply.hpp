@@ -15,8 +15,12 @@ crdt::TypeKind root_kind_for(const Change& change);
 /// deleted.
 Result<void> reapply(const Change& change, content::Tree& tree);
 
-/// Checks that `change`, one of the changes of `edit`, does not double a moved list element.
-/// Error: kConflict "moved_meanwhile" if it would find nothing to remove.
+/// Notes that `edit` moves a list element which is no longer as its author had it. Its changes
+/// alone do not show that: they lack the removal, or remove the newer value.
+void mark_outdated_move(Changes& edit);
+
+/// Checks that `change`, one of the changes of `edit`, does not double or revert a moved list
+/// element. Error: kConflict "moved_meanwhile" if it is marked, or would find nothing to remove.
 Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree);
 
 }  // namespace syncline::object

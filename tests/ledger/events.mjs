@@ -61,6 +61,9 @@ async function resume(run, writer) {
   const resumed = writes.flatMap((write) => run.ledger.tokensIn(write));
   const missing = resumed.filter((token) => !countTokens(after).has(token));
   if (missing.length > 0) throw new Fault("half resumed", `${writer.name} has no ${missing.join(", ")} after resuming ${JSON.stringify(writes)}`);
+  const [had, has] = [before, after].map(countTokens);
+  const doubled = resumed.filter((token) => has.get(token).count > Math.max(1, had.get(token)?.count ?? 0));
+  if (doubled.length > 0) throw new Fault("duplicated", `${writer.name} has ${doubled.join(", ")} twice after resuming ${JSON.stringify(writes)}`);
   run.copies.delete(writer);
   // A resumed record replaces the one that is there.
   const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);

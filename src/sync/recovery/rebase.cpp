@@ -9,6 +9,7 @@
 #include "content/rival.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
+#include "object/reapply.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
 #include "sync/recovery/unseen_parts.hpp"
@@ -139,10 +140,11 @@ class Rebaser {
       std::erase_if(moves, [&](const crdt::Move& move) {
         return rejected_.contains(move.from) && !copies_.contains(move.from);
       });
-      if (!entry->refused && !has_reached(update, known_) &&
-          reapplier_->has_outdated_move(update, moves))
-        entry->refused = has_outdated_move_ = true;
+      const bool is_outdated =
+          !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
+      if (is_outdated && !entry->refused) entry->refused = has_outdated_move_ = true;
       if (rejects(*entry, update)) {
+        has_lost_source_ = has_lost_source_ || is_outdated || has_reapplied_source(moves);
         amounts_.reject(update, entry->tentative.totals);
         return_to_sources(update, moves);
         reapplier_->skip(std::move(update), contents_);
@@ -181,6 +183,7 @@ class Rebaser {
   }
 
   bool has_outdated_move() const { return has_outdated_move_; }
+  bool has_lost_source() const { return has_lost_source_; }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
   const RejectedAmounts& amounts() const { return amounts_; }
@@ -245,6 +248,14 @@ class Rebaser {
     if (!elements_among(update.deletes).empty())
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  /// Whether a source has got a new ID, under which describe_rejected() would miss its removal.
+  bool has_reapplied_source(std::span<const crdt::Move> moves) const {
+    return options_.has_same_ids && std::ranges::any_of(moves, [this](const crdt::Move& move) {
+             return !copies_.contains(move.from) &&
+                    new_id(move.from).value_or(move.from) != move.from;
+           });
   }
 
   /// Lets later edits in the copies of a rejected update go to their sources.
@@ -375,6 +386,7 @@ class Rebaser {
   crdt::IdSet lost_;
   bool has_misfit_ = false;
   bool has_outdated_move_ = false;
+  bool has_lost_source_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
   RejectedAmounts amounts_{before_, doc_, [this](crdt::ID old) { return new_id(old); }};
@@ -406,6 +418,8 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
   if (std::ranges::any_of(queue, &Outbox::Entry::refused))
     out.rejected =
         describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr);
+  out.has_lost_source = rebaser->has_lost_source();
+  if (out.has_lost_source) object::mark_outdated_move(out.rejected.changes);
   std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(out.rejected.changes));
   return out;
 }

@@ -157,7 +157,10 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     if (!remade_) out.verdict = Verdict::kAskHook;
     if (!compacted_ && !view_changed_) out.cause = "refused";
   }
-  out.losses.push_back({.why = why_undone(copy.url), .changes = std::move(out.rebased.placeless)});
+  out.losses.push_back({.why = has_rival_ && out.rebased.has_lost_source
+                                   ? moved_meanwhile("writes were", copy.url)
+                                   : why_undone(copy.url),
+                        .changes = std::move(out.rebased.placeless)});
   out.losses.push_back({.why = moved_meanwhile("writes were", copy.url),
                         .changes = std::move(out.rebased.overtaken)});
   // A hub whose log goes on has lost nothing.

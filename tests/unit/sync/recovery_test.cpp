@@ -221,6 +221,42 @@ TEST_P(RecoveryTest, AMoveIsNotResumedIfItsRecordHasChanged) {
   EXPECT_EQ(hers_->get(), Value::parse(R"({"todo": [{"id": "a", "title": "Saw"}], "done": []})"));
 }
 
+TEST_P(RecoveryTest, AnOvertakenMoveIsNotResumed) {
+  if (GetParam() == Mode::kInMemory) return;
+  const auto move_first = [](const DataObject& object, std::ptrdiff_t to) {
+    Value::Array cards = object.at("/cards").get().items();
+    std::rotate(cards.begin(), cards.begin() + 1, cards.begin() + to + 1);
+    object.at("/cards") = Value(std::move(cards));
+  };
+  for (const std::string_view hers : {"move", "edit", "remove"})
+    for (const std::string_view his : {"offline", "racing", "denied"}) {
+      SCOPED_TRACE(std::string(hers) + ", " + std::string(his));
+      begin(Value::parse(R"({"cards": [{"id": "a"}, {"id": "b"}, {"id": "c"}, {"id": "d"}]})"));
+      if (his == "offline") go_offline();
+      cable_.is_deaf = true;
+      if (his == "denied") deny("add", "/cards/*");
+      if (hers == "move") move_first(*hers_, 3);
+      if (hers == "edit") hers_->at("/cards/0/title") = "Saw";
+      if (hers == "remove") hers_->at("/cards/0").remove();
+      settle();
+      move_first(*his_, 2);
+      settle();
+      go_offline();
+      go_online();
+      deny("add", "/other/*");
+      settle();
+      const Value before = hers_->get();
+
+      ASSERT_EQ(bob_->syncer->parked().size(), 1U);
+      const std::uint64_t id = bob_->syncer->parked().front().id;
+      const auto resumed = done([&](auto then) { bob_->syncer->resume(kBoard, id, then); });
+      executor_.advance(std::chrono::seconds(1));
+
+      EXPECT_EQ(resumed.ok() ? "" : resumed.error().reason(), "moved_meanwhile");
+      EXPECT_EQ(hers_->get(), before);
+    }
+}
+
 TEST_P(RecoveryTest, AnEditStaysWholeIfItsRejectionIsLost) {
   begin(accounts_);
   cable_.is_deaf = true;
