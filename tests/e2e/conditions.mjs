@@ -94,6 +94,20 @@ test("a lost answer is an unknown outcome, and the edit is not repeated", async 
   assert.ok((await carol.read(url, "/n")) <= 1);
 });
 
+test("update fails as offline if the connection ends during its read", async () => {
+  const { url } = await create({ n: 0 });
+  const erin = offlineSyncer(hub, "erin");
+  sessions.push(erin);
+  await erin.goOnline();
+  const desk = await erin.subscribe(url);
+  const { socket } = erin;
+  const send = socket.send.bind(socket);
+  socket.send = (frame) => (frame[0] === 56 ? socket.terminate() : send(frame));
+  await assert.rejects(desk.update("/n", next), { code: 503, message: /offline/ });
+  await erin.goOnline();
+  assert.equal(await erin.read(url, "/n"), 0);
+});
+
 test("a hub that lacks conditional edits gives a clear error", async () => {
   /** Gives a conditional edit a type that this hub does not know either. */
   class ToEarlierHub extends WebSocket {

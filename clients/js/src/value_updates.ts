@@ -52,9 +52,9 @@ export class ValueUpdates {
   }
 
   private async run<V>(pointer: string, change: UpdateFunction<V>, until: number): Promise<V> {
-    await this.flush();
+    await this.whileOnline(this.object.flush());
     for (let limit = PAUSE_FIRST; ; limit = Math.min(2 * limit, PAUSE_MOST)) {
-      const [before] = await this.edit([{ op: "get", pointer }]);
+      const [before] = await this.whileOnline(this.edit([{ op: "get", pointer }]));
       // The function may change its argument.
       const changed = change(structuredClone(before) as V);
       const next = changed instanceof Promise ? await this.inTime(changed, pointer, until) : changed;
@@ -90,15 +90,16 @@ export class ValueUpdates {
     return (await this.wire.edit(this.object.url, ops)).results;
   }
 
-  private async flush(): Promise<void> {
-    const state = { isFlushed: false };
-    const flushing = this.object.flush().finally(() => (state.isFlushed = true));
-    flushing.catch(() => {});
-    while (!state.isFlushed) {
+  /** Settles as `work` does, or rejects when the connection is lost. `work` would wait for the next one. */
+  private async whileOnline<R>(work: Promise<R>): Promise<R> {
+    const state = { isSettled: false };
+    const working = work.finally(() => (state.isSettled = true));
+    working.catch(() => {});
+    while (!state.isSettled) {
       this.requireHub();
-      await atMost(LOOK_EVERY, flushing);
+      await atMost(LOOK_EVERY, working);
     }
-    await flushing;
+    return working;
   }
 
   private requireHub(): void {
