@@ -71,8 +71,8 @@ printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n'
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
 printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"
-printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions\n' $((minutes * 100)) >>"$plan"
-printf 'ConditionsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions\n' $((minutes * 500)) >>"$plan"
+printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"
+printf 'ConditionsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions --gtest_filter=Conditions*\n' $((minutes * 500)) >>"$plan"
 printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/release/tests/sim/sim_peers\n' >>"$plan"
 printf 'Simulation env -u SYNCLINE_SEEDS build/release/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then
