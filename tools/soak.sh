@@ -26,6 +26,7 @@ while [ $# -gt 0 ]; do
 done
 
 make --no-print-directory dev release
+python3 tools/select_tests.py build/dev --compiled
 packaging/wheel.sh build/release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
 cmake --preset test >/dev/null
@@ -52,6 +53,8 @@ done >>"$plan"
 # As in `make test`: damaged updates differ in listed ways (tests/conformance/README.md).
 printf 'differ node tests/conformance/differ.mjs build/release/syncline --groups format,xml,v2,undo,position,snapshot,subdoc\n' >>"$plan"
 printf 'RandomPrograms ctest --test-dir build/dev -R ^RandomPrograms\\. -V --timeout %d\n' $((minutes * 60 + 600)) >>"$plan"
+# As `make sanitize`, without the fixtures that rebuild the clients, which other jobs are using.
+printf 'sanitized env SYNCLINE_SEEDS=30 tools/run_tests.sh build/dev/selected -E ^client_.*[.]build$ -FA client_\n' >>"$plan"
 printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/release/tests/unit/object/property_object\n' $((seeds * 10)) >>"$plan"
 printf 'RulesModel build/release/tests/unit/room/unit_room --gtest_filter=RulesModelTest.*\n' >>"$plan"
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
