@@ -136,7 +136,27 @@ def test_offline_edits_of_moved_cards_are_kept_as_rejected(connect, ann, url, tm
 def test_a_view_that_a_resumed_move_took_along_stands_for_no_other_card(
     connect, ann, url, tmp_path
 ):
-    board = ann.create(url, board_of(1, 2, 3), access="open")
+    ann.create(url, board_of(1, 2, 3), access="open")
+    ann.flush()
+    with connect("bob", data=tmp_path / "bob", poll=True) as bob:
+        refusals_of(bob)
+        his = bob.subscribe(url)
+        ann.set_access(url, "owner")
+        with his.transaction():
+            his["done"].append(his["todo"].pop(0))
+        bob.flush()
+        ann.set_access(url, "open")
+        bob.catch_up(url)
+        card = his["todo"][0]
+        bob.resume(bob.parked()[0])
+        bob.flush()
+        ann.compact(url)
+        bob.catch_up(url)
+        assert (card["id"], ids(his["todo"]), ids(his["done"])) == (1, [2, 3], [1])
+
+
+def test_a_move_is_not_resumed_over_another_users_edit(connect, ann, url, tmp_path):
+    board = ann.create(url, board_of(1, 2), access="open")
     ann.flush()
     with connect("bob", data=tmp_path / "bob", poll=True) as bob:
         refusals_of(bob)
@@ -146,12 +166,10 @@ def test_a_view_that_a_resumed_move_took_along_stands_for_no_other_card(
         with his.transaction():
             his["done"].append(his["todo"].pop(0))
         bob.flush()
-        card = his["todo"][0]
-        bob.resume(bob.parked()[0])
-        bob.flush()
-        ann.compact(url)
-        bob.catch_up(url)
-        assert (card["id"], ids(his["todo"]), ids(his["done"])) == (1, [2, 3], [1])
+        with pytest.raises(syncline.ConflictError) as raised:
+            bob.resume(bob.parked()[0])
+        assert raised.value.reason == "moved_meanwhile"
+        assert (his["todo"][0]["title"], ids(his["done"])) == ("hers", [])
 
 
 def test_an_edit_of_a_card_that_was_moved_meanwhile_is_reported(pair):
