@@ -51,7 +51,7 @@ struct Rebased {
   Changes overtaken;
   /// Whether it has rejected a move whose source is gone or has changed.
   bool has_outdated_move = false;
-  /// Whether `rejected` has a move that cannot be made again, whoever has rejected it.
+  /// Whether the hub or this rebase has rejected a move that the client cannot make again.
   bool has_lost_source = false;
   /// Whether it has rejected an edit of a plain value that the old view had in part.
   bool has_unseen_parts = false;
