@@ -15,14 +15,17 @@ syncline_release_test(2d07478.cli "" bash ${here}/2d07478/cli.sh ${command})
 syncline_release_test(2d07478.stored "" bash ${here}/2d07478/stored.sh ${command})
 syncline_release_test(2d07478.client client_js ${SYNCLINE_NODE} ${here}/2d07478/client.mjs ${command})
 
-foreach(commit e2d1f60 6f027db)
+foreach(commit e2d1f60 6f027db f9685c9)
   syncline_release_test(${commit}.surface client_js bash ${here}/${commit}/surface.sh ${command})
   syncline_release_test(${commit}.stored nats_server bash ${here}/with_nats.sh bash ${here}/${commit}/stored.sh ${command})
   syncline_release_test(${commit}.client_storage client_js ${SYNCLINE_NODE} ${here}/${commit}/stored.mjs ${command})
 endforeach()
 
-syncline_release_test(6f027db.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/6f027db)
-syncline_release_test(6f027db.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/6f027db/api.py ${command})
+foreach(commit 6f027db f9685c9)
+  syncline_release_test(${commit}.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/${commit})
+  syncline_release_test(${commit}.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/${commit}/api.py ${command})
+endforeach()
+syncline_release_test(f9685c9.client client_js ${SYNCLINE_NODE} ${here}/f9685c9/client.mjs ${command})
 
 # The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves,
 # and implement no executor.
@@ -39,5 +42,6 @@ foreach(release ${releases})
   endforeach()
   add_executable(own_tests_${commit} EXCLUDE_FROM_ALL ${sources})
   target_include_directories(own_tests_${commit} PRIVATE ${release}/tests ${here}/moved_headers)
+  target_compile_definitions(own_tests_${commit} PRIVATE SYNCLINE_TREES="${release}/tests/conformance/trees.json")
   target_link_libraries(own_tests_${commit} PRIVATE syncline_flags syncline::syncline syncline::server GTest::gtest_main)
 endforeach()
