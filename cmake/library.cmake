@@ -27,7 +27,7 @@ elseif(BUILD_SHARED_LIBS)
   # Methods, constructors and the destructor of each class. Methods begin with a lower-case letter, so the patterns
   # leave out nested classes such as Syncer::Impl.
   set(class_patterns "")
-  foreach(class Counter DataObject LiveText LiveXml Node Observer OrderedList PeerCommands Question RelativePosition
+  foreach(class Counter DataObject Error LiveText LiveXml Node Observer OrderedList PeerCommands Question RelativePosition
                 Set Syncer UndoHistory Value
                 doc::Array doc::Awareness doc::Doc doc::Map doc::SharedType doc::Text doc::UndoManager doc::Xml)
     string(REPLACE "doc::" "" name ${class})

@@ -38,12 +38,18 @@ Code code_from(int number);
 /// An error, as a value in a Result or as an exception out of the live-object façade.
 class Error : public std::exception {
  public:
-  Error(Code code, std::string message) : code_(code), message_(std::move(message)) {}
+  Error(Code code, std::string message);
 
   /// An error with a narrower reason within its code: {kConflict, "gap"}, {kConflict,
   /// "client_id_taken"}.
-  Error(Code code, std::string reason, std::string message)
-      : code_(code), reason_(std::move(reason)), message_(std::move(message)) {}
+  Error(Code code, std::string reason, std::string message);
+
+  // Not inline: every function that returns an error would contain their code.
+  Error(const Error& other);
+  Error(Error&& other) noexcept;
+  Error& operator=(const Error& other);
+  Error& operator=(Error&& other) noexcept;
+  ~Error() override;
 
   Code code() const { return code_; }
   /// The narrower reason, a stable word; the code's name where there is none.

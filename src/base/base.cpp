@@ -47,6 +47,15 @@ Code code_from(int number) {
   return Code::kInternal;
 }
 
+Error::Error(Code code, std::string message) : code_(code), message_(std::move(message)) {}
+Error::Error(Code code, std::string reason, std::string message)
+    : code_(code), reason_(std::move(reason)), message_(std::move(message)) {}
+Error::Error(const Error& other) = default;
+Error::Error(Error&& other) noexcept = default;
+Error& Error::operator=(const Error& other) = default;
+Error& Error::operator=(Error&& other) noexcept = default;
+Error::~Error() = default;
+
 void check_failed(const char* file, int line, const char* condition, const char* message) {
   std::fprintf(stderr, "syncline: %s:%d: broken invariant: %s (%s)\n", file, line, message,
                condition);

@@ -2,9 +2,10 @@
 // comes back as one.
 #pragma once
 
+#include <new>
 #include <optional>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "base/check.hpp"
 #include "syncline/error.hpp"
@@ -12,27 +13,55 @@
 namespace syncline {
 
 /// A value or an Error. REQUIRES for value(): ok(); for error(): !ok().
+///
+/// It is a plain union, because std::variant instantiates dozens of functions for each T.
 template <typename T>
 class [[nodiscard]] Result {
  public:
-  Result(T value)
-      : state_(std::in_place_index<0>, std::move(value)) {}  // NOLINT: implicit on purpose
-  Result(Error error)
-      : state_(std::in_place_index<1>, std::move(error)) {}  // NOLINT: implicit on purpose
+  Result(T value) : value_(std::move(value)), ok_(true) {}         // NOLINT: implicit on purpose
+  Result(const Error& error) : error_(error), ok_(false) {}        // NOLINT: implicit on purpose
+  Result(Error&& error) : error_(std::move(error)), ok_(false) {}  // NOLINT: implicit on purpose
 
-  bool ok() const { return state_.index() == 0; }
+  Result(const Result& other)
+    requires std::is_copy_constructible_v<T>
+      : ok_(other.ok_) {
+    if (ok_)
+      ::new (&value_) T(other.value_);
+    else
+      ::new (&error_) Error(other.error_);
+  }
+  Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>) : ok_(other.ok_) {
+    if (ok_)
+      ::new (&value_) T(std::move(other.value_));
+    else
+      ::new (&error_) Error(std::move(other.error_));
+  }
+  /// Takes `other` by value, so a copy that throws leaves this unchanged.
+  Result& operator=(Result other) noexcept {
+    this->~Result();
+    ::new (this) Result(std::move(other));
+    return *this;
+  }
+  ~Result() {
+    if (ok_)
+      value_.~T();
+    else
+      error_.~Error();
+  }
+
+  bool ok() const { return ok_; }
   explicit operator bool() const { return ok(); }
   T& value() & {
     SYNCLINE_CHECK(ok(), "Result::value() of an error");
-    return *std::get_if<0>(&state_);
+    return value_;
   }
   const T& value() const& {
     SYNCLINE_CHECK(ok(), "Result::value() of an error");
-    return *std::get_if<0>(&state_);
+    return value_;
   }
   T&& value() && {
     SYNCLINE_CHECK(ok(), "Result::value() of an error");
-    return std::move(*std::get_if<0>(&state_));
+    return std::move(value_);
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -41,16 +70,20 @@ class [[nodiscard]] Result {
   const T* operator->() const { return &value(); }
   const Error& error() const {
     SYNCLINE_CHECK(!ok(), "Result::error() of a value");
-    return *std::get_if<1>(&state_);
+    return error_;
   }
   /// The value, or the error thrown: for the façade only.
   T take_or_throw() && {
     if (!ok()) throw error();
-    return std::move(*std::get_if<0>(&state_));
+    return std::move(value_);
   }
 
  private:
-  std::variant<T, Error> state_;
+  union {
+    T value_;
+    Error error_;
+  };
+  bool ok_;
 };
 
 /// Done, or the Error that prevented it.
@@ -59,7 +92,8 @@ class [[nodiscard]] Result<void> {
  public:
   // Not defaulted: `return {}` would then fill the room for an error with zeros.
   Result() : error_(std::nullopt) {}
-  Result(Error error) : error_(std::move(error)) {}  // NOLINT: implicit on purpose
+  Result(const Error& error) : error_(error) {}        // NOLINT: implicit on purpose
+  Result(Error&& error) : error_(std::move(error)) {}  // NOLINT: implicit on purpose
 
   bool ok() const { return !error_.has_value(); }
   explicit operator bool() const { return ok(); }

@@ -51,6 +51,25 @@ TEST(Result, CarriesWhatCanOnlyBeMoved) {
   EXPECT_EQ(*owned, 7);
 }
 
+TEST(Result, CopiesAndAssignmentsReleaseWhatTheyReplace) {
+  const auto shared = std::make_shared<int>(7);
+  const Result<std::shared_ptr<int>> failure = Error(Code::kGone, "the object was deleted");
+  {
+    Result<std::shared_ptr<int>> first = shared;
+    Result<std::shared_ptr<int>> second = first;
+    EXPECT_EQ(shared.use_count(), 3);
+    first = failure;
+    EXPECT_EQ(shared.use_count(), 2);
+    EXPECT_EQ(first.error().message(), failure.error().message());
+    first = std::move(second);
+    first = std::as_const(first);
+    EXPECT_EQ(*first, shared);
+    EXPECT_EQ(shared.use_count(), 2);
+  }
+  EXPECT_EQ(shared.use_count(), 1);
+  static_assert(!std::is_copy_constructible_v<Result<std::unique_ptr<int>>>);
+}
+
 TEST(Result, TheFacadeThrowsTheError) {
   EXPECT_EQ(half(4).take_or_throw(), 2);
   EXPECT_THROW(half(5).take_or_throw(), Error);
