@@ -23,6 +23,9 @@ TEST(ConditionalWrites, EachNumberIsDrawnOnceAndIsInTheCopy) {
   for (Pending<Value>& one : drawn) numbers.insert(one.get().as<int>());
   EXPECT_EQ(numbers.size(), 20U);
 
+  // Alice may have drawn last. An assignment before her write arrives would be concurrent with it.
+  EXPECT_EQ(his.update("/next", [](const auto&) { return std::nullopt; }).get(), 20);
+  ASSERT_EQ(his["next"], 20);
   his["next"] = 100;
   EXPECT_EQ(his.update("/next", next_number).get(), 101);
   EXPECT_EQ(his["next"], 101);
