@@ -6,32 +6,30 @@
 # Most of clang-tidy's time goes into headers. So it reads the unity build's units, which have several sources each,
 # after the exempt sources have been cut out of them, and with precompiled headers. Unlike version 19, version 22 does
 # not run its checks on system headers.
-# build/tidy is never compiled, and CMake restores its units.
+# build/tidy is never compiled, and CMake restores its units. A unit that has passed before is skipped.
 set -euo pipefail
 cd -P "$(dirname "$0")/../.."
 
-cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON >/dev/null
+cmake --preset tidy -D SYNCLINE_TESTS=ON -D SYNCLINE_FUZZ=ON -D SYNCLINE_WERROR=ON >/dev/null
 
 declare -A pending  # the files to lint that no job covers yet
 while read -r file; do pending[$PWD/$file]=1; done \
   < <(git ls-files -- "$@" ':!tests/release/*/*' | grep -E '\.[ch]pp$' | grep -vxFf tools/lint/exempt.txt)
 
-jobs=()    # one line of arguments for each run of clang-tidy
+jobs=()    # one line for each run of clang-tidy: its precompiled header or `none`, its file and its flags
 sources=() # the sources that these runs read
 cover() { sources+=("$1"); unset 'pending[$1]'; }
 
 precompile() {
   clang++-22 -std=c++20 -xc++-header -fpch-instantiate-templates -w -Iinclude "${@:2}" cmake/precompiled.hpp \
-    -o "build/tidy/$1.pch"
+    -MD -MF "build/tidy/$1.d" -o "build/tidy/$1.pch"
 }
 precompile product &
 product=$!
 precompile tests -DGTEST_HAS_PTHREAD=1 -include gtest/gtest.h -include random
 wait "$product"
-# The units differ in flags that do not affect these headers.
-precompiled() { printf -- '--extra-arg=%s ' -Xclang -fno-validate-pch -include-pch "$PWD/build/tidy/$1.pch" | xargs; }
 
-while read -r unit; do
+while read -r unit flags; do
   if [[ $unit == */Unity/* ]]; then
     includes=()
     while read -r source; do
@@ -44,12 +42,12 @@ while read -r unit; do
     cover "$unit"
   fi
   if [[ $unit == "$PWD"/*tests/* ]]; then kind=tests; else kind=product; fi
-  jobs+=("-p build/tidy ${unit#"$PWD/"} $(precompiled $kind)")
-done < <(jq -r '.[].file' build/tidy/compile_commands.json)
+  jobs+=("$kind ${unit#"$PWD/"} $flags")
+done < <(jq -r '.[] | .file + (.command | sub("^[^ ]+"; "") | sub(" +-o .*"; ""))' build/tidy/compile_commands.json)
 
 # Sources of stand-alone projects, such as the examples, and then the headers that no linted source includes.
 qt="-fPIC $(pkg-config --cflags Qt6Widgets Qt6Test | sed -E 's/(^| )-I/\1-isystem /g' | xargs)"
-alone() { jobs+=("${1#"$PWD/"} -- -xc++ -std=c++20 -Iinclude -Isrc -Iapps/syncline -Itests $qt"); }
+alone() { jobs+=("none ${1#"$PWD/"} -xc++ -std=c++20 -Iinclude -Isrc -Iapps/syncline -Itests $qt"); }
 
 # The Python extension, as one unit.
 extension=()
@@ -60,7 +58,7 @@ if [ ${#extension[@]} -gt 0 ]; then
   printf '#include "%s"\n' "${extension[@]}" | sort >build/tidy/python.cpp
   python=$(build/python/bin/python -c 'import nanobind, sysconfig
 print("-isystem", nanobind.include_dir(), "-isystem", sysconfig.get_path("include"))')
-  jobs+=("build/tidy/python.cpp -- -std=c++20 -Iinclude -Isrc -DSYNCLINE_PYTHON_VERSION=0 $python")
+  jobs+=("none build/tidy/python.cpp -std=c++20 -Iinclude -Isrc -DSYNCLINE_PYTHON_VERSION=0 $python")
 fi
 
 # The code for other platforms, as one unit for each.
@@ -71,7 +69,7 @@ foreign() {
   done
   [ ${#files[@]} -gt 0 ] || return 0
   printf '#include "%s"\n' "${files[@]}" | sort >"build/tidy/$name.cpp"
-  jobs+=("build/tidy/$name.cpp -- -std=c++20 -Iinclude -Isrc ${*:3}")
+  jobs+=("none build/tidy/$name.cpp -std=c++20 -Iinclude -Isrc ${*:3}")
 }
 mkdir -p build/tidy/boost
 ln -sfn /usr/include/boost build/tidy/boost/
@@ -96,7 +94,20 @@ if [ ${#jobs[@]} -eq 0 ]; then
   exit 2
 fi
 exempt_headers=$(grep '\.hpp$' tools/lint/exempt.txt | paste -sd '|')
-printf '%s\n' "${jobs[@]}" |
-  xargs -P "$(nproc)" -L 1 clang-tidy-22 --quiet --warnings-as-errors='*' \
-    --header-filter='.*' --exclude-header-filter="(^|/)($exempt_headers)\$" \
-    2> >(grep -v 'warnings\? generated' >&2 || true)
+clang-tidy-22 --version | grep -v 'Host CPU' >build/tidy/version
+configuration="build/tidy/version tools/lint/cpp.sh $(git ls-files --cached --others --exclude-standard '*.clang-tidy')"
+
+lint() {
+  local header=$1 file=$2 flags=("${@:3}") inputs
+  inputs=$(clang++-22 "${flags[@]}" -w -M "$file") || return 1
+  if [ "$header" != none ]; then
+    inputs+=" $(<"build/tidy/$header.d")"
+    # The units differ in flags that do not affect these headers.
+    flags+=(-Xclang -fno-validate-pch -include-pch "$PWD/build/tidy/$header.pch")
+  fi
+  build/python/bin/python tools/skip_passed.py clang-tidy-22 --quiet --warnings-as-errors='*' --header-filter='.*' \
+    --exclude-header-filter="(^|/)($exempt_headers)\$" "$file" -- "${flags[@]}" <<<"$inputs $configuration"
+}
+export -f lint
+export exempt_headers configuration
+printf '%s\n' "${jobs[@]}" | xargs -P "$(nproc)" -L 1 bash -c 'lint "$@"' lint 2> >(grep -v 'warnings\? generated' >&2 || true)

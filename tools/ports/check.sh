@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # The compile check of `make check`: the code for other platforms, without their libraries or emulators.
 set -euo pipefail
-cd "$(dirname "$0")/../.."
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+cd -P "$(dirname "$0")/../.."
+scratch=build/port-check
+rm -rf "$scratch"
+mkdir -p "$scratch"
 ln -s /usr/include/boost "$scratch/"
 flags=(-std=c++20 -Iinclude -Isrc -isystem "$scratch" -Wall -Wextra -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast
        -Wno-missing-field-initializers -Werror)
@@ -15,16 +16,22 @@ unit() {
 }
 
 windows() {
-  local compiler=(x86_64-w64-mingw32-g++-posix "${flags[@]}" -fsyntax-only -I. -D_WIN32_WINNT=0x0A00)
-  "${compiler[@]}" -DWIN32_LEAN_AND_MEAN "$(unit windows apps/syncline/linux_only.cpp src/adapters/*/*_windows.cpp)"
-  "${compiler[@]}" tests/ports/beside_macros.cpp
+  local compiler=(x86_64-w64-mingw32-g++-posix "${flags[@]}" -I. -D_WIN32_WINNT=0x0A00 "$@") inputs
+  inputs=$("${compiler[@]}" -M)
+  build/python/bin/python tools/skip_passed.py "${compiler[@]}" -fsyntax-only <<<"$inputs $(command -v "${compiler[0]}")"
 }
 
 macos() {
-  ZIG_GLOBAL_CACHE_DIR=$scratch ZIG_LOCAL_CACHE_DIR=$scratch build/python/bin/python -m ziglang c++ -target aarch64-macos.13.3 "${flags[@]}" -I. -g0 \
-    -c -o "$scratch/macos.o" "$(unit macos src/adapters/*/*_posix.cpp src/adapters/os/macos.cpp)"
+  local compiler=(build/python/bin/python -m ziglang c++ -target aarch64-macos.13.3 "${flags[@]}" -I. -g0 "$@") inputs
+  export ZIG_GLOBAL_CACHE_DIR=$scratch ZIG_LOCAL_CACHE_DIR=$scratch
+  inputs=$("${compiler[@]}" -w -E -M)
+  # The requirements hold zig's version.
+  build/python/bin/python tools/skip_passed.py "${compiler[@]}" -c -o "$scratch/macos.o" <<<"$inputs tests/ports/requirements.txt"
 }
 
-windows &
-macos
+{
+  windows -DWIN32_LEAN_AND_MEAN "$(unit windows apps/syncline/linux_only.cpp src/adapters/*/*_windows.cpp)"
+  windows tests/ports/beside_macros.cpp
+} &
+macos "$(unit macos src/adapters/*/*_posix.cpp src/adapters/os/macos.cpp)"
 wait $!
