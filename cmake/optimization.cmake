@@ -33,6 +33,14 @@ if(NOT WIN32)
   set(SYNCLINE_SECTIONS -ffunction-sections -fdata-sections)
 endif()
 
+# A precompiled header serves one level.
+if(SYNCLINE_PRECOMPILED)
+  foreach(level hot warm)
+    syncline_precompile(${level})
+    target_compile_options(precompiled_${level} PRIVATE ${SYNCLINE_LEVEL_${level}} ${SYNCLINE_SECTIONS})
+  endforeach()
+endif()
+
 # Compiles the given targets at `level`, unless an earlier call chose one. Targets that do not exist are skipped.
 function(syncline_optimize level)
   foreach(target IN LISTS ARGN)
@@ -44,6 +52,9 @@ function(syncline_optimize level)
       target_compile_options(${target} PRIVATE ${SYNCLINE_LEVEL_${level}} ${SYNCLINE_SECTIONS})
       # Larger units instantiate the standard library's templates fewer times.
       set_target_properties(${target} PROPERTIES SYNCLINE_LEVEL ${level} UNITY_BUILD_BATCH_SIZE 18)
+      if(TARGET precompiled_${level})
+        syncline_use_precompiled(${level} ${target})
+      endif()
     endif()
   endforeach()
 endfunction()
@@ -77,6 +88,10 @@ function(syncline_optimize_sources level target pattern)
     set(sources ${unit})
   endif()
   set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY COMPILE_OPTIONS ${SYNCLINE_LEVEL_${level}})
+  get_target_property(target_level ${target} SYNCLINE_LEVEL)
+  if(NOT level STREQUAL target_level)
+    set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+  endif()
 endfunction()
 
 # The level of each target. A layer that is not named here is hot.

@@ -27,6 +27,8 @@ else()
     $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>
     # g++ 12 warns of overlaps inside std::string where there are none (GCC bug 105329).
     $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>
+    # g++ collects its garbage only above this many KiB, which saves time and takes up to 160 MB more.
+    $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1500000>
     $<$<BOOL:${SYNCLINE_WERROR}>:-Werror>)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR MATCHES "^(arm|aarch64)")
@@ -88,8 +90,6 @@ if(LINUX AND NOT CMAKE_CROSSCOMPILING)
 endif()
 syncline_find_once(SYNCLINE_CCACHE ccache)
 if(SYNCLINE_CCACHE AND CMAKE_HOST_UNIX)
-  # Paths count from the source folder, so that every clone finds what another one compiled.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_SLOPPINESS=pch_defines,time_macros
-                                  ${SYNCLINE_CCACHE})
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tools/cached_compile.sh ${SYNCLINE_CCACHE} ${PROJECT_SOURCE_DIR})
   add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}=.)
 endif()

@@ -1,44 +1,48 @@
-# Shortens the build of the tests, in which a unit spends almost half of its time on headers: the targets share two
-# precompiled headers, and get larger units. A Debug build does the same for the product. A Release build compiles the
-# product exactly as it does without the tests, and so finds a missing #include.
-option(SYNCLINE_PRECOMPILED "Share precompiled headers between the tests" OFF)
+# Precompiled headers. A unit of the tests spends almost half of its time on headers, and one of the product a tenth.
+#
+# The presets turn them on. Other builds, such as those of `make ports`, go without, and so find a missing #include.
+option(SYNCLINE_PRECOMPILED "Share precompiled headers between the targets" OFF)
 
-# Defines the precompiled headers, with the compile options of the calling directory.
-function(syncline_precompile)
-  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cpp CONTENT "")
-  foreach(kind product tests)
-    add_library(precompiled_${kind} OBJECT ${PROJECT_BINARY_DIR}/empty.cpp)
-    target_include_directories(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/include)
-    target_link_libraries(precompiled_${kind} PRIVATE syncline_flags)
-    target_precompile_headers(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.hpp)
-  endforeach()
-  target_link_libraries(precompiled_tests PRIVATE GTest::gtest)
-  target_precompile_headers(precompiled_tests PRIVATE <gtest/gtest.h> <random>)
+# A header that was precompiled for a library must suit the programs too.
+function(syncline_compile_as_library target)
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
+  target_compile_options(${target} PRIVATE -fPIC)
 endfunction()
 
-function(syncline_use_precompiled directory)
+# Defines the target precompiled_KIND, with the compile options of the calling directory.
+function(syncline_precompile kind)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/empty.cpp CONTENT "")
+  add_library(precompiled_${kind} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/empty.cpp)
+  target_include_directories(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/include)
+  target_link_libraries(precompiled_${kind} PRIVATE syncline_flags)
+  target_precompile_headers(precompiled_${kind} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.hpp)
+  syncline_compile_as_library(precompiled_${kind})
+endfunction()
+
+function(syncline_use_precompiled kind target)
+  syncline_compile_as_library(${target})
+  target_precompile_headers(${target} REUSE_FROM precompiled_${kind})
+endfunction()
+
+# Gives the unoptimized targets in and below `directory` the header `tests` if they use GoogleTest, and else `plain`.
+function(syncline_use_precompiled_below directory)
   get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+  # The public headers must compile alone.
+  list(FILTER targets EXCLUDE REGEX "^precompiled_|^tidy_headers$")
   foreach(target IN LISTS targets)
     get_target_property(libraries ${target} LINK_LIBRARIES)
-    # The public headers must compile alone.
-    if(NOT libraries MATCHES syncline_flags OR target STREQUAL tidy_headers)
-      continue()
-    endif()
-    # A header that was precompiled for a library must suit the programs too. Without a timestamp, clones share it in ccache.
-    set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-    target_compile_options(${target} PRIVATE -fPIC "$<$<CXX_COMPILER_ID:Clang>:SHELL:-Xclang -fno-pch-timestamp>")
-    if(target MATCHES "^precompiled_")
+    if(NOT libraries MATCHES syncline_flags)
       continue()
     elseif(libraries MATCHES GTest::gtest)
-      target_precompile_headers(${target} REUSE_FROM precompiled_tests)
+      syncline_use_precompiled(tests ${target})
     else()
-      target_precompile_headers(${target} REUSE_FROM precompiled_product)
+      syncline_use_precompiled(plain ${target})
     endif()
     # Each unit instantiates thousands of the standard library's functions again.
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 18)
   endforeach()
   get_directory_property(children DIRECTORY ${directory} SUBDIRECTORIES)
   foreach(child IN LISTS children)
-    syncline_use_precompiled(${child})
+    syncline_use_precompiled_below(${child})
   endforeach()
 endfunction()

@@ -1,4 +1,4 @@
-// The headers that most units read. The dev build and the linter precompile them.
+// The headers that most units read. The build and the linter precompile them.
 #pragma once
 
 #include <algorithm>

@@ -14,6 +14,10 @@ checkout=$(realpath "$(dirname "$0")/..")
 PATH=$checkout/build/python/bin:$PATH
 export PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_ROOT_USER_ACTION=ignore
 work=$(realpath "$1")/python
+if ccache=$(command -v ccache); then
+  export CMAKE_CXX_COMPILER_LAUNCHER="$checkout/tools/cached_compile.sh;$ccache;$checkout"
+  export CXXFLAGS="${CXXFLAGS:-} '-ffile-prefix-map=$checkout=.'"
+fi
 
 # Runs a command, and shows its output only if it fails.
 quietly() { "$@" >"$work/log" 2>&1 || { cat "$work/log" >&2; fail "$1 failed"; }; }

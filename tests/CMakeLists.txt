@@ -1,5 +1,4 @@
 # All tests. Labels: unit, property, sim, e2e, instructions, tidy, install, release, docs; `ctest -L unit` runs one kind.
-include(gtest.cmake)
 include(CTest)
 
 # What users get, for the tests that look from outside. `make test` builds it first.
@@ -7,12 +6,15 @@ set(SYNCLINE_RELEASE_TREE ${PROJECT_SOURCE_DIR}/build/release)
 
 # The tests run briefly, so optimizing them would take longer than it saves. They link the product as it was built.
 set(CMAKE_CXX_FLAGS_RELEASE -O0)
+# Without this, g++ emits a function for each std::move and std::forward.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-ffold-simple-inlines>)
 # The set-up of the tests may have installed mold after the product was built.
 find_program(SYNCLINE_TESTS_MOLD mold)
 if(SYNCLINE_TESTS_MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_link_options(-fuse-ld=mold)
 endif()
 
+include(gtest.cmake)
 foreach(layer base encoding schema crdt content doc editors object access bus storage room transport ssb peer webhook host sync hub adapters simulation syncline)
   add_subdirectory(unit/${layer})
 endforeach()
@@ -21,16 +23,19 @@ foreach(kind property conformance sim e2e ledger ssb instructions tidy install r
 endforeach()
 add_subdirectory(../clients/python/tests python)
 
-foreach(tool run_tests select_tests system_packages)
+foreach(tool cached_compile run_tests select_tests skip_passed system_packages)
   add_test(NAME tools.${tool} COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/support/${tool}.test.mjs)
   set_tests_properties(tools.${tool} PROPERTIES LABELS unit TIMEOUT 120)
 endforeach()
 
 if(SYNCLINE_PRECOMPILED)
-  syncline_precompile()
+  syncline_precompile(plain)
+  syncline_precompile(tests)
+  target_link_libraries(precompiled_tests PRIVATE GTest::gtest)
+  target_precompile_headers(precompiled_tests PRIVATE <gtest/gtest.h> <random>)
   if(CMAKE_BUILD_TYPE STREQUAL "Debug")
-    syncline_use_precompiled(${PROJECT_SOURCE_DIR})
+    syncline_use_precompiled_below(${PROJECT_SOURCE_DIR})
   else()
-    syncline_use_precompiled(${CMAKE_CURRENT_SOURCE_DIR})
+    syncline_use_precompiled_below(${CMAKE_CURRENT_SOURCE_DIR})
   endif()
 endif()

@@ -3,6 +3,10 @@ find_package(GTest REQUIRED)
 include(GoogleTest)
 file(REMOVE_RECURSE ${PROJECT_BINARY_DIR}/test_programs)
 
+add_library(test_source_path STATIC ${CMAKE_CURRENT_LIST_DIR}/support/source_path.cpp)
+target_compile_definitions(test_source_path PRIVATE SYNCLINE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+target_link_libraries(test_source_path PRIVATE syncline_flags)
+
 # syncline_test(NAME LABEL kind SOURCES file... LINK target...)
 #
 # One GoogleTest binary, one ctest test per TEST(). A suite that finds no test fails. `TIMEOUT none`: what tools/run_tests.sh
@@ -14,7 +18,7 @@ function(syncline_test name)
   endif()
   add_executable(${name} ${ARG_SOURCES})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
-  target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK} GTest::gtest GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE syncline_flags ${ARG_LINK} test_source_path GTest::gtest GTest::gtest_main)
   set(timeout TIMEOUT ${ARG_TIMEOUT})
   if(ARG_TIMEOUT STREQUAL "none")
     set(timeout)

@@ -33,7 +33,7 @@ test("the release build leaves out the simulation", () => {
 
 test("adding the tests changes no command of the product", () => {
   provide("node", "npm");
-  const withTests = new Set(configure("-DSYNCLINE_TESTS=ON", "-DSYNCLINE_PRECOMPILED=ON").split("\n"));
+  const withTests = new Set(configure("-DSYNCLINE_TESTS=ON").split("\n"));
   assert.ok([...withTests].some((line) => line.includes("unit_crdt")));
   assert.deepEqual(first.split("\n").filter((line) => !withTests.has(line)), []);
 });

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync
 import { dirname, join } from "node:path";
 import test from "node:test";
 import { launchChromium } from "../e2e/browser.mjs";
+import { cachedBelow } from "../e2e/installed.mjs";
 import { asking, command, DEADLINE, run, Running, startHub, temporaryDirectory, when } from "../e2e/support.mjs";
 import { attempt, buildHelloWithPkgConfig, checkHello, copySources, jobs, output, repository } from "./support.mjs";
 
@@ -116,7 +117,7 @@ test("find_package accepts this version and earlier ones, but not a later one", 
 test("the C++ examples build with find_package", async (t) => {
   const build = join(work, "build");
   const strict = "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Werror";
-  output("cmake", ["-S", join(work, "examples"), "-B", build, "-G", "Ninja", `-DCMAKE_PREFIX_PATH=${root}/usr`, strict]);
+  output("cmake", ["-S", join(work, "examples"), "-B", build, "-G", "Ninja", `-DCMAKE_PREFIX_PATH=${root}/usr`, strict, ...cachedBelow(work)]);
   assert.ok(readFileSync(join(build, "CMakeCache.txt"), "utf8").includes(`Syncline_DIR:PATH=${root}/`));
   output("cmake", ["--build", build, "-j", jobs]);
   const example = (name, ...args) => output(join(build, name, name), args);
