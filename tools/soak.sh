@@ -30,11 +30,12 @@ python3 tools/select_tests.py build/dev --compiled
 packaging/wheel.sh build/release
 # A simulated scenario takes a tenth of the time where it is optimised; checks are in every build.
 cmake --preset test >/dev/null
-cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object unit_room
+cmake --build build/release -j "$(nproc)" --target sim_convergence sim_peers property_object \
+  unit_adapters unit_editors unit_object unit_room unit_syncline
 cmake --preset fuzz >/dev/null
 cmake --build --preset fuzz -j "$(nproc)"
 cmake --preset tsan >/dev/null
-cmake --build --preset tsan -j "$(nproc)" --target syncline_command unit_syncline_shutdown
+cmake --build --preset tsan -j "$(nproc)" --target syncline_command unit_syncline
 
 # One line a job: its name, then its command.
 rm -rf build/soak
@@ -66,16 +67,17 @@ printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'file_kills env SYNCLINE_KILLS=30 node tests/e2e/files.mjs build/release/syncline\n' >>"$plan"
 printf 'cluster_file_kills env SYNCLINE_KILLS=30 node tests/e2e/cluster_applications.mjs build/release/syncline\n' >>"$plan"
-printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster\n' $((minutes * 100)) >>"$plan"
+printf 'ClusterSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=-Partial*:Applications*:Conditions*\n' $((minutes * 100)) >>"$plan"
 printf 'ThreadSanitizer env SYNCLINE_LOAD_ROUNDS=%d node tests/e2e/threads.mjs build/tsan/syncline\n' $((minutes * 100)) >>"$plan"
-printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline_shutdown\n' $((minutes * 200)) >>"$plan"
+printf 'Shutdown env SYNCLINE_SEEDS=%d build/tsan/tests/unit/syncline/unit_syncline --gtest_filter=*Shutdown*:*References.*:Rejected*:UndoSteps.*:Descriptors.*:Withdrawing.*:HostClock.*\n' $((minutes * 200)) >>"$plan"
+printf 'repeated_threads tools/repeat_threaded.sh build/release\n' >>"$plan"
 printf 'inspector env SYNCLINE_INSPECTOR_SIZE=100000 node tests/e2e/inspector_scale.mjs build/release/syncline\n' >>"$plan"
 printf 'release_tests node tests/release/own_tests.mjs build/release/syncline\n' >>"$plan"
 printf 'install_git node tests/install/git.mjs build/release/syncline\n' >>"$plan"
 # These run for SYNCLINE_SIM_SECONDS, which a number of seeds would override.
-printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_partial\n' $((minutes * 500)) >>"$plan"
-printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"
-printf 'ConditionsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_conditions --gtest_filter=Conditions*\n' $((minutes * 500)) >>"$plan"
+printf 'PartialSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Partial*\n' $((minutes * 500)) >>"$plan"
+printf 'ApplicationsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Applications*\n' $((minutes * 100)) >>"$plan"
+printf 'ConditionsSimulation env SYNCLINE_SEEDS=%d build/dev/tests/sim/sim_cluster --gtest_filter=Conditions*\n' $((minutes * 500)) >>"$plan"
 printf 'SimulationOfPeers env -u SYNCLINE_SEEDS build/release/tests/sim/sim_peers\n' >>"$plan"
 printf 'Simulation env -u SYNCLINE_SEEDS build/release/tests/sim/sim_convergence\n' >>"$plan"
 if [ ${#names[@]} -gt 0 ]; then

@@ -7,11 +7,7 @@ syncline_test(sim_offline LABEL sim TIMEOUT 600
   LINK syncline::host syncline::sync syncline::simulation)
 syncline_test(sim_cluster LABEL sim TIMEOUT none
   SOURCES cluster_storage_test.cpp cluster_test.cpp envelope_test.cpp nats.cpp ../unit/storage/storage_suite.hpp
-  LINK syncline::cluster syncline::sync syncline::simulation)
-syncline_test(sim_partial LABEL sim TIMEOUT none
-  SOURCES nats.cpp partial_test.cpp partial_storm_test.cpp tap.cpp
-  LINK syncline::cluster syncline::sync syncline::simulation)
-syncline_test(sim_conditions LABEL sim TIMEOUT none SOURCES applications_test.cpp conditions_test.cpp nats.cpp
+          partial_test.cpp partial_storm_test.cpp tap.cpp applications_test.cpp conditions_test.cpp
   LINK syncline::cluster syncline::sync syncline::simulation)
 syncline_test(sim_convergence LABEL sim TIMEOUT none
   SOURCES attacker.cpp chronicle.cpp convergence_test.cpp heap.cpp oracle.cpp participant.cpp scenario.cpp tap.cpp visitor.cpp witness.cpp

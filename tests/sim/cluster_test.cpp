@@ -10,7 +10,8 @@
 #include "sync/syncer.hpp"
 #include "syncline/data_object.hpp"
 
-namespace syncline::sim {
+// In a namespace of its own, because offline.hpp has another kBoard.
+namespace syncline::sim::clustered {
 namespace {
 
 using room::testing::kAlice;
@@ -482,4 +483,4 @@ TEST(ClusterFaults, NorWhileObjectsMove) {
 }
 
 }  // namespace
-}  // namespace syncline::sim
+}  // namespace syncline::sim::clustered

@@ -1,14 +1,11 @@
 # Unit tests of adapters.
 find_package(OpenSSL REQUIRED)
 find_package(SQLite3 REQUIRED)
-syncline_test(unit_adapters_sqlite LABEL unit SOURCES faulty_vfs.cpp sqlite_damage_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp
-              commit_pacer_test.cpp os_test.cpp ../storage/storage_suite.hpp
-              LINK syncline::adapters_sqlite SQLite::SQLite3)
-syncline_test(unit_adapters_asio LABEL unit
-  SOURCES asio_executor_test.cpp asio_network_test.cpp worker_pool_test.cpp asio_fan_out_test.cpp
-  LINK syncline::adapters_asio)
-syncline_test(unit_adapters_openssl LABEL unit SOURCES jwks_cache_test.cpp tls_test.cpp tokens_test.cpp
-              LINK syncline::adapters_openssl OpenSSL::SSL OpenSSL::Crypto)
+syncline_test(unit_adapters LABEL unit
+  SOURCES faulty_vfs.cpp sqlite_damage_test.cpp sqlite_space_test.cpp sqlite_storage_test.cpp commit_pacer_test.cpp os_test.cpp
+          asio_executor_test.cpp asio_network_test.cpp worker_pool_test.cpp asio_fan_out_test.cpp
+          jwks_cache_test.cpp tls_test.cpp tokens_test.cpp ../storage/storage_suite.hpp
+  LINK syncline::adapters_asio syncline::adapters_openssl syncline::adapters_sqlite OpenSSL::SSL OpenSSL::Crypto SQLite::SQLite3)
 
 # It needs NATS servers, so the test e2e.cluster_storage runs it.
 add_executable(unit_adapters_nats nats_storage_test.cpp)

@@ -1,6 +1,5 @@
 # Unit tests of bus.
 syncline_test(unit_bus LABEL unit SOURCES address_test.cpp bus_test.cpp codec_test.cpp LINK syncline::bus)
-target_compile_definitions(unit_bus PRIVATE SYNCLINE_BUS_GOLDEN="${CMAKE_CURRENT_SOURCE_DIR}/golden/messages.json")
 
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
 syncline_fuzz_replay(sync_api_frame LABEL unit LINK syncline::bus)

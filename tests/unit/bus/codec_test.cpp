@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "support.hpp"
+#include "support/source_path.hpp"
 
 namespace syncline::bus {
 namespace {
@@ -22,7 +23,7 @@ struct Vector {
 };
 
 std::vector<Vector> golden() {
-  std::ifstream file(SYNCLINE_BUS_GOLDEN);
+  std::ifstream file(syncline::test::source_path("tests/unit/bus/golden/messages.json"));
   std::stringstream text;
   text << file.rdbuf();
   std::vector<Vector> out;

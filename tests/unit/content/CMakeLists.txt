@@ -1,4 +1,2 @@
 # Unit tests of content.
 syncline_test(unit_content LABEL unit SOURCES assign_test.cpp merge_test.cpp tree_test.cpp LINK syncline::content)
-target_compile_definitions(unit_content PRIVATE
-  SYNCLINE_ASSIGNMENTS="${PROJECT_SOURCE_DIR}/tests/conformance/assignments.json")

@@ -9,6 +9,7 @@
 #include "content/tree.hpp"
 #include "content/typed_form.hpp"
 #include "support/seeds.hpp"
+#include "support/source_path.hpp"
 
 namespace syncline::content {
 namespace {
@@ -43,7 +44,7 @@ struct Document {
 
 TEST(Assign, FollowsTheSharedTable) {
   std::stringstream text;
-  text << std::ifstream(SYNCLINE_ASSIGNMENTS).rdbuf();
+  text << std::ifstream(syncline::test::source_path("tests/conformance/assignments.json")).rdbuf();
   const Value table = Value::parse(text.str());
   ASSERT_GE(table["cases"].items().size(), 10U);
   for (const Value& example : table["cases"].items()) {

@@ -34,8 +34,6 @@ syncline_test(unit_crdt LABEL unit
     compaction_test.cpp
     indexes_test.cpp
   LINK syncline::content)
-target_compile_definitions(unit_crdt PRIVATE
-  SYNCLINE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
 
 syncline_test(unit_engine_lines LABEL unit SOURCES lines_test.cpp LINK syncline_json_lines)
 

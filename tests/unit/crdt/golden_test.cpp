@@ -5,6 +5,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "support/source_path.hpp"
 #include "unit/crdt/scenario.hpp"
 
 namespace syncline::crdt {
@@ -12,7 +13,8 @@ namespace {
 
 TEST(Golden, ScenariosOfYjsComeOutTheSame) {
   std::size_t played = 0;
-  for (const auto& file : std::filesystem::directory_iterator(SYNCLINE_GOLDEN_DIR)) {
+  for (const auto& file :
+       std::filesystem::directory_iterator(syncline::test::source_path("tests/unit/crdt/golden"))) {
     std::ifstream in(file.path());
     std::stringstream text;
     text << in.rdbuf();

@@ -13,12 +13,14 @@
 
 #include "encoding/json.hpp"
 #include "encoding/utf16.hpp"
+#include "support/source_path.hpp"
 
 namespace syncline::encoding::test {
 
 const Value::Array& vectors(std::string_view section) {
   static const Value file = [] {
-    std::ifstream in(SYNCLINE_LIB0_VECTORS, std::ios::binary);
+    std::ifstream in(syncline::test::source_path("tests/unit/encoding/lib0_vectors.json"),
+                     std::ios::binary);
     return parse_json(std::string(std::istreambuf_iterator<char>(in), {})).take_or_throw();
   }();
   const Value::Array& rows = at(file, section).items();

@@ -5,10 +5,10 @@ syncline_test(unit_host LABEL unit
     back_pressure_test.cpp
     hocuspocus_test.cpp
     host_test.cpp
+    quotas_test.cpp
     session_test.cpp
     shard_test.cpp
     whole_transactions_test.cpp
     y_protocol_test.cpp
     y_session_test.cpp
   LINK syncline::host syncline::sync)
-syncline_test(unit_quotas LABEL unit SOURCES quotas_test.cpp LINK syncline::host)

@@ -1,14 +1,11 @@
 # Unit tests of object.
 syncline_test(unit_object LABEL unit
   SOURCES collections_test.cpp conflicts_test.cpp copies_test.cpp data_object_test.cpp described_test.cpp drafts_test.cpp executor_test.cpp live_object_test.cpp mirror.cpp observe_test.cpp observer_test.cpp observe_places_test.cpp schema_test.cpp
+          members_test.cpp pin_test.cpp reading_test.cpp rollback_test.cpp
   LINK syncline::object)
 # Apart, because these must compile without described.hpp.
 syncline_test(unit_object_api LABEL unit
   SOURCES everyday_test.cpp moves_test.cpp node_tree_test.cpp ordered_list_test.cpp rich_text_test.cpp
-  LINK syncline::object)
-target_compile_definitions(unit_object_api PRIVATE SYNCLINE_TREES="${PROJECT_SOURCE_DIR}/tests/conformance/trees.json")
-syncline_test(unit_object_references LABEL unit
-  SOURCES members_test.cpp pin_test.cpp reading_test.cpp rollback_test.cpp
   LINK syncline::object)
 syncline_test(property_object LABEL property TIMEOUT none
   SOURCES mirror.cpp object_property_test.cpp

@@ -4,6 +4,7 @@
 
 #include "object_support.hpp"
 #include "support/seeds.hpp"
+#include "support/source_path.hpp"
 #include "syncline/tree.hpp"
 
 namespace syncline::test {
@@ -28,7 +29,7 @@ std::string fresh_outline(const Node& nodes) {
 
 TEST(NodeTree, ResolvesTheSharedCases) {
   std::stringstream text;
-  text << std::ifstream(SYNCLINE_TREES).rdbuf();
+  text << std::ifstream(syncline::test::source_path("tests/conformance/trees.json")).rdbuf();
   const Value table = Value::parse(text.str());
   ASSERT_FALSE(table["cases"].items().empty());
   for (const Value& one : table["cases"].items()) {

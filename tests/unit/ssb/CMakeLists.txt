@@ -10,8 +10,6 @@ syncline_test(unit_ssb LABEL unit
     lan_test.cpp
     message_test.cpp
   LINK syncline::adapters_sodium syncline::simulation)
-# The published test vectors are npm packages.
-target_compile_definitions(unit_ssb PRIVATE SYNCLINE_SSB_MODULES="${PROJECT_SOURCE_DIR}/tests/ssb/node_modules")
 
 include(${PROJECT_SOURCE_DIR}/fuzz/replay.cmake)
 foreach(target ssb_handshake ssb_frames ssb_text ssb_methods)

@@ -12,6 +12,7 @@
 #include "simulation/stream_network.hpp"
 #include "ssb/keys.hpp"
 #include "ssb/node.hpp"
+#include "support/source_path.hpp"
 
 namespace syncline::ssb::test {
 
@@ -37,7 +38,8 @@ inline Bytes from_hex(const std::string& hex) {
 
 /// Reads `data.json` of an npm package that tools/setup.sh installs.
 inline Value published_vectors(const std::string& package) {
-  const std::ifstream file(SYNCLINE_SSB_MODULES "/" + package + "/data.json");
+  const std::ifstream file(
+      syncline::test::source_path("tests/ssb/node_modules/" + package + "/data.json"));
   EXPECT_TRUE(file.good()) << package << " is missing: run tools/setup.sh test";
   std::stringstream text;
   text << file.rdbuf();

@@ -10,6 +10,7 @@
 #include "cable.hpp"
 #include "hyperties.hpp"
 #include "room/tuning.hpp"
+#include "support/source_path.hpp"
 #include "sync/tuning.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/live_xml.hpp"
@@ -108,7 +109,7 @@ class RecoveryTest : public HypertiesTest, public ::testing::WithParamInterface<
 
 TEST_P(RecoveryTest, FollowsTheSharedTable) {
   std::stringstream text;
-  text << std::ifstream(SYNCLINE_RECOVERIES).rdbuf();
+  text << std::ifstream(syncline::test::source_path("tests/conformance/recoveries.json")).rdbuf();
   const Value table = Value::parse(text.str());
   ASSERT_GE(table["cases"].items().size(), 10U);
   for (const Value& example : table["cases"].items()) {

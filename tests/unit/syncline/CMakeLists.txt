@@ -1,9 +1,6 @@
 # Unit tests of syncline: the façade on real threads and sockets.
 syncline_test(unit_syncline LABEL unit
   SOURCES client_test.cpp offline_test.cpp people_test.cpp peer_test.cpp syncer_test.cpp undo_test.cpp
+          applications_test.cpp async_test.cpp conditions_test.cpp editors_test.cpp history_test.cpp
+          references_test.cpp shutdown_test.cpp withdrawal_test.cpp
   LINK syncline::syncline syncline::server)
-syncline_test(unit_syncline_history LABEL unit SOURCES history_test.cpp LINK syncline::syncline syncline::server)
-syncline_test(unit_syncline_api LABEL unit
-  SOURCES applications_test.cpp async_test.cpp conditions_test.cpp editors_test.cpp LINK syncline::syncline syncline::server)
-syncline_test(unit_syncline_shutdown LABEL unit
-  SOURCES references_test.cpp shutdown_test.cpp withdrawal_test.cpp LINK syncline::syncline syncline::server)
