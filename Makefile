@@ -2,6 +2,8 @@
 .DEFAULT_GOAL := help
 SHELL := /bin/bash
 JOBS ?= $(shell nproc)
+# Many tests wait for timers and other processes, so more of them run than there are cores.
+TEST_JOBS ?= $(shell echo $$(($(JOBS) * 2)))
 STAGE := tools/stage.sh
 SELECT := CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) python3 tools/select_tests.py
 ARGS ?=
@@ -43,10 +45,10 @@ test: setup-test build/web/index.html
 ifeq ($(value ARGS),)
 	@$(STAGE) "build product" cmake --build build/release -j $(JOBS) --target syncline_command
 	@$(STAGE) "build tests" cmake --build build/release -j $(JOBS)
-	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(JOBS)
+	@$(STAGE) "tests" tools/run_tests.sh build/release -j $(TEST_JOBS)
 else
 	@$(SELECT) build/release "$$PATTERN"
-	@tools/run_tests.sh build/release/selected -j $(JOBS)
+	@tools/run_tests.sh build/release/selected -j $(TEST_JOBS)
 endif
 
 ## sanitize: run the C++ tests under AddressSanitizer and UBSan (make sanitize ARGS=PATTERN: only the matching tests)

@@ -2,10 +2,19 @@
 # tools/run_tests.sh BUILD_DIR [CTEST ARGUMENT…]: runs ctest and ends in the line `N passed, N failed`.
 # Skipped tests are named, and add `, N skipped`. A run that executed no test fails. So does one that skipped
 # a test outside SYNCLINE_MAY_SKIP, if that is set: a list of names, separated by spaces.
+#
+# The slowest tests start first, and a run of more than 20 tests prints its 20 slowest.
 set -u
 build=$(realpath "$1"); shift
 report=$build/test-report.xml
 rm -f "$report"
+# ctest orders the tests by their times in earlier runs. Those that it has not run yet take theirs from tests/slowest.txt.
+times=$build/Testing/Temporary/CTestCostData.txt
+mkdir -p "${times%/*}"
+touch "$times"
+{ awk '!/^#/ { print $3, 1, $1 }' "$(dirname "$0")/../tests/slowest.txt"; cat "$times"; } |
+  awk 'NF == 3 && $2 > 0 { line[$1] = $0 } END { for (name in line) print line[name]; print "---" }' >"$times.new"
+mv "$times.new" "$times"
 ctest --test-dir "$build" --output-on-failure --no-tests=error --output-junit "$report" --timeout 600 "$@"
 status=$?
 count() { sed -n "s/^[[:space:]]*$1=\"\([0-9]*\)\".*/\1/p" "$report" 2>/dev/null | head -n 1; }
@@ -15,6 +24,12 @@ passed=$((total - failed - skipped))
 if [ "$passed" -eq 0 ] && [ "$failed" -eq 0 ]; then
   printf 'no test was run\n' >&2
   status=1
+fi
+sed -n 's/^[[:space:]]*<testcase name="\([^"]*\)".* time="\([^"]*\)".*/\2 \1/p' "$report" 2>/dev/null | LC_ALL=C sort -gr |
+  LC_ALL=C awk '{ printf "%5.0f s %s\n", $1, $2 }' >"$build/test-times.txt"
+if [ "$total" -gt 20 ]; then
+  printf 'The 20 slowest tests:\n'
+  head -n 20 "$build/test-times.txt"
 fi
 while IFS= read -r name; do
   printf 'skipped: %s\n' "$name"

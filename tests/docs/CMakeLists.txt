@@ -20,4 +20,4 @@ syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
                      docs.lists docs.files docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
 # These start a browser.
-set_tests_properties(docs.tutorial docs.migration PROPERTIES PROCESSORS 2)
+set_tests_properties(docs.tutorial docs.migration PROPERTIES RESOURCE_LOCK browser)

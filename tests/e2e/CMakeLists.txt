@@ -110,4 +110,4 @@ set_property(TEST e2e.js_kanban APPEND PROPERTY ENVIRONMENT PYTHONPATH=${SYNCLIN
 syncline_e2e(js_reloads TIMEOUT 240)
 syncline_e2e(inspector TIMEOUT 400)
 syncline_e2e(inspector_scale TIMEOUT 400)
-set_tests_properties(e2e.page e2e.js_frameworks e2e.js_todo e2e.js_kanban e2e.js_reloads e2e.inspector e2e.inspector_scale e2e.cluster_inspector PROPERTIES PROCESSORS 2)
+set_tests_properties(e2e.page e2e.js_frameworks e2e.js_todo e2e.js_kanban e2e.js_reloads e2e.inspector e2e.inspector_scale e2e.cluster_inspector PROPERTIES RESOURCE_LOCK browser)

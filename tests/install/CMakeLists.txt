@@ -7,5 +7,5 @@ endfunction()
 
 syncline_install_test(configure TIMEOUT 300)
 syncline_install_test(docs TIMEOUT 300)
-syncline_install_test(packages TIMEOUT 900 PROCESSORS 2)
+syncline_install_test(packages TIMEOUT 900)
 # git.mjs compiles the whole library again, so `make soak` runs it.

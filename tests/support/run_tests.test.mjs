@@ -45,3 +45,13 @@ test("any other skipped test fails the run, even if an allowed name contains its
     assert.match(stderr, /^e2e.peers was skipped, but is not in SYNCLINE_MAY_SKIP/);
   }
 });
+
+test("a new tree starts the slowest test first, and a long run prints its 20 slowest", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "syncline-run-tests-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const names = [...Array.from({ length: 21 }, (_, index) => `quick.${index}`), "install.packages"];
+  writeFileSync(join(folder, "CTestTestfile.cmake"), names.map((name) => `add_test(${name} true)\n`).join(""));
+  const { stdout } = spawnSync(SCRIPT, [folder, "-j", "2"], { encoding: "utf8" });
+  assert.equal(/Start +\d+: (.*)/.exec(stdout)[1], "install.packages");
+  assert.match(stdout, /The 20 slowest tests:\n( +\d+ s \S+\n){20}22 passed, 0 failed\n$/);
+});
