@@ -10,9 +10,14 @@ command=() output='' previous='' is_strict=false is_header=false
 for argument; do
   if [ "$previous" = -o ]; then output=$argument; fi
   if [ "$argument" = c++-header ]; then is_header=true; fi
-  # ccache leaves the header's path absolute after -Xclang.
-  if [ "$previous" = -Xclang ]; then argument=${argument#"$PWD/"}; fi
-  if [ "$argument" = -Werror ]; then is_strict=true; else command+=("$argument"); fi
+  if [ "$argument" = -Werror ]; then
+    is_strict=true
+  elif [[ $previous == -Xclang && $argument == */cmake_pch.hxx ]]; then
+    # Drops `-Xclang -include -Xclang HEADER`. It repeats -include-pch, and ccache would hash its absolute path.
+    command=("${command[@]:0:${#command[@]}-3}")
+  else
+    command+=("$argument")
+  fi
   previous=$argument
 done
 
