@@ -10,7 +10,7 @@ set_tests_properties(client_js.build PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_
 
 # Its own tests need no hub.
 foreach(name address assign codec connection file_storage foresight literals live_items observe ordered_list parts presence
-             react rebase refusals syncer undo view)
+             react reaction rebase refusals syncer undo view)
   add_test(NAME client_js.${name} COMMAND ${SYNCLINE_NODE} ${PROJECT_SOURCE_DIR}/clients/js/test/${name}.test.mjs
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/clients/js)
   set_tests_properties(client_js.${name} PROPERTIES LABELS e2e TIMEOUT 120 FIXTURES_REQUIRED client_js)

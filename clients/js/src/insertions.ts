@@ -99,3 +99,9 @@ export function placeOf(item: Y.Item | null): Place {
 export function placeIn(type: Y.AbstractType<unknown>, key: string | null): Place {
   return { parent: type._item?.id ?? Y.findRootTypeKey(type), key };
 }
+
+/** The element, character or member's value with this ID. */
+export function valueAt(doc: Y.Doc, id: Y.ID): unknown {
+  const item = itemAt(doc, id);
+  return item?.content.getContent()[id.clock - item.id.clock];
+}

@@ -6,7 +6,6 @@
 import * as Y from "yjs";
 import type { Cause } from "./changes.js";
 import { Channel } from "./channel.js";
-import { CORRECTION } from "./codec.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
 import { isUnusedRoom } from "./creation.js";
 import type { Creation } from "./creation.js";
@@ -23,6 +22,8 @@ import type { Edit, Queued } from "./queue/queue.js";
 import type { Compactions } from "./recovery/compaction.js";
 import { Notices } from "./recovery/notices.js";
 import type { Notice } from "./recovery/notices.js";
+import { reactionTo } from "./recovery/reaction.js";
+import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
@@ -40,9 +41,6 @@ import type { Units } from "./updates.js";
 import { unitsOfView, viewOf, viewOfDocument } from "./view_mark.js";
 import { Remote } from "./wire.js";
 import type { Wire } from "./wire.js";
-
-/** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
-const SETBACKS_MAX = 8;
 
 /** What a replica needs from its data object. */
 export interface ReplicaHost {
@@ -368,7 +366,7 @@ export class Replica {
     if (edit.update.length <= this.channel.bytesMax) return this.outbox.send(item, edit);
     // The hub would close the connection at such a message, every time.
     const message = `an edit of ${edit.update.length} bytes exceeds the hub's limit of ${this.channel.bytesMax} bytes`;
-    this.reject(item, new SynclineError(413, "too_large", message), [], true);
+    this.reject(item, new SynclineError(413, "too_large", message), [], this.mayWrite ? "divide" : "reject");
     return false;
   }
 
@@ -558,20 +556,16 @@ export class Replica {
   private updateRefused(message: MessageOf<"update_refused">): void {
     const item = this.outbox.refused(message.sequence);
     if (!item || this.recovery.outcomeOf(item)) return;
-    const { code, reason, correction, paths } = message;
+    const { code, reason, paths } = message;
     this.trace("bus", "syncer", `refuse: ${reason}`);
     // Other clients restore their own lost content when they reconnect.
     const needsOthers = item.relayed && (reason === "client_id_taken" || reason === "gap") && message.channel === this.channel.id;
-    if (needsOthers ? this.channel.waitForOthers(reason) : correction === CORRECTION.none) {
-      // The update was not validated.
-      return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
-    }
+    const waitsForOthers = needsOthers ? this.channel.waitForOthers(reason) : undefined;
+    const { rebuilding, mayWrite } = this;
+    const reaction = reactionTo(message, item, { waitsForOthers, rebuilding, mayWrite, hasStorage: this.journal !== null, wholeUpdates: this.wire.wholeUpdates });
+    if (reaction === "retry") return message.channel === this.channel.id ? this.channel.retryLater() : undefined;
     const error = new SynclineError(code, reason, message.message, message.rule);
-    if (correction !== CORRECTION.deletes || item.viaView || this.journal || this.rebuilding || reason === "depends_on_refused") {
-      const wasWhole = this.wire.wholeUpdates && !item.relayed && correction === CORRECTION.rebuild;
-      return this.reject(item, error, paths, wasWhole || code === 422 || reason === "too_large");
-    }
-    // The document needs no rebuild, so editors stay bound to it.
+    if (reaction !== "delete in place") return this.reject(item, error, paths, reaction);
     this.outbox.take((each) => each === item);
     this.notices.addUpdate(error, paths, item.update, this.doc);
     const deletes = new Uint8Array([0, ...message.deletes]); // an update without structs
@@ -582,14 +576,14 @@ export class Replica {
     this.reportSynced();
   }
 
-  /** `whole`: the hub has kept nothing of the update, although only one of its edits may be at fault. */
-  private reject(item: Queued, error: SynclineError, paths: string[], whole: boolean): void {
-    const { code, reason } = error;
+  private reject(item: Queued, error: SynclineError, paths: string[], reaction: Reaction): void {
+    const { reason } = error;
     // Resent content may be a part of the confirmed state.
     if (item.relayed) this.recovery.confirmed.drop();
-    const passing = (reason === "created_meanwhile" || reason === "depends_on_refused") && !item.restores && item.setbacks++ < SETBACKS_MAX;
-    const divided = whole && !passing && this.mayWrite && this.outbox.split(item, this.doc);
-    if (!passing && !divided) this.recovery.settle(item, { kind: "rejected", error, paths, partly: !whole && code === 403 && this.mayWrite && item.setbacks++ === 0 });
+    const partly = reaction === "reject in part";
+    if (partly || reaction === "rebuild") ++item.setbacks;
+    const isResent = reaction === "rebuild" || (reaction === "divide" && this.outbox.split(item, this.doc));
+    if (!isResent) this.recovery.settle(item, { kind: "rejected", error, paths, partly });
     if (reason !== "created_meanwhile") undisturbed(() => markRefused(this.doc, this.url, new Remote(null)));
     this.rebuild({ wait: reason !== "created_meanwhile" });
   }

@@ -4,7 +4,7 @@ import { equalityDeep } from "lib0/function";
 import * as Y from "yjs";
 import type { Foresight } from "../foresight.js";
 import { clocksOf } from "../incarnation.js";
-import { idKey, insertionsOf, isLive, placeIn, placeOf } from "../insertions.js";
+import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../insertions.js";
 import { writesOvertaken } from "../moves/overtaken.js";
 import { Sources } from "../moves/sources.js";
 import { deletedBy, Paths, removalsIn } from "../paths.js";
@@ -12,12 +12,13 @@ import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
-import { memberOf, replacedBy, sameKind, startOfRange } from "../tentative/rivals.js";
+import { memberOf, sameKind } from "../tentative/rivals.js";
 import { deleteUnits, deletionsFrom, idsOf, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
-import type { IdMap, Run } from "./id_map.js";
+import type { IdMap } from "./id_map.js";
 import { RejectedAmounts } from "./rejected_amounts.js";
+import { RivalValues, UNPLACED } from "./rival_values.js";
 import { Targets } from "./targets.js";
 import type { Target, Type } from "./targets.js";
 import { Translation } from "./translation.js";
@@ -76,6 +77,7 @@ export class Reapplier {
   readonly ids: Translation;
   private readonly doc: Y.Doc;
   private readonly targets: Targets;
+  private readonly rivals: RivalValues;
   private readonly amounts = new RejectedAmounts();
   /** The last IDs of the values that were rejected or must not be made. */
   private readonly undone = new Set<string>();
@@ -105,6 +107,7 @@ export class Reapplier {
     this.doc = context.doc;
     this.ids = new Translation(this.doc, map);
     this.targets = new Targets(before, this.doc, this.ids);
+    this.rivals = new RivalValues(before, this.ids, this.targets, context);
   }
 
   /** Makes the writes of `edit` that the new document lacks. */
@@ -358,8 +361,9 @@ export class Reapplier {
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
-      const rival = target.key === null ? this.rivalOfElement(struct, target.parent, tombstones) : this.rivalOfMember(target, decoded.ds);
-      if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
+      const rival = target.key === null ? this.rivals.ofElement(struct, target.parent, tombstones) : this.rivals.ofMember(target, decoded.ds);
+      if (rival === UNPLACED) this.undone.add(idKey(id));
+      else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
     }
     return { structs, ds: decoded.ds, totals: this.amounts.correct(edit, structs, (struct) => this.targetOf(struct, struct.id, edit)) };
@@ -383,93 +387,6 @@ export class Reapplier {
     for (const { content } of items) if (content instanceof Y.ContentType) this.targets.rivals.add(content.type);
     this.merged.push(creation);
     this.mergedEdits.add(edit);
-  }
-
-  /** The value of a member that the edit takes for new, or undefined. The edit has `deleted` what it had seen. */
-  private rivalOfMember(target: Target, deleted: Deletions): unknown {
-    const isLeft = ({ to, len }: Run): boolean => to.client === target.left?.client && to.clock <= target.left.clock && target.left.clock < to.clock + len;
-    const isSeen = unitsIn(deleted).some((units) => this.ids.runsIn(units).some(isLeft));
-    return isSeen ? undefined : memberOf(target.parent, target.key!);
-  }
-
-  /** The value that another client has put in the place of the element that `struct` replaces, or undefined. */
-  private rivalOfElement(struct: Y.Item, list: Type, tombstones: Map<string, Y.Item>): unknown {
-    const { ids, targets, before } = this;
-    const { id, origin, rightOrigin } = struct;
-    const { tentative } = this.context.queue;
-    if (!itemAt(before, id)) {
-      // Without the old document, the state of the first element that the edit replaced is the only sign.
-      let first = origin;
-      while (first && tombstones.has(idKey(first))) {
-        const tombstone = tombstones.get(idKey(first))!;
-        // No other client can have replaced an element that this edit inserted.
-        if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
-        first = tombstone.origin;
-      }
-      if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
-      if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
-      const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];
-      if (left) return this.valueInPlace(list, left, right);
-      return void this.undone.add(idKey(id));
-    }
-    const isLocal = (each: Y.ID): boolean => !ids.find(each) && each.clock >= ids.end(each.client);
-    const old = replacedBy(before, origin, (each) => {
-      const first = isLocal(each) ? startOfRange(tentative, each) : null;
-      if (first === null) return null;
-      // Yjs merges tombstones, also with one whose edit has been reapplied.
-      const clock = Math.max(first, itemAt(before, each)!.id.clock);
-      const found = ids.runsIn({ client: each.client, clock, len: each.clock - clock }).at(-1);
-      return Math.max(first, ids.end(each.client), found ? found.clock + found.len : 0);
-    });
-    // No other client can have replaced an insertion that never reached the hub.
-    if (!old || isLocal(old) || targets.item(old)?.deleted === false) return undefined;
-    const left = ids.find(old) ?? targets.nearest(old, "left", list);
-    const right = rightOrigin && (ids.find(rightOrigin) ?? targets.nearest(rightOrigin, "right", list));
-    return this.valueInPlace(list, left, right);
-  }
-
-  /** The live value that stands for the deleted element `left`, which `right` had followed, or undefined. */
-  private valueInPlace(list: Type, left: Y.ID | null, right: Y.ID | null): unknown {
-    // This client's own insertion may have come between the old element and its rival.
-    const between = this.valueBetween(list, left, right);
-    const behind = between === undefined ? this.valueBehind(left, right) : between;
-    return behind === undefined ? this.valueBefore(left) : behind;
-  }
-
-  /** If the deleted unit `lost` was a replacement, the unseen value that has won before it, or undefined. */
-  private valueBefore(lost: Y.ID | null): unknown {
-    const isUnseen = ({ id }: Y.Item): boolean => id.clock >= Y.getState(this.before.store, id.client) && !this.context.made.has(id);
-    for (let at = lost && itemAt(this.doc, lost); at?.deleted && at.origin; ) {
-      const replaced: Y.Item | null = itemAt(this.doc, at.origin);
-      for (let item = replaced?.deleted ? replaced.right : null; item && item !== at; item = item.right) {
-        if (!item.deleted && isUnseen(item)) return valueAt(this.doc, item.id) ?? null;
-      }
-      at = replaced;
-    }
-    return undefined;
-  }
-
-  /** The first live value behind the unit `right` that has `origin` as its origin, or undefined. */
-  private valueBehind(origin: Y.ID | null, right: Y.ID | null): unknown {
-    // A value that was overwritten several times follows its own tombstones.
-    let tombstone = origin;
-    for (let item = origin && right && itemAt(this.doc, right)!.right; item; item = item.right) {
-      const isInsertion = this.context.made.has(item.id) && !this.context.made.tentative.has(idKey(item.id));
-      if (isInsertion || !(Y.compareIDs(item.origin, origin) || Y.compareIDs(item.origin, tombstone))) continue;
-      if (!item.deleted) return valueAt(this.doc, item.id) ?? null;
-      tombstone = item.lastId;
-    }
-    return undefined;
-  }
-
-  /** The first live value between two units of the new document, or undefined. Null stands for an end of `list`. */
-  private valueBetween(list: Type, left: Y.ID | null, right: Y.ID | null): unknown {
-    const { targets } = this;
-    let unit = left ? targets.beside(left, "right") : (list._start?.id ?? null);
-    for (; unit && !Y.compareIDs(unit, right); unit = targets.beside(unit, "right")) {
-      if (isLive(this.doc, unit)) return valueAt(this.doc, unit) ?? null;
-    }
-    return undefined;
   }
 
   /** Whether the member's value at `target` is the one that the old unit `id` was written over. */
@@ -680,9 +597,4 @@ export class Reapplier {
 function isInside({ parent }: Y.Item, containers: Deletions): boolean {
   const holder = (parent as Type)._item;
   return holder !== null && Y.isDeleted(containers, holder.id);
-}
-
-function valueAt(doc: Y.Doc, id: Y.ID): unknown {
-  const item = itemAt(doc, id);
-  return item?.content.getContent()[id.clock - item.id.clock];
 }

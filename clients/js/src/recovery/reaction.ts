@@ -1,0 +1,45 @@
+// Decides what the hub's rejection of a queued update calls for.
+import { CORRECTION } from "../codec.js";
+import type { MessageOf } from "../codec.js";
+import type { Queued } from "../queue/queue.js";
+
+/** An edit is rejected if this many rebuilds have not removed the cause that the hub names. */
+const SETBACKS_MAX = 8;
+
+export type Reaction =
+  /** The hub has not validated the update. */
+  | "retry"
+  /** The document needs no rebuild, so editors stay bound to it. */
+  | "delete in place"
+  /** A rebuild removes the cause, and the edit is sent again. */
+  | "rebuild"
+  /** The hub has kept nothing, although only one of the update's edits may be at fault. A single edit is rejected. */
+  | "divide"
+  | "reject"
+  /** The hub may have accepted some of the writes. */
+  | "reject in part";
+
+type Answer = Pick<MessageOf<"update_refused">, "code" | "reason" | "correction">;
+type Update = Pick<Queued, "relayed" | "viaView" | "restores" | "setbacks">;
+
+export interface Situation {
+  /** Given if the update needs content that other clients must restore: whether to go on waiting for them. */
+  waitsForOthers?: boolean | undefined;
+  hasStorage: boolean;
+  rebuilding: boolean;
+  /** The hub accepts or rejects an update whole. */
+  wholeUpdates: boolean;
+  mayWrite: boolean;
+}
+
+export function reactionTo({ code, reason, correction }: Answer, update: Update, situation: Situation): Reaction {
+  if (situation.waitsForOthers ?? correction === CORRECTION.none) return "retry";
+  const needsRebuild = update.viaView || situation.hasStorage || situation.rebuilding || reason === "depends_on_refused";
+  if (correction === CORRECTION.deletes && !needsRebuild) return "delete in place";
+  const isPassing = reason === "created_meanwhile" || reason === "depends_on_refused";
+  if (isPassing && !update.restores && update.setbacks < SETBACKS_MAX) return "rebuild";
+  if (!situation.mayWrite) return "reject";
+  const wasWhole = situation.wholeUpdates && !update.relayed && correction === CORRECTION.rebuild;
+  if (wasWhole || code === 422 || reason === "too_large") return "divide";
+  return code === 403 && update.setbacks === 0 ? "reject in part" : "reject";
+}
