@@ -12,7 +12,7 @@ syncline_layer(sync SOURCES
   recovery/rebase.cpp recovery/unseen_parts.cpp
   recovery/recovery.cpp
   recovery/rejected_amounts.cpp
-  recovery/rejected_edits.cpp
+  recovery/rejected_edits.cpp recovery/rejection_groups.cpp
   replica.cpp
   replica_lifecycle.cpp
   replica_store.cpp

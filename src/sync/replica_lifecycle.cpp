@@ -347,9 +347,13 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
   Recovery::Outcome outcome =
       recovery_.run(copy, subscribed, std::move(hub), confirmed, edits_.outbox().edits());
   Rebased& rebased = outcome.rebased;
-  ConflictResolver::Decision decision = resolver_.decide_rejected(url_, outcome);
+  std::vector<std::pair<Error, ConflictResolver::Decision>> decisions;
+  for (const RejectedEdits& rejected : rebased.rejected)
+    decisions.emplace_back(rejected.why->error, resolver_.decide_rejected(url_, outcome, rejected));
+  const bool remakes =
+      std::ranges::any_of(decisions, [](const auto& one) { return !one.second.remake.empty(); });
   const bool is_compacted = outcome.cause == bus::kCompacted;
-  const bool changes_queue = rebased.translate || rebased.rejected.count > 0;
+  const bool changes_queue = rebased.translate || !rebased.rejected.empty();
   is_compacted ? rights_.forget_authors() : rights_.note_own(copy.doc);
   room_went_back_ = missing_ = false;
   want_ = Want::kResume;
@@ -364,14 +368,15 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
   // After a crash, the old queue could bring the same edits under other IDs.
   if (changes_queue && !is_compacted) edits_.hold_until_stored();
   Handle remaking;
-  if (decision.remake.empty() || is_compacted) {
+  if (!remakes || is_compacted) {
     live_->replace(std::move(rebased.doc), outcome.cause, rebased.translate);
   } else {
     remaking = live_->replace_and_remake(std::move(rebased.doc), outcome.cause, rebased.translate);
   }
-  if (!decision.remake.empty()) {
-    if (!remake_changes(*live_, decision.remake).ok())
-      std::ranges::move(decision.remake, std::back_inserter(decision.report));
+  if (remakes) {
+    for (auto& [why, decision] : decisions)
+      if (!decision.remake.empty() && !remake_changes(*live_, decision.remake).ok())
+        std::ranges::move(decision.remake, std::back_inserter(decision.report));
     edits_.mark_stand_ins();
     recovery_.set_remade(!edits_.empty());
     edits_.hold_until_stored();
@@ -381,8 +386,9 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
     if (loss.lost && !edits_.is_durable()) loss.why = outcome.why;
     report(std::move(loss));
   }
-  if (decision.count > 0 || !decision.report.empty())
-    report({.why = outcome.why, .changes = std::move(decision.report)}, decision.count);
+  for (auto& [why, decision] : decisions)
+    if (decision.count > 0 || !decision.report.empty())
+      report({.why = why, .changes = std::move(decision.report)}, decision.count);
   if (changes_queue)
     for (ParkedEdit& edit : edits_.take_unplaced(outcome.why)) report(std::move(edit));
   if (outcome.unplaced && context_ != nullptr) {

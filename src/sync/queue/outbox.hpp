@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -13,6 +15,14 @@
 #include "crdt/tentative.hpp"
 
 namespace syncline::sync {
+
+/// Why an edit was rejected.
+struct Rejection {
+  Error error;
+  /// The access rule that has denied it, if any.
+  std::string rule = {};
+};
+using SharedRejection = std::shared_ptr<const Rejection>;
 
 /// A queue in order of making. Pure: no clock, no connection.
 class Outbox {
@@ -37,6 +47,10 @@ class Outbox {
     bool needs_new_ids = false;
     /// Of a batch: its edits as they were pushed, encoded. Null if the entry has one fate.
     SharedBytes edits = nullptr;
+    /// Null unless it is refused for a reason of its own. It is not stored.
+    SharedRejection rejection = nullptr;
+    /// It is a rejected move that the client cannot make again.
+    bool has_lost_source = false;
   };
 
   /// Appends what this replica made; a long run of unsent entries is merged, and in a large queue

@@ -37,8 +37,8 @@ Resolution ConflictResolver::ask(const Conflict& conflict) {
 }
 
 ConflictResolver::Decision ConflictResolver::decide_rejected(const std::string& url,
-                                                             const Recovery::Outcome& outcome) {
-  const RejectedEdits& rejected = outcome.rebased.rejected;
+                                                             const Recovery::Outcome& outcome,
+                                                             const RejectedEdits& rejected) {
   if (outcome.verdict == Recovery::Verdict::kRemake) return {.remake = rejected.changes};
   Resolution resolution = Resolution::keep();
   if (outcome.verdict == Recovery::Verdict::kAskHook && has_hook() && !rejected.changes.empty())
@@ -47,7 +47,7 @@ ConflictResolver::Decision ConflictResolver::decide_rejected(const std::string& 
                       .base = rejected.before,
                       .local = rejected.after,
                       .remote = value_of(*outcome.rebased.doc),
-                      .error = outcome.why});
+                      .error = rejected.why->error});
   const Resolution::Choice& choice = resolution.choice();
   if (std::holds_alternative<Resolution::Drop>(choice)) return {};
   if (std::holds_alternative<Resolution::Merge>(choice)) return {.remake = rejected.changes};

@@ -36,8 +36,9 @@ class ConflictResolver {
     /// The local transactions to report, also if later edits have overwritten their changes.
     std::uint64_t count = 0;
   };
-  /// Decides about the rejected edits of a rebase, with the hook if that may be asked.
-  Decision decide_rejected(const std::string& url, const Recovery::Outcome& outcome);
+  /// Decides about one group of the rejected edits of a rebase, with the hook if that may be asked.
+  Decision decide_rejected(const std::string& url, const Recovery::Outcome& outcome,
+                           const RejectedEdits& rejected);
   /// Asks about each path that both `local` and `remote` have changed since `base`. Returns why the
   /// object must stop syncing, if one stays undecided.
   std::optional<Error> weigh(const std::string& url, crdt::Doc& base, crdt::Doc& local,

@@ -12,6 +12,7 @@
 #include "object/reapply.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
+#include "sync/recovery/rejection_groups.hpp"
 #include "sync/recovery/unseen_parts.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -142,9 +143,9 @@ class Rebaser {
       });
       const bool is_outdated =
           !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
-      if (is_outdated && !entry->refused) entry->refused = has_outdated_move_ = true;
+      if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
       if (rejects(*entry, update)) {
-        has_lost_source_ = has_lost_source_ || is_outdated || has_reapplied_source(moves);
+        entry->has_lost_source = is_outdated || has_reapplied_source(moves);
         amounts_.reject(update, entry->tentative.totals);
         return_to_sources(update, moves);
         reapplier_->skip(std::move(update), contents_);
@@ -181,9 +182,6 @@ class Rebaser {
     };
     return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, lost_);
   }
-
-  bool has_outdated_move() const { return has_outdated_move_; }
-  bool has_lost_source() const { return has_lost_source_; }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
   const RejectedAmounts& amounts() const { return amounts_; }
@@ -225,7 +223,10 @@ class Rebaser {
 
   /// Returns whether `entry` is rejected. If so, marks it and notes its units.
   bool rejects(Outbox::Entry& entry, const crdt::Update& update) {
-    if (!options_.has_same_ids && options_.ids == nullptr) return entry.refused = true;
+    if (!options_.has_same_ids && options_.ids == nullptr) {
+      entry.rejection = options_.rejection;
+      return entry.refused = true;
+    }
     if (!has_reached(update, known_)) {
       if (options_.is_read_only && !update.structs.empty()) entry.refused = true;
       if (note_contents(update) || moves_on(update)) entry.refused = true;
@@ -261,6 +262,8 @@ class Rebaser {
   /// Lets later edits in the copies of a rejected update go to their sources.
   void return_to_sources(const crdt::Update& update, std::span<const crdt::Move> moves) {
     const crdt::IdSet returned = reapplier_->return_to_sources(update, moves);
+    // A further move of a declared copy is checked against its source, so it cannot double that.
+    for (const crdt::Move& move : moves) moved_.remove(move.to.client, move.to.clock, 1);
     if (returned.empty()) return;
     for (crdt::IdSet* const units : {&rejected_, &contents_, &moved_})
       *units = minus(std::move(*units), returned);
@@ -385,8 +388,6 @@ class Rebaser {
   /// The units that reapply() has found no place for.
   crdt::IdSet lost_;
   bool has_misfit_ = false;
-  bool has_outdated_move_ = false;
-  bool has_lost_source_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
   RejectedAmounts amounts_{before_, doc_, [this](crdt::ID old) { return new_id(old); }};
@@ -406,7 +407,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
   if (const access::ViewMark view = access::view_of_copy(before.state_vector());
       view != access::kWholeView && view != access::view_of_copy(out.doc->state_vector()) &&
       (options.has_same_ids || options.ids != nullptr))
-    out.has_unseen_parts = reject_unseen_parts(queue, options.confirmed, *out.doc, options.ids);
+    reject_unseen_parts(queue, options.confirmed, *out.doc, options.ids, options.outdated);
   const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
   const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
   if (rebaser->must_reapply()) {
@@ -414,13 +415,17 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
   out.overtaken = rebaser->overtaken(queue);
-  out.has_outdated_move = rebaser->has_outdated_move();
-  if (std::ranges::any_of(queue, &Outbox::Entry::refused))
-    out.rejected =
-        describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr);
-  out.has_lost_source = rebaser->has_lost_source();
-  if (out.has_lost_source) object::mark_outdated_move(out.rejected.changes);
-  std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(out.rejected.changes));
+  for (const RejectionGroup& group : group_rejected(queue, before, options.rejection)) {
+    for (Outbox::Entry& entry : queue) entry.refused = false;
+    for (const std::size_t index : group.entries) queue[index].refused = true;
+    RejectedEdits& edits = out.rejected.emplace_back(describe_rejected(
+        options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr));
+    edits.why = group.why;
+    out.has_lost_source |= group.has_lost_source;
+    if (group.has_lost_source) object::mark_outdated_move(edits.changes);
+    if (group.has_totals)
+      std::ranges::move(rebaser->amounts().subtracted(), std::back_inserter(edits.changes));
+  }
   return out;
 }
 

@@ -36,6 +36,11 @@ struct RebaseOptions {
   std::function<bool(const crdt::Update&, const crdt::Doc&)> is_denied = {};
   /// Tells whether a changed view certainly shows a unit of the old document.
   std::function<bool(const crdt::Doc&, const crdt::UnitView&)> is_shown = {};
+  /// The reason for a move whose source is gone or has changed, and for an edit of a plain value
+  /// that the old view had in part.
+  SharedRejection outdated = nullptr;
+  /// The reason for any other edit that the rebase rejects. Both must be set if it may reject one.
+  SharedRejection rejection = nullptr;
 };
 
 struct Rebased {
@@ -44,17 +49,14 @@ struct Rebased {
   Queue queue;
   /// Empty if every unit has kept its ID. REQUIRES: both documents still exist.
   object::IdTranslation translate;
-  RejectedEdits rejected;
+  /// One for each reason and rule.
+  std::vector<RejectedEdits> rejected;
   /// The writes of other edits whose place is gone.
   Changes placeless;
   /// Their further writes inside list elements that another client has moved or removed.
   Changes overtaken;
-  /// Whether it has rejected a move whose source is gone or has changed.
-  bool has_outdated_move = false;
   /// Whether the hub or this rebase has rejected a move that the client cannot make again.
   bool has_lost_source = false;
-  /// Whether it has rejected an edit of a plain value that the old view had in part.
-  bool has_unseen_parts = false;
 };
 
 /// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits

@@ -13,6 +13,18 @@ namespace {
 
 constexpr std::string_view kIdTaken = "client_id_taken";
 
+SharedRejection rejection_of(Error error, std::string rule = {}) {
+  return std::make_shared<const Rejection>(Rejection{std::move(error), std::move(rule)});
+}
+
+/// In another view, the parts that a mover lacked may have been hidden.
+Error why_outdated(const std::string& url, bool view_changed) {
+  if (!view_changed) return moved_meanwhile("a move was", url);
+  return {Code::kDenied, "hidden",
+          "an edit was undone because the value that it moves or replaces in " + url +
+              " has parts that its author did not see"};
+}
+
 }  // namespace
 
 void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& why,
@@ -22,6 +34,8 @@ void Recovery::note_rejection(Outbox::Entry& entry, const bus::UpdateRefused& wh
   entry.needs_new_ids = is_about_ids && !remade_ && !entry.relayed;
   entry.refused = !entry.needs_new_ids;
   entry.refused_units = std::move(units);
+  if (entry.refused && why.reason != "depends_on_refused")
+    entry.rejection = rejection_of({why.code, why.reason, why.message}, why.rule);
   if (!refused_) {
     refused_.emplace(why.code, why.reason, why.message);
     refusing_rule_ = why.rule;
@@ -121,7 +135,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
   // Each denial by the hub costs a rebuild, so the client applies that rule to the other edits.
   if (refused_ && refused_->reason() == "denied" && copy.rights.has_path_rules())
     options.is_denied = [&](const crdt::Update& update, const crdt::Doc& doc) {
-      return copy.rights.denies(refusing_rule_, update, doc, copy.doc);
+      return copy.rights.denies(options.rejection->rule, update, doc, copy.doc);
     };
   const bool is_id_taken = refused_ && refused_->reason() == kIdTaken;
   // Whoever has taken a client ID could derive the next one too. The new document's ID is random.
@@ -146,14 +160,12 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
                          " may not have reached the hub, and their place has left the copy"),
         .changes = find_unplaced(confirmed, queue, *hub)};
 
+  options.outdated = rejection_of(why_outdated(copy.url, view_changed_));
+  options.rejection = rejection_of(out.why, std::exchange(refusing_rule_, {}));
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
-  if ((out.rebased.has_outdated_move || out.rebased.has_unseen_parts) && !refused_) {
-    // In another view, the parts that the mover lacked may have been hidden.
-    out.why = view_changed_
-                  ? Error(Code::kDenied, "hidden",
-                          "an edit was undone because the value that it moves or replaces in " +
-                              copy.url + " has parts that its author did not see")
-                  : moved_meanwhile("a move was", copy.url);
+  if (!refused_ &&
+      std::ranges::count(out.rebased.rejected, options.outdated, &RejectedEdits::why) > 0) {
+    out.why = options.outdated->error;
     if (!remade_) out.verdict = Verdict::kAskHook;
     if (!compacted_ && !view_changed_) out.cause = "refused";
   }
@@ -200,7 +212,7 @@ void Recovery::add_hub_losses(Outcome& out, const Copy& copy, const Kept& confir
     out.losses.push_back(
         {.why = Error(Code::kGone, "lost", message),
          .changes = object::restorable_difference(compacted_ ? hub : nothing, copy.doc)});
-    out.rebased.rejected = {};  // The loss includes them.
+    out.rebased.rejected.clear();  // The loss includes them.
   }
 }
 

@@ -38,7 +38,7 @@ class Recovery {
     Rebased rebased;
     /// For Change::cause.
     std::string cause;
-    /// Why the edits were rejected.
+    /// The first reason for the rebuild.
     Error why;
     Verdict verdict = Verdict::kReport;
     /// Further content that the new document lacks.

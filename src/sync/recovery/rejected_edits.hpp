@@ -18,6 +18,8 @@ struct RejectedEdits {
   /// The tree before the first of them, and with the whole queue.
   std::optional<Value> before;
   std::optional<Value> after;
+  /// Set by rebase().
+  SharedRejection why;
 };
 
 /// Describes the entries of `queue` that are marked as refused. `confirmed` is the state on which

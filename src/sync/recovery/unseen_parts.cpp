@@ -6,9 +6,9 @@
 
 namespace syncline::sync {
 
-bool reject_unseen_parts(Queue& queue, const Kept& confirmed, const crdt::Doc& hub,
-                         const crdt::IdMap* ids) {
-  if (queue.empty()) return false;
+void reject_unseen_parts(Queue& queue, const Kept& confirmed, const crdt::Doc& hub,
+                         const crdt::IdMap* ids, const SharedRejection& why) {
+  if (queue.empty()) return;
   const std::unique_ptr<crdt::Doc> seen = base_before(confirmed, queue, {});
   const auto is_same = [&](crdt::ID id) {
     const access::Stored before = access::Stored::at(*seen, id);
@@ -28,16 +28,15 @@ bool reject_unseen_parts(Queue& queue, const Kept& confirmed, const crdt::Doc& h
     return true;
   };
   crdt::IdSet rejected;
-  bool has_any = false;
   for (Outbox::Entry& entry : queue) {
     const crdt::Update update = decoded(*entry.update);
     if (entry.relayed ||
         (!overlap(update.deletes, rejected) && crdt::all_parts(*seen, update.deletes, saw_all)))
       continue;
     rejected.add(units_of(update));
-    entry.refused = has_any = true;
+    if (!entry.refused) entry.rejection = why;
+    entry.refused = true;
   }
-  return has_any;
 }
 
 }  // namespace syncline::sync

@@ -11,8 +11,8 @@ namespace syncline::sync {
 
 /// Rejects the edits that replace or remove a plain value which differs between `confirmed` and
 /// `hub`, and those that build on them. `ids` leads to the hub's IDs, or is null if they are the
-/// same. Returns whether there are any.
-bool reject_unseen_parts(Queue& queue, const Kept& confirmed, const crdt::Doc& hub,
-                         const crdt::IdMap* ids);
+/// same.
+void reject_unseen_parts(Queue& queue, const Kept& confirmed, const crdt::Doc& hub,
+                         const crdt::IdMap* ids, const SharedRejection& why);
 
 }  // namespace syncline::sync
