@@ -13,7 +13,21 @@ bool is_removed(const Doc& doc, ID unit) {
 
 }  // namespace
 
+MoveLog::Replacing::Replacing(MoveLog& log, const Doc& doc)
+    : log_(log), doc_(doc), since_(crdt::clock_of(doc, doc.client())) {
+  log_.is_replacing_ = true;
+}
+
+MoveLog::Replacing::~Replacing() {
+  log_.is_replacing_ = false;
+  const crdt::Clock end = crdt::clock_of(doc_, doc_.client());
+  if (!log_.spans_writes_ || end == since_) return;
+  log_.is_used_ = true;
+  log_.replacements_.add(doc_.client(), since_, end - since_);
+}
+
 void MoveLog::forget() {
+  replacements_ = {};
   is_used_ = false;
   entries_.clear();
   taken_ = 0;
@@ -30,7 +44,7 @@ void MoveLog::add(Entry entry) {
 }
 
 void MoveLog::note_copy(const Source& source, Doc& doc, ID made, bool is_exact, bool is_equal) {
-  if (source.log != this || source.edit != edit_) return;
+  if (source.log != this || source.edit != edit_ || is_replacing_) return;
   is_used_ = true;
   Entry entry{{*source.element, made}, is_equal};
   SharedType* const type = is_exact ? crdt::live_type_at(doc, made) : nullptr;
@@ -49,7 +63,7 @@ void MoveLog::note_removal(Array list, std::size_t index, std::size_t count) {
         continue;
       }
     }
-    if (!spans_writes_) continue;
+    if (!spans_writes_ || is_replacing_) continue;
     const Element element = list.get(i);
     std::optional<RecordKey> key = RecordKey::of(element);
     SharedSource source = key ? read_source(element, element_id(list.type(), i), this) : nullptr;
@@ -61,7 +75,7 @@ void MoveLog::note_removal(Array list, std::size_t index, std::size_t count) {
 }
 
 SharedSource MoveLog::removed_record(const RecordKey& key) const {
-  const SharedSource* const found = removed_.find(key);
+  const SharedSource* const found = removed_.find(key, &RecordKey::has_all_of);
   return found != nullptr ? *found : nullptr;
 }
 
@@ -76,7 +90,7 @@ void MoveLog::find_remaining(Doc& doc) {
                             crdt::clock_of(doc, since_.client) - since_.clock};
   crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
     if (unit != nullptr && !unit->deleted && unit->kind == crdt::StructKind::kType && !unit->key &&
-        !copies_.contains(unit->id))
+        !copies_.contains(unit->id) && !replacements_.contains(unit->id))
       made.push_back(unit->id);
     return true;
   });

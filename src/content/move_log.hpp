@@ -26,6 +26,20 @@ class MoveLog {
     bool is_followed = true;
   };
 
+  /// While it lives, the writes to `doc` store new values: what they insert or remove is no move.
+  class Replacing {
+   public:
+    Replacing(MoveLog& log, const Doc& doc);
+    ~Replacing();
+    Replacing(const Replacing&) = delete;
+    Replacing& operator=(const Replacing&) = delete;
+
+   private:
+    MoveLog& log_;
+    const Doc& doc_;
+    const crdt::Clock since_;
+  };
+
   /// Counts the edits.
   std::uint64_t edit() const { return edit_; }
   /// Forgets the edit, and starts the next.
@@ -51,7 +65,8 @@ class MoveLog {
   /// Notes that elements of `list` are about to be removed.
   void note_removal(Array list, std::size_t index, std::size_t count);
   bool has_removed_records() const { return !removed_.empty(); }
-  /// Returns the record with this key that an earlier write of the edit has removed, or null.
+  /// Returns the record with this key that an earlier write of the edit has removed, or null. `key`
+  /// must have all of its members: a note such as {"id": 7} is another record.
   SharedSource removed_record(const RecordKey& key) const;
 
   /// Returns the moves that were found so far.
@@ -76,6 +91,8 @@ class MoveLog {
   bool is_used_ = false;
   bool spans_writes_ = false;
   ID since_;
+  bool is_replacing_ = false;
+  crdt::IdSet replacements_;
   std::vector<Entry> entries_;
   std::size_t taken_ = 0;
   /// The sources and copies of `entries_`.

@@ -92,7 +92,11 @@ std::optional<RecordKey> RecordKey::of(const Element& stored) {
 }
 
 bool RecordKey::fits(const RecordKey& other) const {
-  return std::ranges::includes(names, other.names) || std::ranges::includes(other.names, names);
+  return has_all_of(other) || other.has_all_of(*this);
+}
+
+bool RecordKey::has_all_of(const RecordKey& other) const {
+  return std::ranges::includes(names, other.names);
 }
 
 }  // namespace syncline::content

@@ -52,6 +52,7 @@ struct RecordKey {
 
   /// Lists have keys of their own, so one record must also have all members of the other.
   bool fits(const RecordKey& other) const;
+  bool has_all_of(const RecordKey& other) const;
 
   std::string key;
   /// Sorted.
@@ -72,13 +73,14 @@ class RecordsByKey {
     if (const auto named = records_.find(key.key); named != records_.end())
       std::erase_if(named->second, [&](const auto& record) { return is_stale(record.second); });
   }
-  /// Returns the only record that fits `key`, or null.
-  const T* find(const RecordKey& key) const {
+  /// Returns the only record that `key` matches, or null.
+  const T* find(const RecordKey& key,
+                bool (RecordKey::*matches)(const RecordKey&) const = &RecordKey::fits) const {
     const auto named = records_.find(key.key);
     if (named == records_.end() || named->second.size() > kNamesakesMax) return nullptr;
     const T* found = nullptr;
     for (const auto& [other, value] : named->second) {
-      if (!other.fits(key)) continue;
+      if (!(key.*matches)(other)) continue;
       if (found != nullptr) return nullptr;
       found = &value;
     }

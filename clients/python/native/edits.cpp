@@ -183,6 +183,8 @@ void assign(Place& container, const Step& step, Incoming incoming, bool is_whole
   Rehoming rehoming(incoming.views);
   if (old) rehoming.displace(old);
   write(container, step, [&](content::Tree& tree, const Path& at) {
+    std::optional<content::MoveLog::Replacing> replacing;
+    if (is_whole) replacing.emplace(live.move_log(), live.doc());
     return live.assign(tree, {}, at, value, options, nullptr);
   });
   rehoming.apply(container);

@@ -61,7 +61,7 @@ export class Plan {
   private readonly steps: Step[] = [];
   private readonly orders: [Y.Map<unknown>, string[]][] = [];
 
-  /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones. */
+  /** `replaces`: values are stored as new ones. `explicit`: they also ignore the kinds of the old ones, and are no moves. */
   constructor(
     readonly kinds: Kinds,
     readonly replaces: boolean,
@@ -85,6 +85,7 @@ export class Plan {
     else shared = this.value(stored, shown, given, at, base);
     if (had && Object.is(shared, stored)) return stored;
     this.noteRemoved(shown);
+    if (this.explicit) node.tree.moves.noteReplacement(shared);
     const run = (): void => {
       node.foreign?.delete(key);
       node.tree.hot.set(type, key, shared);
@@ -98,6 +99,7 @@ export class Plan {
     const list = new ListPlan(this, node, splice, at);
     const { edits } = list;
     if (edits.length === 0) return list;
+    for (const shared of this.explicit ? list.shared : []) node.tree.moves.noteReplacement(shared);
     const actions: Action[] = [];
     if (edits.some(({ values }) => values.length > 0)) actions.push("add");
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
@@ -148,6 +150,7 @@ export class Plan {
   /** Makes the edits, inside a write. */
   run(moves: MoveLog): void {
     for (const step of this.steps) step.run();
+    if (this.explicit) return;
     for (const [from, copy] of this.kinds.copies) {
       const to = copy instanceof Y.AbstractType ? copy._item?.id : copy;
       if (to) moves.copied(from, to);

@@ -6,7 +6,7 @@ import type { Whole } from "../queue/wholes.js";
 import { contains, idsOf, inside, itemAt, rangeOf } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { ViewNode } from "../view/node.js";
-import { RecordsByKey } from "./record_keys.js";
+import { hasAllOf, RecordsByKey } from "./record_keys.js";
 
 type Type = Y.AbstractType<unknown>;
 
@@ -55,6 +55,9 @@ export class MoveLog {
   /** By such an element: all units in it. Yjs forgets their places at the end of the transaction. */
   private readonly contents = new Map<string, Units[]>();
 
+  /** The values that `replace` has stored. Nothing in them is a copy. */
+  private readonly replacements = new WeakSet<object>();
+
   private constructor(private readonly doc: Y.Doc) {}
 
   static of(doc: Y.Doc): MoveLog {
@@ -68,15 +71,19 @@ export class MoveLog {
     if (!this.copies.has(key)) this.copies.set(key, { from: Y.createID(from.client, from.clock), to: Y.createID(to.client, to.clock) });
   }
 
+  noteReplacement(value: unknown): void {
+    if (value instanceof Y.AbstractType && !value.doc) this.replacements.add(value);
+  }
+
   noteRemoved(record: ViewNode): void {
     this.removed.add(record.target, record);
     const { lastType } = record;
     if (lastType?._item) this.contents.set(idKey(lastType._item.id), unitsWithin(lastType as Type, []));
   }
 
-  /** The removed record that has the key of `given`. */
+  /** The removed record whose key and members `given` has. A note such as `{id: 7}` is another record. */
   removedRecord(given: object): ViewNode | undefined {
-    const record = this.removed.find(given);
+    const record = this.removed.find(given, hasAllOf);
     return record?.attached ? undefined : record;
   }
 
@@ -116,11 +123,13 @@ export class MoveLog {
   /** A record may have been inserted before it was removed. */
   private pairInserted(structs: Y.Item[]): void {
     const known = new Set(Array.from(this.copies.values(), ({ to }) => idKey(to)));
+    const made = new Set(structs.map(({ id }) => idKey(id)));
+    const isReplacing = (type: Type): boolean => !!type._item && made.has(idKey(type._item.id)) && (this.replacements.has(type) || isReplacing(type._item.parent as Type));
     for (const { id, content } of structs) {
       const item = content instanceof Y.ContentType && !known.has(idKey(id)) ? itemAt(this.doc, id) : null;
       const record: unknown = item && !item.deleted && item.parentSub === null ? item.content.getContent()[0] : null;
       const source = record instanceof Y.Map ? this.removedRecord(Object.fromEntries(record))?.elementIn(this.doc) : null;
-      if (source) this.copied(source, id);
+      if (source && !isReplacing(record as Type)) this.copied(source, id);
     }
     this.removed = new RecordsByKey();
   }

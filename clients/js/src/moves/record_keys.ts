@@ -13,7 +13,10 @@ export function recordKey(record: object): string | undefined {
   return undefined;
 }
 
-const hasAllOf = (a: object, b: object): boolean => Object.keys(b).every((name) => Object.hasOwn(a, name));
+export const hasAllOf = (a: object, b: object): boolean => Object.keys(b).every((name) => Object.hasOwn(a, name));
+
+/** Lists have keys of their own, so one record must also have all members of the other. */
+const fits = (a: object, b: object): boolean => hasAllOf(a, b) || hasAllOf(b, a);
 
 export class RecordsByKey<T> {
   private readonly records = new Map<string, Map<T, object>>();
@@ -28,10 +31,10 @@ export class RecordsByKey<T> {
     if (key !== undefined) (this.records.get(key) ?? this.records.set(key, new Map()).get(key)!).set(value, record);
   }
 
-  /** The only record with the key of `record`. Lists have keys of their own, so one must also have all members of the other. */
-  find(record: object): T | undefined {
+  /** The only record that has the key of `record`, and that `record` matches. */
+  find(record: object, matches = fits): T | undefined {
     const named = this.isEmpty ? undefined : this.records.get(recordKey(record) ?? "");
-    const found = named && named.size <= NAMESAKES_MAX ? [...named].filter(([, other]) => hasAllOf(other, record) || hasAllOf(record, other)) : [];
+    const found = named && named.size <= NAMESAKES_MAX ? [...named].filter(([, other]) => matches(record, other)) : [];
     return found.length === 1 ? found[0]![0] : undefined;
   }
 }
