@@ -30,6 +30,10 @@
 
 namespace syncline {
 
+namespace object {
+class PositionedMap;
+}
+
 class Counter;
 class DataObject;
 class Node;
@@ -248,6 +252,7 @@ class Node {
   friend class Set;
   friend class Tree;
   friend class UndoHistory;
+  friend class object::PositionedMap;
   template <typename T>
   friend struct Mapping;
   template <typename T>

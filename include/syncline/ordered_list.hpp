@@ -49,16 +49,31 @@ class OrderedList {
   Node at(std::size_t index) const;
 
   /// Inserts before `index` and returns the new element's ID. Creates the map if it is missing.
-  std::string insert(std::size_t index, const Value& value) const;
+  ///
+  /// With `id`, it writes nothing if that element exists, so devices that each add a default one
+  /// get a single element. Throws kMalformed for an empty ID.
+  std::string insert(std::size_t index, const Value& value,
+                     std::optional<std::string_view> id = std::nullopt) const;
   std::string push_back(const Value& value) const;
   /// The same for a type that has a Mapping.
   template <detail::Mapped T>
-  std::string insert(std::size_t index, const T& value) const {
-    return insert(index, detail::mapped_value(value));
+  std::string insert(std::size_t index, const T& value,
+                     std::optional<std::string_view> id = std::nullopt) const {
+    return insert(index, detail::mapped_value(value), id);
   }
   template <detail::Mapped T>
   std::string push_back(const T& value) const {
     return push_back(detail::mapped_value(value));
+  }
+  /// The same for a copy of `source`, with its live texts, formats and XML.
+  template <std::same_as<Node> T>
+  std::string insert(std::size_t index, const T& source,
+                     std::optional<std::string_view> id = std::nullopt) const {
+    return insert_copy(index, source, id);
+  }
+  template <std::same_as<Node> T>
+  std::string push_back(const T& source) const {
+    return insert_copy(std::nullopt, source, std::nullopt);
   }
   /// Moves an element so that its index becomes `to`.
   void move(std::string_view id, std::size_t to) const;
@@ -70,7 +85,8 @@ class OrderedList {
  private:
   std::string id_at(std::size_t index) const;
   /// At the end if there is no index.
-  std::string insert_at(std::optional<std::size_t> index, const Value& value) const;
+  std::string insert_copy(std::optional<std::size_t> index, const Node& source,
+                          std::optional<std::string_view> id) const;
 
   Node node_;
 };

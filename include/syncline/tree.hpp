@@ -55,16 +55,31 @@ class Tree {
 
   /// Inserts before `index` of the children, and returns the new node's ID. Creates the map if it
   /// is missing.
-  std::string insert(Parent parent, std::size_t index, const Value& value) const;
+  ///
+  /// With `id`, it writes nothing if that node exists, so devices that each add a default one get
+  /// a single node. Throws kMalformed for an empty ID.
+  std::string insert(Parent parent, std::size_t index, const Value& value,
+                     std::optional<std::string_view> id = std::nullopt) const;
   std::string push_back(Parent parent, const Value& value) const;
   /// The same for a type that has a Mapping.
   template <detail::Mapped T>
-  std::string insert(Parent parent, std::size_t index, const T& value) const {
-    return insert(parent, index, detail::mapped_value(value));
+  std::string insert(Parent parent, std::size_t index, const T& value,
+                     std::optional<std::string_view> id = std::nullopt) const {
+    return insert(parent, index, detail::mapped_value(value), id);
   }
   template <detail::Mapped T>
   std::string push_back(Parent parent, const T& value) const {
     return push_back(parent, detail::mapped_value(value));
+  }
+  /// The same for a copy of `source`, with its live texts, formats and XML.
+  template <std::same_as<Node> T>
+  std::string insert(Parent parent, std::size_t index, const T& source,
+                     std::optional<std::string_view> id = std::nullopt) const {
+    return insert_copy(parent, index, source, id);
+  }
+  template <std::same_as<Node> T>
+  std::string push_back(Parent parent, const T& source) const {
+    return insert_copy(parent, std::nullopt, source, std::nullopt);
   }
   /// Makes a node, with all below it, the child of `parent` at `index`. Throws kConflict "cycle" if
   /// `parent` is the node or lies below it.
@@ -74,7 +89,8 @@ class Tree {
 
  private:
   /// At the end if there is no index.
-  std::string insert_at(Parent parent, std::optional<std::size_t> index, const Value& value) const;
+  std::string insert_copy(Parent parent, std::optional<std::size_t> index, const Node& source,
+                          std::optional<std::string_view> id) const;
 
   Node node_;
 };

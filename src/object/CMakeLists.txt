@@ -1,7 +1,7 @@
 syncline_layer(object SOURCES
   anchor.cpp
   authors.cpp
-  collections.cpp
+  collections.cpp collection_map.cpp
   conflicts.cpp
   copies.cpp
   data_object.cpp

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "object/collection_map.hpp"
 #include "object/located.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/set.hpp"
@@ -63,7 +64,7 @@ void Counter::add(std::int64_t amount) const {
   };
   check(amount);
   place_.target_.object->transact([&] {
-    if (missing(place_.target_, kCounter)) place_ = Value::object();
+    if (missing(place_.target_, kCounter)) object::create_collection_map(place_);
     object::LiveObject& live = *place_.target_.object;
     const std::string writer = live.writer();
     const Node mine = place_[writer];
@@ -88,7 +89,7 @@ std::int64_t Counter::value() const {
 void Set::add(const Value& element) const {
   const std::string key = key_of(element);
   place_.target_.object->transact([&] {
-    if (missing(place_.target_, kSet)) place_ = Value::object();
+    if (missing(place_.target_, kSet)) object::create_collection_map(place_);
     const Node member = place_[key];
     if (!member.exists()) member = element;
   });

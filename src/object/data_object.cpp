@@ -73,13 +73,6 @@ Executor::Guard enter_if_same(const detail::Target& a, const detail::Target& b) 
   return a.object == b.object ? a.object->enter() : Executor::Guard();
 }
 
-std::pair<Value, content::SourceAt> read_with_source(const detail::Target& target) {
-  return object::read_at(target, [&](const content::Tree& tree, const Path& at) {
-    return std::pair(tree.get(at).take_or_throw(),
-                     content::SourceAt{{}, tree.source_at(at, &target.object->move_log())});
-  });
-}
-
 }  // namespace
 
 void detail::append_any_key(Path& path, std::string_view key) {
@@ -131,7 +124,7 @@ const Node& Node::operator=(const Value& value) const {
 
 const Node& Node::operator=(const Node& other) const&& {
   const Executor::Guard guard = enter_if_same(target_, other.target_);
-  const auto [value, source] = read_with_source(other.target_);
+  const auto [value, source] = object::read_with_source(other.target_);
   if (!source.source) return *this = value;
   object::write_at(target_, object::root_kind_for(path(), value),
                    [&](content::Tree& tree, const Path& at) {
@@ -148,7 +141,7 @@ const Node& Node::operator=(const Node& other) const&& {
 
 void Node::insert_copy(std::optional<std::size_t> index, const Node& source) const {
   const Executor::Guard guard = enter_if_same(target_, source.target_);
-  const auto [value, stored] = read_with_source(source.target_);
+  const auto [value, stored] = object::read_with_source(source.target_);
   object::write_at(target_, object::root_kind_for(path(), TypeKind::kArray),
                    [&](content::Tree& tree, const Path& at) -> Result<void> {
                      SYNCLINE_TRY(target_.object->check_size(tree, at, value));
@@ -169,11 +162,12 @@ void Node::assign_parts(const Value& value) const {
 }
 
 void Node::replace(const Value& value) const {
-  object::write_at(target_, object::root_kind_for(path(), value),
-                   [&](content::Tree& tree, const Path& at) {
-                     return target_.object->assign(tree, target_, at, value,
-                                                   {.grain = content::Grain::kReplace}, nullptr);
-                   });
+  object::write_at(
+      target_, object::root_kind_for(path(), value), [&](content::Tree& tree, const Path& at) {
+        object::LiveObject& live = *target_.object;
+        const content::MoveLog::Replacing replacing(live.move_log(), live.doc());
+        return live.assign(tree, target_, at, value, {.grain = content::Grain::kReplace}, nullptr);
+      });
 }
 
 std::optional<Value> Node::copy(void* holder) const {

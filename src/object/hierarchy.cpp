@@ -122,19 +122,15 @@ void Hierarchy::file(std::vector<Entry*> unfiled) {
   for (std::vector<Entry*>* const siblings : unsorted) std::ranges::sort(*siblings, kByFraction);
 }
 
-std::string Hierarchy::position_for(std::string_view id, const Entry* parent,
-                                    std::size_t index) const {
+std::pair<std::string_view, std::string_view> Hierarchy::gap_at(const Entry* own,
+                                                                const Entry* parent,
+                                                                std::size_t index) const {
   const std::vector<Entry*>& siblings = children(parent);
-  const Entry* const own = find(id);
   if (own != nullptr && own->parent == parent && index_of(*own) < index) ++index;
-  const std::string low = index == 0 ? "" : siblings[index - 1]->fraction;
+  const std::string_view low = index == 0 ? std::string_view() : siblings[index - 1]->fraction;
   auto next = std::ranges::upper_bound(siblings, low, {}, &Entry::fraction);
   if (next != siblings.end() && *next == own) ++next;
-  std::uint64_t salt = 0xcbf29ce484222325;  // FNV-1a
-  for (const char byte : id) salt = (salt ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-  const std::string fraction =
-      position_between(low, next != siblings.end() ? (*next)->fraction : std::string_view(), salt);
-  return parent != nullptr ? std::string(parent->id) + "/" + fraction : fraction;
+  return {low, next != siblings.end() ? (*next)->fraction : std::string_view()};
 }
 
 }  // namespace syncline::object

@@ -59,9 +59,10 @@ class Hierarchy {
   /// Returns the entry that is at the top level because it closes a cycle through `entry`, or null.
   const Entry* cycle_breaker(const Entry& entry) const;
 
-  /// Returns the position for `id` behind `index` of the other children of `parent`. If the next
-  /// ones share their predecessor's fraction, it lies behind those too.
-  std::string position_for(std::string_view id, const Entry* parent, std::size_t index) const;
+  /// Returns the fractions around the gap behind `index` of the children of `parent`, without
+  /// `own`. If the next ones share their predecessor's fraction, it lies behind those too.
+  std::pair<std::string_view, std::string_view> gap_at(const Entry* own, const Entry* parent,
+                                                       std::size_t index) const;
 
  private:
   struct Hash {

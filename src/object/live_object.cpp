@@ -320,6 +320,7 @@ void LiveObject::end_change(std::exception_ptr thrown) {
     events_->on_local_update(std::move(made));
   }
   if (!marks.empty() || !marks.totals.empty() || !marks.moves.empty()) marks = {};
+  new_collections_.clear();
   moves_.clear();
   deliver();
   if (thrown) std::rethrow_exception(thrown);

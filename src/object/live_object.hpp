@@ -29,6 +29,7 @@
 #include "object/copies.hpp"
 #include "object/delivery.hpp"
 #include "object/orders.hpp"
+#include "object/positions.hpp"
 #include "object/roots.hpp"
 #include "object/schema_guard.hpp"
 #include "syncline/changes.hpp"
@@ -194,6 +195,12 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   std::optional<Value> copy(const detail::Target& target, const Path& path, const void* holder);
   /// The marks of the local transaction that is open or is being handed to on_local_update.
   crdt::Tentative& tentative() { return log_.tentative; }
+  struct NewCollection {
+    crdt::ID map;
+    bool replaces_null = false;
+  };
+  /// The maps that create_collection_map() has made in that transaction.
+  std::vector<NewCollection>& new_collections() { return new_collections_; }
   /// Has the moves of that transaction.
   content::MoveLog& move_log() { return moves_; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
@@ -228,6 +235,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Anchors& anchors() { return anchors_; }
   Copies& copies() { return copies_; }
   Orders& orders() { return orders_; }
+  PositionRuns& position_runs() { return position_runs_; }
 
   /// Empty for a local object.
   std::weak_ptr<Updater>& updater() { return updater_; }
@@ -308,6 +316,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   mutable content::PathReader reader_;
   Anchors anchors_;
   Orders orders_;
+  PositionRuns position_runs_;
+  std::vector<NewCollection> new_collections_;
   /// Of the open transaction, if it can be rolled back.
   struct Attempt;
   std::unique_ptr<Attempt> attempt_;

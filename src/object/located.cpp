@@ -21,4 +21,11 @@ Handle observe_at(const detail::Target& target, Observation observation) {
   return target.object->observe(std::move(observation));
 }
 
+std::pair<Value, content::SourceAt> read_with_source(const detail::Target& target) {
+  return read_at(target, [&](const content::Tree& tree, const Path& at) {
+    return std::pair(tree.get(at).take_or_throw(),
+                     content::SourceAt{{}, tree.source_at(at, &target.object->move_log())});
+  });
+}
+
 }  // namespace syncline::object

@@ -74,6 +74,9 @@ void write_at(const detail::Target& target, crdt::TypeKind fallback, const Edit&
   live.write(*target.root, fallback, edit_there, &path);
 }
 
+/// Returns the value at a target, and the source that has its stored kinds.
+std::pair<Value, content::SourceAt> read_with_source(const detail::Target& target);
+
 /// Registers `observation` for a target, whose anchor it follows. Does nothing after a removal.
 Handle observe_at(const detail::Target& target, Observation observation);
 

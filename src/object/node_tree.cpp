@@ -39,23 +39,18 @@ Node Tree::at(std::string_view id) const {
   return node_[PositionedMap(node_, node_.target_, false).require(id).id]["value"];
 }
 
-std::string Tree::insert_at(Parent parent, std::optional<std::size_t> index,
-                            const Value& value) const {
-  std::string id;
-  node_.target_.object->transact([&] {
-    PositionedMap tree(node_, node_.target_, false);
-    const PositionedMap::Entry* const above = parent_in(tree, parent);
-    id = tree.insert(above, index.value_or(tree->children(above).size()), value);
-  });
-  return id;
-}
-
-std::string Tree::insert(Parent parent, std::size_t index, const Value& value) const {
-  return insert_at(parent, index, value);
+std::string Tree::insert(Parent parent, std::size_t index, const Value& value,
+                         std::optional<std::string_view> id) const {
+  return PositionedMap::insert(node_, {.parent = parent, .index = index, .id = id}, value);
 }
 
 std::string Tree::push_back(Parent parent, const Value& value) const {
-  return insert_at(parent, std::nullopt, value);
+  return PositionedMap::insert(node_, {.parent = parent}, value);
+}
+
+std::string Tree::insert_copy(Parent parent, std::optional<std::size_t> index, const Node& source,
+                              std::optional<std::string_view> id) const {
+  return PositionedMap::insert_copy(node_, {.parent = parent, .index = index, .id = id}, source);
 }
 
 void Tree::move(std::string_view id, Parent parent, std::size_t index) const {

@@ -39,21 +39,18 @@ Node OrderedList::at(std::string_view id) const {
 
 Node OrderedList::at(std::size_t index) const { return node_[id_at(index)]["value"]; }
 
-std::string OrderedList::insert_at(std::optional<std::size_t> index, const Value& value) const {
-  std::string id;
-  node_.target_.object->transact([&] {
-    PositionedMap list(node_, node_.target_, true);
-    id = list.insert(nullptr, index.value_or(list->size()), value);
-  });
-  return id;
-}
-
-std::string OrderedList::insert(std::size_t index, const Value& value) const {
-  return insert_at(index, value);
+std::string OrderedList::insert(std::size_t index, const Value& value,
+                                std::optional<std::string_view> id) const {
+  return PositionedMap::insert(node_, {.is_list = true, .index = index, .id = id}, value);
 }
 
 std::string OrderedList::push_back(const Value& value) const {
-  return insert_at(std::nullopt, value);
+  return PositionedMap::insert(node_, {.is_list = true}, value);
+}
+
+std::string OrderedList::insert_copy(std::optional<std::size_t> index, const Node& source,
+                                     std::optional<std::string_view> id) const {
+  return PositionedMap::insert_copy(node_, {.is_list = true, .index = index, .id = id}, source);
 }
 
 void OrderedList::move(std::string_view id, std::size_t to) const {

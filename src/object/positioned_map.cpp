@@ -3,8 +3,22 @@
 #include <utility>
 
 #include "crdt/inspect.hpp"
+#include "object/collection_map.hpp"
 
 namespace syncline::object {
+namespace {
+
+std::uint64_t salt_of(std::string_view id) {
+  std::uint64_t salt = 0xcbf29ce484222325;  // FNV-1a
+  for (const char byte : id) salt = (salt ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
+  return salt;
+}
+
+std::string position_in(const Hierarchy::Entry* parent, const std::string& fraction) {
+  return parent != nullptr ? std::string(parent->id) + "/" + fraction : fraction;
+}
+
+}  // namespace
 
 PositionedMap::PositionedMap(const Node& node, const detail::Target& target, bool is_list)
     : node_(node), target_(target), at_(target) {
@@ -48,17 +62,51 @@ std::vector<std::string> PositionedMap::ids_in(const Entry* parent) const {
   return ids;
 }
 
-std::string PositionedMap::insert(const Entry* parent, std::size_t index, const Value& value) {
-  require_index(index, (*this)->children(parent).size() + 1);
-  if (lent_.front().map == nullptr) node_ = Value::object();
-  LiveObject& live = *target_.object;
-  std::uint64_t number = crdt::clock_of(live.doc(), live.doc().client());
+std::string PositionedMap::insert(const Node& node, const Insertion& where, const Value& value,
+                                  std::vector<content::SourceAt> sources) {
+  for (content::SourceAt& source : sources) source.path.insert(source.path.begin(), Step("value"));
   std::string id;
-  do {
-    id = live.writer() + "-" + std::to_string(number++);
-  } while (node_[id].exists());
-  Hierarchy::Change change{id, (*this)->position_for(id, parent, index)};
-  node_[id] = Value::object({{"position", *change.position}, {"value", value}});
+  node.target_.object->transact(
+      [&] { id = PositionedMap(node, node.target_, where.is_list).add(where, value, sources); });
+  return id;
+}
+
+std::string PositionedMap::insert_copy(const Node& node, const Insertion& where,
+                                       const Node& source) {
+  const auto [value, stored] = read_with_source(source.target_);
+  return stored.source ? insert(node, where, value, {stored}) : insert(node, where, value);
+}
+
+std::string PositionedMap::unused_id() const {
+  LiveObject& live = *target_.object;
+  for (std::uint64_t number = crdt::clock_of(live.doc(), live.doc().client());; ++number)
+    if (std::string id = live.writer() + "-" + std::to_string(number); !node_[id].exists())
+      return id;
+}
+
+std::string PositionedMap::add(const Insertion& where, const Value& value,
+                               std::span<const content::SourceAt> sources) {
+  if (where.id && where.id->empty())
+    throw Error(Code::kMalformed, "invalid ID for " + name() + ": expected a non-empty string");
+  if (where.id && (*this)->find(*where.id) != nullptr) return std::string(*where.id);
+  const Entry* const parent = where.parent ? &require(*where.parent) : nullptr;
+  const std::size_t index = where.index.value_or((*this)->children(parent).size());
+  require_index(index, (*this)->children(parent).size() + 1);
+  if (lent_.front().map == nullptr) create_collection_map(node_);
+
+  LiveObject& live = *target_.object;
+  // Unlike a given ID, this one differs between writers.
+  const std::string unused = unused_id();
+  std::string id(where.id.value_or(unused));
+  const auto [low, high] = (*this)->gap_at(nullptr, parent, index);
+  Hierarchy::Change change{
+      id, position_in(parent, live.position_runs().between(low, high, salt_of(unused)))};
+  const Value entry = Value::object({{"position", *change.position}, {"value", value}});
+  const Node place = node_[id];
+  write_at(place.target_, root_kind_for(place.path(), entry),
+           [&](content::Tree& tree, const Path& at) {
+             return live.assign(tree, place.target_, at, entry, {.sources = sources}, nullptr);
+           });
   lent_.front().hierarchy->update({&change, 1});
   return id;
 }
@@ -81,7 +129,9 @@ void PositionedMap::move(const Entry& entry, const Entry* parent, std::size_t in
   const Entry* const breaker = (*this)->cycle_breaker(entry);
   if (breaker != nullptr && breaker != &entry)
     set_position(std::string(breaker->id), breaker->fraction);
-  set_position(std::string(entry.id), (*this)->position_for(entry.id, parent, index));
+  const auto [low, high] = (*this)->gap_at(&entry, parent, index);
+  set_position(std::string(entry.id),
+               position_in(parent, position_between(low, high, salt_of(entry.id))));
 }
 
 void PositionedMap::erase(const Entry& entry) {

@@ -31,8 +31,20 @@ class PositionedMap {
   void require_index(std::size_t index, std::size_t end) const;
 
   std::vector<std::string> ids_in(const Entry* parent) const;
-  /// Returns the new entry's ID. Creates the map if it is missing.
-  std::string insert(const Entry* parent, std::size_t index, const Value& value);
+  struct Insertion {
+    bool is_list = false;
+    std::optional<std::string_view> parent = {};
+    /// At the end if there is none.
+    std::optional<std::size_t> index = {};
+    /// A new one if there is none. If an entry has it, nothing is written.
+    std::optional<std::string_view> id = {};
+  };
+  /// Inserts into the map at `node` as one edit, and returns the entry's ID. Creates the map if it
+  /// is missing. `sources` has the stored kinds of the parts of `value`.
+  static std::string insert(const Node& node, const Insertion& where, const Value& value,
+                            std::vector<content::SourceAt> sources = {});
+  /// The same for a copy of `source`.
+  static std::string insert_copy(const Node& node, const Insertion& where, const Node& source);
   /// Makes `index` the entry's index among the children of `parent`.
   void move(const Entry& entry, const Entry* parent, std::size_t index);
   /// Removes an entry with all below it.
@@ -40,6 +52,9 @@ class PositionedMap {
 
  private:
   std::string name() const;
+  std::string unused_id() const;
+  std::string add(const Insertion& where, const Value& value,
+                  std::span<const content::SourceAt> sources);
   void set_position(std::string id, std::string position);
 
   const Node& node_;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "object/tuning.hpp"
+
 namespace syncline::object {
 namespace {
 
@@ -9,6 +11,9 @@ constexpr std::string_view kPositionDigits =
     "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 constexpr std::size_t kPositionBase = kPositionDigits.size();
 constexpr int kSaltDigits = 4;
+constexpr const char* kFirstCounter = "V";
+/// The widths that step_outward() gives a counter in its first millions of steps, by frequency.
+constexpr std::size_t kCounterWidths[] = {2, 1, 4, 6};
 
 std::size_t digit_at(std::string_view position, std::size_t index) {
   return index < position.size() ? kPositionDigits.find(position[index]) : 0;
@@ -54,6 +59,30 @@ std::string position_between(std::string_view low, std::string_view high, std::u
   for (int i = 0; i < kSaltDigits; ++i, salt /= kPositionBase - 1)
     position += kPositionDigits[1 + salt % (kPositionBase - 1)];
   return position;
+}
+
+std::string PositionRuns::between(std::string_view low, std::string_view high, std::uint64_t salt) {
+  if (std::string next = extend(low, high, true); !next.empty()) return next;
+  if (std::string previous = extend(high, low, false); !previous.empty()) return previous;
+  std::string prefix = position_between(low, high, salt);
+  if (prefix.size() > kRunPrefixDigitsMax) return prefix;
+  if (runs_.size() == kPositionRunsMax) runs_.clear();
+  runs_.try_emplace(prefix, Counters{kFirstCounter, kFirstCounter});
+  return prefix + kFirstCounter;
+}
+
+std::string PositionRuns::extend(std::string_view end, std::string_view beyond, bool up) {
+  for (const std::size_t width : kCounterWidths) {
+    const auto run =
+        width < end.size() ? runs_.find(end.substr(0, end.size() - width)) : runs_.end();
+    if (run == runs_.end() || beyond.starts_with(run->first)) continue;
+    std::string& counter = up ? run->second.greatest : run->second.least;
+    do counter = step_outward(counter, up);
+    while (counter.back() == '0');
+    // Another writer's position may have the prefix too.
+    if (std::string next = run->first + counter; up ? next > end : next < end) return next;
+  }
+  return {};
 }
 
 }  // namespace syncline::object

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -19,5 +21,26 @@ bool is_position(std::string_view text);
 ///
 /// REQUIRES: the bounds are positions or empty, and low < high.
 std::string position_between(std::string_view low, std::string_view high, std::uint64_t salt);
+
+/// Draws the positions of one writer's insertions. Those that it makes side by side form a run:
+/// they share a salted prefix and count behind it, so no concurrent insertion comes between them.
+class PositionRuns {
+ public:
+  /// As position_between(). `salt` must differ between writers.
+  std::string between(std::string_view low, std::string_view high, std::uint64_t salt);
+
+ private:
+  /// The least and the greatest counter so far. None is used twice, since an undo may restore it.
+  struct Counters {
+    std::string least;
+    std::string greatest;
+  };
+
+  /// Returns the next position if `end` is in a run and `beyond` is not in it, and else nothing.
+  std::string extend(std::string_view end, std::string_view beyond, bool up);
+
+  /// By prefix.
+  std::map<std::string, Counters, std::less<>> runs_;
+};
 
 }  // namespace syncline::object

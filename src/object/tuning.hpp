@@ -36,4 +36,11 @@ inline constexpr std::size_t kOrdersMax = 32;
 /// The changed entries that such an order notes, beyond its own size. Past it: it is dropped.
 inline constexpr std::size_t kStaleEntriesMin = 64;
 
+/// The digits of a position that may begin a run. Each run inside another adds about seven, so
+/// longer positions are only bisected.
+inline constexpr std::size_t kRunPrefixDigitsMax = 64;
+
+/// The runs of positions that an object remembers. Past it, it forgets them and begins new ones.
+inline constexpr std::size_t kPositionRunsMax = 4096;
+
 }  // namespace syncline::object

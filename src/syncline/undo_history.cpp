@@ -9,6 +9,7 @@
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
 #include "object/located.hpp"
+#include "syncline/collection_maps.hpp"
 #include "syncline/moves_back.hpp"
 
 namespace syncline {
@@ -93,6 +94,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     const bool continues = earlier && live->is_rolling_back();
     if (!continues) {
       created_empty_ = {};
+      collection_maps_ = {};
       has_changed_ = has_changed_ || (earlier && (earlier->can_undo() || earlier->can_redo()));
     }
     crdt::UndoOptions options{
@@ -108,6 +110,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
             [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); },
         .around_step =
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
+              collection_maps_.give_way(live->doc(), step);
               return step.moves.empty() ? take_back() : move_back(step, take_back);
             },
         .steps_max = options_.steps_max};
@@ -144,6 +147,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     crdt::Doc& doc = live->doc();
     for (const content::MoveLog::Entry& entry : live->move_log().finish(doc))
       step.moves.push_back(entry.move);
+    collection_maps_.leave_out(doc, live->new_collections(), step);
     const crdt::Tentative& marks = live->tentative();
     for (const auto& [text, first, string] : marks.conversions) {
       const crdt::ID replaced = crdt::origins_at(doc, text).origin.value();
@@ -172,6 +176,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   const bool all_roots_;
   const UndoHistoryOptions options_;
   crdt::IdSet created_empty_;
+  CollectionMaps collection_maps_;
   /// Set while a step with moves is undone.
   std::optional<MovesBack> moves_back_;
   Handle replaced_;

@@ -1,5 +1,6 @@
 // Binds Counter, Set, OrderedList, Tree and UndoHistory.
 #include "arguments.hpp"
+#include "object/positioned_map.hpp"
 #include "part.hpp"
 #include "syncline/counter.hpp"
 #include "syncline/ordered_list.hpp"
@@ -55,15 +56,6 @@ void bind_ordered_list(nb::module_& module) {
       .def("ids", reading<OrderedList>(&OrderedList::ids))
       .def("values", reading<OrderedList>(&OrderedList::values))
       .def(
-          "insert",
-          [](const List& part, std::size_t index, nb::handle given) {
-            const Value value = from_python(given);
-            std::string id;
-            part.write([&](const OrderedList& list) { id = list.insert(index, value); });
-            return id;
-          },
-          kGiven, kAny)
-      .def(
           "move",
           [](const List& part, nb::handle id, std::size_t to) {
             part.write([&](const OrderedList& list) { list.move(text_of(id, "id"), to); });
@@ -73,6 +65,21 @@ void bind_ordered_list(nb::module_& module) {
 
 Tree::Parent parent_of(nb::handle parent) {
   return parent.is_none() ? Tree::Parent() : text_of(parent, "parent");
+}
+
+/// Inserts into the ordered list or tree at `part`. Needs the session's lock.
+std::string insert_entry(const Part<Node>& part, bool is_list, nb::handle parent,
+                         std::optional<std::size_t> index, nb::handle given, nb::handle id) {
+  std::vector<Occurrence> views;
+  std::vector<content::SourceAt> sources;
+  const Value value = from_python(given, &views, &sources);
+  object::PositionedMap::Insertion where{
+      .is_list = is_list, .parent = parent_of(parent), .index = index};
+  if (!id.is_none()) where.id = text_of(id, "id");
+  std::string made;
+  part.write(
+      [&](const Node& node) { made = object::PositionedMap::insert(node, where, value, sources); });
+  return made;
 }
 
 void bind_tree(nb::module_& module) {
@@ -98,19 +105,6 @@ void bind_tree(nb::module_& module) {
             return part.read([&](const Tree& tree) { return tree.children(parent_of(parent)); });
           },
           kAny)
-      .def(
-          "insert",
-          [](const Nodes& part, nb::handle parent, std::optional<std::size_t> index,
-             nb::handle given) {
-            const Value value = from_python(given);
-            std::string id;
-            part.write([&](const Tree& tree) {
-              id = index ? tree.insert(parent_of(parent), *index, value)
-                         : tree.push_back(parent_of(parent), value);
-            });
-            return id;
-          },
-          kAny, kAny, kAny)
       .def(
           "move",
           [](const Nodes& part, nb::handle id, nb::handle parent, std::size_t index) {
@@ -161,6 +155,7 @@ void bind_collections(nb::module_& module) {
   bind_set(module);
   bind_ordered_list(module);
   bind_tree(module);
+  module.def("insert_entry", &insert_entry, kGiven, kGiven, kAny, kAny, kAny, kAny);
   bind_undo(module);
 }
 

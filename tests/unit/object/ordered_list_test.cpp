@@ -2,9 +2,13 @@
 
 #include <random>
 
+#include <random>
+
 #include "object/positions.hpp"
 #include "object_support.hpp"
 #include "support/seeds.hpp"
+#include "syncline/live_text.hpp"
+#include "syncline/tree.hpp"
 
 namespace syncline::test {
 namespace {
@@ -109,6 +113,46 @@ TEST(OrderedList, PositionsStayShortAtBothEnds) {
     last = after;
   }
   EXPECT_LE(std::max(first.size(), last.size()), 8u);
+}
+
+TEST(PositionRuns, KeepTheirOrderAndDoNotInterleave) {
+  std::mt19937_64 random(1);
+  object::PositionRuns writers[2];
+  std::vector<std::string> all;
+  for (int round = 0; round < 40; ++round) {
+    const std::size_t gap = random() % (all.size() + 1);
+    const std::string low = gap > 0 ? all[gap - 1] : "";
+    const std::string high = gap < all.size() ? all[gap] : "";
+    std::vector<std::string> runs[2];
+    for (const int who : {0, 1}) {
+      const bool appends = random() % 2 == 0;
+      std::string from = low;
+      std::string to = high;
+      for (int line = 0; line < 6; ++line) {
+        const std::string made = writers[who].between(from, to, random());
+        ASSERT_TRUE(object::is_position(made) && from < made && (to.empty() || made < to)) << made;
+        runs[who].push_back((appends ? from : to) = made);
+        all.push_back(made);
+      }
+      std::ranges::sort(runs[who]);
+    }
+    ASSERT_TRUE(runs[0].back() < runs[1].front() || runs[1].back() < runs[0].front()) << round;
+    std::ranges::sort(all);
+  }
+}
+
+TEST(PositionedCopies, KeepTheirFormatsAndTakeAnId) {
+  const DataObject board = DataObject::local();
+  const OrderedList cards(board["cards"]);
+  const Tree tree(board["nodes"]);
+  const Node card = cards.at(cards.insert(0, Value::object({{"notes", "Call Bob"}}), "first"));
+  card["notes"].text().format(0, 4, Value::object({{"bold", true}}));
+  for (const Node& copy :
+       {cards.at(cards.push_back(card)), tree.at(tree.insert(std::nullopt, 0, card, "own"))})
+    EXPECT_EQ(copy["notes"].text().delta(), card["notes"].text().delta());
+  EXPECT_EQ(cards.insert(2, card, "first"), "first");
+  EXPECT_EQ(cards.size(), 2U);
+  EXPECT_TRUE(tree.contains("own"));
 }
 
 }  // namespace

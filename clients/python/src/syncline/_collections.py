@@ -71,7 +71,8 @@ class OrderedList(NoMapping):
     """
 
     def __init__(self, parent: SharedDict, key: str) -> None:
-        self._list = _native.OrderedList(_native.node_in(parent._place, key))
+        self._node = _native.node_in(parent._place, key)
+        self._list = _native.OrderedList(self._node)
         self._parent = parent
         self._key = key
         self._lock = parent._dispatcher.session
@@ -86,12 +87,16 @@ class OrderedList(NoMapping):
     def append(self, value: Any) -> str:
         """Returns the new element's ID."""
         with self._lock:
-            return self._list.insert(len(self), value)
+            return _native.insert_entry(self._node, True, None, None, value, None)
 
-    def insert(self, index: SupportsIndex, value: Any) -> str:
-        """Inserts before `index`, and returns the new element's ID."""
+    def insert(self, index: SupportsIndex, value: Any, *, id: str | None = None) -> str:
+        """Inserts before `index`, and returns the new element's ID.
+
+        With `id`, it writes nothing if that element exists.
+        """
         with self._lock:
-            return self._list.insert(len(range(len(self))[: operator.index(index)]), value)
+            before = len(range(len(self))[: operator.index(index)])
+            return _native.insert_entry(self._node, True, None, before, value, id)
 
     def move(self, element: str | SupportsIndex, to: SupportsIndex) -> None:
         """Moves an element, given by its ID or index, so that its index becomes `to`."""
@@ -139,7 +144,8 @@ class Tree(NoMapping):
     """
 
     def __init__(self, parent: SharedDict, key: str) -> None:
-        self._tree = _native.Tree(_native.node_in(parent._place, key))
+        self._node = _native.node_in(parent._place, key)
+        self._tree = _native.Tree(self._node)
         self._parent = parent
         self._key = key
         self._lock = parent._dispatcher.session
@@ -161,12 +167,20 @@ class Tree(NoMapping):
     def append(self, parent: str | None, value: Any) -> str:
         """Returns the new node's ID."""
         with self._lock:
-            return self._tree.insert(self._known_parent(parent), None, value)
+            return _native.insert_entry(
+                self._node, False, self._known_parent(parent), None, value, None
+            )
 
-    def insert(self, parent: str | None, index: SupportsIndex, value: Any) -> str:
-        """Inserts before `index` of the children, and returns the new node's ID."""
+    def insert(
+        self, parent: str | None, index: SupportsIndex, value: Any, *, id: str | None = None
+    ) -> str:
+        """Inserts before `index` of the children, and returns the new node's ID.
+
+        With `id`, it writes nothing if that node exists.
+        """
         with self._lock, _as_index_error():
-            return self._tree.insert(self._known_parent(parent), _unsigned(index), value)
+            above = parent if id in self else self._known_parent(parent)
+            return _native.insert_entry(self._node, False, above, _unsigned(index), value, id)
 
     def move(self, node: str, parent: str | None, index: SupportsIndex) -> None:
         """Makes a node, with all below it, the child of `parent` at `index`.

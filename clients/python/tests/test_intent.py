@@ -1,0 +1,124 @@
+"""Collections beside undo and other users, and writes that are no moves."""
+
+import pytest
+from support import absent_hub, identity, local, raises
+
+import syncline
+from syncline import Counter, OrderedList, SharedSet, Tree, UndoHistory
+
+ADDITIONS = {
+    "Counter": lambda board, n: Counter(board, "all").add(n),
+    "SharedSet": lambda board, n: SharedSet(board, "all").add(n),
+    "OrderedList": lambda board, n: OrderedList(board, "all").append(n),
+    "Tree": lambda board, n: Tree(board, "all").append(None, n),
+}
+
+
+def numbers_in(board):
+    entries = board["all"].to_py().values()
+    return sorted(entry["value"] if isinstance(entry, dict) else entry for entry in entries)
+
+
+@pytest.mark.parametrize("initial", [{}, {"all": None}])
+@pytest.mark.parametrize("kind", ADDITIONS)
+def test_undoing_a_first_use_leaves_an_addition_that_is_on_its_way(pair, kind, initial):
+    users = pair(initial)
+    history = UndoHistory(users.ours)
+    ADDITIONS[kind](users.ours, 1)
+    users.sync()
+    ADDITIONS[kind](users.theirs, 2)
+    history.undo()
+    users.sync()
+    assert numbers_in(users.ours) == [2]
+    history.redo()
+    assert numbers_in(users.ours) == [1, 2]
+
+
+@pytest.mark.parametrize("steps", [1, 2])
+@pytest.mark.parametrize("clear", [lambda it: it.pop("all"), lambda it: it.update(all=None)])
+def test_undo_restores_a_collection_that_was_cleared_and_used_again(clear, steps):
+    board = local(all={"1": 1})
+    history = UndoHistory(board, capture_timeout=1000)
+    clear(board)
+    if steps == 2:
+        history.end_step()
+    SharedSet(board, "all").add(2)
+    assert all(history.undo() for _ in range(steps))
+    assert numbers_in(board) == [1]
+
+
+def test_two_devices_that_seed_a_node_get_one_and_their_lines_stay_together(pair):
+    users = pair({})
+    for board, lines in (users.ours, "abc"), (users.theirs, "xyz"):
+        tree = Tree(board, "nodes")
+        for name in "Inbox", "again":
+            assert tree.insert(None, 0, {"name": name}, id="inbox") == "inbox"
+        with raises(syncline.Error, "malformed"):
+            tree.insert(None, 0, {}, id="")
+        tree.append("inbox", lines[1])
+        tree.append(tree.append("inbox", lines[2]), "child")
+        tree.insert("inbox", 0, lines[0])
+    users.sync()
+    assert [tree[node] for node in tree.children()] == [{"name": "Inbox"}]
+    assert "".join(tree[node] for node in tree.children("inbox")) in ("abcxyz", "xyzabc")
+
+
+def test_a_copied_or_cut_node_keeps_its_formats():
+    board = local()
+    tree, cards = Tree(board, "nodes"), OrderedList(board, "cards")
+    first = tree.append(None, {"notes": "Call Bob"})
+    node = tree[first]
+    node.text("notes").format(0, 4, {"bold": True})
+    delta = node.text("notes").delta()
+    copy = cards[cards.append(node)]
+    del tree[first]
+    pasted = tree[tree.append(None, node)]
+    assert copy.text("notes").delta() == pasted.text("notes").delta() == delta
+
+
+@pytest.mark.parametrize(
+    ("write", "cards", "log"),
+    [
+        (lambda it: it["cards"].replace(0, {"id": 7, "n": 0}), [{"id": 7, "n": 0}], []),
+        (lambda it: it.replace("cards", list(it["cards"])), [{"id": 7, "n": 1}], []),
+        (lambda it: (it["cards"].pop(), it["log"].append({"id": 7})), [], [{"id": 7}]),
+        (lambda it: (it["log"].append({"id": 7}), it["cards"].pop()), [], [{"id": 7}]),
+    ],
+)
+def test_a_replacement_or_a_note_is_no_move(pair, write, cards, log):
+    users = pair({"cards": [{"id": 7, "n": 1}], "log": []})
+    users.ours["cards"][0]["n"] = 2
+    users.syncers[0].flush()
+    with users.theirs.transaction():
+        write(users.theirs)
+    users.sync()
+    assert users.ours.to_py() == {"cards": cards, "log": log}
+
+
+def test_a_denied_edit_is_resumed_without_an_outdated_move(connect, ann, url, tmp_path):
+    board = ann.create(url, {"title": "old", "todo": [{"id": 1}], "done": []}, access="open")
+    with connect("bob", data=tmp_path / "bob") as bob:
+        bob.subscribe(url)
+    with (
+        absent_hub() as away,
+        syncline.Syncer(hub=away, identity=identity("bob"), data=tmp_path / "bob") as bob,
+    ):
+        his = bob.subscribe(url)
+        his["title"] = "new"
+        with his.transaction():
+            his["done"].append(his["todo"].pop())
+    board["todo"][0]["note"] = 1
+    ann.flush()
+    allow = {"effect": "allow", "actions": ["read", "subscribe", "write", "administer"], "who": "*"}
+    lock = {"effect": "deny", "actions": "write", "who": "*", "path": "/title"}
+    ann.set_access(url, {"rules": [allow, lock]})
+    with connect("bob", data=tmp_path / "bob", poll=True) as bob:
+        bob.on_refused(lambda *_: None)
+        his = bob.subscribe(url)
+        bob.flush()
+        denied, moved = bob.parked()
+        assert (denied.why.reason, moved.why.reason) == ("denied", "moved_meanwhile")
+        ann.set_access(url, "open")
+        bob.catch_up(url)
+        bob.resume(denied)
+        assert his.to_py() == {"title": "new", "todo": [{"id": 1, "note": 1}], "done": []}
