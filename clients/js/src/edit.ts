@@ -1,7 +1,8 @@
 // Edits that the hub makes in one step: Syncer.edit, and the conditional writes built on it.
+import * as Y from "yjs";
 import type { EditOp, Json, Message } from "./codec.js";
 import { SynclineError, refuseUnknown } from "./error.js";
-import { toPlain } from "./json.js";
+import { isContainer, toPlain } from "./json.js";
 import type { Requests } from "./requests.js";
 
 export interface EditResult {
@@ -38,11 +39,11 @@ export function mayWrite(ops: EditOp[]): boolean {
 }
 
 /** Sends one edit. One that may write is never sent twice. */
-export async function sendEdit(requests: Requests, url: string, place: { root: string; kind: string }, given: EditOp[], typedForms: boolean): Promise<Edited> {
+export async function sendEdit(requests: Requests, url: string, place: { root: string; kind: string }, operations: EditOp[], typedForms: boolean): Promise<Edited> {
   const asData = (one: EditOp): EditOp => (TAKES_TYPED_FORMS.has(one.op) ? { ...one, op: `${one.op}_data` as EditOp["op"] } : one);
   const named = (ops: EditOp[]): EditOp[] => (typedForms || place.kind.startsWith("as:") ? ops : ops.map(asData));
-  if (!Array.isArray(given)) throw new SynclineError(400, "malformed", "edit() takes a list of operations");
-  given.forEach(check);
+  if (!Array.isArray(operations)) throw new SynclineError(400, "malformed", "edit() takes a list of operations");
+  const given = operations.map(checked);
   if (!isConditional(given)) {
     const answer = await requests.send({ type: "edit", url, ...place, ops: named(given) }, { unknownOutcome: "message" });
     return { results: [], warnings: answer.type === "done_with_warnings" ? answer.warnings : [], seq: 0 };
@@ -56,8 +57,8 @@ export async function sendEdit(requests: Requests, url: string, place: { root: s
   }
 }
 
-/** Throws 400 for a missing member, and for a value such as a Date, which would arrive as `{}`. */
-function check(operation: EditOp): void {
+/** Returns the operation with plain values. Throws 400 for a missing member, and for a value such as a Date, which would arrive as `{}`. */
+function checked(operation: EditOp): EditOp {
   const { op, pointer, from, value, base } = operation;
   const needs = (name: string): never => {
     throw new SynclineError(400, "malformed", `the operation "${op}" needs "${name}"`);
@@ -65,7 +66,20 @@ function check(operation: EditOp): void {
   if (typeof pointer !== "string") needs("pointer");
   if ((op === "move" || op === "copy") && typeof from !== "string") needs("from");
   if (TAKES_TYPED_FORMS.has(op) && !("value" in operation)) needs("value");
-  for (const each of [value, base]) toPlain(each, pointer, true);
+  const plain = (given: unknown): Json => toPlain(withoutClasses(given), pointer, true) as Json;
+  return { ...operation, ...(value !== undefined && { value: plain(value) }), ...(base !== undefined && { base: plain(base) }) };
+}
+
+/** Copies `value`, with the data members of each class instance as a plain object. A cycle stays one. */
+function withoutClasses(value: unknown, copies = new Map<unknown, object>()): unknown {
+  const isObject = Object.prototype.toString.call(value) === "[object Object]" && !(value instanceof Y.AbstractType);
+  if (copies.has(value) || !(isObject || Array.isArray(value))) return copies.get(value) ?? value;
+  const copy = Array.isArray(value) ? new Array(value.length) : Object.create(null);
+  copies.set(value, copy);
+  for (const [key, member] of Object.entries(value as object)) {
+    if (typeof member !== "function" || isContainer(value)) copy[key] = withoutClasses(member, copies);
+  }
+  return copy;
 }
 
 /** Gives an operation all members of the wire. Throws 400 for one that is misspelt. */

@@ -384,9 +384,10 @@ export class Syncer extends Emitter<SyncerEvents> {
   /**
    * Has the hub apply `ops` in one step, all or none, without a subscription. It is never sent twice.
    * Errors: 409 "test_failed" or "base_conflict"; "unknown_outcome"; those of a write.
+   * Its result also passes for a `Promise<void>`.
    */
-  edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult>;
-  edit(url: string, ops: EditOp[], options?: ReadOptions): Promise<ConditionalEditResult>;
+  edit(url: string, ops: PlainEditOp[], options?: ReadOptions): Promise<EditResult & void>;
+  edit(url: string, ops: EditOp[], options?: ReadOptions): Promise<ConditionalEditResult & void>;
   async edit(url: string, ops: EditOp[], options: ReadOptions = {}): Promise<EditResult | ConditionalEditResult> {
     const { results, warnings, seq } = await sendEdit(this.requests, url, placeOf(options), ops, this.wire.typedForms);
     for (const warning of warnings) console.warn(`syncline: ${url}: ${warning}`);
@@ -444,7 +445,7 @@ export class Syncer extends Emitter<SyncerEvents> {
       answered: () => this.offline(this.once("state")),
       has: async (url, incarnation) => {
         let has: boolean | null = null;
-        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : error.code === 410)));
+        await this.offline(this.describe(url).then((found) => (has = baseOf(found.incarnation) === baseOf(incarnation)), (error) => (has = isTransient(error) || error.code === 401 ? null : false)));
         return has;
       },
     };

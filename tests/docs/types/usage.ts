@@ -1,6 +1,6 @@
 // Typed uses of @syncline/client that the guide mentions without a code block. This file is only compiled.
 import { liveText, replace, toShared } from "@syncline/client";
-import type { Json } from "@syncline/client";
+import type { Json, Syncer } from "@syncline/client";
 import * as react from "@syncline/client/react";
 import * as svelte from "@syncline/client/svelte";
 import * as vue from "@syncline/client/vue";
@@ -47,3 +47,7 @@ export const bodies: (string | undefined)[] = [
   vue.useObject<Note>(syncer, () => null, { initial }).value.value?.body,
   svelte.useObject<Note>(syncer, () => null, { initial }).value?.body,
 ];
+
+export function editWithoutResult(client: Syncer): Promise<void> {
+  return client.edit("board", [{ op: "delete", pointer: "/draft" }]);
+}

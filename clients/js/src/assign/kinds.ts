@@ -146,7 +146,8 @@ export class Kinds {
   convertOver(given: unknown, at: string, stored: unknown): unknown {
     if (typeof given === "string" && (isText(stored) || isXml(stored))) {
       if (given === stored.toString() || (isText(stored) && given === units(stored))) return stored.clone();
-      if (isXml(stored)) throw unshareable("a string", at, "XML is stored there; assign its typed form, or use replace()");
+      // The empty string clears it. Any other may be an outdated reading of the XML.
+      if (isXml(stored) && given !== "") throw unshareable("a string", at, "XML is stored there; assign its typed form, or use replace()");
     }
     if (!isContainer(given) || isTypedOver(given, stored)) return this.convert(given, at, [stored]);
     // Only shared containers can hold a shared type.
