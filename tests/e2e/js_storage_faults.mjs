@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
-import { offlineSyncer } from "./js_support.mjs";
+import { NoNetwork, offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
 
 const hub = await startHub();
@@ -14,12 +14,12 @@ test.after(async () => {
   await hub.stop();
 });
 
-/** A storage as a program may write one: it takes only URLs. The methods in `failing` throw. */
-function memoryStorage() {
+/** A storage as a program may write one: by default, it takes only URLs. The methods in `failing` throw. */
+function memoryStorage(urls = /:\/\//) {
   const [records, failing] = [new Map(), new Set()];
   const enter = (method, url) => {
     if (failing.has(method)) throw new DOMException("", "QuotaExceededError");
-    if (url !== undefined) assert.match(url, /:\/\//);
+    if (url !== undefined) assert.match(url, urls);
   };
   return {
     records,
@@ -127,4 +127,46 @@ test("saved edits follow their hub to another name, and never go to another hub"
   };
   assert.deepEqual(await listAt(hub.url), []);
   assert.deepEqual(await listAt(own.url.replace("127.0.0.1", "localhost")), ["first", "unsent"]);
+});
+
+/** Opens `url` at `address`, appends `items` and closes again. Returns the list as it then is. */
+async function visit(storage, url, address, { online, items = [] }) {
+  const client = new Syncer({ url: address, identity: "hyperty://example.org/alice", WebSocket: online ? WebSocket : NoNetwork, storage });
+  const object = await client.open(url, { initial: { list: [] }, access: "open" });
+  object.value.list.push(...items);
+  if (online) await client.flush();
+  await client.close();
+  return object.toJSON().list;
+}
+
+for (const wasOnline of [true, false]) {
+  test(`a hub that does not answer gets nothing of another, which the client has ${wasOnline ? "" : "never "}reached`, async (t) => {
+    const [storage, url, home] = [memoryStorage(), unique(), await startHub()];
+    t.after(() => home.stop());
+    await visit(storage, url, hub.url, { online: wasOnline, items: ["first"] });
+    await visit(storage, url, hub.url, { online: false, items: ["unsent"] });
+    assert.deepEqual(await visit(storage, url, home.url, { online: false, items: ["home"] }), ["home"]);
+    assert.deepEqual(await visit(storage, url, home.url, { online: true }), ["home"]);
+    await visit(storage, url, hub.url, { online: true });
+    assert.deepEqual(await reader.read(url, "/list"), ["first", "unsent"]);
+  });
+}
+
+test("saved edits follow a hub that first does not answer at its new address", async () => {
+  const [storage, both, old, moved] = [memoryStorage(), unique(), unique(), hub.url.replace("127.0.0.1", "localhost")];
+  for (const url of [both, old]) await visit(storage, url, hub.url, { online: true, items: ["first"] });
+  for (const url of [both, old]) await visit(storage, url, hub.url, { online: false, items: ["unsent"] });
+  await visit(storage, both, moved, { online: false, items: ["later"] });
+  await visit(storage, both, moved, { online: true });
+  assert.deepEqual(await reader.read(old, "/list"), ["first", "unsent"]);
+  await visit(storage, both, moved, { online: true });
+  assert.deepEqual((await reader.read(both, "/list")).sort(), ["first", "later", "unsent"]);
+});
+
+test("the list of users is also where the client of 6f027db reads it", async () => {
+  const storage = memoryStorage(/^/);
+  for (const name of ["alice", "bob"]) await openOnline(start(name, storage), unique());
+  const users = await storage.read("syncline://storage/users");
+  assert.equal(users.size, 2);
+  assert.deepEqual(await storage.read(""), users);
 });

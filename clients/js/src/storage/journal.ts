@@ -34,7 +34,7 @@ export const CREATION = "creation";
 const CROSSING = "crossing/";
 export const EDIT = "edit/";
 const MAPS = "maps";
-const MERGED = "merged/";
+export const MERGED = "merged/";
 export const OBJECT = "object";
 export const REBUILT = "rebuilt";
 

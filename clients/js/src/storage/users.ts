@@ -2,16 +2,20 @@
 //
 // A list in the storage names the users. The first user's URLs have no prefix, so a storage that
 // predates the list belongs to the first one that opens it.
+import { equalityDeep } from "lib0/function";
 import { randomId } from "../random.js";
 import { OBJECT } from "./journal.js";
+import { movesBetween } from "./moved_part.js";
 import { decodeRecord, encodeRecord } from "./records.js";
 import type { RecordChange, Storage } from "./storage.js";
 import { LISTS } from "./stored_lists.js";
 
 const LIST = "syncline://storage/users";
-/** Where a storage has the list if it was made there. Not every Storage accepts this URL. */
+/** Where earlier clients have the list. A copy there keeps their users apart after a downgrade. Not every Storage accepts this URL. */
 const EARLIER_LIST = "";
 const FIRST = "first";
+/** In place of a part's ID: the hub has not answered yet, so any other part of the user may belong to it. */
+const UNIDENTIFIED = "?";
 /** How many stored objects a hub at a new address is asked for at once. */
 const PROBES_AT_ONCE = 16;
 /** Claims that differ between two tokens of one user. */
@@ -27,6 +31,8 @@ interface User {
   time: number;
   /** Random. If it is gone or has changed, the storage has lost the user's records. */
   mark?: string;
+  /** The part that still has its records from another address of the hub, or UNIDENTIFIED. */
+  earlier?: string | undefined;
 }
 
 interface Part {
@@ -43,7 +49,7 @@ interface Part {
 interface Claim {
   /** Null if the token could not be fetched. */
   subject: string | null;
-  /** The part that it had at another address of the hub. */
+  /** The part that it had at another address of the hub, or UNIDENTIFIED. */
   movedId: string | undefined;
 }
 
@@ -85,7 +91,7 @@ export class UserStorage implements Storage {
     if (chosen.user.identity) return chosen.user.identity;
     chosen.user.identity = identity;
     // If this fails, the next connection of a later syncer repeats it.
-    if (!chosen.failure) this.verify(chosen).then(() => this.storage.write([recordOf(chosen)])).catch(() => {});
+    if (!chosen.failure) this.verify(chosen).then(() => this.storage.write([recordOf(chosen)])).then(() => this.copyList(chosen.list)).catch(() => {});
     return null;
   }
 
@@ -166,15 +172,34 @@ export class UserStorage implements Storage {
       const here = users.filter(([, user]) => user.hub === hub);
       const moved = users.filter(([id]) => id === movedId);
       const [id, stored] = find(here, identity, subject) ?? find(moved, identity, subject) ?? [users.length === 0 ? FIRST : randomId(), null];
-      const user = { hub, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now(), mark: stored?.mark ?? randomId() };
+      const { changes, isComplete } = moved.length > 0 && id !== movedId ? await this.movesInto(id, movedId!) : { changes: [], isComplete: movedId !== UNIDENTIFIED };
+      const user = { hub, earlier: isComplete ? undefined : movedId, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now(), mark: stored?.mark ?? randomId() };
       const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
-      if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject || !stored.mark) {
+      if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject || !stored.mark || stored.earlier !== user.earlier || changes.length > 0) {
         // A full storage can still be read.
-        await this.storage.write([recordOf(part)]).catch((cause: unknown) => (part.failure = { cause }));
+        await this.storage.write([...changes, recordOf(part)]).catch((cause: unknown) => (part.failure = { cause }));
       }
+      await this.copyList(list);
       return (this.chosen = part);
     } finally {
       release();
+    }
+  }
+
+  private async movesInto(id: string, earlierId: string): ReturnType<typeof movesBetween> {
+    const from = prefixOf(earlierId);
+    const urls = (await this.storage.keys()).map(([url]) => urlIn({ prefix: from }, url)).filter(Boolean);
+    return movesBetween(this.storage, new Set(urls), { from, to: prefixOf(id) });
+  }
+
+  private async copyList(list: string): Promise<void> {
+    if (list === EARLIER_LIST) return;
+    try {
+      const [users, copies] = [await this.storage.read(list), await this.storage.read(EARLIER_LIST)];
+      const changes = [...users].filter(([key, value]) => !equalityDeep(value, copies.get(key))).map(([key, value]) => ({ url: EARLIER_LIST, key, value }));
+      if (changes.length > 0) await this.storage.write(changes);
+    } catch {
+      // An earlier client cannot use this storage either.
     }
   }
 
@@ -190,33 +215,34 @@ export class UserStorage implements Storage {
     const isKnown = subject && (await this.users(list)).some(([, user]) => user.subject === subject);
     if (!login.identity() && !isKnown) await login.answered();
     const users = (await this.users(list)).filter((user) => find([user], login.identity(), subject));
-    if (users.some(([, user]) => user.hub === hubOf(login.hub))) return { subject, movedId: undefined };
-    const unconfirmed = [];
-    for (const [id] of users) {
-      const found = await this.probe(prefixOf(id));
-      if (found === "present") return { subject, movedId: id };
-      if (found === "unconfirmed") unconfirmed.push(id);
+    const here = find(users.filter(([, user]) => user.hub === hubOf(login.hub)), login.identity(), subject)?.[1];
+    if (here && here.earlier !== UNIDENTIFIED) return { subject, movedId: here.earlier };
+    for (const [id] of users.filter(([, user]) => user.hub !== here?.hub)) {
+      const isPresent = await this.probe(prefixOf(id));
+      if (isPresent !== false) return { subject, movedId: isPresent ? id : UNIDENTIFIED };
     }
-    return { subject, movedId: unconfirmed[0] };
+    return { subject, movedId: undefined };
   }
 
-  /** Whether the hub has one of a part's objects. One that does not answer may. "unconfirmed": no hub has had any. */
-  private async probe(prefix: string): Promise<"present" | "absent" | "unconfirmed"> {
-    const keys = (await this.storage.keys()).filter(([url]) => urlIn({ prefix }, url) && url !== prefix + LISTS);
-    const urls = keys.filter(([, key]) => key === OBJECT).map(([url]) => url);
-    const mayHave = async (url: string): Promise<boolean> => {
+  /** Whether the hub has one of a part's objects. Null if it does not answer. */
+  private async probe(prefix: string): Promise<boolean | null> {
+    const urls = (await this.storage.keys()).filter(([url, key]) => key === OBJECT && urlIn({ prefix }, url) && url !== prefix + LISTS).map(([url]) => url);
+    const has = async (url: string): Promise<boolean | null> => {
       const record = (await this.storage.read(url)).get(OBJECT);
-      return !!record && (await this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation)) !== false;
+      return !!record && this.login.has(url.slice(prefix.length), decodeRecord<{ incarnation: string }>(record).incarnation);
     };
     for (let at = 0; at < urls.length; at += PROBES_AT_ONCE) {
-      if ((await Promise.all(urls.slice(at, at + PROBES_AT_ONCE).map(mayHave))).includes(true)) return "present";
+      const answers = await Promise.all(urls.slice(at, at + PROBES_AT_ONCE).map(has));
+      if (answers.includes(true)) return true;
+      if (answers.includes(null)) return null;
     }
-    return urls.length === 0 && keys.length > 0 ? "unconfirmed" : "absent";
+    return false;
   }
 
-  /** By ID, the most recent first. */
+  /** By ID, the most recent first. An earlier client may have added some to the copy of the list. */
   private async users(list: string): Promise<[string, User][]> {
-    const records = await this.storage.read(list);
+    const readCopy = async (): Promise<Map<string, Uint8Array>> => this.storage.read(EARLIER_LIST);
+    const records = new Map([...(await readCopy().catch(() => [])), ...(await this.storage.read(list))]);
     return [...records].map(([id, bytes]): [string, User] => [id, decodeRecord(bytes)]).sort(([, a], [, b]) => b.time - a.time);
   }
 }
