@@ -300,7 +300,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private check(transaction: Y.Transaction, mayThrow?: (draft: Draft) => boolean): void {
     const denial = !this.replica.rebuilding && this.replica.rights.veto(transaction, mayThrow);
     if (!denial) return;
-    if (this.viewed === transaction) this.tree!.reload(this.document);
+    if (this.viewed === transaction) this.tree!.takenBack();
     throw denial;
   }
 
@@ -309,7 +309,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     const draft = new Draft(transaction);
     if (!draft.reversible) return;
     draft.takeBack();
-    if (this.viewed === transaction) this.tree!.reload(this.document);
+    if (this.viewed === transaction) this.tree!.takenBack();
   }
 
   private received(message: Message): void {

@@ -165,9 +165,10 @@ export class ListNode extends ViewNode<unknown[], Y.Array<unknown>> {
     return delta && textOf(delta);
   }
 
-  storePlain(child: ViewNode, json: object): void {
+  storePlain(child: ViewNode, json: object): () => void {
     const id = this.ids[this.keyOf(child) as number]!;
-    Object.assign(id, replaceElement(this.type!, id, json, true));
+    const made = replaceElement(this.type!, id, json, true);
+    return () => Object.assign(id, made);
   }
 
   inherit(previous: this): void {

@@ -117,10 +117,10 @@ export class MapNode extends ViewNode<Members, Y.Map<unknown>> {
     return delta ? textOf(delta) : this.target[key];
   }
 
-  storePlain(child: ViewNode, json: object): void {
+  storePlain(child: ViewNode, json: object): () => void {
     const key = this.keyOf(child) as string;
-    this.foreign?.delete(key);
     this.tree.hot.set(this.type!, key, json);
+    return () => this.foreign?.delete(key);
   }
 
   inherit(previous: this): void {

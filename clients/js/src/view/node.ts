@@ -88,8 +88,8 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   abstract refresh(keys?: Iterable<string | null>): void;
   /** Reads a member or an element for a copy of this node: a live text where programs see a string. */
   abstract member(key: string | number): unknown;
-  /** Stores `json` in place of the plain JSON of `child`, inside a write. */
-  abstract storePlain(child: ViewNode, json: object): void;
+  /** Stores `json` in place of the plain JSON of `child`, inside a write. Returns what updates this node once that write stands. */
+  abstract storePlain(child: ViewNode, json: object): () => void;
   /** Continues what `previous`, which mirrored the same type, knows about its writers and readers. */
   abstract inherit(previous: this): void;
 
@@ -117,6 +117,21 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
     return children;
   }
 
+  /** As `children`, each with its key. */
+  entries(): [string, ViewNode][] {
+    return Object.entries(this.target).flatMap(([key, value]) => (nodeOf(value)?.parent === this ? [[key, nodeOf(value)!]] : []));
+  }
+
+  /** Makes this detached node show the value of `other`, which is detached in turn. */
+  takeOver(other: ViewNode): void {
+    const [{ tree, parent }, shared] = [other, other.type ?? other.json];
+    other.detach();
+    other.parent = null;
+    for (const key of Object.keys(this.target)) Reflect.deleteProperty(this.target, key);
+    tree.attach(this, shared!, parent);
+    this.changed();
+  }
+
   /** Saves the live texts and XML at and below this node, which a write is about to change or delete. */
   preserve(): void {
     if (this.tree.plan?.keeps(this)) return;
@@ -130,6 +145,7 @@ export abstract class ViewNode<T extends object = object, C extends Container = 
   /** Ends the link to the document, here and below. */
   detach(): void {
     if (this.tree.plan?.keeps(this)) return;
+    this.tree.formerViews?.note(this);
     this.type = this.json = null;
     this.tree.edits.removed(this);
     this.watchers?.forEach((watcher) => displaced.add(watcher));

@@ -19,6 +19,7 @@ import type { Units } from "../updates.js";
 import { Remote } from "../wire.js";
 import { Assigned } from "./assigned.js";
 import { Edits } from "./edits.js";
+import { FormerViews } from "./former_views.js";
 import { ListNode } from "./list_node.js";
 import { Literals } from "./literals.js";
 import { MapNode } from "./map_node.js";
@@ -86,6 +87,8 @@ export class ViewTree {
   plan: Plan | null = null;
   /** Whether the changes that are being brought in are another client's. */
   remote = false;
+  /** Set from the first write of this view inside another transaction, until that ends. */
+  formerViews: FormerViews | null = null;
 
   /** The values that the current write inserts. */
   private given: unknown[] = [];
@@ -112,6 +115,7 @@ export class ViewTree {
   /** Makes a write: `change` in the document, then `commit` in the view. */
   write(change: () => void, commit: () => void, extent: Extent): void {
     const alone = this.doc._transaction === null;
+    if (!alone) this.formerViews ??= new FormerViews();
     const finish = (transaction: Y.Transaction): void => {
       if (alone) this.own = transaction;
       this.finish(alone && extent !== "scalar" ? () => this.edits.record(unitsOf(transaction), extent === "value", commit) : commit);
@@ -177,11 +181,16 @@ export class ViewTree {
       json = Array.isArray(holder) ? Object.assign([...holder], { [key]: json }) : { ...holder, [key]: json };
       path.push([node.parent!, json]);
     }
+    let stored: (() => void) | undefined;
     const finish = (): void => {
-      for (const [each, content] of path) each.json = content;
+      stored?.();
+      for (const [each, content] of path) {
+        this.formerViews?.note(each);
+        each.json = content;
+      }
       commit();
     };
-    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => node.parent!.storePlain(node, json), finish, "value");
+    if (!equalityDeep(node.json, json)) return this.replace(node.parent!.type!, () => (stored = node.parent!.storePlain(node, json)), finish, "value");
     this.writer.requireWriter();
     this.finish(finish);
   }
@@ -228,6 +237,7 @@ export class ViewTree {
 
   /** Brings in the changes of a transaction that has ended. */
   transacted(transaction: Y.Transaction): void {
+    this.formerViews = null;
     if (transaction === this.own) return;
     if (this.reordering) this.settle();
     if (!transaction.local || !this.hasCaughtUp(transaction)) this.refresh(transaction);
@@ -248,6 +258,13 @@ export class ViewTree {
     if (open && this.hasCaughtUp(open)) return;
     if (this.reordering) this.settle();
     for (const transaction of transactions) if (transaction !== this.own) this.refresh(transaction);
+  }
+
+  /** Shows the document as it is after the open transaction was taken back. */
+  takenBack(): void {
+    const { formerViews } = this;
+    this.reload(this.doc);
+    formerViews?.restore(this.root);
   }
 
   /** Continues on `doc`. `translate` maps the ID of a reapplied item to its new ID. */
@@ -294,10 +311,16 @@ export class ViewTree {
       if (copies.size === 0) queueMicrotask(() => copies.clear());
       copies.set(original, node);
     }
+    this.attach(node, shared, parent, guide);
+    return node.object;
+  }
+
+  /** Makes a new or detached node show `shared`. `guide` is as `given` in `mirror`. */
+  attach(node: ViewNode, shared: object, parent: ViewNode | null, guide?: object): void {
     node.tree = this;
     node.parent = parent;
     node.former = node.lastType = null;
-    if (live) {
+    if (shared instanceof Y.Map || shared instanceof Y.Array) {
       const previous = nodes.get(shared);
       if (previous) node.inherit(previous);
       bind(node, shared);
@@ -306,7 +329,6 @@ export class ViewTree {
     }
     if (this.doc._transaction && this.doc._transaction !== this.own) this.young.add(node);
     node.load(shared, guide);
-    return node.object;
   }
 
   /** Whether `value` is what a view shows for `shared`. */
