@@ -4,6 +4,8 @@
 // for later writes. Just before a step is undone, this class therefore adds items to that list.
 import * as Y from "yjs";
 import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
+import { isXml } from "../assign/kinds.js";
+import { collectionMaps } from "../collections/stored_map.js";
 import { HotKeys } from "../hot_keys.js";
 import { idKey } from "../insertions.js";
 import { createdEmpty } from "../json.js";
@@ -20,9 +22,13 @@ const conversions = new WeakMap<object, Units>();
 export class SharedUndoManager extends Y.UndoManager {
   /** For the step that is being undone. */
   private movesBack: MovesBack | null = null;
+  /** The document's clocks when the history began. */
+  private readonly start = Y.decodeStateVector(Y.encodeStateVector(this.doc));
+  /** The origin of the editor whose typing is the last change in the history, or null. */
+  private editor: unknown = null;
 
   constructor(data: Y.Map<unknown>) {
-    super(data, { captureTransaction: noteCreations, deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item) });
+    super(data, { captureTransaction: (transaction) => noteCreations(transaction) && this.captures(transaction), deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item) });
     replacements.set(this.doc, new Set());
     MoveLog.of(this.doc).history = new Map();
   }
@@ -33,6 +39,22 @@ export class SharedUndoManager extends Y.UndoManager {
 
   override redo(): Step | null {
     return this.amending("redoing", () => super.redo());
+  }
+
+  /**
+   * An editor writes under its own origin, and usually has its own history. But this one would remove a record
+   * with all that was typed in it, so typing in a record that it has added makes steps too.
+   */
+  private captures({ origin, local, changedParentTypes }: Y.Transaction): boolean {
+    const editor = origin === this ? null : origin;
+    const isAdded = (item: Y.Item | null): boolean => item !== null && !isForeign(item) && item.id.clock >= (this.start.get(item.id.client) ?? 0);
+    const isEdited = (type: Y.ContentType["type"]): boolean => (type instanceof Y.Text || isXml(type)) && !isXml(type.parent) && isAdded(type._item);
+    if (editor !== null && !(local && [...changedParentTypes.keys()].some(isEdited))) return false;
+    if (editor !== this.editor) {
+      this.stopCapturing();
+      this.trackedOrigins = new Set([null, this, (this.editor = editor)]);
+    }
+    return true;
   }
 
   /** Yjs pops steps, inside its transaction, until one changes something. */
@@ -62,6 +84,7 @@ export class SharedUndoManager extends Y.UndoManager {
     const skipped: Units[] = [];
     const spared: Units[] = [];
     for (const item of itemsOf(this.doc, step.deletions)) {
+      skipped.push(...unusedCollection(item.right, step));
       // A concurrent write into a removed map was deleted on arrival. It must not keep the member from being restored.
       const holder = (item.parent as Y.Map<unknown>)._item;
       if (item.parentSub === null || !holder || !Y.isDeleted(step.deletions, holder.id)) continue;
@@ -73,7 +96,10 @@ export class SharedUndoManager extends Y.UndoManager {
       if (initial) {
         spared.push(unitsOf(item), initial);
         skipped.push({ ...item.origin!, len: 1 });
-      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step), ...conversionOf(item));
+      } else if (isCollection(item) && !clearsKeyOf(item, step)) {
+        // Another user may be writing into it. The null that it has replaced stays away.
+        spared.push(unitsOf(item));
+      } else if (item.parentSub !== null) skipped.push(...obstaclesOf(item, step), ...conversionOf(item), ...unusedCollection(item.right, step));
       else if (item.parent instanceof Y.Array) skipped.push(...this.restoreElement(item, step));
     }
     const kept = outside(spared.reduce(without, unitsIn(step.insertions)), deletionsFrom(stuck.map(({ to }) => ({ ...to, len: 1 }))));
@@ -114,6 +140,21 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   if (!previous || !Y.isDeleted(step.deletions, previous.lastId)) return [];
   const wasNull = previous.content.getContent().at(-1) === null;
   return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;
+}
+
+function isCollection({ content }: Y.Item): boolean {
+  return content instanceof Y.ContentType && collectionMaps.has(content.type);
+}
+
+/** Whether `step` has removed the value that stood in the place of a collection's map, which no other user has written in. */
+function clearsKeyOf({ left, content }: Y.Item, step: Step): boolean {
+  if (!left || holdsForeign((content as Y.ContentType).type)) return false;
+  return Y.isDeleted(left.content.getContent().at(-1) === null ? step.insertions : step.deletions, left.lastId);
+}
+
+/** The map of a collection whose entries were all undone. It gives way when `step` takes back an earlier write of its key. */
+function unusedCollection(item: Y.Item | null, step: Step): Units[] {
+  return item && !item.deleted && isCollection(item) && !Y.isDeleted(step.insertions, item.id) && clearsKeyOf(item, step) ? [unitsOf(item)] : [];
 }
 
 /** The initial characters of `item`, if it is a converted string. That changed no value, and other users may be editing it. */

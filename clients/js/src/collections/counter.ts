@@ -2,8 +2,7 @@
 // and shares that form with the C++ and Python Counter.
 import { SynclineError } from "../error.js";
 import { randomId } from "../random.js";
-import { nodeOf } from "../view/node.js";
-import { storedMap } from "./stored_map.js";
+import { StoredMap } from "./stored_map.js";
 
 /** The stored form of a counter. Use it as the member's type, and `{}` as its initial value. */
 export type CounterTotals = Record<string, number>;
@@ -17,26 +16,28 @@ const keys = new WeakMap<object, string>();
 
 /** Wraps a member of a view: `new Counter(object.value.votes)`. Calls throw 422 if that is not an object of numbers. */
 export class Counter {
-  private readonly totals: CounterTotals;
+  private readonly totals: StoredMap<number>;
 
-  constructor(totals: CounterTotals) {
-    this.totals = storedMap(totals, "a counter");
+  /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
+  constructor(parent: object, key: string);
+  constructor(totals: CounterTotals);
+  constructor(given: object, key?: string) {
+    this.totals = new StoredMap(given, key, "a counter");
   }
 
   get value(): number {
-    return Object.values(this.totals).reduce((sum, total) => sum + checked(total), 0);
+    return Object.values(this.totals.members).reduce((sum, total) => sum + checked(total), 0);
   }
 
   /** Adds an integer, which may be negative. */
   add(amount = 1): void {
     if (!Number.isInteger(amount)) throw new SynclineError(400, "malformed", `cannot add ${String(amount)} to a counter: expected an integer`);
-    const node = nodeOf(this.totals);
-    const owner = node?.tree.hot ?? this.totals;
+    const owner = this.totals.writer;
     if (!keys.has(owner)) keys.set(owner, `counter:${randomId().slice(0, 12)}`);
     const key = keys.get(owner)!;
-    const total = checked(this.totals[key] ?? 0) + amount;
+    const total = checked(this.totals.members[key] ?? 0) + amount;
     if (!Number.isSafeInteger(total)) throw new SynclineError(413, "too_large", "counter overflow: each replica's total is limited to 2^53");
-    this.totals[key] = total;
+    this.totals.set(key, total);
   }
 }
 

@@ -1,7 +1,7 @@
 // The order of an OrderedList, or the parents and children of a Tree, as the positions in its map give them.
 // docs/internals/decisions/0099-trees.md has the rules, and src/object/hierarchy.hpp the same ones.
 import { byCodePoints } from "./order.js";
-import { isPosition, positionBetween } from "./positions.js";
+import { isPosition } from "./positions.js";
 
 export interface Entry {
   readonly id: string;
@@ -105,17 +105,16 @@ export class Hierarchy {
   }
 
   /**
-   * A position behind `index` of the children of `parent`, without `own`. If the next ones share their
+   * The fractions around the gap behind `index` of the children of `parent`, without `own`. If the next ones share their
    * predecessor's fraction, it lies behind those too.
    */
-  positionFor(own: Entry | null, parent: Entry | null, index: number): string {
+  gapAt(own: Entry | null, parent: Entry | null, index: number): [low: string | undefined, high: string | undefined] {
     const siblings = this.children(parent);
     if (own?.parent === parent && this.indexOf(own) < index) ++index;
     const low = siblings[index - 1]?.fraction ?? "";
     let next = partitionPoint(siblings, ({ fraction }) => fraction <= low);
     if (siblings[next] === own) ++next;
-    const fraction = positionBetween(low || undefined, siblings[next]?.fraction);
-    return parent ? `${parent.id}/${fraction}` : fraction;
+    return [low || undefined, siblings[next]?.fraction];
   }
 
   private namedParentOf({ namedParent }: Entry): Entry | null {

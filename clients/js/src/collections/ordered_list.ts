@@ -13,8 +13,11 @@ import type { OrderedEntries } from "./positioned_map.js";
 export class OrderedList<T = unknown> implements Iterable<T> {
   private readonly map: PositionedMap<T>;
 
-  constructor(entries: OrderedEntries<T>) {
-    this.map = new PositionedMap(entries, true);
+  /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
+  constructor(parent: object, key: string);
+  constructor(entries: OrderedEntries<T>);
+  constructor(given: object, key?: string) {
+    this.map = new PositionedMap(given, key, true);
   }
 
   get size(): number {
@@ -45,9 +48,9 @@ export class OrderedList<T = unknown> implements Iterable<T> {
     this.map.entries[this.entryOf(element).id]!.value = value;
   }
 
-  /** Inserts before `index` and returns the new element's ID. */
-  insert(index: number, value: T): string {
-    return this.map.insert(null, index, value);
+  /** Inserts before `index` and returns the new element's ID. With `id`, it writes nothing if that element exists. */
+  insert(index: number, value: T, id?: string): string {
+    return this.map.insert(null, index, value, id);
   }
   push(value: T): string {
     return this.insert(this.size, value);

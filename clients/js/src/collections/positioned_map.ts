@@ -7,7 +7,8 @@ import { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import { Hierarchy, isWithin } from "./hierarchy.js";
 import type { Entry } from "./hierarchy.js";
-import { storedMap } from "./stored_map.js";
+import { positionBetween, PositionRuns } from "./positions.js";
+import { StoredMap } from "./stored_map.js";
 
 /** The stored form of an ordered list or a tree. Use it as the member's type, and `{}` as its initial value. */
 export type OrderedEntries<T> = Record<string, { position: string; value: T }>;
@@ -32,23 +33,30 @@ function positionIn(entry: unknown, hierarchy: Hierarchy): string | null {
   return Object.hasOwn(entry, "value") ? "" : null;
 }
 
+const below = (parent: Entry | null, fraction: string): string => (parent ? `${parent.id}/${fraction}` : fraction);
+
 function markStale(node: MapNode, id: string | null): void {
   const index = indexes.get(node);
   if (index && (id === null || index.stale.add(id).size > index.hierarchy.entries.size + STALE_MIN)) indexes.delete(node);
 }
 
 export class PositionedMap<T> {
-  readonly entries: OrderedEntries<T>;
+  private readonly stored: StoredMap<OrderedEntries<T>[string]>;
   private readonly name: string;
   private idPrefix = "";
   private insertions = 0;
 
   constructor(
-    entries: OrderedEntries<T>,
+    given: object,
+    key: string | undefined,
     private readonly isList: boolean,
   ) {
-    this.entries = storedMap(entries, isList ? "an ordered list" : "a tree");
+    this.stored = new StoredMap(given, key, isList ? "an ordered list" : "a tree");
     this.name = isList ? "the ordered list" : "the tree";
+  }
+
+  get entries(): OrderedEntries<T> {
+    return this.stored.members;
   }
 
   get hierarchy(): Hierarchy {
@@ -75,14 +83,14 @@ export class PositionedMap<T> {
   }
 
   /** Returns the new entry's ID. */
-  insert(parentId: string | null, index: number, value: T): string {
-    const { hierarchy } = this;
+  insert(parentId: string | null, index: number, value: T, id = this.newId()): string {
+    const { hierarchy, stored } = this;
+    if (typeof id !== "string" || id === "") throw new SynclineError(400, "malformed", `invalid ID for ${this.name}: expected a non-empty string`);
+    if (hierarchy.entries.has(id)) return id;
     const parent = parentId === null ? null : this.requireIn(hierarchy, parentId);
     this.requireIndex(index, hierarchy.children(parent).length + 1);
-    // Random bits are slow to draw, so the later IDs only count on.
-    this.idPrefix ||= randomId().slice(0, 16);
-    const id = this.insertions++ === 0 ? this.idPrefix : this.idPrefix + this.insertions.toString(36);
-    this.entries[id] = { position: hierarchy.positionFor(null, parent, index), value };
+    const fraction = PositionRuns.of(stored.writer).between(...hierarchy.gapAt(null, parent, index));
+    stored.set(id, { position: below(parent, fraction), value });
     return id;
   }
 
@@ -95,7 +103,7 @@ export class PositionedMap<T> {
     const isSibling = entry.parent === parent;
     if (isSibling && hierarchy.indexOf(entry) === index) return;
     this.requireIndex(index, hierarchy.children(parent).length + Number(!isSibling));
-    const position = hierarchy.positionFor(entry, parent, index);
+    const position = below(parent, positionBetween(...hierarchy.gapAt(entry, parent, index)));
     // Opening a cycle would otherwise take a node from the top level, where its users see it.
     const breaker = hierarchy.cycleBreaker(entry);
     if (breaker && breaker !== entry) entries[breaker.id]!.position = breaker.fraction;
@@ -109,6 +117,12 @@ export class PositionedMap<T> {
     const [ids, node] = [all.map(({ id }) => id), nodeOf(this.entries)];
     if (node instanceof MapNode) node.eraseAll(ids);
     else for (const id of ids) delete this.entries[id];
+  }
+
+  private newId(): string {
+    // Random bits are slow to draw, so the later IDs only count on.
+    this.idPrefix ||= randomId().slice(0, 16);
+    return this.insertions++ === 0 ? this.idPrefix : this.idPrefix + this.insertions.toString(36);
   }
 
   private requireIn(hierarchy: Hierarchy, id: string | undefined, shown: unknown = id): Entry {

@@ -3,7 +3,7 @@
 import { SynclineError } from "../error.js";
 import { isPlain, unshareable } from "../json.js";
 import { byCodePoints } from "./order.js";
-import { storedMap } from "./stored_map.js";
+import { StoredMap } from "./stored_map.js";
 
 /** The stored form of a set. Use it as the member's type, and `{}` as its initial value. */
 export type SetElements<T> = Record<string, T>;
@@ -26,31 +26,34 @@ function keyOf(value: unknown): string {
  * addition and removal, either may win. The constructor throws 422 if the member is not an object.
  */
 export class SharedSet<T = unknown> implements Iterable<T> {
-  private readonly elements: SetElements<T>;
+  private readonly map: StoredMap<T>;
 
-  constructor(elements: SetElements<T>) {
-    this.elements = storedMap(elements, "a set");
+  /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
+  constructor(parent: object, key: string);
+  constructor(elements: SetElements<T>);
+  constructor(given: object, key?: string) {
+    this.map = new StoredMap(given, key, "a set");
   }
 
   get size(): number {
-    return Object.keys(this.elements).length;
+    return Object.keys(this.map.members).length;
   }
   has(element: T): boolean {
-    return Object.hasOwn(this.elements, keyOf(element));
+    return Object.hasOwn(this.map.members, keyOf(element));
   }
   /** Writes nothing if the element is there. */
   add(element: T): this {
     const key = keyOf(element);
-    if (!Object.hasOwn(this.elements, key)) this.elements[key] = JSON.parse(key) as T;
+    if (!Object.hasOwn(this.map.members, key)) this.map.set(key, JSON.parse(key) as T);
     return this;
   }
   /** Returns whether the element was there. */
   delete(element: T): boolean {
-    return this.has(element) && delete this.elements[keyOf(element)];
+    return this.has(element) && delete this.map.members[keyOf(element)];
   }
   /** Copies of the elements, in the order of their JSON texts. */
   values(): T[] {
-    return Object.keys(this.elements).sort(byCodePoints).map((key) => JSON.parse(JSON.stringify(this.elements[key]) ?? "null") as T);
+    return Object.keys(this.map.members).sort(byCodePoints).map((key) => JSON.parse(JSON.stringify(this.map.members[key]) ?? "null") as T);
   }
   [Symbol.iterator](): Iterator<T> {
     return this.values().values();

@@ -16,8 +16,11 @@ import type { OrderedEntries } from "./positioned_map.js";
 export class Tree<T = unknown> {
   private readonly map: PositionedMap<T>;
 
-  constructor(entries: OrderedEntries<T>) {
-    this.map = new PositionedMap(entries, false);
+  /** Wraps the member `key` of `parent`. If that is missing or null, the first write creates it. */
+  constructor(parent: object, key: string);
+  constructor(entries: OrderedEntries<T>);
+  constructor(given: object, key?: string) {
+    this.map = new PositionedMap(given, key, false);
   }
 
   /** Counts the nodes at all levels. */
@@ -47,9 +50,9 @@ export class Tree<T = unknown> {
     this.map.entries[this.map.require(id).id]!.value = value;
   }
 
-  /** Inserts before `index` of the children, and returns the new node's ID. */
-  insert(parent: string | null, index: number, value: T): string {
-    return this.map.insert(parent, index, value);
+  /** Inserts before `index` of the children, and returns the new node's ID. With `id`, it writes nothing if that node exists. */
+  insert(parent: string | null, index: number, value: T, id?: string): string {
+    return this.map.insert(parent, index, value, id);
   }
   push(parent: string | null, value: T): string {
     return this.insert(parent, this.map.hierarchy.children(this.parentNamed(parent)).length, value);

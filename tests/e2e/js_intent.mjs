@@ -1,0 +1,171 @@
+// Writes of the JavaScript client that must not be taken for something else, and writes that throw.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { Counter, OrderedList, replace, SharedSet, Tree, UndoHistory } from "@syncline/client";
+import * as Y from "yjs";
+import { denying, offlineSyncer } from "./js_support.mjs";
+import { startHub, syncer, unique } from "./support.mjs";
+
+const hub = await startHub();
+const ann = syncer(hub, "ann");
+test.after(async () => {
+  await ann.close();
+  await hub.stop();
+});
+
+/** Ann's object and Bob's copy. Unless something is `denied` to him, he is offline until `merged()` returns the hub's content. */
+async function apart(t, initial, denied) {
+  const bob = offlineSyncer(hub, "bob");
+  t.after(() => bob.close());
+  const hers = await ann.create(unique(), initial, { access: denied ? denying(bob.identity, ...denied) : "open" });
+  await bob.goOnline();
+  const his = await bob.subscribe(hers.url);
+  if (!denied) await bob.goOffline();
+  const merged = async () => {
+    await hers.flush();
+    if (!denied) await bob.goOnline();
+    await his.update("/nothing", () => undefined);
+    assert.deepEqual(his.rejected, []);
+    assert.deepEqual(JSON.parse(JSON.stringify(his.value)), await ann.read(hers.url));
+    return his.toJSON();
+  };
+  return { hers, his, merged };
+}
+
+const card = (votes) => ({ id: 7, votes });
+const NO_MOVES = {
+  "replacing a record": [({ cards }) => replace(cards, 0, card(0)), { cards: [card(0)], log: [] }],
+  "replacing a list by its own records": [(board) => replace(board, "cards", [...board.cards]), { cards: [card(1)], log: [] }],
+  "replacing a list after a removal": [(board) => (board.cards.pop(), replace(board, "log", [card(0)])), { cards: [], log: [card(0)] }],
+  "noting a removed record's ID": [({ cards, log }) => (cards.pop(), log.push({ id: 7 })), { cards: [], log: [{ id: 7 }] }],
+  "noting it before the removal": [({ cards, log }) => (log.push({ id: 7 }), cards.pop()), { cards: [], log: [{ id: 7 }] }],
+};
+for (const [name, [write, content]] of Object.entries(NO_MOVES)) {
+  test(`${name} is no move`, async (t) => {
+    const { hers, his, merged } = await apart(t, { cards: [card(1)], log: [] });
+    hers.value.cards[0].votes = 2;
+    write(his.value);
+    assert.deepEqual(await merged(), content);
+  });
+}
+
+test("edit stores the data members of class instances", async () => {
+  class Order {
+    parts = [];
+    total = () => 0;
+  }
+  const [{ url }, order] = [await ann.create(unique()), new Order()];
+  const store = () => ann.edit(url, [{ op: "set", pointer: "/order", value: order }]);
+  order.parts.push(new Order());
+  await store();
+  assert.deepEqual(await ann.read(url), { order: { parts: [{ parts: [] }] } });
+  for (order.parts[0] of [order, new Date(), new Map(), new Y.Text()]) await assert.rejects(store(), { code: 400 });
+});
+
+test("an empty string clears XML inside an assigned record", async () => {
+  const { value } = await ann.create(unique(), { draft: { subject: "Hi", body: new Y.XmlFragment() } });
+  value.draft.body.push([new Y.XmlElement("p")]);
+  value.draft = { subject: "", body: "" };
+  assert.deepEqual(value.draft, { subject: "", body: "" });
+});
+
+test("a list works after a denied write in a plain element", async (t) => {
+  const { his, merged } = await apart(t, { log: [{ $type: "value", value: { n: 1 } }], tags: [] }, [["change", "remove"], "/log/**"]);
+  assert.throws(() => (his.value.log[0].n = 9), { code: 403 });
+  his.value.tags.push("new");
+  his.value.log.push({ n: 2 });
+  assert.deepEqual(await merged(), { log: [{ n: 1 }, { n: 2 }], tags: ["new"] });
+});
+
+const TAKEN_BACK = {
+  "a change": ({ list }) => (list[0].inner.more = 1),
+  "a removal": ({ list }) => ((list[0].more = 1), list.shift()),
+  "a move": ({ list, other }) => other.push(list.shift()),
+  "a reversal": ({ list }) => list.reverse(),
+  "an assignment": (board) => (board.list = [{ id: 1, inner: { n: 5 } }]),
+  "a deleted member": (board) => delete board.list,
+};
+for (const [name, write] of Object.entries(TAKEN_BACK)) {
+  for (const kind of ["shared", "plain"]) {
+    test(`the views of a ${kind} record outlast ${name} in a denied transaction`, async (t) => {
+      const records = [1, 2].map((id) => ({ id, inner: { n: 0 } }));
+      const { his, merged } = await apart(t, { list: records.map((value) => (kind === "plain" ? { $type: "value", value } : value)), other: [] }, ["write", "/locked"]);
+      const views = () => [his.value.list, his.value.list[0], his.value.list[0].inner];
+      const held = views();
+      assert.throws(() => his.transact(() => (write(his.value), (his.value.locked = 1))), { code: 403 });
+      views().forEach((view, at) => assert.equal(view, held[at]));
+      held[2].n = records[0].inner.n = 1;
+      held[0].push(3);
+      assert.deepEqual(await merged(), { list: [...records, 3], other: [] });
+    });
+  }
+}
+
+test("undo takes back an editor's typing before the record that holds it", async () => {
+  const board = await ann.create(unique(), { cards: [], intro: new Y.XmlFragment() });
+  const history = new UndoHistory(board);
+  const type = (xml) => board.doc.transact(() => xml.push([new Y.XmlText("tiles")]), "editor");
+  type(board.value.intro);
+  assert.equal(history.canUndo, false);
+  board.value.cards.push({ body: new Y.XmlFragment() });
+  type(board.value.cards[0].body);
+  const after = (step) => (history[step](), board.toJSON().cards);
+  assert.deepEqual(["undo", "undo", "redo", "redo"].map(after), [[{ body: "" }], [], [{ body: "" }], [{ body: "tiles" }]]);
+});
+
+const ADDITIONS = {
+  Counter: (board, n) => new Counter(board, "all").add(n),
+  SharedSet: (board, n) => new SharedSet(board, "all").add(n),
+  OrderedList: (board, n) => new OrderedList(board, "all").push(n),
+  Tree: (board, n) => new Tree(board, "all").push(null, n),
+};
+const numbersIn = ({ all }) => Object.values(all).map((entry) => entry.value ?? entry).sort();
+for (const [name, add] of Object.entries(ADDITIONS)) {
+  for (const initial of [{}, { all: null }]) {
+    test(`undoing the first use of a ${name} in ${JSON.stringify(initial)} leaves an addition that is on its way`, async (t) => {
+      const { hers, his, merged } = await apart(t, initial);
+      const history = new UndoHistory(hers);
+      add(hers.value, 1);
+      await merged();
+      add(his.value, 2);
+      history.undo();
+      await Promise.all([hers.flush(), his.flush()]);
+      assert.deepEqual(numbersIn(await ann.read(hers.url)), [2]);
+    });
+  }
+  test(`two first uses of a ${name} merge`, async (t) => {
+    const { hers, his, merged } = await apart(t, {});
+    add(hers.value, 1);
+    add(his.value, 2);
+    assert.deepEqual(numbersIn(await merged()), [1, 2]);
+  });
+}
+
+for (const clear of [(board) => delete board.all, (board) => (board.all = null)]) {
+  for (const steps of [1, 2]) {
+    test(`undo restores a collection after ${clear} and a new first use, in ${steps} steps`, async () => {
+      const board = await ann.create(unique(), { all: { 1: 1 } });
+      const history = new UndoHistory(board);
+      clear(board.value);
+      if (steps === 2) history.endStep();
+      ADDITIONS.SharedSet(board.value, 2);
+      for (let step = 0; step < steps; ++step) history.undo();
+      assert.deepEqual(board.toJSON(), { all: { 1: 1 } });
+    });
+  }
+}
+
+test("two devices that seed a node get one, and their lines stay together", async (t) => {
+  const { hers, his, merged } = await apart(t, {});
+  for (const [{ value }, lines] of [[hers, "abc"], [his, "xyz"]]) {
+    const tree = new Tree(value, "nodes");
+    for (const name of ["Inbox", "again"]) assert.equal(tree.insert(null, 0, { name }, "inbox"), "inbox");
+    assert.throws(() => tree.insert(null, 0, {}, ""), { code: 400 });
+    tree.push("inbox", lines[1]);
+    tree.push(tree.push("inbox", lines[2]), "child");
+    tree.insert("inbox", 0, lines[0]);
+  }
+  const tree = new Tree(await merged(), "nodes");
+  assert.deepEqual(tree.children().map((id) => tree.at(id)), [{ name: "Inbox" }]);
+  assert.match(tree.children("inbox").map((id) => tree.at(id)).join(""), /^(abcxyz|xyzabc)$/);
+});
