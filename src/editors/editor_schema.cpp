@@ -82,7 +82,7 @@ Result<void> read_names(const Value* names, std::size_t count, EditorSchema& sch
 
 Result<void> read_excludes(const Value* excludes, EditorSchema& schema) {
   if (excludes == nullptr) return {};
-  const Error invalid = invalid_editor(R"(expected "excludes" such as {"code": ["bold", "link"]})");
+  Error invalid = invalid_editor(R"(expected "excludes" such as {"code": ["bold", "link"]})");
   if (!excludes->is_object()) return invalid;
   const auto known_name = [&schema](const std::string& own) {
     const auto found = std::ranges::find(schema.own_names, own, &Names::value_type::second);

@@ -76,8 +76,7 @@ Result<bus::Create> creation_options(const std::string& url, const Value& fields
   SYNCLINE_TRY_ASSIGN(durable, field<bool>(fields, "durable", true));
   options.durable = durable;
   SYNCLINE_TRY_ASSIGN(invite, field<Value>(fields, "invite", Value::array()));
-  const Error invalid(Code::kMalformed,
-                      "invalid field \"invite\": expected an array of identities");
+  Error invalid(Code::kMalformed, "invalid field \"invite\": expected an array of identities");
   if (!invite.is_array()) return invalid;
   for (const Value& identity : invite.items()) {
     if (!identity.is_string()) return invalid;

@@ -28,7 +28,7 @@ Result<std::vector<std::string>> names_argument(const Value& arguments, std::str
   std::vector<std::string> names;
   const Value* const value = arguments.find(field);
   if (value == nullptr) return names;
-  const Error invalid =
+  Error invalid =
       invalid_argument(field, "an array of at most " + std::to_string(kInspectNames) + " strings");
   if (!value->is_array() || value->items().size() > kInspectNames) return invalid;
   for (const Value& item : value->items()) {

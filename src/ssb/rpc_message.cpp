@@ -38,7 +38,7 @@ std::string encode_request(RpcRequest request, std::optional<StreamType> type) {
 }
 
 Result<RpcRequest> decode_request(const Body& body) {
-  const Error malformed(Code::kMalformed, "invalid muxrpc request: expected a name and args");
+  Error malformed(Code::kMalformed, "invalid muxrpc request: expected a name and args");
   if (body.type != BodyType::kJson) return malformed;
   SYNCLINE_TRY_ASSIGN(value, body.to_value());
   const Value* name = value.find("name");

@@ -187,7 +187,7 @@ Result<std::shared_ptr<Key::Material>> Key::Material::parse_ec(const Value& jwk,
   SYNCLINE_TRY_ASSIGN(x, bytes_member(jwk, "x"));
   SYNCLINE_TRY_ASSIGN(y, bytes_member(jwk, "y"));
   SYNCLINE_TRY_ASSIGN(d, bytes_member(jwk, "d"));
-  const Error invalid = malformed("is not a point on " + std::string(curve.name));
+  Error invalid = malformed("is not a point on " + std::string(curve.name));
   const auto size = static_cast<std::size_t>(curve.bytes);
   // Some providers drop leading zeros, which half of all P-521 coordinates have.
   if (x.size() + 1 == size) x.insert(x.begin(), 0);

@@ -131,7 +131,7 @@ bool KeySet::includes(const KeySet& other) const {
 
 Result<Value> KeySet::read(std::string_view token) const {
   if (token.empty()) return refused("this hub requires a token");
-  const Error malformed = refused("the token is not a JSON Web Token");
+  Error malformed = refused("the token is not a JSON Web Token");
   if (token.size() > tuning::kTokenBytesMax) return malformed;
   const std::size_t first = token.find('.');
   const std::size_t second = token.find('.', first + 1);

@@ -36,7 +36,7 @@ Value encode_parcel(const Parcel& parcel) {
 Result<Parcel> decode_parcel(const Value& content) {
   const std::string* const type = string_in(content, "type");
   if (type == nullptr || *type != kParcelType) return Error(Code::kNotFound, "another type");
-  const Error malformed(Code::kMalformed, "malformed feed message of type \"syncline\"");
+  Error malformed(Code::kMalformed, "malformed feed message of type \"syncline\"");
   const std::string* const object = string_in(content, "object");
   const auto id = ssb::parse_base64<sizeof(ObjectId)>(object != nullptr ? *object : "");
   if (!id) return malformed;

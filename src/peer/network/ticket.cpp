@@ -67,8 +67,8 @@ std::string encode_ticket(const Ticket& ticket) {
 }
 
 Result<Ticket> decode_ticket(std::string_view text) {
-  const Error invalid(Code::kMalformed,
-                      "invalid ticket: copy all that `syncline invite --ticket` printed");
+  Error invalid(Code::kMalformed,
+                "invalid ticket: copy all that `syncline invite --ticket` printed");
   if (!text.starts_with(kTicketPrefix) || text.size() > tuning::kTicketBytesMax) return invalid;
   const Result<Bytes> bytes = encoding::from_base64url(text.substr(kTicketPrefix.size()));
   if (!bytes.ok()) return invalid;

@@ -47,8 +47,8 @@ Result<PastState> PastVersion::rebuild() const {
       return now < version;
     }));
   }
-  const Error incomplete(Code::kMalformed,
-                         "a change up to version " + std::to_string(version) + " is missing");
+  Error incomplete(Code::kMalformed,
+                   "a change up to version " + std::to_string(version) + " is missing");
   if (reached != version) return incomplete;
   SYNCLINE_TRY_ASSIGN(past, past_of_snapshot(snapshot));
   for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
