@@ -47,7 +47,13 @@ async function visit(name) {
   context.on("weberror", (failure) => complaints.push(failure.error().stack));
   context.on("console", (message) => ["error", "warning"].includes(message.type()) && complaints.push(message.text()));
   let [online, sockets] = [true, []];
-  await context.routeWebSocket(/\/sync/, (socket) => (online ? void sockets.push(socket, socket.connectToServer()) : socket.close()));
+  await context.routeWebSocket(/\/sync/, (socket) => {
+    if (!online) return socket.close();
+    const server = socket.connectToServer();
+    // Playwright would pass a late message to the closed socket, which the browser logs as an error.
+    socket.onMessage((message) => sockets.includes(server) && server.send(message));
+    sockets.push(socket, server);
+  });
   const page = await context.newPage();
   page.setOnline = async (value) => {
     online = value;

@@ -190,11 +190,13 @@ test("such writes are also kept if another tab sends them together with the save
 
 test("a reloaded tab shows the lists that two tabs have created in an object that the hub does not have yet", async () => {
   const [url, storage] = [unique(), fileStorage(join(temporaryDirectory(), "client.db"))];
-  const tabs = [0, 1, 2].map(() => sessions[sessions.push(offlineSyncer(hub, "alice", storage)) - 1]);
+  const start = () => sessions[sessions.push(offlineSyncer(hub, "alice", storage)) - 1];
+  const tabs = [start(), start()];
   const open = (tab) => tab.open(url, { initial: { label: "" }, access: "open" });
   const objects = [await open(tabs[0]), await open(tabs[1])];
   objects.forEach(({ value }, at) => (value.list = [`tab ${at}`]));
   await Promise.all([tabs[0].close(), tabs[1].close()]);
+  tabs.push(start());
   const { value } = await open(tabs[2]);
   assert.deepEqual([...value.list].sort(), ["tab 0", "tab 1"]);
   await tabs[2].goOnline();
