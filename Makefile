@@ -3,7 +3,7 @@
 SHELL := /bin/bash
 JOBS ?= $(shell nproc)
 # Many tests wait for timers and other processes, so more of them run than there are cores.
-TEST_JOBS ?= $(shell echo $$(($(JOBS) * 2)))
+TEST_JOBS ?= $(shell echo $$(($(JOBS) * 3 / 2)))
 STAGE := tools/stage.sh
 SELECT := CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) python3 tools/select_tests.py
 ARGS ?=
