@@ -25,7 +25,8 @@ foreach(commit 6f027db f9685c9)
   syncline_release_test(${commit}.api client_js ${SYNCLINE_NODE} ${here}/api.mjs ${command} ${here}/${commit})
   syncline_release_test(${commit}.python client_python ${PROJECT_SOURCE_DIR}/build/python/bin/python ${here}/${commit}/api.py ${command})
 endforeach()
-syncline_release_test(f9685c9.client client_js ${SYNCLINE_NODE} ${here}/f9685c9/client.mjs ${command})
+syncline_release_test(f9685c9.client client_js ${SYNCLINE_NODE} --no-warnings --loader ${here}/client_react.mjs
+                      ${here}/f9685c9/client.mjs ${command})
 
 # The C++ tests of the releases that own_tests.mjs has unpacked: those that include no internal header themselves,
 # and implement no executor.
