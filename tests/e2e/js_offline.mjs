@@ -203,7 +203,7 @@ test("offline edits of a deleted object are kept as rejected, and never reach it
   }
 });
 
-test("open() creates an object again from its stored copy on a hub that never had it", async () => {
+test("open() creates an object again from its stored copy on a hub that never had it", async (t) => {
   const [url, file] = [unique(), newFile()];
   const earlier = await startHub();
   const first = new Syncer({ url: earlier.url, identity: "hyperty://example.org/alice", WebSocket, storage: fileStorage(file) });
@@ -211,11 +211,16 @@ test("open() creates an object again from its stored copy on a hub that never ha
   await first.flush();
   await first.close();
   await earlier.stop();
+  const empty = await startHub({ port: earlier.port });
+  const start = () => offlineSyncer(empty, "alice", fileStorage(file));
+  t.after(() => empty.stop());
 
-  const second = session(file);
+  const second = start();
   (await second.open(url, OPEN)).value.list.push("offline");
   await second.goOnline();
-  await second.close();
   const expected = { name: "old", list: ["first", "kept", "offline"] };
-  assert.deepEqual([await bob.read(url), (await session(file).subscribe(url)).value], [expected, expected]);
+  assert.deepEqual(await second.read(url).finally(() => second.close()), expected);
+  const third = start();
+  t.after(() => third.close());
+  assert.deepEqual((await third.subscribe(url)).value, expected);
 });

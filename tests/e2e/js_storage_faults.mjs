@@ -161,6 +161,10 @@ test("saved edits follow a hub that first does not answer at its new address", a
   assert.deepEqual(await reader.read(old, "/list"), ["first", "unsent"]);
   await visit(storage, both, moved, { online: true });
   assert.deepEqual((await reader.read(both, "/list")).sort(), ["first", "later", "unsent"]);
+
+  await visit(storage, old, moved, { online: false, items: ["back"] });
+  await visit(storage, old, hub.url, { online: true });
+  assert.deepEqual(await reader.read(old, "/list"), ["first", "unsent", "back"]);
 });
 
 test("the list of users is also where the client of 6f027db reads it", async () => {

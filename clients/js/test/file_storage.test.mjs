@@ -97,6 +97,6 @@ scenario("acknowledged edits are compacted, and forget() removes the rest", asyn
   const next = syncer(ALICE, { storage });
   assert.deepEqual((await next.subscribe(BOARD)).value, { n: 500 });
   await next.forget(BOARD);
-  assert.deepEqual(await storage.keys(), [["syncline://storage/users", "first"]]); // the list of its users
+  assert.deepEqual(await storage.keys(), [["syncline://storage/users", "first"], ["", "first"]]); // the list of its users, and its copy
   await next.close();
 });

@@ -173,6 +173,8 @@ export class UserStorage implements Storage {
       const moved = users.filter(([id]) => id === movedId);
       const [id, stored] = find(here, identity, subject) ?? find(moved, identity, subject) ?? [users.length === 0 ? FIRST : randomId(), null];
       const { changes, isComplete } = moved.length > 0 && id !== movedId ? await this.movesInto(id, movedId!) : { changes: [], isComplete: movedId !== UNIDENTIFIED };
+      // The hub may return to its earlier address.
+      if (changes.length > 0) changes.push(recordOf({ list, id: movedId!, user: { ...moved[0]![1], earlier: UNIDENTIFIED } }));
       const user = { hub, earlier: isComplete ? undefined : movedId, identity: identity || (stored?.identity ?? ""), subject: subject || (stored?.subject ?? ""), time: Date.now(), mark: stored?.mark ?? randomId() };
       const part: Part = { id, user, prefix: prefixOf(id), list, failure: null };
       if (here[0]?.[0] !== id || stored?.identity !== user.identity || stored.subject !== user.subject || !stored.mark || stored.earlier !== user.earlier || changes.length > 0) {
@@ -247,7 +249,7 @@ export class UserStorage implements Storage {
   }
 }
 
-function recordOf({ list, id, user }: Part): RecordChange {
+function recordOf({ list, id, user }: Pick<Part, "list" | "id" | "user">): RecordChange {
   return { url: list, key: id, value: encodeRecord(user) };
 }
 
