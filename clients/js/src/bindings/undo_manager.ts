@@ -45,16 +45,20 @@ export class SharedUndoManager extends Y.UndoManager {
    * An editor writes under its own origin, and usually has its own history. But this one would remove a record
    * with all that was typed in it, so typing in a record that it has added makes steps too.
    */
-  private captures({ origin, local, changedParentTypes }: Y.Transaction): boolean {
+  private captures({ origin, local, changedParentTypes: changed }: Y.Transaction): boolean {
     const editor = origin === this ? null : origin;
-    const isAdded = (item: Y.Item | null): boolean => item !== null && !isForeign(item) && item.id.clock >= (this.start.get(item.id.client) ?? 0);
-    const isEdited = (type: Y.ContentType["type"]): boolean => (type instanceof Y.Text || isXml(type)) && !isXml(type.parent) && isAdded(type._item);
-    if (editor !== null && !(local && [...changedParentTypes.keys()].some(isEdited))) return false;
+    if (editor !== null && !(local && [...changed.keys()].some((type) => isEditable(type) && !isXml(type.parent) && this.hasAdded(type._item)))) return false;
     if (editor !== this.editor) {
       this.stopCapturing();
       this.trackedOrigins = new Set([null, this, (this.editor = editor)]);
     }
     return true;
+  }
+
+  /** Whether this client has added `item`, or a container of it, since the history began. */
+  private hasAdded(item: Y.Item | null): boolean {
+    if (!item) return false;
+    return (!isForeign(item) && item.id.clock >= (this.start.get(item.id.client) ?? 0)) || this.hasAdded((item.parent as Y.Map<unknown>)._item);
   }
 
   /** Yjs pops steps, inside its transaction, until one changes something. */
@@ -141,6 +145,8 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   const wasNull = previous.content.getContent().at(-1) === null;
   return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;
 }
+
+const isEditable = (type: unknown): boolean => type instanceof Y.Text || isXml(type);
 
 function isCollection({ content }: Y.Item): boolean {
   return content instanceof Y.ContentType && collectionMaps.has(content.type);
