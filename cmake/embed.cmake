@@ -64,6 +64,8 @@ std::span<const EmbeddedFile> embedded_files() { return kFiles; }
   set_source_files_properties(${generated}/files.S PROPERTIES OBJECT_DEPENDS "${sources}")
   # On its own: the warning flags of our C++ are not for the assembler.
   add_library(${target}_files OBJECT ${generated}/files.S)
+  # The table changes with each change of the JavaScript client.
+  set_source_files_properties(${generated}/files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_sources(${target} PRIVATE ${generated}/files.cpp $<TARGET_OBJECTS:${target}_files>)
 endfunction()
 
