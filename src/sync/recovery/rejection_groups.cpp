@@ -12,11 +12,16 @@ namespace {
 /// Returns the units that `update` deletes, and the containers that it writes in.
 crdt::IdSet footing_of(const crdt::Update& update, const crdt::Doc& doc) {
   crdt::IdSet footing = update.deletes;
-  crdt::all_parts(doc, units_of(update), [&](const crdt::UnitView* unit, const crdt::IdRange&) {
-    if (unit != nullptr && unit->parent.holder)
-      footing.add(unit->parent.holder->client, unit->parent.holder->clock, 1);
-    return true;
-  });
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& one : structs) {
+      // If the container was deleted later, only the update names it, or a neighbour in it.
+      const std::optional<crdt::UnitView> unit = crdt::unit_at(doc, one.id);
+      const std::optional<crdt::ID> named = one.holder   ? one.holder
+                                            : one.origin ? one.origin
+                                                         : one.right_origin;
+      if (const auto id = unit && !unit->is_gc() ? unit->parent.holder : named)
+        footing.add(id->client, id->clock, 1);
+    }
   return footing;
 }
 
