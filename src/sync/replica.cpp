@@ -63,18 +63,18 @@ SharedBytes encoded(const crdt::Tentative& marks, const ReplicaContext& host) {
   return share(writer.take());
 }
 
-/// Returns the queued writes inside the elements that `parts`, which `doc` lacks, may have moved.
-Changes overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& doc,
-                     const PendingEdits& edits) {
+/// Returns the queued writes inside the records that `parts`, which `doc` lacks, remove.
+Changes overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& doc, const PendingEdits& edits,
+                     Removals which, const crdt::StateVector& accepted) {
   if (edits.empty()) return {};
   crdt::IdSet records;
   for (const bus::Part& part : parts)
     if (const Result<crdt::Update> update = crdt::decode_update_v1(*part.update); update.ok())
-      records.add(maybe_moved_by(*update, doc));
+      records.add(records_removed_by(*update, doc, which));
   if (records.empty()) return {};
   return find_overtaken(
       doc, [&] { return edits.confirmed(); }, edits.outbox().edits(),
-      [&](crdt::ID record) { return records.contains(record); });
+      [&](crdt::ID record) { return records.contains(record); }, accepted);
 }
 
 }  // namespace
@@ -402,7 +402,12 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
     for (const bus::Part& part : parts) edits_.note_arrival(*part.update);
   crdt::IdSet tentative = edits_.tentative();
   for (const auto& [client, clock] : accepted.clocks()) tentative.remove(client, 0, clock);
-  Changes overtaken = overtaken_by(parts, live_->doc(), edits_);
+  // At a catch-up, a conflict hook has already been asked about each write in a removed record. The
+  // hub rejects all edits of a reader, who would be told twice.
+  const bool is_decided = (resolver_.has_hook() && edits_.is_durable()) || rights_.is_read_only();
+  const Removals which =
+      phase_ == Phase::kLive || is_decided ? Removals::kPossibleMoves : Removals::kAll;
+  Changes overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted);
   if (overtaken.empty()) return live_->apply_remote(remote, tentative);
   const auto self = shared_from_this();
   Result<bool> pending = live_->apply_remote(remote, tentative);

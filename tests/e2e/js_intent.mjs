@@ -169,3 +169,10 @@ test("two devices that seed a node get one, and their lines stay together", asyn
   assert.deepEqual(tree.children().map((id) => tree.at(id)), [{ name: "Inbox" }]);
   assert.match(tree.children("inbox").map((id) => tree.at(id)).join(""), /^(abcxyz|xyzabc)$/);
 });
+
+test("an online write in a record that is being removed is not reported", async (t) => {
+  const { hers, his, merged } = await apart(t, { list: [{ x: 0 }], map: { a: { x: 0 } } }, ["write", "/locked"]);
+  hers.transact(() => (hers.value.list.pop(), delete hers.value.map.a));
+  his.value.list[0].x = his.value.map.a.x = 1;
+  assert.deepEqual(await merged(), { list: [], map: {} });
+});

@@ -167,7 +167,7 @@ test("a changed and moved card stays when the rest of its turn is rejected", asy
   assert.deepEqual([done.map(({ title, tags }) => `${title} ${tags}`), reasons(his)], [["his a"], ["422 schema"]]);
 });
 
-test("the author of an edit is told of a move, and not of a removal", async (t) => {
+test("the author of an offline edit is told of a removal and of a move", async (t) => {
   const { url, hers } = await share();
   const carol = offlineSyncer(hub, "carol");
   t.after(() => carol.close());
@@ -175,7 +175,8 @@ test("the author of an edit is told of a move, and not of a removal", async (t) 
   const object = await carol.subscribe(url);
   const { doc } = object;
   object.on("refused", () => {});
-  for (const [change, expected] of [[({ todo }) => todo.shift(), []], [MOVES["shift and push"], [["board", "todo", 0, "title"]]]]) {
+  const title = ["board", "todo", 0, "title"];
+  for (const [change, expected] of [[({ todo }) => todo.shift(), [title]], [MOVES["shift and push"], [title, title]]]) {
     await carol.goOffline();
     object.value.board.todo[0].title = "his";
     change(hers.value.board);

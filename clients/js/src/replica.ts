@@ -451,10 +451,12 @@ export class Replica {
 
   private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {
     this.markIncarnation(this.doc, position.incarnation);
-    this.selection.hold(viewOf(Y.decodeStateVector(state_vector)));
+    const clocks = Y.decodeStateVector(state_vector);
+    this.selection.hold(viewOf(clocks));
     this.journal?.select(this.selection.held, this.selection.view);
     this.journal?.described(this.rights.metadata, position.incarnation);
-    this.apply(missing);
+    // The hub rejects all edits of a reader, who would be told twice.
+    this.apply(missing, this.mayWrite ? clocks : undefined);
   }
 
   /** Whether the hub may lack deletions, which state vectors do not show: after a restore, or of a document from elsewhere. */
@@ -463,25 +465,26 @@ export class Replica {
     return !this.journal || deletedAlone(this.doc, [...missing, ...this.outbox.items].map(({ update }) => update)) !== null;
   }
 
-  private apply(parts: Part[]): void {
+  /** `accepted`: the hub's clocks, at a catch-up. */
+  private apply(parts: Part[], accepted?: Map<number, number>): void {
     for (const { by, update } of parts) {
       this.trace("bus", "syncer", "post report change", by);
       this.trace("syncer", "object", "change", by);
       this.rights.foresight.noteAuthor(update, by, this.doc);
       const content = unmarked(update);
       this.journal?.received(content);
-      this.applyRemote([content], by);
+      this.applyRemote([content], by, accepted);
     }
   }
 
   /** Applies updates that the hub has, and deletes the local replacements that lose to them. */
-  private applyRemote(updates: Uint8Array[], by = ""): void {
+  private applyRemote(updates: Uint8Array[], by = "", accepted?: Map<number, number>): void {
     const { outbox, doc } = this;
     for (const update of updates) {
       this.recovery.confirmed.add(update);
       if (this.selection.view) outbox.noteArrival(update);
     }
-    const overtaken = overtakenBy(updates, outbox.items, doc);
+    const overtaken = overtakenBy(updates, outbox.items, doc, accepted);
     if (overtaken.length > 0) this.notices.add(movedMeanwhile("writes were", this.url), [], overtaken);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.

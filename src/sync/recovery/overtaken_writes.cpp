@@ -10,39 +10,41 @@
 namespace syncline::sync {
 namespace {
 
-bool is_live_record(const crdt::UnitView& unit) {
-  return !unit.deleted && unit.kind == crdt::StructKind::kType && !unit.key &&
-         unit.parent.kind == crdt::TypeKind::kArray;
+bool is_live_record(const crdt::UnitView& unit, const crdt::Doc& doc) {
+  if (unit.deleted || unit.kind != crdt::StructKind::kType) return false;
+  return unit.key ? crdt::live_type_at(doc, unit.id)->kind() == crdt::TypeKind::kMap
+                  : unit.parent.kind == crdt::TypeKind::kArray;
 }
 
 }  // namespace
 
 Error moved_meanwhile(const std::string& what, const std::string& url) {
-  return {Code::kConflict, bus::kMovedMeanwhile,
-          what +
-              " undone because another client has moved, changed or removed the list element in " +
-              url};
+  return {
+      Code::kConflict, bus::kMovedMeanwhile,
+      what + " undone because another client has moved, changed or removed the record in " + url};
 }
 
-crdt::IdSet maybe_moved_by(const crdt::Update& update, const crdt::Doc& doc) {
+crdt::IdSet records_removed_by(const crdt::Update& update, const crdt::Doc& doc, Removals which) {
   crdt::IdSet records;
-  if (update.structs.empty()) return records;
+  if (which == Removals::kPossibleMoves && update.structs.empty()) return records;
   crdt::all_parts(doc, update.deletes, [&](const crdt::UnitView* unit, const crdt::IdRange&) {
-    if (unit != nullptr && is_live_record(*unit)) records.add(unit->id.client, unit->id.clock, 1);
+    if (unit != nullptr && (which == Removals::kAll || !unit->key) && is_live_record(*unit, doc))
+      records.add(unit->id.client, unit->id.clock, 1);
     return true;
   });
   return records;
 }
 
 Changes find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                       FunctionRef<bool(crdt::ID)> is_gone, const crdt::IdSet& except) {
+                       FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
+                       const crdt::IdSet& except) {
   std::map<crdt::ID, bool> verdicts;
   const auto is_overtaken = [&](crdt::ID holder) {
     const auto [verdict, is_new] = verdicts.try_emplace(holder, false);
     for (std::optional<crdt::ID> at = holder; is_new && at && !verdict->second;) {
       const crdt::UnitView unit = *crdt::unit_at(local, *at);
       if (unit.deleted) break;
-      verdict->second = is_live_record(unit) && is_gone(*at);
+      verdict->second = is_live_record(unit, local) && is_gone(*at);
       at = unit.parent.holder;
     }
     return verdict->second;
@@ -60,6 +62,7 @@ Changes find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Qu
   for (const Outbox::Entry& entry : queue) {
     if (entry.refused || entry.relayed) continue;
     const crdt::Update update = decoded(*entry.update);
+    if (has_reached(update, accepted)) continue;
     add_overtaken(units_of(update), inserted);
     add_overtaken(update.deletes, deleted);
   }

@@ -163,7 +163,7 @@ class Rebaser {
     return object::restorable_difference(*without(before_, lost_), before_);
   }
 
-  /// Returns the writes of `queue` inside removed elements that reapply() has not reported.
+  /// Returns the writes of `queue` inside removed records that reapply() has not reported.
   Changes overtaken(const Queue& queue) const {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
     const auto now = [this](crdt::ID old) { return reapplier_ ? new_id(old) : old; };
@@ -173,6 +173,9 @@ class Rebaser {
     };
     const auto is_gone = [&](crdt::ID old) {
       if (rejected_.contains(old) || is_live(old)) return false;
+      // A member may be masked in another view, and a new one may have lost to a concurrent value.
+      if (crdt::unit_at(before_, old)->key)
+        return view_ == old_view_ && old.clock < accepted_.get(old.client);
       if (view_ == old_view_) return true;
       // Another view may lack the whole list. A hidden element stays in it.
       if (const auto list = crdt::unit_at(before_, old)->parent.holder) return is_live(*list);
@@ -180,7 +183,8 @@ class Rebaser {
       const auto unit = id ? crdt::unit_at(doc_, *id) : std::nullopt;
       return unit && !unit->is_gc();
     };
-    return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, lost_);
+    return find_overtaken(
+        before_, [this] { return options_.confirmed; }, queue, is_gone, {}, lost_);
   }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
@@ -374,6 +378,8 @@ class Rebaser {
   const access::ViewMark view_ = access::view_of_copy(doc_.state_vector());
   /// The old units that need no derived ID.
   crdt::StateVector known_;
+  /// The old units that the hub had.
+  const crdt::StateVector accepted_ = known_;
   crdt::Tentative marks_;
   crdt::IdSet arrived_;
   crdt::IdSet rejected_;

@@ -69,8 +69,8 @@ export interface Context {
   made: Made;
   views: Views;
   rules: Pick<Foresight, "judges" | "forbids" | "rejection">;
-  /** The units that all queued edits together have deleted and marked, and what has arrived with content since they were made. */
-  queue: { deleted: Deletions; tentative: Deletions; arrived: Units[] };
+  /** The units that all queued edits together have written, deleted and marked, and what has arrived with content since they were made. */
+  queue: { written: Deletions; deleted: Deletions; tentative: Deletions; arrived: Units[] };
 }
 
 export class Reapplier {
@@ -175,7 +175,7 @@ export class Reapplier {
     return this.sourcesOf(edit)?.isOutdated ?? false;
   }
 
-  /** The writes of `edit` inside list elements that another client has moved or removed. */
+  /** The writes of `edit` inside records that another client has moved or removed. */
   overtaken(edit: Queued): Write[] {
     const { views } = this.context;
     const isGone = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && this.targets.item(id)?.deleted !== false;
@@ -184,7 +184,10 @@ export class Reapplier {
       const { parent } = placeOf(itemAt(this.before, id));
       return this.targets.item(id) !== null || (parent instanceof Y.ID && this.targets.typeOf(parent) !== null);
     };
-    return edit.unapplied ? [] : writesOvertaken(edit, this.before, (id) => isGone(id) && (views.before === views.now || hasList(id)));
+    // A member may be masked in another view, and a new one may have lost to a concurrent value.
+    const counts = (id: Y.ID): boolean =>
+      itemAt(this.before, id)?.parentSub === null ? views.before === views.now || hasList(id) : views.before === views.now && !Y.isDeleted(this.context.queue.written, id);
+    return edit.unapplied ? [] : writesOvertaken(edit, this.before, (id) => isGone(id) && counts(id));
   }
 
   /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */

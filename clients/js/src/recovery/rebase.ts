@@ -10,7 +10,7 @@ import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { deleteUnits, deletionsFrom, idsOf } from "../updates.js";
+import { deleteUnits, deletionsFrom, idsOf, rangeOf } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { Made, Reapplier } from "./reapply.js";
@@ -124,8 +124,10 @@ class Run {
     const doc = (this.doc = new Y.Doc({ gc, gcFilter, guid, meta }));
     this.apply(hub.updates);
     this.outcomes = new Map(outcomes);
+    const decoded = items.map(({ update }) => Y.decodeUpdate(update));
     const queue = {
-      deleted: Y.mergeDeleteSets(items.map(({ update }) => Y.decodeUpdate(update).ds)),
+      written: deletionsFrom(decoded.flatMap(({ structs }) => structs.map(rangeOf))),
+      deleted: Y.mergeDeleteSets(decoded.map(({ ds }) => ds)),
       tentative: deletionsFrom(items.flatMap(({ marks }) => marks)),
       arrived: items.flatMap(({ arrived }) => arrived ?? []),
     };
@@ -238,8 +240,8 @@ class Run {
     const outcome = outcomes.get(item);
     const add = (result: Reapplied): Step => this.add({ ...result, item, seen: this.seen });
     if (!outcome) return add(reapplier.reapply(item));
-    // Some values of an edit that was denied whole may be allowed.
-    if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || outcome.error.code !== 403 }));
+    // Some values of an edit that was denied whole may be allowed. Those beside an outdated move are not at fault either.
+    if (outcome.kind === "rejected") return add(reapplier.undo(item, { invalid: outcome.partly || (outcome.error.code !== 403 && outcome.error.reason !== "moved_meanwhile") }));
     reapplier.skip(item);
     return add({ edit: null, lost: outcome.sent?.lost ?? [] });
   }
