@@ -2,3 +2,9 @@
 add_test(NAME conformance.differ
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/differ.mjs $<TARGET_FILE:syncline_command> --groups format,xml,v2,undo,position,snapshot,subdoc)
 set_tests_properties(conformance.differ PROPERTIES LABELS property)
+
+# Fixed seeds, so that a rare difference does not fail an unrelated commit. `make soak` draws new ones.
+add_test(NAME conformance.recoveries
+  COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/random_recoveries.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+set_tests_properties(conformance.recoveries PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=100")
