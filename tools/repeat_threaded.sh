@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 build=$1 times=${2:-100}
 
-# Outside these two programs, such a test has `Thread` in its name.
+# Outside these two programs, such a test has `Thread` in its name. CommitPacer's run long, on virtual time.
 python3 tools/select_tests.py "$build" '^unit_(adapters|syncline)$|^[A-Z]\w*\.\w*Thread'
 while kill -0 $$ 2>/dev/null; do :; done &
-SYNCLINE_SEEDS=3 tools/run_tests.sh "$build/selected" -j $((8 * $(nproc))) --repeat "until-fail:$times"
+SYNCLINE_SEEDS=3 tools/run_tests.sh "$build/selected" -j $((8 * $(nproc))) --repeat "until-fail:$times" -E "^CommitPacer[.]"
