@@ -321,6 +321,7 @@ std::optional<ID> Reapplier::later_element(const Struct& item, ID now) const {
 void Reapplier::add(const Alias& alias) {
   if (yielded_.intersects({alias.from.client, alias.from.clock, alias.length})) return;
   aliases_.emplace(alias.from, alias);
+  if (alias.is_container && alias.to) rivals_.insert(live_type_at(doc_, *alias.to));
   yielded_.add(alias.from.client, alias.from.clock, alias.length);
 }
 
@@ -399,9 +400,8 @@ std::optional<Reapplier::Target> Reapplier::parent_of(const Item& old) {
 std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id,
                                                       const DeleteSet& deleted) {
   const Item* const old = find_item(before_, id);
-  if (old == nullptr) return target_in_deleted_type(item);
-  std::optional<Target> target = parent_of(*old);
-  if (target && !target->key) {
+  std::optional<Target> target = old != nullptr ? parent_of(*old) : target_in_deleted_type(item);
+  if (old != nullptr && target && !target->key) {
     // The first content of a container that has yielded goes behind that of its rival.
     const bool is_first = id == item.id && !item.origin && !item.right_origin;
     target->left = is_first && item.holder && yielded_.contains(*item.holder)
@@ -412,14 +412,16 @@ std::optional<Reapplier::Target> Reapplier::target_of(const Struct& item, ID id,
   const std::optional<ID> value = Map(*target->parent).entry_id(*target->key);
   if (!value || deleted.contains(*value)) return target;
   const Engine& engine = engine_of(before_);
+  // A later edit deletes the container. That spares a rival, which must then keep its own value.
+  if (old == nullptr || engine.is_deleted(engine.type(old->parent)))
+    return rivals_.contains(target->parent) ? std::nullopt : target;
   const TypeState& old_parent = engine.type(old->parent);
   // This displaces a value that the writer had not seen, so its final one must be still to come.
   const Ref last = old_parent.map.get(old->key());
   const ID final_id = last_id(engine.store, last);
-  const bool comes = engine.store[last].deleted
-                         ? engine.is_deleted(old_parent)
-                         : final_id.clock >= ids_.clocks().get(final_id.client) &&
-                               find_item(doc_, new_id(final_id)) == nullptr;
+  const bool comes = !engine.store[last].deleted &&
+                     final_id.clock >= ids_.clocks().get(final_id.client) &&
+                     find_item(doc_, new_id(final_id)) == nullptr;
   return comes ? target : std::nullopt;
 }
 

@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "crdt/doc.hpp"
@@ -102,6 +103,8 @@ class Reapplier {
   std::map<ID, Alias> aliases_;
   /// The units of all aliases.
   IdSet yielded_;
+  /// The containers that stand for a tentative one.
+  std::set<const SharedType*> rivals_;
   /// The copies that stand for their sources. Those are elsewhere, so they are no neighbours.
   IdSet returned_;
   /// By the last unit of a rejected value: the old ID of the value that still has its place.

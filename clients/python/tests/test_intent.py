@@ -63,6 +63,16 @@ def test_two_devices_that_seed_a_node_get_one_and_their_lines_stay_together(pair
     assert "".join(tree[node] for node in tree.children("inbox")) in ("abcxyz", "xyzabc")
 
 
+def test_undoing_a_seed_leaves_the_node_that_another_device_has_seeded(pair):
+    users = pair({"nodes": {}})
+    history = UndoHistory(users.theirs)
+    for board, name in (users.ours, "Mail"), (users.theirs, "Inbox"):
+        Tree(board, "nodes").insert(None, 0, {"name": name}, id="inbox")
+    history.undo()
+    before = users.ours.to_py()
+    assert users.sync() == before
+
+
 def test_a_copied_or_cut_node_keeps_its_formats():
     board = local()
     tree, cards = Tree(board, "nodes"), OrderedList(board, "cards")
