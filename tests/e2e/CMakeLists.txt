@@ -63,6 +63,8 @@ syncline_e2e(editor_formats)
 syncline_e2e(editor_prose)
 syncline_e2e(editor_readmes TIMEOUT 300)
 syncline_e2e(conversions)
+# Its slow conversion must end within the hub's 60 s for a request, which takes a core of its own.
+set_tests_properties(e2e.conversions PROPERTIES RUN_SERIAL ON)
 syncline_e2e(migration_leveldb)
 syncline_e2e(yjs_clients TIMEOUT 300)
 syncline_e2e(open_editors TIMEOUT 300)
