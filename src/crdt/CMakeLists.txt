@@ -59,6 +59,8 @@ syncline_layer(crdt SOURCES
   tentative.cpp
   moves.cpp
   source_aliases.cpp
+  restoration.cpp
+  succession.cpp
   LINK SynclineDependency::lz4 SynclineDependency::zstd)
 
 # g++ 12 takes the members that a variant does not hold for uninitialized ones.

@@ -226,6 +226,30 @@ IdSet Reapplier::return_to_sources(const Update& update, std::span<const Move> m
   return units;
 }
 
+void Reapplier::withdraw(const IdSet& units) {
+  for (const auto& [client, ranges] : units.ranges())
+    for (const IdSet::Range& range : ranges)
+      add({.from = {client, range.clock}, .length = range.length, .to = std::nullopt});
+}
+
+IdSet Reapplier::cancel(const Restoration& restoration) {
+  const auto& [source, copy, length] = restoration;
+  const Clock hub_end = ids_.clocks().get(source.client);
+  IdSet own;
+  IdSet placeless;
+  placeless.add(copy.client, copy.clock, length);
+  for (const IdMap::Run& run : runs_in(restoration.sources())) {
+    const Restoration part = restoration.slice(run.clock - source.clock, run.length);
+    placeless.remove(copy.client, part.copy.clock, part.length);
+    if (run.clock >= hub_end && find_item(doc_, run.to) == nullptr) continue;
+    const auto merged = aliases_.find(part.source);
+    add({part.copy, part.length, run.to, merged != aliases_.end() && merged->second.is_container});
+    if (!yielded_.contains(part.source)) own.add(copy.client, part.copy.clock, part.length);
+  }
+  withdraw(placeless);
+  return own;
+}
+
 ID Reapplier::standing_for(ID old) const {
   const auto found = replaced_.find(old);
   return found != replaced_.end() ? found->second : old;

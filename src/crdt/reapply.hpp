@@ -55,18 +55,27 @@ class Reapplier {
   /// Makes later edits in the copies of a skipped update go to their sources, if those exist.
   /// Returns the units of the copies for which that holds.
   IdSet return_to_sources(const Update& update, std::span<const Move> moves);
+  /// Keeps these unsent units from being made.
+  void withdraw(const IdSet& units);
+  /// Lets the sources stand for their copies, which are then not made. That leaves out an unsent
+  /// source which was not made either. Returns the copies that count as their writer's own.
+  IdSet cancel(const Restoration& restoration);
   /// Returns the marks of an update that was reapplied, under their new IDs.
   Tentative translate(const Tentative& marks) const;
+  /// Returns the units of `doc` that deleting these old ones deletes.
+  DeleteSet translate(DeleteSet deletes) const;
   /// Returns those of the old `units` that are live in `before` and absent from `doc`.
   IdSet lost(const IdSet& units) const;
   /// Returns the ID that an old unit has in `doc` if it is there: its own, or a rival's.
   std::optional<ID> new_id(ID old) const;
+  /// Returns the new IDs of `range`: the hub's, and the derived ones.
+  std::vector<IdMap::Run> runs_in(const IdRange& range) const;
+  /// The old units that were not made again, because they have an alias.
+  const IdSet& yielded() const { return yielded_; }
 
  private:
   struct Target;
 
-  /// Returns the new IDs of `range`: the hub's, and the derived ones.
-  std::vector<IdMap::Run> runs_in(const IdRange& range) const;
   ClientId derived_client(ClientId old) const;
 
   void insert_unless_yielding(Struct item, const DeleteSet& deleted);
@@ -80,7 +89,6 @@ class Reapplier {
   void insert(Struct item, const DeleteSet& deleted);
   /// Returns the value that has the place of `old`, which is `old` unless that was rejected.
   ID standing_for(ID old) const;
-  DeleteSet translate(DeleteSet deletes) const;
   /// Returns the type and key, but no neighbour, for an item that `before` still has.
   std::optional<Target> parent_of(const Item& old);
   /// Returns the place for the units of `item` from `id` on; nullopt if they are not to be made.

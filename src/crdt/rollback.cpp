@@ -1,33 +1,11 @@
 #include "crdt/rollback.hpp"
 
 #include "crdt/engine.hpp"
+#include "crdt/succession.hpp"
 #include "crdt/wire.hpp"
 
 namespace syncline::crdt {
 namespace {
-
-/// Repeats the marks that undo has left on the items of `from`, as far as `to` has them.
-void copy_undo_marks(const Engine& from, Engine& to) {
-  to.change([&](RunningTransaction& transaction) {
-    for (const auto& [id, index] : from.store.clients()) {
-      const StructList& structs = from.store.client(index).structs;
-      const Clock end = to.store.state(id);
-      structs.each(structs.first(), [&, own = to.store.index_of(id)](Ref ref) {
-        const Item& item = from.store[ref];
-        if (item.clock() >= end) return false;
-        if (!item.keep && !item.redone) return true;
-        if (item.end() < end) to.clean_start(transaction, own, item.end());
-        const Ref same = to.clean_start(transaction, own, item.clock());
-        to.store[same].keep = item.keep;
-        if (item.redone) {
-          const ID copy = from.store.id_of(from.redone_of(ref));
-          to.note_redone(same, {to.store.index_of(copy.client), copy.clock});
-        }
-        return true;
-      });
-    }
-  });
-}
 
 /// Gives back its `value` to the unit `id`, which ends a run of tombstones and its client's units.
 void restore(Update& update, ID id, const Value& value) {
@@ -70,13 +48,11 @@ std::unique_ptr<Doc> Rollback::earlier_copy() const {
 
   auto copy = std::make_unique<Doc>(doc_.options());
   Engine& engine = engine_of(*copy);
-  // What is deleted and still has content is kept for undo.
-  engine.options.gc = false;
   engine.options.cleanup = false;
   Update state = engine_of(doc_).extract(before);
   for (const auto& [id, value] : overwritten_) restore(state, id, value);
   engine.apply(std::move(state), {}, Relay::kNo);
-  copy_undo_marks(engine_of(doc_), engine);
+  if (engine_of(doc_).undo_managers > 0) carry_kept_content({doc_, *copy});
   engine.options = doc_.options();
   engine.set_client(doc_.client());
   return copy;

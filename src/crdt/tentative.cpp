@@ -230,6 +230,22 @@ bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tenta
   return merges;
 }
 
+bool has_removed_rival(const Doc& doc, const Update& update, const IdSet& tentative) {
+  Ancestry ancestry(doc, update);
+  for (const auto& [client, structs] : update.structs)
+    for (const Struct& made : structs) {
+      if (!made.is_item() || made.id.clock < clock_of(doc, client)) continue;
+      const bool is_removed = made.kind == StructKind::kDeleted || update.deletes.contains(made.id);
+      if (!is_removed && (made.kind != StructKind::kType || !tentative.contains(made.id))) continue;
+      const Struct& first = ancestry.first_of(made, [](ID) { return true; });
+      const std::optional<UnitView> other = last_value(doc, first);
+      if (!other || first.origin == ID{other->id.client, other->end() - 1}) continue;
+      const bool is_creation = other->kind == StructKind::kType && tentative.contains(other->id);
+      if (is_removed ? is_creation && !other->deleted : other->deleted) return true;
+    }
+  return false;
+}
+
 IdSet lost_replacements(const Doc& doc, const Update& update, const IdSet& tentative) {
   IdSet lost;
   each_rival_replacement(doc, update, tentative,

@@ -7,6 +7,7 @@
 
 #include "crdt/doc.hpp"
 #include "crdt/moves.hpp"
+#include "crdt/restoration.hpp"
 
 namespace syncline::crdt {
 
@@ -31,10 +32,14 @@ struct Tentative {
   std::vector<Move> moves = {};
   /// Whether the writes have no move besides `moves`. It matters only for a partial copy.
   bool lists_all_moves = false;
+  /// What an undo or redo has restored. The hub is not told.
+  std::vector<Restoration> restored = {};
 
   bool empty() const { return units.empty(); }
   bool declares_moves() const { return lists_all_moves || !moves.empty(); }
-  /// Adds all but the moves, since edits with moves are not merged.
+  /// Whether the edit must not be merged with others.
+  bool stays_alone() const { return !moves.empty() || !restored.empty(); }
+  /// Adds all but the moves and restorations.
   void add(const Tentative& other);
 
   void write(encoding::Writer& writer) const;
@@ -50,6 +55,9 @@ struct Tentative {
 /// Whether `update` creates a container in a place where `doc` has one of that kind, which its
 /// writer had not seen, and one of the two is `tentative`.
 bool has_rival_creation(const Doc& doc, const Update& update, const IdSet& tentative);
+
+/// The same where the container that is not tentative has been removed. Yjs may still let it win.
+bool has_removed_rival(const Doc& doc, const Update& update, const IdSet& tentative);
 
 /// For a hub: returns the `tentative` elements of `update` that replace an element which `doc` has
 /// already replaced by another. REQUIRES: `doc` has all that the update depends on.

@@ -122,6 +122,10 @@ void UndoManager::take_steps_of(UndoManager& earlier) {
   last_change_ms_ = earlier.last_change_ms_;
 }
 
+void UndoManager::set_steps(UndoStack stack, std::deque<StackItem> steps) {
+  (stack == UndoStack::kUndo ? undo_ : redo_) = std::move(steps);
+}
+
 void UndoManager::add_to_scope(SharedType& type) {
   SYNCLINE_CHECK(&state_of(type).engine == &engine_, "an undo manager is of one document");
   if (std::find(scope_.begin(), scope_.end(), &type) == scope_.end()) scope_.push_back(&type);

@@ -135,6 +135,8 @@ class UndoManager {
 
   /// Takes over the steps of a manager whose document this one's is a Rollback copy of.
   void take_steps_of(UndoManager& earlier);
+  /// Replaces the steps of one stack. REQUIRES: the document keeps what they have deleted.
+  void set_steps(UndoStack stack, std::deque<StackItem> steps);
 
   /// REQUIRES: of the same document.
   void add_to_scope(SharedType& type);
