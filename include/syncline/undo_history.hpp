@@ -24,8 +24,8 @@ struct UndoHistoryOptions {
 /// place, as Yjs's UndoManager does. An undo is an ordinary write: observers receive it, and the
 /// hub may reject it.
 ///
-/// The history is kept in memory. It is cleared when the object is rebuilt: after a rejected write,
-/// a schema violation, a compaction, or when two clients created the same container.
+/// The history is kept in memory. A rejected write leaves it, and the other steps stay. It is
+/// cleared by a compaction, and when a partial copy gets another part of the object.
 ///
 /// Thread: as DataObject. Copies share one history.
 class UndoHistory {

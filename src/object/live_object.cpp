@@ -12,6 +12,7 @@
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rollback.hpp"
+#include "crdt/succession.hpp"
 #include "object/difference.hpp"
 #include "object/net_changes.hpp"
 #include "object/records.hpp"
@@ -78,7 +79,7 @@ LiveObject::LiveObject(std::string url, std::string identity, std::unique_ptr<cr
       events_(events),
       delivery_(this->url().empty() ? "a local object" : this->url()) {
   log_.has_hub = !this->url().starts_with("peer://");
-  adopt(std::move(doc));
+  adopt(std::move(doc), nullptr);
   doc_->use_hot_keys();
 }
 
@@ -122,7 +123,8 @@ void LiveObject::abandon() {
 }
 
 /// Puts a document in place, with the listeners that belong to it. Returns the one before.
-std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc) {
+std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc,
+                                             const crdt::Succession* succession) {
   crdt::SharedType* const root = doc->root(kDataRoot, crdt::TypeKind::kMap).take_or_throw();
   updates_.reset();
   doc_.swap(doc);
@@ -132,7 +134,7 @@ std::unique_ptr<crdt::Doc> LiveObject::adopt(std::unique_ptr<crdt::Doc> doc) {
   orders_.clear();
   listen();
   if (guard_) guard_->watch(*doc_);
-  replacements_.each([](const auto& listener) { listener(); });
+  replacements_.each([&](const auto& listener) { listener(succession); });
   return doc;
 }
 
@@ -253,7 +255,8 @@ void LiveObject::roll_back(std::unique_ptr<crdt::Doc> before) {
   delivery_.discard();
   copies_.roll_back();
   anchors_.roll_back(*before);
-  const std::unique_ptr<crdt::Doc> discarded = adopt(std::move(before));
+  const crdt::Succession succession{*doc_, *before};
+  const std::unique_ptr<crdt::Doc> discarded = adopt(std::move(before), &succession);
   doc_->continue_hot_keys(*discarded, crdt::DroppedWrites::kUnsent);
   delivery_.relocate_all();
   is_rolling_back_ = false;
@@ -319,7 +322,7 @@ void LiveObject::end_change(std::exception_ptr thrown) {
     for (const crdt::Move& move : marks.moves) marks.units.remove(move.to.client, move.to.clock, 1);
     events_->on_local_update(std::move(made));
   }
-  if (!marks.empty() || !marks.totals.empty() || !marks.moves.empty()) marks = {};
+  if (!marks.empty() || !marks.totals.empty() || marks.stays_alone()) marks = {};
   new_collections_.clear();
   moves_.clear();
   deliver();
@@ -518,17 +521,18 @@ void LiveObject::remember(std::span<const RemotePart> waiting, bool unknown_yet)
 }
 
 void LiveObject::replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
-                         const IdTranslation& translate) {
+                         const IdTranslation& translate, const crdt::Succession* succession) {
   const Executor::Guard guard = enter();
   const auto self = shared_from_this();
-  exchange(std::move(doc), cause, translate);
+  exchange(std::move(doc), cause, translate, succession);
   deliver();
 }
 
 Handle LiveObject::replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
-                                      const IdTranslation& translate) {
+                                      const IdTranslation& translate,
+                                      const crdt::Succession* succession) {
   const Executor::Guard guard = enter();
-  const std::shared_ptr<crdt::Doc> old = exchange(std::move(doc), cause, translate);
+  const std::shared_ptr<crdt::Doc> old = exchange(std::move(doc), cause, translate, succession);
   delivery_.defer_removals(true);
   Handle settling([self = shared_from_this(), old] {
     self->anchors_.settle(*old, *self->doc_);
@@ -542,13 +546,14 @@ Handle LiveObject::replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std:
 
 std::unique_ptr<crdt::Doc> LiveObject::exchange(std::unique_ptr<crdt::Doc> doc,
                                                 const std::string& cause,
-                                                const IdTranslation& translate) {
+                                                const IdTranslation& translate,
+                                                const crdt::Succession* succession) {
   SYNCLINE_CHECK(phase_ == Phase::kIdle, "another document inside a local transaction");
   copies_.save_baselines(*doc_);
   if (!delivery_.roots().empty()) copies_.note_read();
   anchors_.carry_over(*doc_, *doc, translate);
   copies_.carry_over(translate);
-  std::unique_ptr<crdt::Doc> old = adopt(std::move(doc));
+  std::unique_ptr<crdt::Doc> old = adopt(std::move(doc), succession);
   // A new main client ID means that the old ones may be rejected or in use elsewhere.
   if (doc_->client() == old->client())
     doc_->continue_hot_keys(*old, crdt::DroppedWrites::kMaybeSent);

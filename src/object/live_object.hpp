@@ -34,6 +34,10 @@
 #include "object/schema_guard.hpp"
 #include "syncline/changes.hpp"
 
+namespace syncline::crdt {
+struct Succession;
+}  // namespace syncline::crdt
+
 namespace syncline::object {
 
 /// What runs DataObject::update. The public Syncer defines it.
@@ -120,13 +124,15 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
 
   /// Puts another document in place (a rebuild, a new incarnation). Observers get the difference
   /// between the trees as records with `cause`. Handles go on working: they are paths,
-  /// and anchors move to the IDs that `translate` gives. REQUIRES: !in_transaction().
+  /// and anchors move to the IDs that `translate` gives. Without a `succession`, undo histories
+  /// are cleared. REQUIRES: !in_transaction().
   void replace(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
-               const IdTranslation& translate = {});
+               const IdTranslation& translate = {}, const crdt::Succession* succession = nullptr);
   /// The same, where lost edits are made again afterwards. An anchor counts as removed only if its
   /// element is not back when the handle ends.
   Handle replace_and_remake(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
-                            const IdTranslation& translate = {});
+                            const IdTranslation& translate = {},
+                            const crdt::Succession* succession = nullptr);
 
   /// What the object has to look like from here on; what it looks like now counts as right. A local
   /// transaction that breaks it throws kSchema, and nothing of it stands; what others do is
@@ -143,7 +149,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Handle on_observer_error(std::function<void(std::exception_ptr)> listener);
 
   /// Calls `listener` when another document has been put in place. The old one still exists.
-  Handle on_replaced(std::function<void()> listener) {
+  /// The succession is null if undo cannot go on.
+  Handle on_replaced(std::function<void(const crdt::Succession*)> listener) {
     return replacements_.add(std::move(listener));
   }
 
@@ -250,7 +257,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   crdt::SharedType& root_named(std::string_view name, crdt::TypeKind fallback) const {
     return name == kDataRoot ? *root_ : open_root(*doc_, name, fallback);
   }
-  std::unique_ptr<crdt::Doc> adopt(std::unique_ptr<crdt::Doc> doc);
+  std::unique_ptr<crdt::Doc> adopt(std::unique_ptr<crdt::Doc> doc,
+                                   const crdt::Succession* succession);
   /// `runs_program`: whether `body` calls a function of the program.
   template <typename Body>
   void change(const Body& body, bool runs_program = true);
@@ -267,7 +275,8 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   void roll_back(std::unique_ptr<crdt::Doc> before);
   /// Returns the old document.
   std::unique_ptr<crdt::Doc> exchange(std::unique_ptr<crdt::Doc> doc, const std::string& cause,
-                                      const IdTranslation& translate);
+                                      const IdTranslation& translate,
+                                      const crdt::Succession* succession);
   void deliver();
   void report_violation(std::span<const RemotePart> parts);
   void listen();
@@ -325,7 +334,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   std::unique_ptr<crdt::Doc> restored_;
   bool is_rolling_back_ = false;
   bool is_abandoned_ = false;
-  crdt::Listeners<> replacements_;
+  crdt::Listeners<const crdt::Succession*> replacements_;
   crdt::Listeners<> settlings_;
   std::optional<Error> ended_;
   crdt::Listeners<const Error&> endings_;

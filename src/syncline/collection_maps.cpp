@@ -1,6 +1,9 @@
 #include "syncline/collection_maps.hpp"
 
+#include <utility>
+
 #include "crdt/inspect.hpp"
+#include "crdt/succession.hpp"
 
 namespace syncline {
 
@@ -31,6 +34,11 @@ void CollectionMaps::give_way(const crdt::Doc& doc, crdt::StackItem& step) const
     });
     if (!is_in_use) step.insertions.add(map.client, map.clock, 1);
   }
+}
+
+void CollectionMaps::carry_over(const crdt::Succession& succession) {
+  for (const crdt::ID old : std::exchange(maps_, {}))
+    if (const std::optional<crdt::ID> map = succession.own_id(old)) maps_.push_back(*map);
 }
 
 }  // namespace syncline

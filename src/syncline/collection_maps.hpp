@@ -20,6 +20,8 @@ class CollectionMaps {
   /// Call it before `step` is undone. If that wrote the key or the parent of a map, and the map has
   /// no content from elsewhere, the map goes with the step.
   void give_way(const crdt::Doc& doc, crdt::StackItem& step) const;
+  /// Continues on a rebuilt document.
+  void carry_over(const crdt::Succession& succession);
 
  private:
   std::vector<crdt::ID> maps_;

@@ -9,6 +9,7 @@
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
 #include "object/located.hpp"
+#include "syncline/carried_steps.hpp"
 #include "syncline/collection_maps.hpp"
 #include "syncline/moves_back.hpp"
 
@@ -26,9 +27,10 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     if (!all_roots && is_plain_string())
       object::write_at(node_.target_, crdt::TypeKind::kUntyped,
                        [](content::Tree& tree, const Path& path) { return tree.make_text(path); });
-    start().or_throw();
+    start(nullptr).or_throw();
     // If the new document lacks the scope, nothing is recorded until the next one has it.
-    replaced_ = live->on_replaced([this] { (void)start(); });
+    replaced_ =
+        live->on_replaced([this](const crdt::Succession* succession) { (void)start(succession); });
     settled_ = live->on_settled([this] { report_change(); });
   }
   ~Impl() {
@@ -88,15 +90,15 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     manager.reset();
   }
 
-  Result<void> start() {
+  Result<void> start(const crdt::Succession* succession) {
     const std::unique_ptr<crdt::UndoManager> earlier = std::move(manager);
     stop();
-    const bool continues = earlier && live->is_rolling_back();
-    if (!continues) {
+    if (!earlier || succession == nullptr) {
       created_empty_ = {};
       collection_maps_ = {};
-      has_changed_ = has_changed_ || (earlier && (earlier->can_undo() || earlier->can_redo()));
     }
+    if (earlier && !live->is_rolling_back())
+      has_changed_ = has_changed_ || earlier->can_undo() || earlier->can_redo();
     crdt::UndoOptions options{
         .now_ms = now_ms,
         .capture_timeout_ms = options_.capture_timeout.count(),
@@ -111,7 +113,10 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         .around_step =
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
               collection_maps_.give_way(live->doc(), step);
-              return step.moves.empty() ? take_back() : move_back(step, take_back);
+              const bool changed = step.moves.empty() ? take_back() : move_back(step, take_back);
+              for (const auto& one : crdt::new_restorations(live->doc(), step.deletions.ids()))
+                live->tentative().restored.push_back(one);
+              return changed;
             },
         .steps_max = options_.steps_max};
     if (all_roots_) {
@@ -123,7 +128,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         return content::wrong_kind(found.path, found.element, "a map, list, live text or XML");
       manager = std::make_unique<crdt::UndoManager>(std::vector{found.type()}, std::move(options));
     }
-    if (continues) manager->take_steps_of(*earlier);
+    if (earlier && succession != nullptr) carry_over(*earlier, *succession);
     added_ = manager->on_item_added([this](crdt::StackEvent& event) {
       has_changed_ = true;
       note_marks(event.item);
@@ -131,6 +136,19 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     cleared_ = manager->on_cleared([this](const crdt::ClearedEvent&) { has_changed_ = true; });
     grown_ = manager->on_item_updated([this](crdt::StackEvent& event) { note_marks(event.item); });
     return {};
+  }
+
+  void carry_over(crdt::UndoManager& earlier, const crdt::Succession& succession) {
+    if (live->is_rolling_back()) return manager->take_steps_of(earlier);
+    crdt::carry_kept_content(succession);
+    manager->set_steps(crdt::UndoStack::kUndo, carried_steps(earlier.undo_stack(), succession));
+    manager->set_steps(crdt::UndoStack::kRedo, carried_steps(earlier.redo_stack(), succession));
+    collection_maps_.carry_over(succession);
+    const crdt::IdSet containers = std::exchange(created_empty_, {});
+    for (const auto& [client, ranges] : containers.ranges())
+      for (const crdt::IdSet::Range& range : ranges)
+        for (const auto& run : succession.own_runs_in({client, range.clock, range.length}))
+          created_empty_.add(run.to.client, run.to.clock, run.length);
   }
 
   bool move_back(crdt::StackItem& step, FunctionRef<bool()> take_back) {

@@ -13,9 +13,8 @@ std::shared_ptr<Document> Document::of(const std::shared_ptr<Session>& session, 
 
 Document::Document(const std::shared_ptr<Session>& session, DataObject object)
     : object_(session, std::move(object)),
-      replacements_(
-          session,
-          live().entering(live().on_replaced([generation = generation_] { ++*generation; }))) {}
+      replacements_(session, live().entering(live().on_replaced(
+                                 [generation = generation_](const auto*) { ++*generation; }))) {}
 
 Document::~Document() { session()->documents.erase(&live()); }
 
