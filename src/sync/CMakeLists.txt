@@ -11,6 +11,7 @@ syncline_layer(sync SOURCES
   recovery/overtaken_writes.cpp
   recovery/rebase.cpp recovery/unseen_parts.cpp
   recovery/recovery.cpp
+  recovery/undone_edits.cpp
   recovery/rejected_amounts.cpp
   recovery/rejected_edits.cpp recovery/rejection_groups.cpp
   replica.cpp

@@ -564,6 +564,8 @@ Result<void> Replica::may_edit(const content::TreeTouch& touch, crdt::ID since) 
 
 void Replica::on_local_update(SharedBytes update) {
   if (!is_partial_) live_->tentative().lists_all_moves = false;
+  // An undo can only cancel a removal that is still queued.
+  if (edits_.empty()) live_->tentative().restored.clear();
   edits_.add(resolver_.with_originals(std::move(update), live_->doc()), live_->tentative());
   pump();
 }

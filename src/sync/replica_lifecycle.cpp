@@ -369,9 +369,11 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
   if (changes_queue && !is_compacted) edits_.hold_until_stored();
   Handle remaking;
   if (!remakes || is_compacted) {
-    live_->replace(std::move(rebased.doc), outcome.cause, rebased.translate);
+    live_->replace(std::move(rebased.doc), outcome.cause, rebased.translate,
+                   rebased.succession.get());
   } else {
-    remaking = live_->replace_and_remake(std::move(rebased.doc), outcome.cause, rebased.translate);
+    remaking = live_->replace_and_remake(std::move(rebased.doc), outcome.cause, rebased.translate,
+                                         rebased.succession.get());
   }
   if (remakes) {
     for (auto& [why, decision] : decisions)

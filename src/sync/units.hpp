@@ -29,6 +29,10 @@ inline crdt::IdSet minus(crdt::IdSet units, const crdt::IdSet& others) {
   return units;
 }
 
+inline crdt::IdSet common(const crdt::IdSet& units, const crdt::IdSet& others) {
+  return minus(units, minus(units, others));
+}
+
 inline bool overlap(const crdt::IdSet& units, const crdt::IdSet& others) {
   for (const auto& [client, ranges] : units.ranges())
     for (const crdt::IdSet::Range& range : ranges)

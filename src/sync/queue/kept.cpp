@@ -28,6 +28,8 @@ constexpr std::uint64_t kSelectionFormat = 6;
 constexpr std::uint64_t kTotalsFormat = 7;
 /// Adds the declared moves as well. Only a queue that declares moves has it.
 constexpr std::uint64_t kMovesFormat = 8;
+/// Adds the restorations as well. Only a queue with an undo has it.
+constexpr std::uint64_t kUndoFormat = 9;
 
 constexpr std::string_view kMissing = "missing";
 
@@ -44,6 +46,7 @@ enum EntryKind : std::uint64_t {
   kMadeTentative = 10,
   kMadeTotals = 11,
   kMadeMoves = 12,
+  kMadeUndo = 13,
 };
 
 SharedBytes read_bytes(Reader& reader) {
@@ -184,6 +187,7 @@ void write_made(Writer& writer, const Made& made) {
 
 /// Returns the first kind that holds all marks of `made`. Each adds to the one before.
 EntryKind kind_of(const Made& made) {
+  if (!made.tentative.restored.empty()) return kMadeUndo;
   if (made.tentative.declares_moves()) return kMadeMoves;
   if (!made.tentative.totals.empty()) return kMadeTotals;
   return made.tentative.empty() ? kMade : kMadeTentative;
@@ -193,6 +197,7 @@ void write_marks(Writer& writer, const crdt::Tentative& marks, std::uint64_t kin
   if (kind >= kMadeTentative) marks.write(writer);
   if (kind >= kMadeTotals) marks.totals.write_v1(writer);
   if (kind >= kMadeMoves) marks.write_declaration(writer);
+  if (kind >= kMadeUndo) crdt::write_restorations(writer, marks.restored);
 }
 
 crdt::Tentative read_marks(Reader& reader, std::uint64_t kind) {
@@ -200,11 +205,13 @@ crdt::Tentative read_marks(Reader& reader, std::uint64_t kind) {
       kind >= kMadeTentative ? crdt::Tentative::read(reader) : crdt::Tentative();
   if (kind >= kMadeTotals) marks.totals = crdt::IdSet::read_v1(reader);
   if (kind >= kMadeMoves) marks.read_declaration(reader);
+  if (kind >= kMadeUndo) marks.restored = crdt::read_restorations(reader);
   return marks;
 }
 
 /// The kind of the queued edits in a snapshot.
 EntryKind kind_in(std::uint64_t format) {
+  if (format >= kUndoFormat) return kMadeUndo;
   if (format >= kMovesFormat) return kMadeMoves;
   if (format >= kTotalsFormat) return kMadeTotals;
   return format >= kFormat ? kMadeTentative : kMade;
@@ -231,7 +238,8 @@ Result<JournalEntry> decode_entry(const storage::Record& record) {
     case kMade:
     case kMadeTentative:
     case kMadeTotals:
-    case kMadeMoves: {
+    case kMadeMoves:
+    case kMadeUndo: {
       Made made = read_made(reader);
       made.tentative = read_marks(reader, kind);
       entry = std::move(made);
@@ -507,7 +515,8 @@ Bytes Kept::encode_snapshot() const {
   Writer writer;
   EntryKind kind = kMadeTentative;
   for (const Made& one : queue) kind = std::max(kind, kind_of(one));
-  writer.var_uint(kind == kMadeMoves    ? kMovesFormat
+  writer.var_uint(kind == kMadeUndo     ? kUndoFormat
+                  : kind == kMadeMoves  ? kMovesFormat
                   : kind == kMadeTotals ? kTotalsFormat
                                         : kFormat);
   if (!base.empty()) {
@@ -543,7 +552,7 @@ Result<Kept> read_kept(const storage::Stored& stored) {
   if (!stored.snapshot.empty()) {
     Reader reader(stored.snapshot);
     const std::uint64_t format = reader.var_uint();
-    SYNCLINE_TRY(known_format(reader, format, kMovesFormat));
+    SYNCLINE_TRY(known_format(reader, format, kUndoFormat));
     if (SharedBytes base = read_bytes(reader); format < 3 && !base->empty()) {
       kept.base.push_back(std::move(base));
     } else if (!base->empty()) {

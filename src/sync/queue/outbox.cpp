@@ -115,12 +115,13 @@ void Outbox::push(SharedBytes update, std::uint64_t changes, const crdt::Tentati
   changes_ += changes;
   const std::size_t bytes = update->size();
   unmerged_bytes_ = (unmerged_ > 0 ? unmerged_bytes_ : 0) + bytes;
-  unmerged_ = bytes < tuning::kMergeBytesMax / 4 && tentative.moves.empty() ? unmerged_ + 1 : 0;
+  unmerged_ = bytes < tuning::kMergeBytesMax / 4 && !tentative.stays_alone() ? unmerged_ + 1 : 0;
   // Most edits have no marks, and moving an entry's empty sets would cost more than all the rest.
   Entry& entry = entries_.emplace_back();
   entry.update = std::move(update);
   entry.changes = changes;
-  if (!tentative.empty() || !tentative.totals.empty() || tentative.declares_moves())
+  if (!tentative.empty() || !tentative.totals.empty() || tentative.lists_all_moves ||
+      tentative.stays_alone())
     entry.tentative = tentative;
   if (unmerged_ >= tuning::kMergeUpdates ||
       (unmerged_ > 1 && unmerged_bytes_ >= tuning::kMergeBytesMax * 3 / 4))
@@ -142,7 +143,7 @@ void Outbox::push_relayed(SharedBytes update, std::uint64_t changes) {
 void Outbox::merge() {
   unmerged_ = 0;
   for (auto entry = entries_.rbegin();
-       unmerged_ < entries_.size() - sent_ && !entry->relayed && entry->tentative.moves.empty();
+       unmerged_ < entries_.size() - sent_ && !entry->relayed && !entry->tentative.stays_alone();
        ++entry)
     ++unmerged_;
   merge_unsent();

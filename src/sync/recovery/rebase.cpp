@@ -13,6 +13,7 @@
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
 #include "sync/recovery/rejection_groups.hpp"
+#include "sync/recovery/undone_edits.hpp"
 #include "sync/recovery/unseen_parts.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
@@ -97,22 +98,27 @@ class Rebaser {
           known_.set(client, same);
       }
     }
+    if (options.has_same_ids) identity_ = crdt::IdMap::identity(known_);
+    if (options.has_same_ids || options.ids != nullptr)
+      undone_ = find_undone(queue, before_, doc, options.has_same_ids ? identity_ : *options.ids);
   }
 
   /// Applies the entries that still fit, and appends them to `out`. Returns the others.
   std::vector<Outbox::Entry*> keep_fitting(Queue& queue, Queue& out) {
     std::vector<Outbox::Entry*> rest;
-    // Only the reapplier knows what becomes of the edits behind such a move.
-    bool has_open_move = false;
+    // Only the reapplier knows what becomes of the edits behind a move that does not fit, or
+    // behind an edit that was undone.
+    bool is_open = false;
     for (Outbox::Entry& entry : queue) {
       const crdt::Update update = decoded(*entry.update);
-      if ((!has_open_move || entry.relayed) && !rejects(entry, update) && fits(entry, update)) {
+      is_open = is_open || undone_.changes(update);
+      if ((!is_open || entry.relayed) && !rejects(entry, update) && fits(entry, update)) {
         keep(out.emplace_back(entry), update);
       } else {
         rest.push_back(&entry);
         const bool has_ids = options_.has_same_ids || options_.ids != nullptr;
-        has_open_move = has_open_move || (has_ids && !entry.tentative.moves.empty());
-        has_misfit_ = has_misfit_ || !entry.refused || has_open_move;
+        is_open = is_open || (has_ids && !entry.tentative.moves.empty());
+        has_misfit_ = has_misfit_ || !entry.refused || is_open;
       }
     }
     return rest;
@@ -127,6 +133,7 @@ class Rebaser {
     reapplier_.emplace(
         before_, doc_, ids, unused_shift(), marks_.units,
         [this](crdt::ID ours, crdt::SharedType& rival) { return yield(ours, rival); });
+    reapplier_->withdraw(undone_.withdrawn);
     if (view_ != old_view_ && view_ != access::kWholeView)
       for (Outbox::Entry* entry : rest)
         entry->refused = entry->refused || deletes_masked(decoded(*entry->update), ids);
@@ -136,6 +143,7 @@ class Rebaser {
                               : minus(units_below(old_clocks_), units_below(known_));
     for (Outbox::Entry* entry : rest) {
       crdt::Update update = decoded(*entry->update);
+      const bool is_cancelled = leave_out_undone(*entry, update);
       std::vector<crdt::Move>& moves = entry->tentative.moves;
       // Moving a record whose insertion was rejected only inserts it.
       std::erase_if(moves, [&](const crdt::Move& move) {
@@ -144,7 +152,7 @@ class Rebaser {
       const bool is_outdated =
           !has_reached(update, known_) && reapplier_->has_outdated_move(update, moves);
       if (is_outdated && !std::exchange(entry->refused, true)) entry->rejection = options_.outdated;
-      if (rejects(*entry, update)) {
+      if (!is_cancelled && rejects(*entry, update)) {
         entry->has_lost_source = is_outdated || has_reapplied_source(moves);
         amounts_.reject(update, entry->tentative.totals);
         return_to_sources(update, moves);
@@ -158,14 +166,17 @@ class Rebaser {
                        .changes = entry->changes,
                        .tentative = reapplier_->translate(entry->tentative)});
     }
+    written = minus(std::move(written), common(undone_.copies, reapplier_->yielded()));
     lost_ = reapplier_->lost(minus(std::move(written), rejected_));
     if (lost_.empty()) return {};
     return object::restorable_difference(*without(before_, lost_), before_);
   }
 
   /// Returns the writes of `queue` inside removed records that reapply() has not reported.
-  Changes overtaken(const Queue& queue) const {
+  Changes overtaken(Queue queue) const {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
+    if (!undone_.spared.empty())
+      for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
     const auto now = [this](crdt::ID old) { return reapplier_ ? new_id(old) : old; };
     const auto is_live = [&](crdt::ID old) {
       const std::optional<crdt::ID> id = now(old);
@@ -190,7 +201,35 @@ class Rebaser {
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
   const RejectedAmounts& amounts() const { return amounts_; }
 
+  /// REQUIRES: if anything was reapplied, this outlives the result.
+  std::unique_ptr<crdt::Succession> succession() const {
+    if (!options_.has_same_ids || view_ != old_view_ || own_) return nullptr;
+    crdt::Succession all{
+        .before = before_, .doc = doc_, .rejected = rejected_, .undeleted = undeleted_};
+    if (reapplier_) {
+      all.translate = [this](const crdt::IdRange& old) { return reapplier_->runs_in(old); };
+      all.yielded = minus(reapplier_->yielded(), cancelled_);
+    }
+    return std::make_unique<crdt::Succession>(std::move(all));
+  }
+
  private:
+  /// Takes out of an edit what an undo has cancelled. Returns whether that is all of it, so that
+  /// nothing is left to reject. A rejection that the hub has sent is still reported.
+  bool leave_out_undone(Outbox::Entry& entry, crdt::Update& update) {
+    if (!undone_.changes(update)) return false;
+    for (const crdt::Restoration& restoration : undone_.restorations_in(update))
+      cancelled_.add(reapplier_->cancel(restoration));
+    if (entry.rejection) return false;
+    std::erase_if(entry.tentative.moves, [this](const crdt::Move& move) {
+      return reapplier_->yielded().contains(move.to) || undone_.withdrawn.contains(move.from);
+    });
+    const bool is_cancelled = undone_.cancels(update);
+    update.deletes = minus(std::move(update.deletes), undone_.spared);
+    if (is_cancelled) entry.refused = false;
+    return is_cancelled;
+  }
+
   /// A creation does not merge if it would lose a member that its writer may not change. It then
   /// replaces the rival, and the hub rejects that with its reason.
   std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) const {
@@ -250,9 +289,19 @@ class Rebaser {
     rejected_.add(minus(units_of(update), units_below(known_)));
     if (!entry.tentative.moves.empty()) copies_.add(units_of(update));
     while (note_contents(update)) continue;
-    if (!elements_among(update.deletes).empty())
+    if (!has_reached(update, known_)) undeleted_.add(update.deletes);
+    if (overlap(update.deletes, moved_) || is_any_live(elements_among(update.deletes)))
       moved_.add(minus(minus(elements_among(units_of(update)), contents_), entry.tentative.units));
     return true;
+  }
+
+  /// Whether the new document shows one of these old units.
+  bool is_any_live(const crdt::IdSet& units) const {
+    if (!reapplier_ && !options_.has_same_ids) return false;
+    const auto is_gone = [](const crdt::UnitView* unit, const crdt::IdRange&) {
+      return unit == nullptr || unit->deleted;
+    };
+    return !crdt::all_parts(doc_, reapplier_ ? reapplier_->translate(units) : units, is_gone);
   }
 
   /// Whether a source has got a new ID, under which describe_rejected() would miss its removal.
@@ -317,7 +366,8 @@ class Rebaser {
     if (stands_on(update, rejected_)) return false;
     // Edits stay in order. An import may overtake them, since other clients may have its IDs too.
     if (entry.relayed) return true;
-    if (has_misfit_ || was_reapplied(update)) return false;
+    if (has_misfit_ || was_reapplied(update) || buries_unseen_value(update, before_, doc_))
+      return false;
     if (crdt::has_outdated_source(doc_, crdt::unapplied_moves(doc_, entry.tentative.moves),
                                   update.deletes))
       return false;
@@ -326,6 +376,7 @@ class Rebaser {
     if (minus(deletes, rejected_) != deletes) return false;
     const crdt::IdSet& marks = entry.tentative.units;
     return marks.empty() || (!crdt::has_rival_creation(doc_, update, marks) &&
+                             !crdt::has_removed_rival(doc_, update, marks) &&
                              crdt::lost_replacements(doc_, update, marks).empty());
   }
 
@@ -393,6 +444,11 @@ class Rebaser {
   crdt::IdSet moved_;
   /// The units that reapply() has found no place for.
   crdt::IdSet lost_;
+  /// What the rejected edits would have deleted.
+  crdt::IdSet undeleted_;
+  UndoneEdits undone_;
+  /// Its copies for which a unit stands that has not yielded.
+  crdt::IdSet cancelled_;
   bool has_misfit_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;
@@ -420,6 +476,7 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
     out.placeless = rebaser->reapply(rest, out.queue);
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
+  out.succession = rebaser->succession();
   out.overtaken = rebaser->overtaken(queue);
   for (const RejectionGroup& group : group_rejected(queue, before, options.rejection)) {
     for (Outbox::Entry& entry : queue) entry.refused = false;

@@ -11,6 +11,7 @@
 #include "content/tree.hpp"
 #include "crdt/id_map.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/succession.hpp"
 #include "object/anchor.hpp"
 #include "sync/recovery/rejected_edits.hpp"
 
@@ -49,6 +50,8 @@ struct Rebased {
   Queue queue;
   /// Empty if every unit has kept its ID. REQUIRES: both documents still exist.
   object::IdTranslation translate;
+  /// Null after a compaction, in another view, or if another client has taken IDs of the queue.
+  std::unique_ptr<crdt::Succession> succession;
   /// One for each reason and rule.
   std::vector<RejectedEdits> rejected;
   /// The writes of other edits whose place is gone.
@@ -61,7 +64,8 @@ struct Rebased {
 
 /// Repeats `queue`, which `before` has applied, on the `hub`'s state. An update that still fits
 /// stays as it is, and any other is reapplied under new IDs. An edit that writes inside a rejected
-/// one is rejected too, except that one in the copy of a rejected move goes to the source.
+/// one is rejected too, except that one in the copy of a rejected move goes to the source. A
+/// removal and its undo are left out if the hub lacks both.
 Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
                const RebaseOptions& options);
 

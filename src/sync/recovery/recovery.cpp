@@ -6,6 +6,7 @@
 #include "access/view_mark.hpp"
 #include "bus/incarnation.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
+#include "sync/recovery/undone_edits.hpp"
 #include "sync/trees.hpp"
 
 namespace syncline::sync {
@@ -60,7 +61,8 @@ bool Recovery::meets_rival(const crdt::Doc& doc, PendingEdits& edits,
              move.to.clock >= accepted.get(move.to.client);
     };
     return std::ranges::any_of(moves, loses_source) ||
-           (!tentative.empty() && crdt::has_rival_creation(doc, *update, tentative));
+           (!tentative.empty() && (crdt::has_rival_creation(doc, *update, tentative) ||
+                                   crdt::has_removed_rival(doc, *update, tentative)));
   });
   return has_rival_;
 }
@@ -97,19 +99,28 @@ Recovery::Step Recovery::plan(const Copy& copy, const bus::Subscribed& answer,
   view_changed_ =
       !copy.is_empty && access::view_of_copy(hub) != access::view_of_copy(copy.doc.state_vector());
   has_rival_ = !replaced && copy.position && meets_rival(copy.doc, edits, answer.missing, hub);
+  const auto meets_tombstone = [&](const bus::Part& part) {
+    const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
+    return update.ok() && meets_unsent_tombstone(*update, copy.doc, hub);
+  };
+  has_undone_edit_ = !replaced && copy.position && !edits.empty() &&
+                     (has_undone_edit(edits.outbox().entries(), hub) ||
+                      std::ranges::any_of(answer.missing, meets_tombstone));
   if (compacted_ || (is_whole && !copy.is_empty)) return Step::kRebase;
-  return replaced || has_rival_ || view_changed_ ? Step::kAskWhole : Step::kMerge;
+  return replaced || has_rival_ || has_undone_edit_ || view_changed_ ? Step::kAskWhole
+                                                                     : Step::kMerge;
 }
 
 const crdt::StateVector* Recovery::clocks_to_weigh(const crdt::StateVector& hub) const {
   if (compacted_ && compaction_->ids) return &compaction_->ids->clocks();
-  return has_rival_ ? &hub : nullptr;
+  return has_rival_ || (has_undone_edit_ && !refused_) ? &hub : nullptr;
 }
 
 Error Recovery::why_undone(const std::string& url) const {
   if (has_rival_)
     return {Code::kConflict, bus::kCreatedMeanwhile,
             "writes were undone because another client has removed their place in " + url};
+  if (has_undone_edit_ && !refused_) return moved_meanwhile("writes were", url);
   if (!compacted_)
     return refused_.value_or(
         Error(Code::kConflict, "rebuilt", "this copy of " + url + " had to be rebuilt"));
@@ -184,7 +195,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     out.rebased.doc->continue_client(copy.doc);
 
   remade_ = remade_ || std::ranges::any_of(queue, &Outbox::Entry::needs_new_ids);
-  compacted_ = has_rival_ = view_changed_ = needs_download_ = false;
+  compacted_ = has_rival_ = has_undone_edit_ = view_changed_ = needs_download_ = false;
   refused_.reset();
   not_taken_back_.reset();
   return out;

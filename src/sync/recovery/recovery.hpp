@@ -68,7 +68,8 @@ class Recovery {
 
   /// Whether the coming rebase can start from the confirmed state and the rest of the hub's log.
   bool can_resume() const {
-    return expects_rejections() && !compacted_ && !not_taken_back_ && !needs_download_;
+    return (expects_rejections() || has_undone_edit_) && !compacted_ && !not_taken_back_ &&
+           !needs_download_;
   }
   /// Makes the coming rebase start from the hub's whole state.
   void require_download() { needs_download_ = true; }
@@ -107,6 +108,7 @@ class Recovery {
 
   bool compacted_ = false;
   bool has_rival_ = false;
+  bool has_undone_edit_ = false;
   bool view_changed_ = false;
   bool remade_ = false;
   bool needs_download_ = false;
