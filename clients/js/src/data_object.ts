@@ -17,10 +17,13 @@ import { LocalUpdates } from "./local_updates.js";
 import { Presence } from "./presence.js";
 import { Questions } from "./questions.js";
 import type { Answerer } from "./questions.js";
+import type { Rebased } from "./recovery/rebase.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
+import type { Succession } from "./recovery/succession.js";
 import { Replica } from "./replica.js";
 import type { MayWrite } from "./rights.js";
 import type { Journal } from "./storage/journal.js";
+import { restorations } from "./undo/restorations.js";
 import { ValueUpdates } from "./value_updates.js";
 import type { UpdateFunction, UpdateOptions } from "./value_updates.js";
 import { ViewTree } from "./view/tree.js";
@@ -36,6 +39,8 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   readonly replica: Replica;
   /** @internal */
   readonly valueUpdates: ValueUpdates;
+  /** @internal Called for a rebuilt document, before the program can write to it. */
+  onReplaced: ((succession: Succession | null) => void) | null = null;
 
   private document!: Y.Doc;
   private updates!: LocalUpdates;
@@ -325,7 +330,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     applyAwarenessUpdate(this.presence, update, "remote");
   }
 
-  private replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void {
+  private replaceDocument({ doc, translate, succession }: Rebased, cause: Cause): void {
     const before = this.data;
     const presence = this.presence.getLocalState();
     const others = this.presence.encodeOthers();
@@ -333,6 +338,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     undisturbed(() => this.presence.destroy());
     this.adopt(doc, presence);
     this.tree?.reload(doc, translate);
+    this.onReplaced?.(cause === "recreated" ? null : succession());
     const changes = difference(before, this.data, cause);
     this.emit("rebuilt", doc);
     // After the event, so that the listeners of the new awareness are notified.
@@ -353,6 +359,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
           wholes: transaction ? undefined : this.tree!.edits.take(),
           knowsMoves: !transaction || transaction === this.viewed,
           isUndo: transaction && transaction.origin instanceof Y.UndoManager,
+          restored: transaction && restorations.get(transaction),
         }),
     });
     if (this.reporting) this.reportChanges();

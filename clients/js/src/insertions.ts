@@ -1,6 +1,7 @@
 // Reads an update as insertions and deletions, each with the place that it affects.
 import * as Y from "yjs";
-import { firstEndingAfter, inOrder, itemAt } from "./updates.js";
+import { firstEndingAfter, inOrder, itemAt, rangeOf } from "./updates.js";
+import type { Units } from "./updates.js";
 
 export interface Place {
   /** The ID of the parent type's item, the name of a root type, or null if it cannot be found. */
@@ -75,10 +76,10 @@ export function placeKey({ parent, key }: Place): string {
   return JSON.stringify([parent instanceof Y.ID ? [idKey(parent)] : parent, key]);
 }
 
+export const idsIn = ({ client, clock, len }: Units): Y.ID[] => Array.from({ length: len }, (_, at) => Y.createID(client, clock + at));
+
 /** The ID of each unit of a struct. */
-export function unitsOf({ id, length }: Y.Item): Y.ID[] {
-  return Array.from({ length }, (_, at) => Y.createID(id.client, id.clock + at));
-}
+export const unitsOf = (struct: Y.Item): Y.ID[] => idsIn(rangeOf(struct));
 
 /** The items of a type, with the deleted and overwritten ones. */
 export function* itemsIn(type: Y.AbstractType<unknown>): Generator<Y.Item> {

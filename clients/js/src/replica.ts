@@ -26,6 +26,7 @@ import { reactionTo } from "./recovery/reaction.js";
 import type { Reaction } from "./recovery/reaction.js";
 import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
+import { hasUndoneEdit, meetsUnsentTombstone } from "./recovery/undone_edits.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
@@ -47,8 +48,8 @@ export interface ReplicaHost {
   doc(): Y.Doc;
   /** Queues the view writes of this turn. */
   seal(): void;
-  /** Continues on a rebuilt document. `translate` maps the old IDs of reapplied items to their new ones. */
-  replaceDocument(doc: Y.Doc, translate: (id: Y.ID) => Y.ID, cause: Cause): void;
+  /** Continues on a rebuilt document. */
+  replaceDocument(rebuilt: Rebased, cause: Cause): void;
   channelOpened(): void;
   /** Handles a message about presence, an event or a call. */
   received(message: Message): void;
@@ -278,7 +279,8 @@ export class Replica {
     const first = this.position === null;
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
-    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing);
+    const isUndone = this.pending > 0 && (hasUndoneEdit(outbox.items, clocks) || meetsUnsentTombstone(message.missing.map(({ update }) => update), doc, clocks));
+    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing) || isUndone;
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
     if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
@@ -649,13 +651,13 @@ export class Replica {
   /** Continues on a rebuilt document, in the storage and in the program. */
   private install(rebuilt: Rebased, incarnation: string, position: Position | null): void {
     const { journal, compactions } = this;
-    const { doc, state, merged, crossings, translate } = rebuilt;
+    const { doc, state, merged, crossings } = rebuilt;
     const cause = this.recovery.finish(rebuilt, position);
     if (incarnation) this.markIncarnation(doc, incarnation);
     journal?.keepPast(merged, crossings);
     journal?.replace(this.creation ?? { metadata: this.rights.metadata, incarnation, state, maps: compactions.keep(incarnation) }, this.outbox.items, doc);
     compactions.clear();
-    this.host.replaceDocument(doc, translate, cause);
+    this.host.replaceDocument(rebuilt, cause);
   }
 
   private reportRefusals(filter: (notice: Notice) => boolean = () => true): void {

@@ -3,7 +3,7 @@ import type { DataObject } from "./data_object.js";
 
 /**
  * Undoes this client's edits of an object, from now on. Unlike a `Y.UndoManager`, it moves records back with
- * other users' later edits. An object has one history, which `useUndo` shares and a rebuild clears.
+ * other users' later edits. An object has one history, which `useUndo` shares. A compaction or another view clears it.
  */
 export class UndoHistory {
   private readonly history: History;

@@ -22,11 +22,14 @@ export class History {
 
   private constructor(private readonly object: DataObject<object>) {
     this.start();
-    // The history refers to the items of one document.
-    object.on("rebuilt", () => {
-      this.manager.destroy();
+    this.refresh();
+    object.onReplaced = (succession) => {
+      const earlier = this.manager;
+      earlier.destroy();
       this.start();
-    });
+      if (succession) this.manager.carryOver(earlier, succession);
+    };
+    object.on("rebuilt", this.refresh);
     object.on("ended", () => {
       this.manager.destroy();
       this.publish(NO_HISTORY);
@@ -59,7 +62,6 @@ export class History {
   private start(): void {
     this.manager = new SharedUndoManager(this.object.data);
     for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const) this.manager.on(event, this.refresh);
-    this.refresh();
   }
 
   private readonly undo = (): void => {

@@ -7,10 +7,15 @@ import { isolate, replaceElement, replacements } from "../assign/list_edits.js";
 import { isXml } from "../assign/kinds.js";
 import { collectionMaps } from "../collections/stored_map.js";
 import { HotKeys } from "../hot_keys.js";
-import { idKey } from "../insertions.js";
+import { idKey, idsIn, valueAt } from "../insertions.js";
 import { createdEmpty } from "../json.js";
 import { MoveLog } from "../moves/move_log.js";
 import { MovesBack } from "../moves/moves_back.js";
+import type { Succession } from "../recovery/succession.js";
+import { successorsOf } from "../successors.js";
+import { carriedSteps } from "../undo/carried_steps.js";
+import { carryKeptContent, ownRuns } from "../undo/kept_content.js";
+import { restorations } from "../undo/restorations.js";
 import { deletionsFrom, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
@@ -18,6 +23,8 @@ type Step = Y.UndoManager["undoStack"][number];
 
 /** The initial characters of each text that took the place of an equal string. */
 const conversions = new WeakMap<object, Units>();
+/** The client IDs of this user's writes from before a document was rebuilt. */
+const formerClients = new WeakMap<Y.Doc, Set<number>>();
 
 export class SharedUndoManager extends Y.UndoManager {
   /** For the step that is being undone. */
@@ -31,6 +38,26 @@ export class SharedUndoManager extends Y.UndoManager {
     super(data, { captureTransaction: (transaction) => noteCreations(transaction) && this.captures(transaction), deleteFilter: (item) => !isInUse(item) && !this.movesBack?.spares(item) });
     replacements.set(this.doc, new Set());
     MoveLog.of(this.doc).history = new Map();
+  }
+
+  /** Takes over the steps of the manager whose document this one's has replaced. */
+  carryOver(earlier: SharedUndoManager, succession: Succession): void {
+    const { before, doc } = succession;
+    const clients = new Set<number>();
+    formerClients.set(doc, clients);
+    if (!earlier.canUndo() && !earlier.canRedo()) return;
+    carryKeptContent(succession);
+    this.undoStack = carriedSteps(earlier.undoStack, succession);
+    this.redoStack = carriedSteps(earlier.redoStack, succession);
+    for (const [client, structs] of before.store.clients) {
+      if (!isOwn(client, before)) continue;
+      // A reapplied unit keeps its clock.
+      for (const each of [client, ...successorsOf(client, (other) => doc.store.clients.has(other))]) {
+        clients.add(each);
+        this.start.set(each, earlier.start.get(client) ?? 0);
+      }
+      for (const old of structs) if (old instanceof Y.Item) carryNotes(old, succession);
+    }
   }
 
   override undo(): Step | null {
@@ -69,11 +96,12 @@ export class SharedUndoManager extends Y.UndoManager {
       return Array.prototype.pop.call(stack);
     };
     try {
-      return this.doc.transact(() => {
+      return this.doc.transact((transaction) => {
         const step = body();
         // Yjs reads this when the transaction ends.
         this[state] = true;
         this.movesBack?.finish();
+        if (step) noteRestorations(step, transaction);
         return step;
       }, this);
     } finally {
@@ -133,6 +161,31 @@ export class SharedUndoManager extends Y.UndoManager {
     itemAt(this.doc, item.redone)!.keep = true;
     return [];
   }
+}
+
+function noteRestorations({ deletions }: Step, transaction: Y.Transaction): void {
+  const restored = itemsOf(transaction.doc, deletions).flatMap((item) => {
+    const copy = item.redone;
+    return copy && copy.clock >= (transaction.beforeState.get(copy.client) ?? 0) ? [{ ...unitsOf(item), copy }] : [];
+  });
+  if (restored.length > 0) restorations.set(transaction, restored);
+}
+
+/** Repeats for a rebuilt document what is known about how the item `old` was made. */
+function carryNotes(old: Y.Item, succession: Succession): void {
+  const { before, doc } = succession;
+  const ownId = (id: Y.ID): Y.ID | undefined => ownRuns(succession, [{ ...id, len: 1 }])[0]?.to;
+  for (const id of old.parent instanceof Y.Array ? idsIn(unitsOf(old)) : []) {
+    const now = replacements.get(before)!.has(idKey(id)) && ownId(id);
+    if (now) replacements.get(doc)!.add(idKey(now));
+  }
+  if (!(old.content instanceof Y.ContentType)) return;
+  const [was, id] = [old.content.type, ownId(old.id)];
+  const type = id && valueAt(doc, id);
+  if (!(type instanceof Y.AbstractType)) return;
+  for (const types of [createdEmpty, collectionMaps]) if (types.has(was)) types.add(type);
+  const initial = conversions.get(was);
+  if (initial) conversions.set(type, { ...initial, ...ownId(initial) });
 }
 
 /** The items that keep Yjs from undoing the write of the member `item` as it should. */
@@ -229,8 +282,10 @@ function noteConversion(text: Y.Text): void {
   if (written.startsWith(old)) conversions.set(text, { ...(items[0] ?? text._item!).id, len: old.length });
 }
 
+const isOwn = (client: number, doc: Y.Doc): boolean => HotKeys.of(doc).owns(client) || formerClients.get(doc)?.has(client) === true;
+
 function isForeign(item: Y.Item): boolean {
-  return !HotKeys.of((item.parent as Y.Map<unknown>).doc!).owns(item.id.client);
+  return !isOwn(item.id.client, (item.parent as Y.Map<unknown>).doc!);
 }
 
 /** Whether `item` is a list, map or text that was created empty, and now holds another user's content. */

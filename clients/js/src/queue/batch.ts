@@ -19,7 +19,7 @@ export function runsOf(items: Queued[], bytesMax: number, mergeable: (item: Queu
   for (const item of items) {
     const last = runs.at(-1)?.at(-1);
     // Two tabs' edits may be concurrent, and the hub must see them one after the other.
-    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && !each.declared?.moves.length && mergeable(each));
+    const joins = last && last.writer === item.writer && [last, item].every((each) => !each.fixed && !each.relayed && !each.original && !each.restored && !each.declared?.moves.length && mergeable(each));
     if (joins && bytes + item.update.length <= bytesMax) {
       runs.at(-1)?.push(item);
       bytes += item.update.length;

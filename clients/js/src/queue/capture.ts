@@ -19,10 +19,11 @@ export interface Capture {
   /** Views made it, so its moves are known. */
   knowsMoves: boolean;
   isUndo?: boolean | undefined;
+  restored?: Edit["restored"];
 }
 
 /** `isPartial`: `doc` is a partial copy. */
-export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo }: Capture, isPartial: boolean): Edit {
+export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsMoves, isUndo, restored }: Capture, isPartial: boolean): Edit {
   const hot = HotKeys.of(doc);
   const relayed = clients.some(({ client }) => !hot.owns(client));
   const moves = MoveLog.of(doc).take(update, wholes);
@@ -32,5 +33,5 @@ export function editOf(update: Uint8Array, doc: Y.Doc, { clients, wholes, knowsM
   const isComplete = isPartial && knowsMoves;
   const declared = moves.length > 0 || isComplete ? { moves: joinChains(moves), isComplete } : undefined;
   const viaView = wholes !== undefined;
-  return { update: viaView ? update : unmarked(update), marks, wholes, declared, relayed, viaView, restores: false, isUndo };
+  return { update: viaView ? update : unmarked(update), marks, wholes, declared, relayed, viaView, restores: false, isUndo, restored };
 }

@@ -4,6 +4,7 @@ import { clocksOf, stateOf } from "../incarnation.js";
 import type { Declaration } from "../moves/move_log.js";
 import type { Places } from "../paths.js";
 import type { Mark } from "../tentative/marks.js";
+import type { Restoration } from "../undo/restorations.js";
 import { deletionsFrom, inside, rangeOf, standsOn, updateOf, without } from "../updates.js";
 import type { Units } from "../updates.js";
 import { isViewMark } from "../view_mark.js";
@@ -27,6 +28,8 @@ export interface Edit {
   restores: boolean;
   /** It is an undo or redo. The list elements that it restores replace others only where it has marks. */
   isUndo?: boolean | undefined;
+  /** What it restores, if it is an undo or redo of the object's history. It is not merged with others. */
+  restored?: Restoration[] | undefined;
   /** It was reapplied over a value that its author had not seen, so it is not undone if the hub rejects that value. */
   blind?: boolean | undefined;
   /** The earlier view that it was made in, if it destroys something that was absent there. The hub then decides. */
@@ -78,8 +81,8 @@ export interface Queued extends Edit {
   setbacks: number;
 }
 
-export function queued({ update, marks, relayed, viaView, restores, isUndo, blind = false, hollow = false, wholes, declared, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, isUndo, blind, hollow, wholes, declared, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+export function queued({ update, marks, relayed, viaView, restores, isUndo, restored, blind = false, hollow = false, wholes, declared, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
+  return { update, marks, relayed, viaView, restores, isUndo, restored, blind, hollow, wholes, declared, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
 }
 
 /** The edit that deletes `units`. */

@@ -12,7 +12,7 @@ import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
 import { mergeCreation } from "../tentative/merge.js";
-import { memberOf, sameKind } from "../tentative/rivals.js";
+import { meetsRemovedRival, memberOf, sameKind } from "../tentative/rivals.js";
 import { deleteUnits, deletionsFrom, idsOf, inOrder, inside, itemAt, needs, outside, rangeOf, standsOn, structsIn, unitsIn, updateSince } from "../updates.js";
 import type { Deletions, Struct, Units } from "../updates.js";
 import type { Views } from "../view_mark.js";
@@ -75,8 +75,8 @@ export interface Context {
 
 export class Reapplier {
   readonly ids: Translation;
+  readonly targets: Targets;
   private readonly doc: Y.Doc;
-  private readonly targets: Targets;
   private readonly rivals: RivalValues;
   private readonly amounts = new RejectedAmounts();
   /** The last IDs of the values that were rejected or must not be made. */
@@ -100,7 +100,7 @@ export class Reapplier {
 
   /** `before` has applied the edits, as far as it can. `map` leads to the new IDs if the hub has compacted the object. */
   constructor(
-    private readonly before: Y.Doc,
+    readonly before: Y.Doc,
     map: IdMap | null,
     private readonly context: Context,
   ) {
@@ -136,7 +136,8 @@ export class Reapplier {
       const { update, marks, relayed, viaView, restores, isUndo, blind } = edit;
       const wholes = edit.wholes?.map((whole) => this.translated(whole));
       const moves = edit.declared?.moves.map(({ from, to }) => ({ from: this.ids.find(from)!, to: this.ids.find(to)! })).filter(({ from, to }) => from && to);
-      return { update, marks, relayed, viaView, restores, isUndo, blind, wholes, declared: moves && { ...edit.declared!, moves }, ...changes };
+      const restored = edit.restored?.flatMap((each) => this.ids.restorationsFor(each));
+      return { update, marks, relayed, viaView, restores, isUndo, restored, blind, wholes, declared: moves && { ...edit.declared!, moves }, ...changes };
     };
     const transact = (change: (transaction: Y.Transaction) => void) =>
       this.doc.transact((transaction) => {
@@ -364,7 +365,7 @@ export class Reapplier {
       const creation = creations.get(idKey(id));
       const target = creation || Y.isDeleted(replacements, id) ? this.targetOf(struct, id, edit) : null;
       if (!target) continue;
-      const rival = target.key === null ? this.rivals.ofElement(struct, target.parent, tombstones) : this.rivals.ofMember(target, decoded.ds);
+      const rival = target.key === null ? this.rivals.ofElement(struct, target.parent, tombstones) : this.rivals.ofMember(target, unitsIn(decoded.ds).flatMap((each) => [each, ...this.originalsOf(each)]));
       if (rival === UNPLACED) this.undone.add(idKey(id));
       else if (creation && sameKind(content.getContent()[0], rival)) this.merge(creation, edit, rival as Type);
       else if (target.key === null && rival !== undefined) this.ids.give(id, null);
@@ -406,13 +407,22 @@ export class Reapplier {
     if (edit.hollow || this.overwriting.has(edit) || !units.every((each) => ids.keeps(each)) || !standsOn(edit.update, doc)) return false;
     const isUnmoved = (each: Units): boolean => ids.keeps(each) || ids.runsIn(each).every(({ clock, to }) => Y.compareIDs(to, Y.createID(each.client, clock)));
     if (edit.restores) return unitsIn(ds).every(isUnmoved);
-    if (this.isOvertaken(edit)) return false;
+    if (this.isOvertaken(edit) || meetsRemovedRival(edit.update, doc, edit.marks)) return false;
+    if (!edit.relayed && structs.some((struct) => this.buriesUnseen(struct))) return false;
     // The hub has GC structs in the place of what it rejected in part.
     // A partial copy also has them for what it does not get, where the hub may accept the edit.
     const isIntact = (each: Units): boolean => (this.context.views.now !== "" && edit.setbacks === 0) || structsIn(doc, each).every((struct) => struct instanceof Y.Item);
     const needed = structs.flatMap(needs).flatMap((id) => (id ? [{ ...id, len: 1 }] : []));
     const deleted = unitsIn(ds);
     return [...units, ...needed].every(isIntact) && [...needed, ...deleted].every(isUnmoved) && deleted.every((each) => this.originalsOf(each).length === 0);
+  }
+
+  /** Whether `struct` sets a member that its author has removed since, and that has a value which she has not seen. */
+  private buriesUnseen(struct: Y.Item): boolean {
+    const old = itemAt(this.before, struct.id);
+    if (!old?.deleted || old.parentSub === null || !(old.parent as Type)._map.get(old.parentSub)!.deleted || this.ids.hasReached(struct.id)) return false;
+    const value = this.targets.typeOf(placeOf(old).parent)?._map.get(old.parentSub);
+    return value?.deleted === false && !(old.parent as Type)._item?.deleted && !itemAt(this.before, value.lastId);
   }
 
   /** Whether `edit` sets a member that an earlier edit has set again. As it is, it would be concurrent with that one. */

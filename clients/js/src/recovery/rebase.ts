@@ -10,11 +10,13 @@ import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
-import { deleteUnits, deletionsFrom, idsOf, rangeOf } from "../updates.js";
+import { deleteUnits, deletionsFrom, idsOf, outside, rangeOf, unitsIn } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { Made, Reapplier } from "./reapply.js";
 import type { Context, Reapplied } from "./reapply.js";
+import type { Succession } from "./succession.js";
+import { UndoneEdits } from "./undone_edits.js";
 import { keptAgainst } from "./unnoticed.js";
 import { UnseenParts } from "./unseen_parts.js";
 import type { Write } from "./writes.js";
@@ -25,6 +27,8 @@ export interface HubState extends Pick<Context, "url" | "rules"> {
   updates: readonly Uint8Array[];
   /** The clocks that `updates` must lead to, if that is in doubt. */
   clocks?: Map<number, number> | undefined;
+  /** It comes from the storage, so the hub may have more of the queue. */
+  isStored?: boolean;
   /** Other clients' updates that have arrived since. */
   later: readonly Uint8Array[];
 }
@@ -81,7 +85,9 @@ export interface Rebased {
   rejected: { error: SynclineError; paths: string[]; writes: Write[] }[];
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
-  /** The old edits with a creation that was merged into its rival, or with a rejected amount of a counter. */
+  /** Null after a compaction, in another view, or for another object. */
+  succession(): Succession | null;
+  /** The old edits with a creation that was merged into its rival, a cancelled undo, or a rejected amount of a counter. */
   merged: Queued[];
   /** The compactions across which edits were reapplied. */
   crossings: Crossing[];
@@ -113,6 +119,8 @@ class Run {
   /** Each denial by the hub costs an attempt, so after the first one the client applies the rules itself. */
   private foresees = false;
   private readonly unseen: UnseenParts | undefined;
+  /** By the reappliers whose edits include an undo. */
+  private readonly undone = new Map<Reapplier, UndoneEdits>();
 
   constructor(
     private readonly before: Y.Doc,
@@ -146,9 +154,23 @@ class Run {
     }
     this.apply(this.hub.later.slice(this.seen, (this.seen = this.hub.later.length)));
     this.rest = items.slice(done.length).reverse();
+    if (!this.hub.isStored) this.findUndone(items.slice(done.length));
+  }
+
+  private findUndone(items: Queued[]): void {
+    const open = items.filter((item) => {
+      const outcome = this.outcomes.get(item);
+      return outcome?.kind === "rejected" ? !outcome.partly : outcome?.kind !== "accepted";
+    });
+    for (const reapplier of new Set(open.filter(({ restored }) => restored).map((item) => this.reapplier(item)))) {
+      const edits = open.filter((item) => this.reapplier(item) === reapplier);
+      this.undone.set(reapplier, new UndoneEdits(edits, reapplier.before, this.doc, reapplier.ids, reapplier.targets));
+    }
   }
 
   reapplyAwaited({ awaited, trialMax }: Queue): Trial | null {
+    // After a trial, the hub's state would no longer show which removals it lacks.
+    if (this.rest.some((item) => this.isUndone(item))) return null;
     let count = 0;
     while (count < trialMax && (this.rest.at(-1)?.number ?? Infinity) <= awaited) if (this.next().edit) ++count;
     const { steps, outcomes, rest } = this;
@@ -171,7 +193,31 @@ class Run {
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
-    return { doc, state, queue, rejected: this.rejected(), translate: this.reapplier().shownAt, merged, crossings };
+    return { doc, state, queue, rejected: this.rejected(), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
+  }
+
+  private succession(): Succession | null {
+    const { before, doc, origin, context: { views } } = this;
+    if (origin.maps.has("") || origin.initial || views.before !== views.now) return null;
+    const { ids } = this.reapplier();
+    const isWhollyRejected = ({ item, invalid }: Step): boolean => {
+      const outcome = this.outcomes.get(item);
+      return invalid !== undefined && !item.incarnation && !(outcome?.kind === "rejected" && outcome.partly);
+    };
+    const edits = this.steps.filter(isWhollyRejected).map(({ item }) => Y.decodeUpdate(item.update));
+    const rejected = deletionsFrom(edits.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item).map(rangeOf)));
+    return {
+      before,
+      doc,
+      runsIn: (old) => [...ids.runsIn(old), ...outside(ids.absent(old), rejected).flatMap((units) => ids.collected(units))].sort((a, b) => a.clock - b.clock),
+      undeleted: deletionsFrom(edits.flatMap(({ ds }) => unitsIn(ds))),
+      yielded: deletionsFrom(outside(ids.allYielded, deletionsFrom(this.undone.get(this.reapplier())?.cancelled ?? []))),
+    };
+  }
+
+  /** Whether an undo has cancelled a part of `item`. */
+  private isUndone(item: Queued): boolean {
+    return this.undone.get(this.reapplier(item))?.changes(item) ?? false;
   }
 
   /** Corrects the outcome of `item` by what the hub's state shows. */
@@ -224,6 +270,11 @@ class Run {
     const { outcomes } = this;
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
+    if (!item.members && this.isUndone(item)) {
+      const rest = this.undone.get(reapplier)!.leaveOut(item);
+      reapplier.mergedEdits.add(item);
+      if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item, seen: this.seen });
+    }
     if (!outcomes.has(item)) {
       const dropsParts = !item.relayed && !item.incarnation && this.unseen?.areDroppedBy(item, this.doc, (old) => reapplier.ids.find(old));
       const isOutdated = dropsParts || reapplier.hasOutdatedMove(item);
@@ -276,7 +327,7 @@ class Run {
     const whyUnrestored = new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back");
     const all = [...groups, { error: this.origin.whyLost, steps: unplaced, paths: [] }, { error: whyUnrestored, steps: unrestored, paths: [] }];
     const rejected = all.filter(({ steps }) => steps.length > 0).map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: steps.flatMap(({ lost }) => lost) }));
-    const isUnreported = ({ item, lost }: Step): boolean => lost.length === 0 && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted";
+    const isUnreported = ({ item, lost }: Step): boolean => lost.length === 0 && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted";
     const writes = this.origin.initial ? [] : this.steps.filter(isUnreported).flatMap(({ item }) => this.reapplier(item).overtaken(item));
     return writes.length > 0 ? [...rejected, { error: movedMeanwhile("writes were", this.hub.url), paths: [], writes }] : rejected;
   }

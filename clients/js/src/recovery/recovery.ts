@@ -157,7 +157,7 @@ export class Recovery {
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
-    return this.attemptOn(doc, { incarnation, updates: stored.confirmed() }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
+    return this.attemptOn(doc, { incarnation, updates: stored.confirmed(), isStored: true }, stored.view, this.originOfEdits(compactions, incarnation)) as Rebased;
   }
 
   /** Rebases again if the hub has accepted all edits of the last trial. */
@@ -198,7 +198,7 @@ export class Recovery {
     return cause;
   }
 
-  private attemptOn(before: Y.Doc, hub: Pick<HubState, "incarnation" | "updates" | "clocks">, view: string, origin: Origin): Rebased | Trial | null {
+  private attemptOn(before: Y.Doc, hub: Pick<HubState, "incarnation" | "updates" | "clocks" | "isStored">, view: string, origin: Origin): Rebased | Trial | null {
     const { outbox } = this;
     for (const past of outbox.restoreOriginals((item) => !this.outcomes.has(item))) this.settle(past, { kind: "taken" });
     outbox.leaveOtherViews({ before: viewOfDocument(before), now: view });

@@ -3,8 +3,8 @@
 import * as Y from "yjs";
 import { idKey, isLive, valueAt } from "../insertions.js";
 import { memberOf, replacedBy, startOfRange } from "../tentative/rivals.js";
-import { itemAt, unitsIn } from "../updates.js";
-import type { Deletions } from "../updates.js";
+import { itemAt } from "../updates.js";
+import type { Units } from "../updates.js";
 import type { Run } from "./id_map.js";
 import type { Context } from "./reapply.js";
 import type { Target, Targets, Type } from "./targets.js";
@@ -26,9 +26,9 @@ export class RivalValues {
   }
 
   /** The value of a member that the edit takes for new, or undefined. The edit has `deleted` what it had seen. */
-  ofMember(target: Target, deleted: Deletions): unknown {
+  ofMember(target: Target, deleted: Units[]): unknown {
     const isLeft = ({ to, len }: Run): boolean => to.client === target.left?.client && to.clock <= target.left.clock && target.left.clock < to.clock + len;
-    const isSeen = unitsIn(deleted).some((units) => this.ids.runsIn(units).some(isLeft));
+    const isSeen = deleted.some((units) => this.ids.runsIn(units).some(isLeft));
     return isSeen ? undefined : memberOf(target.parent, target.key!);
   }
 

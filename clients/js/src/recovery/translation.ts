@@ -6,6 +6,7 @@
 import * as Y from "yjs";
 import { isLive } from "../insertions.js";
 import { predecessorsOf, successorOf, successorsOf } from "../successors.js";
+import type { Restoration } from "../undo/restorations.js";
 import { itemAt, rangeOf, structsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import type { IdMap, Run } from "./id_map.js";
@@ -112,6 +113,35 @@ export class Translation {
   /** The first clock of `client` that never reached the hub under its old ID. */
   end(client: number): number {
     return this.map ? this.map.end(client) : Y.getState(this.doc.store, client);
+  }
+
+  /** Whether the new document has used the clock of an old unit, under any of its IDs. */
+  hasReached(id: Y.ID): boolean {
+    return this.isDropped(id) || this.clientsFor(id.client).lanes.some(({ client, from }) => id.clock < from + Y.getState(this.doc.store, client));
+  }
+
+  /** The IDs that absent units have, if the new document has collected them with their container. Not for a compacted one. */
+  collected(units: Units): Run[] {
+    let { clock } = units;
+    return this.clientsFor(units.client).lanes.flatMap(({ client }) => {
+      const run = { clock, len: Math.min(units.clock + units.len, Y.getState(this.doc.store, client)) - clock, to: Y.createID(client, clock) };
+      if (run.len <= 0) return [];
+      clock += run.len;
+      return [run];
+    });
+  }
+
+  /** A restoration that was reapplied, under the new IDs. */
+  restorationsFor({ copy, ...source }: Restoration): Restoration[] {
+    const runs = [...this.runsIn(source), ...(this.map ? [] : this.absent(source).flatMap((units) => this.collected(units)))];
+    return runs.flatMap(({ clock, len, to }) => {
+      const first = copy.clock + clock - source.clock;
+      return this.runsIn({ client: copy.client, clock: first, len }).map((run) => ({ client: to.client, clock: to.clock + run.clock - first, len: run.len, copy: run.to }));
+    });
+  }
+
+  get allYielded(): Units[] {
+    return [...this.yielded].flatMap(([client, clocks]) => Array.from(clocks.keys(), (clock) => ({ client, clock, len: 1 })));
   }
 
   /** Whether a compaction has dropped the unit, which the hub had. */

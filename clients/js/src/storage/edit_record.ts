@@ -10,7 +10,7 @@ import { decodeRecord, encodeRecord } from "./records.js";
 type StoredPlace = [id: string, parent: string | [client: number, clock: number], key: string | null, root: string, path: Path, removal?: Removal];
 
 /** The optional members are missing from the records of version 0.2. */
-interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "declared" | "members" | "isUndo" | "madeIn" | "unaware" | "rebased" | "writer"> {
+interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "wholes" | "declared" | "members" | "isUndo" | "restored" | "madeIn" | "unaware" | "rebased" | "writer"> {
   incarnation: string;
   view?: string;
   restores?: boolean;
@@ -21,13 +21,13 @@ interface EditRecord extends Pick<Edit, "update" | "relayed" | "viaView" | "whol
   original?: Uint8Array[];
 }
 
-export function encodeEdit({ update, relayed, viaView, restores, isUndo, blind, marks, wholes, declared, members, madeIn, unaware, rebased, writer, original, places: known }: Edit, incarnation: string, view: string): Uint8Array {
+export function encodeEdit({ update, relayed, viaView, restores, isUndo, restored, blind, marks, wholes, declared, members, madeIn, unaware, rebased, writer, original, places: known }: Edit, incarnation: string, view: string): Uint8Array {
   const places = Array.from(known ?? [], ([id, { parent, key, root, path, removal }]): StoredPlace => {
     const holder: StoredPlace[1] = parent instanceof Y.ID ? [parent.client, parent.clock] : parent!;
     return removal ? [id, holder, key, root, path, removal] : [id, holder, key, root, path];
   });
   const inner = original && [original, ...original.past].map((edit) => encodeEdit(edit, original.incarnation ?? "", ""));
-  const rare = { ...(view && { view }), ...(isUndo && { isUndo }), ...(declared && { declared }), ...(unaware && { unaware }), ...(rebased && { rebased }), ...(writer && { writer }), ...(inner && { original: inner }) };
+  const rare = { ...(view && { view }), ...(isUndo && { isUndo }), ...(restored && { restored }), ...(declared && { declared }), ...(unaware && { unaware }), ...(rebased && { rebased }), ...(writer && { writer }), ...(inner && { original: inner }) };
   return encodeRecord<EditRecord>({ update, relayed, viaView, incarnation, restores, blind, marks, wholes, members, madeIn, places, ...rare });
 }
 

@@ -1,6 +1,6 @@
 // Finds the rivals of tentative writes in other clients' updates.
 import * as Y from "yjs";
-import { idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
+import { hasContent, idKey, insertionsOf, placeKey, placeOf } from "../insertions.js";
 import type { Insertion, Place } from "../insertions.js";
 import { deletionsFrom, firstEndingAfter, itemAt, structsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
@@ -27,7 +27,27 @@ export function bringsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): bool
   }
   // The tombstone of a creation could delete the rival too, and no longer has a kind.
   const isRival = (type: unknown, item?: Y.Item): boolean => !!item && (item.deleted || sameKind(type, item.content.getContent()[0]));
-  return created.size > 0 && newContainers(update, doc).some(({ place, type }) => isRival(type, created.get(slot(place, place.struct))));
+  if (created.size === 0) return false;
+  if (newContainers(update, doc).some(({ place, type }) => isRival(type, created.get(slot(place, place.struct))))) return true;
+  // Yjs may also let a rival win that has been removed.
+  const { ds } = Y.decodeUpdate(update);
+  return insertionsOf(update, doc).some((place) => place.key !== null && isNew(place.struct, doc) && (!hasContent(place) || Y.isDeleted(ds, place.struct.id)) && created.get(placeKey(place))?.deleted === false);
+}
+
+/** Whether a creation in `update` could lose to a value of `doc` that its author had not seen, and that has been removed. */
+export function meetsRemovedRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boolean {
+  const created = new Set(marks.filter(({ kind }) => kind === "creation").map(idKey));
+  return created.size > 0 && newContainers(update, doc).some(({ id, place: { parent, key, struct } }) => {
+    const last = created.has(idKey(id)) && key !== null ? holderAt(parent, doc)?._map.get(key) : undefined;
+    return last?.deleted === true && !Y.compareIDs(last.lastId, struct.origin);
+  });
+}
+
+const isNew = ({ id }: Y.Item, doc: Y.Doc): boolean => id.clock >= Y.getState(doc.store, id.client);
+
+function holderAt(parent: Place["parent"], doc: Y.Doc): Y.AbstractType<unknown> | undefined {
+  const holder: unknown = typeof parent === "string" ? doc.get(parent) : parent && itemAt(doc, parent)?.content.getContent()[0];
+  return holder instanceof Y.AbstractType ? holder : undefined;
 }
 
 /** Whether `doc` may have a rival of a tentative write in `update`, which it has not applied. */
@@ -41,8 +61,8 @@ export function meetsRival(update: Uint8Array, doc: Y.Doc, marks: Mark[]): boole
   if (created.size === 0) return false;
   const { ds } = Y.decodeUpdate(update);
   return newContainers(update, doc).some(({ id, place: { parent, key }, type }) => {
-    const holder: unknown = typeof parent === "string" ? doc.get(parent) : parent && itemAt(doc, parent)?.content.getContent()[0];
-    if (!created.has(idKey(id)) || key === null || !(holder instanceof Y.AbstractType)) return false;
+    const holder = holderAt(parent, doc);
+    if (!created.has(idKey(id)) || key === null || !holder) return false;
     return sameKind(type, memberOf(holder, key)) && !Y.isDeleted(ds, holder._map.get(key)!.id);
   });
 }
@@ -102,7 +122,6 @@ function newContainers(update: Uint8Array, doc: Y.Doc) {
   const { ds } = Y.decodeUpdate(update);
   return insertionsOf(update, doc).flatMap((place) => {
     const { id, content } = place.struct;
-    const isNew = id.clock >= Y.getState(doc.store, id.client) && !Y.isDeleted(ds, id);
-    return isNew && content instanceof Y.ContentType ? [{ id, place, type: content.type }] : [];
+    return isNew(place.struct, doc) && !Y.isDeleted(ds, id) && content instanceof Y.ContentType ? [{ id, place, type: content.type }] : [];
   });
 }

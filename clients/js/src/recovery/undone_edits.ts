@@ -1,0 +1,159 @@
+// The queued removals and overwrites that were undone before they reached the hub.
+//
+// An undo inserts copies. Sending both edits would replace a record by its old content, without other
+// users' later work. docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
+import * as Y from "yjs";
+import { clocksOf } from "../incarnation.js";
+import { idKey, idsIn, insertionsOf, placeKey, placeOf } from "../insertions.js";
+import { recordKey } from "../moves/record_keys.js";
+import type { Edit, Queued } from "../queue/queue.js";
+import type { Restoration } from "../undo/restorations.js";
+import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import type { Targets } from "./targets.js";
+import type { Translation } from "./translation.js";
+
+/** Whether an undo, which a hub with these `clocks` lacks, restores what a queued edit deletes. */
+export function hasUndoneEdit(queue: readonly Edit[], clocks: Map<number, number>): boolean {
+  const sources = deletionsFrom(queue.flatMap(({ restored }) => restored ?? []).filter(({ copy }) => copy.clock >= (clocks.get(copy.client) ?? 0)));
+  return sources.clients.size > 0 && queue.some(({ update, relayed }) => !relayed && inside(unitsIn(Y.decodeUpdate(update).ds), sources).length > 0);
+}
+
+/** Whether the hub's `updates` set a member that `doc` has set and removed beyond the hub's `clocks`. Yjs may let that tombstone win. */
+export function meetsUnsentTombstone(updates: Uint8Array[], doc: Y.Doc, clocks: Map<number, number>): boolean {
+  const isTombstone = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && struct.deleted && struct.parentSub !== null && !struct.right;
+  const places = new Set(tailsSince(doc, clocks).flatMap(({ structs }) => structs.filter(isTombstone)).map((item) => placeKey(placeOf(item))));
+  return places.size > 0 && updates.some((update) => insertionsOf(update, doc).some((place) => !itemAt(doc, place.struct.id) && places.has(placeKey(place))));
+}
+
+interface Effect {
+  /** Empty if the hub may have the edit. */
+  inserted: Units[];
+  deleted: Deletions;
+  isUnsent: boolean;
+}
+
+const setOf = (ids: Iterable<Y.ID>): Deletions => deletionsFrom(Array.from(ids, (id) => ({ ...id, len: 1 })));
+
+function keyOfElement(struct: unknown): string | undefined {
+  const record: unknown = struct instanceof Y.Item && !struct.deleted && struct.parentSub === null && struct.content instanceof Y.ContentType && struct.content.type;
+  return record instanceof Y.Map ? recordKey(Object.fromEntries(record)) : undefined;
+}
+
+/** All IDs are those of the old document. */
+export class UndoneEdits {
+  /** The units whose deletion is left out. */
+  private spared = setOf([]);
+  /** The units that are not made: values that the undone edits put in the place of those. */
+  private withdrawn = setOf([]);
+  /** By each copy that is not made: its source, which is no such copy itself. */
+  private readonly sources = new Map<string, Y.ID>();
+  private copies = setOf([]);
+  /** The copies for which a unit stands that has not yielded. */
+  readonly cancelled: Units[] = [];
+
+  /** The queued values. A backlog drops those that it deletes itself. */
+  private readonly values: Deletions;
+  /** The hub's units that `before` lacks, and the keys of the list elements among them. */
+  private readonly unseen: Deletions;
+  private readonly unseenKeys: Set<string>;
+
+  /** `before` has applied `queue`. `hub` has the hub's state and nothing else yet, and `ids` leads there. */
+  constructor(
+    queue: readonly Edit[],
+    private readonly before: Y.Doc,
+    private readonly hub: Y.Doc,
+    private readonly ids: Translation,
+    private readonly targets: Targets,
+  ) {
+    const allOf = (doc: Y.Doc): Units[] => Array.from(clocksOf(doc), ([client, len]) => ({ client, clock: 0, len }));
+    this.unseen = deletionsFrom(outside(allOf(hub), deletionsFrom(this.atHub(allOf(before)))));
+    this.unseenKeys = new Set(unitsIn(this.unseen).flatMap((units) => structsIn(hub, units)).flatMap((struct) => keyOfElement(struct) ?? []));
+    const edits = queue.flatMap((edit) => (edit.relayed ? [] : (edit.members ?? [edit]).map(({ update }) => ({ ...Y.decodeUpdate(update), restored: edit.restored }))));
+    this.values = deletionsFrom(edits.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf)));
+    const effects: Effect[] = [];
+    for (const { structs, ds, restored } of edits) {
+      const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
+      // Only its effect shows whether the hub has a mere deletion.
+      const isUnsent = inserted.length > 0 ? !inserted.some((units) => ids.hasReached(units)) : unitsIn(ds).some((units) => this.isUndeleted(units));
+      effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
+      if (isUnsent && restored) this.cancel(restored, effects);
+    }
+    for (const id of unitsIn(this.withdrawn).flatMap(idsIn)) ids.give(id, null);
+  }
+
+  /** Whether a part of the edit is left out. */
+  changes({ update }: Edit): boolean {
+    const { structs, ds } = Y.decodeUpdate(update);
+    const meets = (units: Units[], set: Deletions): boolean => inside(units, set).length + inside(units, this.withdrawn).length > 0;
+    return meets(unitsIn(ds), this.spared) || meets(structs.filter((struct) => struct instanceof Y.Item).map(rangeOf), this.copies);
+  }
+
+  /** Lets the sources stand for the copies in `item`, and returns the rest of it. Call it when the edits before `item` are reapplied. */
+  leaveOut(item: Queued): Queued {
+    const { ids } = this;
+    const { structs, ds } = Y.decodeUpdate(item.update);
+    for (const copy of inside(structs.map(rangeOf), this.copies).flatMap(idsIn)) {
+      const source = this.sources.get(idKey(copy))!;
+      const [now, yields] = [ids.find(source), ids.yields(source.client, source.clock)];
+      // The copy of an unsent source that was not made is an ordinary write.
+      if (now || yields || source.clock < ids.end(source.client)) ids.give(copy, now);
+      if (now && !yields) this.cancelled.push({ ...copy, len: 1 });
+    }
+    const moves = item.declared?.moves.filter(({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from));
+    return { ...item, update: updateOf(structs, deletionsFrom(outside(unitsIn(ds), this.spared))), declared: moves && { ...item.declared!, moves }, restored: undefined, hollow: true };
+  }
+
+  private atHub(old: Units[]): Units[] {
+    return old.flatMap((units) => this.ids.runsIn(units)).map(({ to, len }) => ({ ...to, len }));
+  }
+
+  /** Whether the hub shows some of `units`, or has never had them all. */
+  private isUndeleted(units: Units): boolean {
+    return !this.ids.hasReached({ ...units, clock: units.clock + units.len - 1 }) || this.atHub([units]).some((id) => !itemAt(this.hub, id)!.deleted);
+  }
+
+  /** Cancels the restorations of the last of `effects`. */
+  private cancel(restored: Restoration[], effects: Effect[]): void {
+    const copyOf = new Map(restored.flatMap((each) => idsIn(each).map((id, at) => [idKey(id), Y.createID(each.copy.client, each.copy.clock + at)] as const)));
+    const spared: Y.ID[] = [];
+    const spare = (deleted: Y.ID): boolean => {
+      const source = this.sourceOf(deleted);
+      if (Y.isDeleted(this.withdrawn, source) || !(this.ids.hasReached(source) || Y.isDeleted(this.values, source))) return false;
+      this.sources.set(idKey(copyOf.get(idKey(deleted))!), source);
+      return spared.push(deleted) > 0;
+    };
+    let [open, first]: [Units[], number] = [restored, effects.length];
+    for (let at = effects.length - 2; at >= 0 && open.length > 0; --at) {
+      const { deleted, isUnsent } = effects[at]!;
+      for (const id of inside(open, deleted).flatMap(idsIn)) if ((isUnsent || this.isSuperseded(copyOf.get(idKey(id))!)) && spare(id)) first = at;
+      open = outside(open, deleted);
+    }
+    // Another tab may have cancelled the removal already.
+    for (const id of open.flatMap(idsIn)) if (this.targets.item(this.sourceOf(id))?.deleted === false) spare(id);
+    this.spared = deletionsFrom([...unitsIn(this.spared), ...unitsIn(setOf(spared))]);
+    this.copies = deletionsFrom([...unitsIn(this.copies), ...unitsIn(setOf(spared.map((id) => copyOf.get(idKey(id))!)))]);
+    this.withdraw(effects.slice(first));
+  }
+
+  private sourceOf(id: Y.ID): Y.ID {
+    return this.sources.get(idKey(id)) ?? id;
+  }
+
+  /** Withdraws what these edits both insert and delete. */
+  private withdraw(effects: Effect[]): void {
+    const deleted = outside(effects.flatMap((each) => unitsIn(each.deleted)), this.spared);
+    const gone = [...outside(deleted, this.copies), ...inside(deleted, this.copies).flatMap(idsIn).map((id) => ({ ...this.sourceOf(id), len: 1 }))];
+    this.withdrawn = deletionsFrom([...unitsIn(this.withdrawn), ...inside(gone, deletionsFrom(effects.flatMap(({ inserted }) => inserted)))]);
+  }
+
+  /** Whether another client has moved the record that `copy` restores or is in, or has set its key. */
+  private isSuperseded(copy: Y.ID): boolean {
+    for (let item = itemAt(this.before, copy); item && !this.ids.hasReached(item.lastId); item = (item.parent as Y.AbstractType<unknown>)._item) {
+      const { parent, key } = placeOf(item);
+      const value = key === null ? undefined : this.targets.typeOf(parent)?._map.get(key);
+      if (value ? !value.deleted && Y.isDeleted(this.unseen, value.lastId) : this.unseenKeys.has(keyOfElement(item) ?? "")) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,93 @@
+// Translates the steps of an undo history for a rebuilt document.
+// docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
+import * as Y from "yjs";
+import { idKey, idsIn, itemsIn } from "../insertions.js";
+import { MoveLog } from "../moves/move_log.js";
+import type { Succession } from "../recovery/succession.js";
+import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import { newId, originAt } from "./kept_content.js";
+
+type Step = Y.UndoManager["undoStack"][number];
+
+/** The steps of one stack without their rejected and yielded writes, and without those that have nothing left. Call `carryKeptContent` first. */
+export function carriedSteps(steps: Step[], succession: Succession): Step[] {
+  const carrier = new StepCarrier(succession);
+  const carried = steps.map((step) => carrier.carry(step));
+  return (carried.slice(carried.lastIndexOf(null) + 1) as Step[]).filter(({ insertions, deletions }) => insertions.clients.size + deletions.clients.size > 0);
+}
+
+/** Translates the steps of one stack, oldest first. */
+class StepCarrier {
+  /** By each old value that the new document lacks: what it would have replaced. */
+  private readonly replaced = new Map<string, Units[]>();
+
+  constructor(private readonly succession: Succession) {}
+
+  /** Returns null if undoing the step would remove values without restoring the former ones. */
+  carry(step: Step): Step | null {
+    const { before, doc, undeleted, yielded } = this.succession;
+    const stayed: Units[][] = [];
+    for (const [item, id] of this.valuesIn(unitsIn(step.insertions))) {
+      const [source, now] = [MoveLog.of(before).history!.get(idKey(id)), this.idOf(id)];
+      if (now && !Y.isDeleted(yielded, id)) {
+        const from = source && this.idOf(source);
+        if (from) MoveLog.of(doc).history!.set(idKey(now), from);
+        continue;
+      }
+      // A write that was not made has moved or replaced nothing.
+      const origin = source ?? originAt(item, id.clock);
+      const former = origin && Y.isDeleted(step.deletions, origin) ? inside(this.withContent(origin), step.deletions) : [];
+      stayed.push(former);
+      if (!now) this.replaced.set(idKey(id), source ? [] : this.standingFor(former));
+    }
+    const deleted = outside(outside(unitsIn(step.deletions), undeleted), deletionsFrom(stayed.flat()));
+    const insertions = this.itemsFor(outside(unitsIn(step.insertions), yielded), () => true);
+    const deletions = this.itemsFor(this.standingFor(deleted), (item) => item.deleted && !(item.content instanceof Y.ContentDeleted));
+    return insertions.clients.size > 0 && this.lacksValue(deleted) ? null : { ...step, insertions, deletions };
+  }
+
+  /** The new ID of an old unit, if it has an item. */
+  private idOf(old: Y.ID): Y.ID | null {
+    const id = newId(this.succession, old);
+    return id && itemAt(this.succession.doc, id) && id;
+  }
+
+  /** Whether the new document has nothing for one of the old `values`, but has its container. */
+  private lacksValue(values: Units[]): boolean {
+    return this.valuesIn(values).some(([{ parent }, id]) => {
+      const holder = (parent as Y.AbstractType<unknown>)._item;
+      return !this.replaced.has(idKey(id)) && !this.idOf(id) && (!holder || this.idOf(holder.id));
+    });
+  }
+
+  /** The members and list elements among old units. */
+  private valuesIn(all: Units[]): [Y.Item, Y.ID][] {
+    const isValue = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && (struct.parentSub !== null || struct.parent instanceof Y.Array);
+    return all.flatMap((units) =>
+      structsIn(this.succession.before, units).filter(isValue).flatMap((item) => idsIn(overlapOf(rangeOf(item), units)).map((id): [Y.Item, Y.ID] => [item, id])));
+  }
+
+  private withContent(old: Y.ID): Units[] {
+    const within = ({ content }: Y.Item): Units[] => (content instanceof Y.ContentType ? [...itemsIn(content.type)].flatMap((item) => [rangeOf(item), ...within(item)]) : []);
+    const item = itemAt(this.succession.before, old);
+    return item ? [{ ...old, len: 1 }, ...within(item)] : [];
+  }
+
+  /** What deleting these old units has deleted in effect. */
+  private standingFor(units: Units[]): Units[] {
+    const absent = this.replaced.size > 0 ? this.valuesIn(units).map(([, id]) => id).filter((id) => this.replaced.has(idKey(id))) : [];
+    return [...outside(units, deletionsFrom(absent.map((id) => ({ ...id, len: 1 })))), ...absent.flatMap((id) => this.replaced.get(idKey(id))!)];
+  }
+
+  /** The new items for old units, as far as they pass `counts`. */
+  private itemsFor(old: Units[], counts: (item: Y.Item) => boolean): Deletions {
+    const all = old.flatMap((units) => this.succession.runsIn(units)).map(({ to, len }) => ({ ...to, len }));
+    return deletionsFrom(all.flatMap((units) => structsIn(this.succession.doc, units).flatMap((struct) => (struct instanceof Y.Item && counts(struct) ? [overlapOf(rangeOf(struct), units)] : []))));
+  }
+}
+
+function overlapOf(a: Units, b: Units): Units {
+  const clock = Math.max(a.clock, b.clock);
+  return { client: a.client, clock, len: Math.min(a.clock + a.len, b.clock + b.len) - clock };
+}
