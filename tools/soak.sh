@@ -60,6 +60,7 @@ printf 'RandomProgramsMany env SYNCLINE_SEEDS=%d build/release/tests/unit/object
 printf 'RulesModel build/release/tests/unit/room/unit_room --gtest_filter=RulesModelTest.*\n' >>"$plan"
 printf 'durability env SYNCLINE_DURABILITY_UPDATES=1000000 SYNCLINE_DURABILITY_KILLS=50 node tests/e2e/durability.mjs build/release/syncline\n' >>"$plan"
 printf 'recoveries env SYNCLINE_SEEDS=%d node tests/conformance/random_recoveries.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
+printf 'undo env SYNCLINE_SEEDS=%d node tests/conformance/random_undo.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery build/dev/tests/ledger/ledger_writer\n' >>"$plan"

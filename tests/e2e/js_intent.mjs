@@ -176,3 +176,55 @@ test("an online write in a record that is being removed is not reported", async 
   his.value.list[0].x = his.value.map.a.x = 1;
   assert.deepEqual(await merged(), { list: [], map: {} });
 });
+
+const cards = (...ids) => ids.map((id) => ({ id, votes: 0 }));
+/** What Bob does and undoes offline, and what Ann does meanwhile. */
+const SLIPS = {
+  "a removal beside a move": [({ todo }) => todo.pop(), ({ todo, done }) => done.push(todo.pop())],
+  "a cleared list beside a removal": [({ todo }) => todo.splice(0), ({ todo }) => todo.pop()],
+  "a sort beside a sort": [({ todo }) => todo.reverse(), ({ todo }) => todo.reverse()],
+  "a removed member beside its overwrite": [(board) => delete board.title, (board) => (board.title = "Hers")],
+  "a new member beside another": [(board) => (board.owner = "Bob"), (board) => (board.owner = "Ann")],
+  "an overwrite beside another": [(board) => (board.title = "His"), (board) => (board.title = "Hers")],
+};
+for (const [name, [slip, work]] of Object.entries(SLIPS)) {
+  for (const compacts of [false, true]) {
+    test(`${name} changes nothing if it is undone offline${compacts ? ", before a compaction" : ""}`, async (t) => {
+      const { hers, his, merged } = await apart(t, { title: "Plan", todo: cards(1, 2, 3), done: [] });
+      // Yjs lets the higher client ID win.
+      [his.doc.clientID, hers.doc.clientID] = [2, 1];
+      const history = new UndoHistory(his);
+      slip(his.value);
+      history.undo();
+      work(hers.value);
+      const content = hers.toJSON();
+      await hers.flush();
+      if (compacts) await ann.compact(hers.url);
+      assert.deepEqual(await merged(), content);
+    });
+  }
+}
+
+test("a write in a restored record reaches the original, and a removal that the hub has is still undone", async (t) => {
+  const { hers, his, merged } = await apart(t, { todo: cards(1, 2) });
+  const history = new UndoHistory(his);
+  for (const index of [0, 1]) {
+    his.value.todo.splice(index, 1);
+    history.undo();
+  }
+  his.value.todo[0].title = "His";
+  hers.value.todo[0].votes = 1;
+  // To the hub's state, this is the same as his own removal with a lost acknowledgement.
+  hers.value.todo.pop();
+  assert.deepEqual(await merged(), { todo: [{ id: 1, votes: 1, title: "His" }, ...cards(2)] });
+});
+
+test("an offline creation outlasts another user's that was undone", async (t) => {
+  const { hers, his, merged } = await apart(t, {});
+  [his.doc.clientID, hers.doc.clientID] = [1, 2];
+  const history = new UndoHistory(hers);
+  hers.value.todo = cards(1);
+  history.undo();
+  his.value.todo = cards(2);
+  assert.deepEqual(await merged(), { todo: cards(2) });
+});
