@@ -6,6 +6,9 @@ import test from "node:test";
 
 const WORDS_MAX = 70_000;
 
+/** Pages for those who implement a client or a peer. Users need not read them, so their words do not count. */
+const SPECIFICATIONS = ["protocol.md", "entries.md", "scuttlebutt.md"].map((name) => join("docs/reference", name));
+
 const SOURCES = ["src", "apps", "clients/js/src", "clients/python/native"];
 
 /** Reasons that the storage, NATS and Scuttlebutt layers use internally. */
@@ -41,7 +44,8 @@ function errorsInSource() {
 test(`the manual has fewer than ${WORDS_MAX} words`, (t) => {
   const topLevel = readdirSync("docs").map((name) => join("docs", name));
   const files = ["README.md", ...topLevel, ...filesBelow("docs/guides"), ...filesBelow("docs/reference")];
-  const words = files.filter((file) => file.endsWith(".md")).flatMap((file) => read(file).match(/\S+/g) ?? []).length;
+  const pages = files.filter((file) => file.endsWith(".md") && !SPECIFICATIONS.includes(file));
+  const words = pages.flatMap((file) => read(file).match(/\S+/g) ?? []).length;
   t.diagnostic(`${words} words`);
   assert.ok(words < WORDS_MAX, `the manual has ${words} words: state each fact once, and link to it`);
 });
