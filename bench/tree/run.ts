@@ -190,15 +190,17 @@ try {
     for (const side of ["C++", "JavaScript"]) runs.get(side)![1].push(await sides[side](`tree-${++objects}`, 1));
   }
   const of = (side: string, job: keyof Figures, size = 0): number => median(runs.get(side)![size].map((figures) => figures[job]));
-  const cell = (time: number, base: number): string => (Number.isNaN(time) ? "" : `${time.toFixed(0)} (${(time / base).toFixed(2)})`);
-  console.log("| Job, CPU ms (ratio) | Loro | C++ | JavaScript | Yjs |\n|---|--:|--:|--:|--:|");
+  const cell = (time: number, factor: number): string => (Number.isNaN(time) ? "" : `${time.toFixed(0)} (${factor.toFixed(2)})`);
+  const withRatio = (time: number, loro: number): string => cell(time, loro / time);
+  const withCost = (time: number, base: number): string => cell(time, time / base);
+  console.log("| Job, CPU ms (Loro ÷ this) | Loro | C++ | JavaScript | Yjs |\n|---|--:|--:|--:|--:|");
   const jobs = { create: "create 10,000 nodes", move: "10,000 moves", apply: "apply both remotely", read: "5,000 moves with a read" } as const;
   for (const [job, title] of Object.entries(jobs) as [keyof Figures, string][]) {
-    console.log(`| ${title} | ${of("Loro", job).toFixed(0)} | ${["C++", "JavaScript", "Yjs"].map((side) => cell(of(side, job), of("Loro", job))).join(" | ")} |`);
+    console.log(`| ${title} | ${of("Loro", job).toFixed(0)} | ${["C++", "JavaScript", "Yjs"].map((side) => withRatio(of(side, job), of("Loro", job))).join(" | ")} |`);
   }
-  console.log(`| the same among 100,000 nodes (to 10,000) | | ${["C++", "JavaScript"].map((side) => cell(of(side, "read", 1), of(side, "read"))).join(" | ")} | |`);
+  console.log(`| the same among 100,000 nodes (to 10,000) | | ${["C++", "JavaScript"].map((side) => withCost(of(side, "read", 1), of(side, "read"))).join(" | ")} | |`);
   const [list, map] = [0, 1].map((at) => median(fills.slice(1).map((times) => times[at])));
-  console.log(`| fill an OrderedList (to a map) | | | ${cell(list, map)} | |\n\nMedians of ${given.rounds} alternating rounds.`);
+  console.log(`| fill an OrderedList (to a map) | | | ${withCost(list, map)} | |\n\nMedians of ${given.rounds} alternating rounds.`);
 } finally {
   server.kill();
   await once(server, "exit");

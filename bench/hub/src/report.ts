@@ -23,16 +23,16 @@ export function median(numbers: number[]): number {
 
 export const figure = (value: number, unit: string) => `${Number(value.toPrecision(3)).toLocaleString("en-US")} ${unit}`;
 
-/** Syncline's median divided by that of `other`, and the range of that ratio over the rounds. */
+/** The median of `other` divided by Syncline's, and the range of that ratio over the rounds. */
 function ratio({ medians, samples }: Result, other: string): string {
-  const rounds = samples.syncline.map((own, round) => own / samples[other][round]);
-  const [middle, least, most] = [medians.syncline / medians[other], Math.min(...rounds), Math.max(...rounds)].map((value) =>
+  const rounds = samples.syncline.map((own, round) => samples[other][round] / own);
+  const [middle, least, most] = [medians[other] / medians.syncline, Math.min(...rounds), Math.max(...rounds)].map((value) =>
     value.toFixed(value < 0.1 ? 3 : 2),
   );
   return `${middle} (${least} to ${most})`;
 }
 
-/** A Markdown table: each server's median, then Syncline's ratio to each other server. */
+/** A Markdown table: each server's median, then each other server's ratio to Syncline. */
 export function markdown(results: Result[], servers: string[]): string {
   const others = servers.includes("syncline") ? servers.filter((name) => name !== "syncline") : [];
   const line = (cells: string[]) => `| ${cells.join(" | ")} |`;
@@ -43,7 +43,7 @@ export function markdown(results: Result[], servers: string[]): string {
       ...others.map((name) => (name in result.medians ? ratio(result, name) : "")),
     ]),
   );
-  const heads = [...servers, ...others.map((name) => `÷ ${name}`)];
+  const heads = [...servers, ...others.map((name) => `${name} ÷ syncline`)];
   return [line(["Job", ...heads]), `|---|${"--:|".repeat(heads.length)}`, ...rows].join("\n") + "\n";
 }
 
