@@ -25,4 +25,6 @@ declare global {
   const board: Board;
   const url: string;
   const identity: string;
+
+  function drawCursors(states: object[]): void;
 }
