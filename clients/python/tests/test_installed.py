@@ -58,3 +58,16 @@ def test_the_code_of_the_guide_runs(run, hub):
     guide = (CHECKOUT / "docs/guides/python.md").read_text()
     source = "\n".join(re.findall(r"```python\n(.*?)```", guide, re.DOTALL))
     run("-c", source.replace("ws://127.0.0.1:4455", hub.url).replace('"board"', '"guide"'))
+
+
+def test_the_reference_names_every_public_class_and_member(run):
+    source = """
+import syncline
+for name in syncline.__all__:
+    bases = [base for base in getattr(syncline, name).__mro__ if "syncline" in base.__module__]
+    print(name, *(member for base in bases for member in vars(base) if member[0] != "_"))"""
+    public = set(run("-c", source).split()) - {*dir(dict), *dir(list), *dir(set)}
+    reference = (CHECKOUT / "docs/reference/python.md").read_text()
+    code = " ".join(re.findall(r"`[^`]+`|^## .+", reference, re.MULTILINE))
+    assert "watch_list" in public
+    assert public - set(re.findall(r"\w+", code)) == set()
