@@ -65,6 +65,7 @@ printf 'ledger_writes node tests/ledger/ledger.mjs build/release/syncline writes
 printf 'ledger_partial node tests/ledger/ledger.mjs build/release/syncline partial build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_recovery node tests/ledger/ledger.mjs build/release/syncline recovery build/dev/tests/ledger/ledger_writer\n' >>"$plan"
 printf 'ledger_peers env SYNCLINE_SEEDS=%d node tests/ledger/peers.mjs build/release/syncline\n' $((minutes * 15)) >>"$plan"
+printf 'crossings_data node tests/crossings/data.mjs build/release/syncline --driver build/dev/tests/crossings/crossings_driver\n' >>"$plan"
 printf 'open_editors env SYNCLINE_SEEDS=%d node tests/e2e/open_editors.mjs build/release/syncline\n' $(((seeds + 9) / 10)) >>"$plan"
 printf 'cluster_ledger env SYNCLINE_LEDGER_UPDATES=100000 SYNCLINE_LEDGER_FAULTS=30 node tests/e2e/cluster_ledger.mjs build/release/syncline\n' >>"$plan"
 printf 'file_kills env SYNCLINE_KILLS=30 node tests/e2e/files.mjs build/release/syncline\n' >>"$plan"
@@ -96,7 +97,7 @@ soak_one() {
   "$@" >"$log" 2>&1 || result=FAILED
   # What it did, in its own words.
   printf '%-20s %s, %d s: %s\n' "$name" "$result" $((SECONDS - started)) \
-    "$(grep -E 'number_of_executed_units|seeds (passed|from|[0-9])|requests|none lost' "$log" | tail -1 | sed 's/^[0-9]*: //; s/stat::number_of_executed_units: */runs /')"
+    "$(grep -E 'number_of_executed_units|seeds (passed|from|[0-9])|requests|none lost|cells passed' "$log" | tail -1 | sed 's/^[0-9]*: //; s/stat::number_of_executed_units: */runs /')"
   [ "$result" = passed ]
 }
 export -f soak_one

@@ -1,0 +1,11 @@
+# Tables that test where features meet. README.md explains them.
+add_executable(crossings_driver data/drivers/driver.cpp)
+target_link_libraries(crossings_driver PRIVATE syncline_flags syncline::syncline)
+
+foreach(setting hub host peers)
+  add_test(NAME crossings.data_${setting}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/data.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+                   --driver $<TARGET_FILE:crossings_driver> --sample ^${setting}/)
+  set_tests_properties(crossings.data_${setting} PROPERTIES LABELS e2e TIMEOUT 600
+                       FIXTURES_REQUIRED "client_js;client_python")
+endforeach()

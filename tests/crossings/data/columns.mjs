@@ -1,0 +1,240 @@
+// The columns: what Ann and Bob do with a row's value. Bob owns the object, and Ann goes offline.
+//
+// All cells of a column share the two programs. So `play` yields each event that affects them all,
+// and continues when every cell has come that far. After "sync" and "reconnect", both copies are equal.
+import assert from "node:assert/strict";
+
+const DENIED = "403 denied";
+const OVERTAKEN = "409 moved_meanwhile";
+
+/** `needs(holder)` tells whether the column can be played there. */
+export const COLUMNS = [
+  {
+    name: "first use by two users",
+    async *play({ ann, bob, row }) {
+      await ann.note("Ann");
+      await bob.note("Bob");
+      yield "sync";
+      yield "disconnect";
+      await ann.add(1);
+      await bob.add(2);
+      yield "reconnect";
+      await ann.sees([1, 2], [2, 1]);
+      await ann.undo(2);
+      yield "sync";
+      await bob.seesNotes("Bob");
+      // If Ann's value has won, her undo restores the one that she had seen.
+      await (row.isOneValue ? bob.sees([2], []) : bob.sees([2]));
+      await bob.undo(2);
+      yield "sync";
+      await ann.seesNotes();
+      await ann.sees([]);
+    },
+  },
+  {
+    name: "undo beside another's work",
+    async *play({ ann, bob }) {
+      await ann.add(1);
+      yield "sync";
+      await bob.add(2);
+      yield "sync";
+      await ann.undo();
+      yield "sync";
+      await bob.sees([2]);
+      await ann.redo();
+      yield "sync";
+      await bob.sees([1, 2]);
+      await bob.undo();
+      yield "sync";
+      await ann.sees([1]);
+    },
+  },
+  ...["value", "card"].flatMap((part) => [
+    {
+      name: `delete the ${part} and undo`,
+      async *play({ ann, bob }) {
+        await ann.add(1);
+        yield "sync";
+        await bob.add(2);
+        yield "sync";
+        await ann.remove(part);
+        yield "sync";
+        await bob.lacks(part);
+        await ann.undo();
+        yield "sync";
+        await bob.sees([1, 2]);
+        await bob.add(3);
+        yield "sync";
+        await ann.sees([1, 2, 3]);
+      },
+    },
+    {
+      name: `delete the ${part} and undo offline`,
+      async *play({ ann, bob }) {
+        await bob.add(1);
+        yield "sync";
+        yield "disconnect";
+        await ann.remove(part);
+        await ann.lacks(part);
+        await ann.undo();
+        await ann.sees([1]);
+        await bob.add(2);
+        yield "reconnect";
+        await ann.sees([1, 2]);
+        await ann.add(3);
+        yield "sync";
+        await bob.sees([1, 2, 3]);
+      },
+    },
+  ]),
+  {
+    name: "copy and paste",
+    async *play({ ann, bob }) {
+      await bob.add(1);
+      yield "sync";
+      yield "disconnect";
+      await ann.paste();
+      await ann.inCopy.add(2);
+      await bob.add(3);
+      yield "reconnect";
+      await bob.inCopy.add(4);
+      yield "sync";
+      await ann.sees([1, 3]);
+      await ann.inCopy.sees([1, 2, 4]);
+    },
+  },
+  {
+    name: "a denied write and the next write",
+    async *play({ ann, bob, setting }) {
+      await ann.note("before");
+      yield "sync";
+      await bob.lock();
+      yield "sync";
+      const before = await ann.content();
+      await assert.rejects(ann.add(1), { code: DENIED });
+      assert.deepEqual(await ann.content(), before);
+      if (setting.locksOnlyCards) await ann.note("after");
+      await bob.unlock();
+      yield "sync";
+      if (!setting.locksOnlyCards) await ann.note("after");
+      await ann.add(2);
+      yield "sync";
+      await bob.sees([2]);
+      await bob.seesNotes("before", "after");
+      await ann.undo(3);
+      yield "sync";
+      await bob.sees([]);
+      await bob.seesNotes();
+    },
+  },
+  {
+    name: "a denied offline write and the next write",
+    async *play({ ann, bob, setting }) {
+      await ann.note("before");
+      yield "sync";
+      yield "disconnect";
+      await ann.add(1);
+      if (setting.locksOnlyCards) await ann.note("after");
+      await bob.lock();
+      yield "reconnect";
+      await ann.sees([]);
+      await ann.hasReport(DENIED);
+      await bob.unlock();
+      yield "sync";
+      if (!setting.locksOnlyCards) await ann.note("after");
+      yield "sync";
+      await bob.seesNotes("before", "after");
+      await ann.undo(2);
+      await ann.resume();
+      yield "sync";
+      await bob.add(2);
+      yield "sync";
+      await ann.sees([1, 2]);
+      await ann.seesNotes();
+    },
+  },
+  {
+    name: "offline beside a move",
+    needs: (holder) => "move" in holder,
+    async *play({ ann, bob, holder }) {
+      yield "disconnect";
+      await ann.add(1);
+      await bob.move();
+      const moved = await bob.place();
+      yield "reconnect";
+      if (holder.movesByCopy) {
+        await ann.hasReport(OVERTAKEN);
+        await ann.resume();
+      }
+      yield "sync";
+      await bob.add(2);
+      yield "sync";
+      await ann.sees([1, 2]);
+      assert.equal(await ann.place(), moved);
+    },
+  },
+  {
+    name: "offline beside a removal",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.add(1);
+      await bob.remove("card");
+      yield "reconnect";
+      await ann.lacks("card");
+      await ann.hasReport(OVERTAKEN);
+      await ann.resume();
+      yield "sync";
+      await bob.sees([1]);
+    },
+  },
+  {
+    name: "offline beside an undone removal",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.add(1);
+      await bob.remove("card");
+      await bob.flush();
+      await bob.undo();
+      yield "reconnect";
+      await ann.hasReport(OVERTAKEN);
+      await ann.resume();
+      yield "sync";
+      await bob.sees([1]);
+    },
+  },
+  {
+    name: "offline removal beside a move",
+    needs: (holder) => "move" in holder,
+    async *play({ ann, bob, holder }) {
+      await bob.add(1);
+      yield "sync";
+      yield "disconnect";
+      await ann.remove("card");
+      await bob.move();
+      yield "reconnect";
+      if (holder.movesByCopy) {
+        await ann.sees([1]);
+        await ann.hasReport(OVERTAKEN);
+        await ann.resume();
+      }
+      yield "sync";
+      await bob.lacks("card");
+    },
+  },
+  {
+    name: "save and a kill",
+    async *play({ ann, bob }) {
+      yield "disconnect";
+      await ann.addBeforeKill(1);
+      yield "kill Ann";
+      await ann.sees([1]);
+      yield "reconnect";
+      await bob.addBeforeKill(2);
+      yield "disconnect";
+      yield "kill Bob";
+      await bob.sees([1, 2]);
+      yield "reconnect";
+      await ann.sees([1, 2]);
+    },
+  },
+];

@@ -1,0 +1,127 @@
+// One user's program in JavaScript. It answers the requests that driver.cpp describes.
+import { inOneInstant } from "./instant.mjs";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { Counter, liveText, OrderedList, SharedSet, Syncer, SynclineError, Tree, UndoHistory } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
+import { WebSocket } from "ws";
+import * as Y from "yjs";
+
+/** The member at `path`, and the value of a write to it. */
+function targetOf(object, { path, value }) {
+  const view = (steps) => steps.reduce((parent, step) => parent[step], object.value);
+  const stored = () => path.reduce((type, step) => type.get(step), object.data);
+  return { object, parent: view(path.slice(0, -1)), key: path.at(-1), value, stored, source: () => view(value) };
+}
+
+const WRITES = {
+  "assign": ({ parent, key, value }) => (parent[key] = value),
+  "remove": ({ parent, key }) => (Array.isArray(parent) ? parent.splice(key, 1) : delete parent[key]),
+  "map add": ({ parent, key, value }) => ((parent[key] ??= {})[value] = true),
+  "map paste": ({ parent, key, source }) => (parent[key].copy = source()),
+  "list add": ({ parent, key, value }) => (parent[key] ??= []).push(value),
+  "list paste": ({ parent, key, source }) => parent[key].push(source()),
+  "list move": ({ parent, key }) => parent[key].push(parent[key].shift()),
+  "text add"({ object, parent, key, value, stored }) {
+    if (!(stored() instanceof Y.Text)) parent[key] = liveText(parent[key] ?? "");
+    object.transact(() => stored().insert(stored().length, value.insert, value.attributes));
+  },
+  "xml add"({ object, parent, key, value, stored }) {
+    parent[key] ??= new Y.XmlFragment();
+    const paragraph = new Y.XmlElement("p");
+    paragraph.push([new Y.XmlText(value)]);
+    object.transact(() => stored().push([paragraph]));
+  },
+  "counter add": ({ parent, key, value }) => new Counter(parent, key).add(value),
+  "set add": ({ parent, key, value }) => new SharedSet(parent, key).add(value),
+  "ordered add": ({ parent, key, value }) => new OrderedList(parent, key).push(value),
+  "ordered paste": ({ parent, key, source }) => new OrderedList(parent, key).insert(0, source(), "copy"),
+  "ordered move": ({ parent, key, value }) => new OrderedList(parent, key).move(value, 1),
+  "ordered remove": ({ parent, key, value }) => new OrderedList(parent, key).delete(value),
+  "tree add": ({ parent, key, value }) => new Tree(parent, key).push(null, value),
+  "tree paste": ({ parent, key, source }) => new Tree(parent, key).insert(null, 0, source(), "copy"),
+  "tree move": ({ parent, key, value }) => new Tree(parent, key).move(value, null, 0),
+  "tree remove": ({ parent, key, value }) => new Tree(parent, key).delete(value),
+};
+
+const READS = {
+  "read": ({ parent, key }) => (key === undefined ? parent : parent[key]),
+  "text read": ({ stored }) => (typeof stored() === "string" ? [{ insert: stored() }] : stored()?.toDelta()),
+  "xml read": ({ stored }) => stored()?.toArray().join(""),
+  "counter read": ({ parent, key }) => new Counter(parent, key).value,
+  "set read": ({ parent, key }) => [...new SharedSet(parent, key)],
+  "ordered read": ({ parent, key }) => [...new OrderedList(parent, key)],
+  "tree read"({ parent, key }) {
+    const tree = new Tree(parent, key);
+    return tree.children().map((id) => tree.at(id));
+  },
+};
+
+const codeOf = ({ code, reason }) => `${code} ${reason}`;
+
+/** One syncer, from "start" to "stop". */
+class Session {
+  #copies = new Map();
+  #warnings = [];
+
+  constructor({ hub, identity, data }) {
+    console.warn = (...words) => this.#warnings.push(words.join(" "));
+    this.syncer = new Syncer({ url: hub, identity, storage: fileStorage(data), WebSocket });
+  }
+
+  async perform(request) {
+    const { op, url, value } = request;
+    const { syncer } = this;
+    const { object, history } = this.#copies.get(url) ?? {};
+    switch (op) {
+      case "stop": return syncer.close();
+      case "connected": return syncer.state === "connected";
+      case "warnings": return this.#warnings;
+      case "execute": return syncer.execute(url, ...value);
+      case "reports": return object.rejected.map(({ error }) => codeOf(error));
+      case "create": return this.#keep(url, await syncer.create(url, value.initial, { access: value.access }));
+      case "subscribe": return this.#keep(url, await syncer.subscribe(url));
+      case "set access": return syncer.setAccess(url, value);
+      case "undo": return history.undo();
+      case "redo": return history.redo();
+      case "catch up":
+        // The reply to a read follows the changes that the hub had before.
+        await syncer.read(url, "/log");
+        return object.flush();
+      case "resume":
+        history.endStep();
+        for (const edit of object.rejected) await syncer.resume(edit);
+        return null;
+      case "save and die":
+        for (const last of value) this.#write(last);
+        await syncer.save();
+        return process.kill(process.pid, "SIGKILL");
+      default: return op in READS ? READS[op](targetOf(object, request)) : this.#write(request);
+    }
+  }
+
+  #keep(url, object) {
+    this.#copies.set(url, { object, history: new UndoHistory(object) });
+  }
+
+  #write(request) {
+    const { object, history } = this.#copies.get(request.url);
+    history.endStep();
+    inOneInstant(() => WRITES[request.op](targetOf(object, request)));
+  }
+}
+
+let session;
+
+async function answer(request) {
+  try {
+    if (request.op !== "start") return { result: await session.perform(request) };
+    session = new Session(request.value);
+    return {};
+  } catch (error) {
+    return error instanceof SynclineError ? { error: error.message, code: codeOf(error) } : { error: String(error) };
+  }
+}
+
+for await (const line of createInterface({ input: process.stdin })) console.log(JSON.stringify(await answer(JSON.parse(line))));
+process.exit();
