@@ -22,6 +22,7 @@
 #include "syncline/ordered_list.hpp"
 #include "syncline/path.hpp"
 #include "syncline/peer_commands.hpp"
+#include "syncline/record_path.hpp"
 #include "syncline/set.hpp"
 #include "syncline/syncer.hpp"
 #include "syncline/text_offsets.hpp"

@@ -1,9 +1,11 @@
 // Change records as JSON and as a line of text.
 #include "syncline/changes.hpp"
 
+#include <algorithm>
 #include <ostream>
 
 #include "encoding/utf16.hpp"
+#include "syncline/record_path.hpp"
 
 namespace syncline {
 namespace {
@@ -51,6 +53,21 @@ TextDelta to_delta(const Change& change) {
   return delta;
 }
 
+// src/object/record_marks.hpp describes the marks.
+std::optional<RecordPath> record_of(const Change& change) {
+  const Value* const marks = change.context.find("records");
+  if (marks == nullptr || !marks->is_array()) return std::nullopt;
+  std::optional<RecordPath> record;
+  for (const Value& mark : marks->items()) {
+    const Value* const key = mark.find("key");
+    if (key == nullptr) continue;
+    const auto depth =
+        static_cast<std::ptrdiff_t>(std::min(mark["depth"].as<std::size_t>(), change.path.size()));
+    record = RecordPath{*key, Path(change.path.begin() + depth, change.path.end())};
+  }
+  return record;
+}
+
 Value to_value(const Change& change) {
   Value::Object members{{"type", name(change.type)}, {"path", to_value(change.path)}};
   if (change.type == Change::Type::kSplice) {
@@ -66,6 +83,9 @@ Value to_value(const Change& change) {
   members.emplace_back("by", change.by ? Value(*change.by) : Value());
   members.emplace_back("local", change.local);
   if (!change.cause.empty()) members.emplace_back("cause", change.cause);
+  if (const std::optional<RecordPath> record = record_of(change))
+    members.emplace_back("record",
+                         Value::object({{"key", record->key}, {"path", to_value(record->path)}}));
   return members;
 }
 

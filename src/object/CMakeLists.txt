@@ -8,6 +8,7 @@ syncline_layer(object SOURCES
   delivery.cpp
   difference.cpp
   draft_base.cpp
+  element_index.cpp
   hierarchy.cpp
   initial.cpp live_object.cpp
   live_text.cpp
@@ -22,6 +23,7 @@ syncline_layer(object SOURCES
   positioned_map.cpp
   positions.cpp
   reapply.cpp
+  record_finder.cpp
   record_marks.cpp
   roots.cpp
   schema_guard.cpp

@@ -7,6 +7,7 @@
 
 #include "content/record_match.hpp"
 #include "encoding/utf16.hpp"
+#include "object/record_marks.hpp"
 
 namespace syncline::object {
 namespace {
@@ -32,8 +33,18 @@ Result<void> remake_list(const Change& change, content::Tree& tree, const Value:
   }
   if (chosen != nullptr) *chosen = index;
   if (found && !removed.empty()) SYNCLINE_TRY(tree.erase(change.path, index, removed.size()));
-  for (const Value& value : change.inserted.items())
-    SYNCLINE_TRY(tree.insert(change.path, index++, value));
+  const Value* const typed = change.context.find("content");
+  for (std::size_t i = 0; i < change.inserted.items().size(); ++i) {
+    const Value& value = change.inserted.items()[i];
+    // Only a value without sources is paired with the record that this edit has removed.
+    Result<void> inserted = tree.insert(change.path, index + i, value);
+    if (inserted.ok()) continue;
+    if (inserted.error().code() != Code::kSchema || typed == nullptr || i >= typed->items().size())
+      return inserted;
+    // Its siblings have XML where its JSON has a string.
+    SYNCLINE_TRY_ASSIGN(sources, sources_of(&typed->items()[i]));
+    SYNCLINE_TRY(tree.insert(change.path, index + i, value, sources));
+  }
   return {};
 }
 

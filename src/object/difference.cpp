@@ -119,10 +119,12 @@ std::vector<std::pair<std::size_t, std::size_t>> common_types(
 
 class Comparison {
  public:
-  Comparison(Detail detail, std::string_view root) : detail_(detail), root_(root) {}
+  Comparison(Detail detail, std::string_view root, IsGone is_gone = {})
+      : detail_(detail), root_(root), is_gone_(std::move(is_gone)) {}
 
   /// REQUIRES: both have one kind.
   Changes compare(SharedType& from, SharedType& to) && {
+    if (detail_ == Detail::kRestorable) marker_.emplace(from);
     types(from, to);
     for (Change& change : changes_) change.root = root_;
     return std::move(changes_);
@@ -147,9 +149,29 @@ class Comparison {
   }
 
   void descend(Step step, const crdt::Element& from, const crdt::Element& to) {
+    const std::size_t first = changes_.size();
     path_.push_back(std::move(step));
     types(*type_in(from), *type_in(to));
+    if (marker_ && changes_.size() > first)
+      add_context(std::span(changes_).subspan(first), *type_in(from));
     path_.pop_back();
+  }
+
+  /// Notes what it takes to repeat `changes` in a copy of `type`, which is at `path_`.
+  void add_context(std::span<Change> changes, SharedType& type) {
+    const TypeKind holder = type.parent()->kind();
+    if (is_xml(holder)) return;
+    const bool is_gone = is_gone_ && is_gone_(type.id());
+    const auto is_index = [](const Step& step) {
+      return std::holds_alternative<std::size_t>(step);
+    };
+    const bool is_text = type.kind() != TypeKind::kMap && type.kind() != TypeKind::kArray;
+    if (is_text && (is_gone || std::ranges::any_of(path_, is_index)))
+      set_context(changes.front(), "base",
+                  Value::object({{"up", changes.front().path.size() - path_.size()},
+                                 {"content", content::to_typed(&type)}}));
+    if (holder == TypeKind::kArray || type.kind() == TypeKind::kMap)
+      marker_->mark(changes, type, path_.size(), is_gone);
   }
 
   /// Compares the members of maps, or the attributes of XML nodes.
@@ -227,11 +249,7 @@ class Comparison {
     }
     for (const auto& [old_index, index] : common) {
       if (before[old_index] == after[index] && !holds_text(elements[index])) continue;
-      const std::size_t inside = changes_.size();
       descend(index, old_elements[old_index], elements[index]);
-      if (changes_.size() == inside) continue;
-      const Value mark = mark_record(*type_in(old_elements[old_index]), path_.size() + 1);
-      for (Change& change : std::span(changes_).subspan(inside)) add_record_mark(change, mark);
     }
   }
 
@@ -406,6 +424,8 @@ class Comparison {
 
   const Detail detail_;
   const std::string root_;
+  const IsGone is_gone_;
+  std::optional<RecordMarker> marker_;
   Path path_;
   Changes changes_;
 };
@@ -416,7 +436,8 @@ Changes difference(SharedType& from, SharedType& to) {
   return Comparison(Detail::kJson, kDataRoot).compare(from, to);
 }
 
-Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail) {
+Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
+                   const IsGone& is_gone) {
   const auto kind_in = [&](const crdt::Doc& doc) {
     return root == kDataRoot ? TypeKind::kMap : crdt::kind_of_root(doc, root);
   };
@@ -426,19 +447,21 @@ Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail
   const Result<SharedType*> before =
       from.root(root, kind_in(from) != TypeKind::kUntyped ? kind_in(from) : kind);
   if (!before.ok() || !after.ok()) return {};
-  if ((*before)->kind() == kind) return Comparison(detail, root).compare(**before, **after);
+  if ((*before)->kind() == kind)
+    return Comparison(detail, root, is_gone).compare(**before, **after);
   Change replaced{.old_value = (*before)->to_json(), .new_value = (*after)->to_json()};
   replaced.root = root;
   return {std::move(replaced)};
 }
 
-Changes restorable_difference(crdt::Doc& from, crdt::Doc& to) {
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone) {
   std::set<std::string> roots;
   for (const crdt::Doc* doc : {&from, &to})
     for (auto& [name, kind] : doc->roots()) roots.insert(std::move(name));
   Changes changes;
   for (const std::string& root : roots)
-    std::ranges::move(difference(from, to, root, Detail::kRestorable), std::back_inserter(changes));
+    std::ranges::move(difference(from, to, root, Detail::kRestorable, is_gone),
+                      std::back_inserter(changes));
   return changes;
 }
 

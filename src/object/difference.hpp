@@ -1,6 +1,7 @@
 // Compares two versions of a document and returns change records, parents first.
 #pragma once
 
+#include <functional>
 #include <string_view>
 
 #include "crdt/doc.hpp"
@@ -18,10 +19,14 @@ enum class Detail {
 /// several splices if it only grew or only shrank, and otherwise one.
 Changes difference(crdt::SharedType& from, crdt::SharedType& to);
 
+/// Tells whether another client has moved or removed a record. Its changes then carry its content.
+using IsGone = std::function<bool(crdt::ID record)>;
+
 /// Returns the changes of one root.
-Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail);
+Changes difference(crdt::Doc& from, crdt::Doc& to, std::string_view root, Detail detail,
+                   const IsGone& is_gone = {});
 
 /// Returns the changes of all roots, with Detail::kRestorable.
-Changes restorable_difference(crdt::Doc& from, crdt::Doc& to);
+Changes restorable_difference(crdt::Doc& from, crdt::Doc& to, const IsGone& is_gone = {});
 
 }  // namespace syncline::object

@@ -26,9 +26,11 @@ bool edits_sequence(const Change& change) {
   return change.type == Change::Type::kSplice || change.type == Change::Type::kFormat;
 }
 
-Result<Target> find_target(const Change& change, const Value& anchor, content::Tree& tree) {
+Result<Target> find_target(const Change& change, const Value& anchor, content::Tree& tree,
+                           bool is_copy) {
   Target recorded{change.path, change.index};
   if (!edits_sequence(change)) recorded.path.pop_back();
+  if (is_copy) return recorded;
   SYNCLINE_TRY_ASSIGN(position, crdt::RelativePosition::from_json(anchor));
   crdt::Doc& doc = tree.root().doc();
   const std::optional<crdt::ID> unit = position.item ? position.item : position.type;
@@ -90,9 +92,28 @@ Result<void> restore_types(const Path& path, const Value& typed, content::Tree& 
   return tree.convert(path, std::move(input));
 }
 
-Result<void> reapply_at_path(const Change& change, content::Tree& tree) {
+/// In a copy, only indexes say where an edit of a text belongs, so the text must be as it was.
+Result<void> check_text(const Change& change, const content::Tree& tree) {
+  Path path = change.path;
+  bool is_same = true;
+  if (const Value* const base = change.context.find("base")) {
+    path.resize(path.size() - std::min(path.size(), (*base)["up"].as<std::size_t>()));
+    const content::Found found = tree.find(path);
+    is_same = found.found() && content::to_typed(found.element) == (*base)["content"];
+  } else if (change.context.find("content") != nullptr && change.old_value &&
+             change.old_value->is_string()) {
+    // The first edit of a string replaces it with a text.
+    is_same = value_at(tree.root(), path) == change.old_value;
+  }
+  if (is_same) return {};
+  return Error(Code::kConflict, "text_changed",
+               "the edit cannot be reapplied: the text at " + to_pointer(path) + " has changed");
+}
+
+Result<void> reapply_at_path(const Change& change, content::Tree& tree, bool is_copy) {
+  if (is_copy) SYNCLINE_TRY(check_text(change, tree));
   if (const Value* anchor = change.context.find("anchor")) {
-    SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree));
+    SYNCLINE_TRY_ASSIGN(target, find_target(change, *anchor, tree, is_copy));
     if (!edits_sequence(change))
       return tree.set_attribute(target.path, std::get<std::string>(change.path.back()),
                                 change.new_value);
@@ -124,27 +145,29 @@ crdt::TypeKind root_kind_for(const Change& change) {
   return change.rich ? crdt::TypeKind::kXmlFragment : crdt::TypeKind::kArray;
 }
 
-Result<void> reapply(const Change& change, content::Tree& tree) {
-  SYNCLINE_TRY_ASSIGN(path, path_now(change, tree));
-  if (path == change.path) return reapply_at_path(change, tree);
+Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records) {
+  if (RecordFinder::is_removal(change)) return records.remove(change, tree);
+  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
   Change moved = change;
-  moved.path = std::move(path);
-  return reapply_at_path(moved, tree);
+  moved.path = std::move(place.path);
+  return reapply_at_path(moved, tree, place.is_copy);
 }
 
 void mark_outdated_move(Changes& edit) {
   for (Change& change : edit) {
     if (change.rich || !change.inserted.is_array() || change.inserted.items().empty()) continue;
-    if (!change.context.is_object()) change.context = Value::object();
-    change.context.set(kOutdatedMove, true);
+    set_context(change, kOutdatedMove, true);
   }
 }
 
-Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree) {
+Result<void> check_move(const Change& change, const Changes& edit, content::Tree& tree,
+                        RecordFinder& records) {
+  if (RecordFinder::is_removal(change)) return {};
   if (change.context.find(kOutdatedMove) != nullptr) return outdated_move(change.path);
   if (change.rich || !change.removed.is_array() || change.removed.items().empty()) return {};
   const Value::Array& removed = change.removed.items();
-  SYNCLINE_TRY_ASSIGN(path, path_now(change, tree));
+  SYNCLINE_TRY_ASSIGN(place, records.place_of(change, tree));
+  const Path& path = place.path;
   SYNCLINE_TRY_ASSIGN(list, tree.get(path));
   if (!list.is_array() || !std::ranges::search(list.items(), removed).empty()) return {};
   const auto inserts_it = [&](const Change& other) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "content/tree.hpp"
+#include "object/record_finder.hpp"
 #include "syncline/changes.hpp"
 
 namespace syncline::object {
@@ -11,9 +12,9 @@ crdt::TypeKind root_kind_for(const Change& change);
 
 /// Repeats a record of restorable_difference() on the tree of its root. Edits of rich text and XML
 /// find their place by its IDs if the document has them, and otherwise by path and index. A removal
-/// is skipped if something else is there now. Errors: as Tree's; kNotFound if the place was
-/// deleted.
-Result<void> reapply(const Change& change, content::Tree& tree);
+/// is skipped if something else is there now. Errors: as Tree's and RecordFinder's; kNotFound if
+/// the place was deleted; kConflict "text_changed" if a text differs in the copy of a moved record.
+Result<void> reapply(const Change& change, content::Tree& tree, RecordFinder& records);
 
 /// Notes that `edit` moves a list element which is no longer as its author had it. Its changes
 /// alone do not show that: they lack the removal, or remove the newer value.
@@ -21,6 +22,7 @@ void mark_outdated_move(Changes& edit);
 
 /// Checks that `change`, one of the changes of `edit`, does not double or revert a moved list
 /// element. Error: kConflict "moved_meanwhile" if it is marked, or would find nothing to remove.
-Result<void> check_move(const Change& change, const Changes& edit, const content::Tree& tree);
+Result<void> check_move(const Change& change, const Changes& edit, content::Tree& tree,
+                        RecordFinder& records);
 
 }  // namespace syncline::object

@@ -1,15 +1,76 @@
 #include "object/record_marks.hpp"
 
 #include <algorithm>
-#include <span>
 
-#include "content/record_match.hpp"
-#include "crdt/inspect.hpp"
+#include "content/typed_form.hpp"
+#include "object/records.hpp"
 
 namespace syncline::object {
 namespace {
 
 constexpr const char* kRecords = "records";
+
+Value mark_at(crdt::ID id, std::size_t depth) {
+  return Value::object({{"depth", depth}, {"client", id.client}, {"clock", id.clock}});
+}
+
+void prepend_mark(Change& change, const Value& mark) {
+  Value::Array marks(1, mark);
+  std::ranges::copy(marks_of(change), std::back_inserter(marks));
+  set_context(change, kRecords, std::move(marks));
+}
+
+}  // namespace
+
+void RecordMarker::mark(std::span<Change> changes, crdt::SharedType& record, std::size_t depth,
+                        bool is_gone) {
+  const bool is_element = record.parent()->kind() == crdt::TypeKind::kArray;
+  if (changes.empty() || (!is_element && !is_gone)) return;
+  Value mark = mark_at(record.id(), depth);
+  if (is_element) mark.set("outline", outline_of(&record));
+  if (is_element && key_member_of(&record)) identify(mark, &record, record.parent());
+  if (is_gone) mark.set("gone", true);
+  for (Change& change : changes.subspan(1)) prepend_mark(change, mark);
+  // An element without a key may only have moved, so putting it back could double it.
+  if (is_gone && (!is_element || mark.find("identity") != nullptr)) add_content(mark, record);
+  prepend_mark(changes.front(), mark);
+}
+
+Change RecordMarker::removal_of(const ListedElement& element, crdt::ID id) {
+  Change change = change_at(element.list->path(), Change::Type::kSplice);
+  change.index = element.index;
+  change.removed = Value::Array(1, to_json(element.value));
+  change.inserted = Value::array();
+  std::size_t depth = change.path.size();
+  Value own = mark_at(id, depth + 1);
+  identify(own, element.value, element.list);
+  prepend_mark(change, own);
+  for (crdt::SharedType* type = element.list; depth > 0; type = type->parent())
+    mark({&change, 1}, *type, depth--, false);
+  return change;
+}
+
+void RecordMarker::identify(Value& mark, const crdt::Element& element,
+                            const crdt::SharedType* list) {
+  if (const auto key = key_member_of(element)) mark.set("key", key->second);
+  const std::string identity = identity_of(element);
+  const std::span<const ListedElement> namesakes = index().find(identity);
+  if (std::ranges::count(namesakes, list, &ListedElement::list) != 1) return;
+  mark.set("identity", identity);
+  mark.set("names", member_names_of(element));
+  mark.set("others", namesakes.size() - 1);
+}
+
+void RecordMarker::add_content(Value& mark, crdt::SharedType& record) {
+  const ElementIndex inner(record);
+  Value::Array holds;
+  for (const auto& [identity, elements] : inner.all())
+    if (key_member_of(elements.front().value) && index().find(identity).size() == 1)
+      holds.emplace_back(identity);
+  mark.set("holds", std::move(holds));
+  mark.set("value", record.to_json());
+  mark.set("content", content::to_typed(&record));
+}
 
 std::span<const Value> marks_of(const Change& change) {
   const Value* const marks = change.context.find(kRecords);
@@ -17,7 +78,6 @@ std::span<const Value> marks_of(const Change& change) {
                                                : std::span<const Value>();
 }
 
-/// Returns what recognises an element without its ID: a map's scalars and texts, or else its JSON.
 Value outline_of(const crdt::Element& element) {
   if (!content::is_type(element, crdt::TypeKind::kMap)) return to_json(element);
   const crdt::Map map(*content::type_in(element));
@@ -30,41 +90,17 @@ Value outline_of(const crdt::Element& element) {
   return members;
 }
 
-/// Returns the index of a marked element, which was `recorded`.
-std::optional<std::size_t> index_in(crdt::SharedType& list, const Value& mark,
-                                    std::size_t recorded) {
-  const crdt::Doc& doc = list.doc();
-  const crdt::ID id{mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()};
-  if (const crdt::SharedType* const record = crdt::live_type_at(doc, id);
-      record != nullptr && record->parent() == &list)
-    return std::get<std::size_t>(record->path().back());
-  if (const auto unit = crdt::unit_at(doc, id); unit && unit->deleted && !unit->is_gc())
-    return std::nullopt;
-  // It has another ID: the object was compacted, or the element's insertion was reapplied too.
-  const crdt::Array elements(list);
-  const Value& was = mark["outline"];
-  if (recorded < elements.size() && outline_of(elements.get(recorded)) == was) return recorded;
-  std::vector<Value> outlines;
-  for (const crdt::Element& element : elements.elements()) outlines.push_back(outline_of(element));
-  const content::Pairing pairing =
-      content::match_records(content::listed(outlines), content::listed({&was, 1})).front();
-  return pairing.is_same() ? std::optional(pairing.from) : std::nullopt;
+Result<std::vector<content::SourceAt>> sources_of(const Value* typed) {
+  std::vector<content::SourceAt> sources;
+  if (typed == nullptr) return sources;
+  SYNCLINE_TRY_ASSIGN(node, content::read_typed(*typed, {.lenient = true}));
+  sources.push_back({{}, std::make_shared<content::Source>(content::Source{std::move(node)})});
+  return sources;
 }
 
-}  // namespace
-
-Value mark_record(crdt::SharedType& record, std::size_t depth) {
-  return Value::object({{"depth", depth},
-                        {"client", record.id().client},
-                        {"clock", record.id().clock},
-                        {"outline", outline_of(&record)}});
-}
-
-void add_record_mark(Change& change, const Value& mark) {
-  Value::Array marks(1, mark);
-  std::ranges::copy(marks_of(change), std::back_inserter(marks));
+void set_context(Change& change, const char* name, Value value) {
   if (!change.context.is_object()) change.context = Value::object();
-  change.context.set(kRecords, std::move(marks));
+  change.context.set(name, std::move(value));
 }
 
 bool is_same_target(const Change& a, const Change& b) {
@@ -77,28 +113,6 @@ bool is_same_target(const Change& a, const Change& b) {
   };
   return ours["client"] == theirs["client"] && ours["clock"] == theirs["clock"] &&
          std::ranges::equal(below_record(a, ours), below_record(b, theirs));
-}
-
-Result<Path> path_now(const Change& change, const content::Tree& tree) try {
-  Path path = change.path;
-  for (const Value& mark : marks_of(change)) {
-    const auto depth = mark["depth"].as<std::size_t>();
-    auto* const recorded =
-        depth > 0 && depth <= path.size() ? std::get_if<std::size_t>(&path[depth - 1]) : nullptr;
-    if (recorded == nullptr) continue;
-    const content::Found found =
-        tree.find({path.begin(), path.begin() + static_cast<std::ptrdiff_t>(depth - 1)});
-    crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
-    const std::optional<std::size_t> index =
-        list != nullptr ? index_in(*list, mark, *recorded) : std::nullopt;
-    if (!index)
-      return Error(Code::kNotFound, "the edit cannot be reapplied: the record of " +
-                                        to_pointer(change.path) + " was removed");
-    *recorded = *index;
-  }
-  return path;
-} catch (const Error& error) {  // The marks come from a data file.
-  return error;
 }
 
 }  // namespace syncline::object

@@ -63,20 +63,6 @@ SharedBytes encoded(const crdt::Tentative& marks, const ReplicaContext& host) {
   return share(writer.take());
 }
 
-/// Returns the queued writes inside the records that `parts`, which `doc` lacks, remove.
-Changes overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& doc, const PendingEdits& edits,
-                     Removals which, const crdt::StateVector& accepted) {
-  if (edits.empty()) return {};
-  crdt::IdSet records;
-  for (const bus::Part& part : parts)
-    if (const Result<crdt::Update> update = crdt::decode_update_v1(*part.update); update.ok())
-      records.add(records_removed_by(*update, doc, which));
-  if (records.empty()) return {};
-  return find_overtaken(
-      doc, [&] { return edits.confirmed(); }, edits.outbox().edits(),
-      [&](crdt::ID record) { return records.contains(record); }, accepted);
-}
-
 }  // namespace
 
 std::string changes_text(std::uint64_t changes) {
@@ -407,11 +393,12 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
   const bool is_decided = (resolver_.has_hook() && edits_.is_durable()) || rights_.is_read_only();
   const Removals which =
       phase_ == Phase::kLive || is_decided ? Removals::kPossibleMoves : Removals::kAll;
-  Changes overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted);
-  if (overtaken.empty()) return live_->apply_remote(remote, tentative);
+  Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted);
+  if (overtaken.changes.empty()) return live_->apply_remote(remote, tentative);
+  recovery_.note_reported(overtaken.units);
   const auto self = shared_from_this();
   Result<bool> pending = live_->apply_remote(remote, tentative);
-  report({.why = moved_meanwhile("writes were", url_), .changes = std::move(overtaken)});
+  report({.why = moved_meanwhile("writes were", url_), .changes = std::move(overtaken.changes)});
   return pending;
 }
 

@@ -45,11 +45,13 @@ Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
 Result<void> remake_changes(object::LiveObject& live, const Changes& changes) try {
   live.transact_or_roll_back([&] {
     live.tentative().lists_all_moves = false;
+    object::RecordFinder records(
+        changes, access::view_of_copy(live.doc().state_vector()) != access::kWholeView);
     for (const Change& change : changes)
       live.write(change.root, object::root_kind_for(change),
                  [&](content::Tree& tree) -> Result<void> {
-                   SYNCLINE_TRY(object::check_move(change, changes, tree));
-                   return object::reapply(change, tree);
+                   SYNCLINE_TRY(object::check_move(change, changes, tree, records));
+                   return object::reapply(change, tree, records);
                  });
   });
   return {};

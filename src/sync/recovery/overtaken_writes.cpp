@@ -1,9 +1,11 @@
 #include "sync/recovery/overtaken_writes.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <map>
 
-#include "bus/message.hpp"
 #include "crdt/inspect.hpp"
+#include "sync/recovery/overtaken_removals.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -16,14 +18,7 @@ bool is_live_record(const crdt::UnitView& unit, const crdt::Doc& doc) {
                   : unit.parent.kind == crdt::TypeKind::kArray;
 }
 
-}  // namespace
-
-Error moved_meanwhile(const std::string& what, const std::string& url) {
-  return {
-      Code::kConflict, bus::kMovedMeanwhile,
-      what + " undone because another client has moved, changed or removed the record in " + url};
-}
-
+/// Returns the records of `doc` that `update` removes: shared types in lists, and maps in maps.
 crdt::IdSet records_removed_by(const crdt::Update& update, const crdt::Doc& doc, Removals which) {
   crdt::IdSet records;
   if (which == Removals::kPossibleMoves && update.structs.empty()) return records;
@@ -35,17 +30,67 @@ crdt::IdSet records_removed_by(const crdt::Update& update, const crdt::Doc& doc,
   return records;
 }
 
-Changes find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                       FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                       const crdt::IdSet& except) {
+bool inserts_type(const crdt::Update& update) {
+  return std::ranges::any_of(update.structs, [](const auto& of) {
+    return std::ranges::count(of.second, crdt::StructKind::kType, &crdt::Struct::kind) > 0;
+  });
+}
+
+bool is_in_deleted_type(const crdt::UnitView& unit, const crdt::Doc& doc) {
+  return unit.is_gc() ||
+         (unit.parent.holder && crdt::live_type_at(doc, *unit.parent.holder) == nullptr);
+}
+
+/// Returns `local` as it would be if `queue` had not `inserted` and `deleted` these units.
+std::unique_ptr<crdt::Doc> without_writes(const crdt::Doc& local, const Kept& confirmed,
+                                          const Queue& queue, const crdt::IdSet& inserted,
+                                          const crdt::IdSet& deleted) {
+  // Applying a member's value would delete the one that it overwrites.
+  const auto is_left_out = [&](crdt::ID id) {
+    const std::optional<crdt::UnitView> unit = crdt::unit_at(local, id);
+    if (!unit || is_in_deleted_type(*unit, local)) return unit.has_value();
+    if (!unit->key || !inserted.contains(id)) return false;
+    const crdt::UnitView last = *crdt::value_at(local, unit->parent, *unit->key);
+    return inserted.contains({last.id.client, last.end() - 1});
+  };
+  std::unique_ptr<crdt::Doc> doc = base_document(confirmed, 0);
+  for (const Outbox::Entry& entry : queue) {
+    crdt::Update update = decoded(*entry.update);
+    for (auto& [client, structs] : update.structs)
+      for (crdt::Struct& one : structs)
+        if (one.is_item() && is_left_out(one.id)) one = {.id = one.id, .length = one.length};
+    // The content of a deleted type goes with it, or stays with it.
+    crdt::IdSet deletes;
+    crdt::all_parts(local, update.deletes, [&](const crdt::UnitView* unit, const auto& part) {
+      if (unit != nullptr && !is_in_deleted_type(*unit, local))
+        deletes.add(part.client, part.clock, part.length);
+      return true;
+    });
+    update.deletes = overlap(deletes, deleted) ? minus(std::move(deletes), deleted) : deletes;
+    doc->apply(std::move(update));
+  }
+  doc->apply({.structs = {}, .deletes = inserted});
+  return doc;
+}
+
+}  // namespace
+
+Error moved_meanwhile(const std::string& what, const std::string& url) {
+  return {
+      Code::kConflict, bus::kMovedMeanwhile,
+      what + " undone because another client has moved, changed or removed the record in " + url};
+}
+
+Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
+                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted) {
   std::map<crdt::ID, bool> verdicts;
   const auto is_overtaken = [&](crdt::ID holder) {
     const auto [verdict, is_new] = verdicts.try_emplace(holder, false);
     for (std::optional<crdt::ID> at = holder; is_new && at && !verdict->second;) {
-      const crdt::UnitView unit = *crdt::unit_at(local, *at);
-      if (unit.deleted) break;
-      verdict->second = is_live_record(unit, local) && is_gone(*at);
-      at = unit.parent.holder;
+      const std::optional<crdt::UnitView> unit = crdt::unit_at(local, *at);
+      if (!unit || unit->deleted) break;
+      verdict->second = is_live_record(*unit, local) && is_gone(*at);
+      at = unit->parent.holder;
     }
     return verdict->second;
   };
@@ -66,17 +111,42 @@ Changes find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Qu
     add_overtaken(units_of(update), inserted);
     add_overtaken(update.deletes, deleted);
   }
-  inserted = minus(std::move(inserted), except);
   if (inserted.empty() && deleted.empty()) return {};
+  const auto before = without_writes(local, confirmed(), queue, inserted, deleted);
+  return {object::restorable_difference(*before, local, is_overtaken), std::move(inserted)};
+}
 
-  const std::unique_ptr<crdt::Doc> without_them = base_document(confirmed(), 0);
-  for (const Outbox::Entry& entry : queue) {
-    crdt::Update update = decoded(*entry.update);
-    update.deletes = minus(std::move(update.deletes), deleted);
-    without_them->apply(std::move(update));
+Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
+                       const PendingEdits& edits, Removals which,
+                       const crdt::StateVector& accepted) {
+  if (edits.empty()) return {};
+  crdt::IdSet records;
+  crdt::IdSet removed_twice;
+  for (const bus::Part& part : parts) {
+    const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
+    if (!update.ok()) continue;
+    records.add(records_removed_by(*update, local, which));
+    // Clients that overwrite one plain element while online must not pay for a comparison.
+    if (!accepted.clocks().empty() || inserts_type(*update))
+      removed_twice.add(removed_elements(update->deletes, local));
   }
-  without_them->apply({.structs = {}, .deletes = std::move(inserted)});
-  return object::restorable_difference(*without_them, local);
+  if (records.empty() && removed_twice.empty()) return {};
+  const Queue queue = edits.outbox().edits();
+  Overtaken overtaken = find_overtaken(
+      local, [&] { return edits.confirmed(); }, queue,
+      [&](crdt::ID record) { return records.contains(record); }, accepted);
+  if (removed_twice.empty() || !overlap(removed_elements(queue, local), removed_twice))
+    return overtaken;
+  const Kept confirmed = edits.confirmed();
+  const std::unique_ptr<crdt::Doc> hub = base_document(confirmed, 0);
+  for (const Outbox::Entry& entry : queue)
+    if (crdt::Update update = decoded(*entry.update); has_reached(update, accepted))
+      hub->apply(std::move(update));
+  for (const bus::Part& part : parts)
+    if (!hub->apply_update_v1(*part.update).ok()) return overtaken;
+  std::ranges::move(find_overtaken_removals(local, confirmed, queue, *hub),
+                    std::back_inserter(overtaken.changes));
+  return overtaken;
 }
 
 }  // namespace syncline::sync

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/function_ref.hpp"
-#include "sync/queue/kept.hpp"
-#include "sync/queue/outbox.hpp"
+#include "bus/message.hpp"
+#include "sync/queue/pending_edits.hpp"
 
 namespace syncline::sync {
 
@@ -17,20 +17,26 @@ Error moved_meanwhile(const std::string& what, const std::string& url);
 /// Which removals are looked for.
 enum class Removals {
   /// Those of list elements by an update that also inserts something. While a client is online,
-  /// more
-  /// would fill the rejected edits of a game that removes its entities.
+  /// more would fill the rejected edits of a game that removes its entities.
   kPossibleMoves,
   kAll,
 };
 
-/// Returns the records of `doc` that `update` removes: shared types in lists, and maps in maps.
-crdt::IdSet records_removed_by(const crdt::Update& update, const crdt::Doc& doc, Removals which);
+struct Overtaken {
+  Changes changes;
+  /// The units that those insert.
+  crdt::IdSet units;
+};
 
-/// Returns the writes of `queue` inside the live records of `local` that are `gone`, `except` for
-/// these units. `local` is the `confirmed` state with `queue`. Rejected entries do not count, nor
-/// do those that a hub with the clocks `accepted` has.
-Changes find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
-                       FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted,
-                       const crdt::IdSet& except = {});
+/// Returns the writes of `queue` inside the live records of `local` that are `gone`. `local` is the
+/// `confirmed` state with `queue`. Rejected entries do not count, nor do those that a hub with the
+/// clocks `accepted` has.
+Overtaken find_overtaken(crdt::Doc& local, FunctionRef<Kept()> confirmed, const Queue& queue,
+                         FunctionRef<bool(crdt::ID)> is_gone, const crdt::StateVector& accepted);
+
+/// Returns the queued writes and removals that `parts`, which `local` lacks, overtake.
+Overtaken overtaken_by(const std::vector<bus::Part>& parts, crdt::Doc& local,
+                       const PendingEdits& edits, Removals which,
+                       const crdt::StateVector& accepted);
 
 }  // namespace syncline::sync

@@ -10,6 +10,7 @@
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
 #include "object/reapply.hpp"
+#include "sync/recovery/overtaken_removals.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
 #include "sync/recovery/rejection_groups.hpp"
@@ -126,8 +127,8 @@ class Rebaser {
 
   bool must_reapply() const { return has_misfit_ || options_.ids != nullptr; }
 
-  /// Reapplies `rest`, and appends the new updates to `out`. Returns the writes without a place.
-  Changes reapply(const std::vector<Outbox::Entry*>& rest, Queue& out) {
+  /// Reapplies `rest`, and appends the new updates to `out`.
+  void reapply(const std::vector<Outbox::Entry*>& rest, Queue& out) {
     if (options_.has_same_ids) identity_ = crdt::IdMap::identity(known_);
     const crdt::IdMap& ids = options_.has_same_ids ? identity_ : *options_.ids;
     reapplier_.emplace(
@@ -168,12 +169,20 @@ class Rebaser {
     }
     written = minus(std::move(written), common(undone_.copies, reapplier_->yielded()));
     lost_ = reapplier_->lost(minus(std::move(written), rejected_));
-    if (lost_.empty()) return {};
-    return object::restorable_difference(*without(before_, lost_), before_);
   }
 
-  /// Returns the writes of `queue` inside removed records that reapply() has not reported.
-  Changes overtaken(Queue queue) const {
+  /// Sets the writes of `queue` that are inside removed records, and the others without a place.
+  void describe_losses(const Queue& queue, Rebased& out) const {
+    Overtaken inside = overtaken(queue);
+    if (const crdt::IdSet rest = minus(lost_, inside.units); !rest.empty())
+      out.placeless = object::restorable_difference(*without(before_, rest), before_);
+    // A place that a compaction has dropped has a reason of its own.
+    const bool is_compacted = !options_.has_same_ids && overlap(lost_, inside.units);
+    Changes& report = is_compacted ? out.placeless : out.overtaken;
+    report.insert(report.begin(), inside.changes.begin(), inside.changes.end());
+  }
+
+  Overtaken overtaken(Queue queue) const {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
     if (!undone_.spared.empty())
       for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
@@ -194,8 +203,7 @@ class Rebaser {
       const auto unit = id ? crdt::unit_at(doc_, *id) : std::nullopt;
       return unit && !unit->is_gc();
     };
-    return find_overtaken(
-        before_, [this] { return options_.confirmed; }, queue, is_gone, {}, lost_);
+    return find_overtaken(before_, [this] { return options_.confirmed; }, queue, is_gone, {});
   }
 
   std::optional<crdt::ID> new_id(crdt::ID old) const { return reapplier_->new_id(old); }
@@ -470,19 +478,23 @@ Rebased rebase(crdt::Doc& before, std::unique_ptr<crdt::Doc> hub, Queue queue,
       view != access::kWholeView && view != access::view_of_copy(out.doc->state_vector()) &&
       (options.has_same_ids || options.ids != nullptr))
     reject_unseen_parts(queue, options.confirmed, *out.doc, options.ids, options.outdated);
+  if (options.has_same_ids || options.ids != nullptr)
+    out.overtaken =
+        find_overtaken_removals(before, options.confirmed, queue, *out.doc, options.ids);
   const auto rebaser = std::make_shared<Rebaser>(before, *out.doc, queue, options);
   const std::vector<Outbox::Entry*> rest = rebaser->keep_fitting(queue, out.queue);
   if (rebaser->must_reapply()) {
-    out.placeless = rebaser->reapply(rest, out.queue);
+    rebaser->reapply(rest, out.queue);
     out.translate = [rebaser](crdt::ID old) { return rebaser->new_id(old); };
   }
   out.succession = rebaser->succession();
-  out.overtaken = rebaser->overtaken(queue);
+  rebaser->describe_losses(queue, out);
   for (const RejectionGroup& group : group_rejected(queue, before, options.rejection)) {
     for (Outbox::Entry& entry : queue) entry.refused = false;
     for (const std::size_t index : group.entries) queue[index].refused = true;
-    RejectedEdits& edits = out.rejected.emplace_back(describe_rejected(
-        options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr));
+    RejectedEdits& edits = out.rejected.emplace_back(
+        describe_rejected(options.confirmed, queue, options.has_same_ids ? out.doc.get() : nullptr,
+                          options.reported));
     edits.why = group.why;
     out.has_lost_source |= group.has_lost_source;
     if (group.has_lost_source) object::mark_outdated_move(edits.changes);

@@ -42,6 +42,8 @@ struct RebaseOptions {
   SharedRejection outdated = nullptr;
   /// The reason for any other edit that the rebase rejects. Both must be set if it may reject one.
   SharedRejection rejection = nullptr;
+  /// The queued units that an earlier report has listed.
+  crdt::IdSet reported = {};
 };
 
 struct Rebased {

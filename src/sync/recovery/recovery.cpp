@@ -173,6 +173,7 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
 
   options.outdated = rejection_of(why_outdated(copy.url, view_changed_));
   options.rejection = rejection_of(out.why, std::exchange(refusing_rule_, {}));
+  options.reported = options.has_same_ids ? reported_ : std::exchange(reported_, {});
   out.rebased = rebase(copy.doc, std::move(hub), queue, options);
   if (!refused_ &&
       std::ranges::count(out.rebased.rejected, options.outdated, &RejectedEdits::why) > 0) {

@@ -89,6 +89,8 @@ class Recovery {
   /// end_attempt() is not called while the translation of IDs is used.
   Outcome run(const Copy& copy, const bus::Subscribed& answer, std::unique_ptr<crdt::Doc> hub,
               const Kept& confirmed, const Queue& queue);
+  /// Notes queued units that were reported as overtaken. The report of a rejection leaves them out.
+  void note_reported(const crdt::IdSet& units) { reported_.add(units); }
 
  private:
   static constexpr const char* kDropped = "dropped";
@@ -119,6 +121,7 @@ class Recovery {
   /// Set if the hub has rejected content that it had lost: the IDs that it has recorded of it.
   std::optional<crdt::IdSet> not_taken_back_;
   std::optional<Compaction> compaction_;
+  crdt::IdSet reported_;
 };
 
 }  // namespace syncline::sync

@@ -181,7 +181,8 @@ std::unique_ptr<crdt::Doc> base_before(const Kept& confirmed, const Queue& queue
   return doc;
 }
 
-RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub) {
+RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
+                                const crdt::IdSet& reported) {
   const std::unique_ptr<crdt::Doc> base = hub == nullptr ? base_document(confirmed, 0) : nullptr;
   crdt::Doc& room = base ? *base : *hub;
   Untaken untaken;
@@ -197,6 +198,7 @@ RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt:
   }
   crdt::IdSet taken = untaken.units;
   for (const Outbox::Entry& entry : queue) taken.add(emptied(decoded(*entry.update), room));
+  untaken.units = minus(std::move(untaken.units), reported);
   RejectedEdits rejected;
   const auto here = base_before(confirmed, queue, taken);
   const crdt::DeleteSet undone = deleted_by(queue);

@@ -23,8 +23,10 @@ struct RejectedEdits {
 };
 
 /// Describes the entries of `queue` that are marked as refused. `confirmed` is the state on which
-/// the queue was made. `hub` is the hub's newer state under the same IDs, or null.
-RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub);
+/// the queue was made. `hub` is the hub's newer state under the same IDs, or null. The
+/// `reported` units are left out.
+RejectedEdits describe_rejected(const Kept& confirmed, const Queue& queue, crdt::Doc* hub,
+                                const crdt::IdSet& reported = {});
 
 /// Returns the state on which `queue` was made. It leaves out the deletions of queued units, and
 /// all that has arrived under the `taken` IDs, which would hide the queued writes.

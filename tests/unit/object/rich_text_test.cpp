@@ -237,9 +237,11 @@ TEST(RichText, ReapplyingADifferenceGivesTheSameDocument) {
   for (int round = 0; round < 25; ++round) {
     const auto before = copy_of(alice.live->doc());
     for (int i = 0; i < 5; ++i) editor.edit(alice.object);
-    for (const Change& change : object::restorable_difference(*before, alice.live->doc())) {
+    const Changes edit = object::restorable_difference(*before, alice.live->doc());
+    object::RecordFinder records(edit);
+    for (const Change& change : edit) {
       content::Tree tree(object::open_root(*before, change.root, object::root_kind_for(change)));
-      const Result<void> done = object::reapply(change, tree);
+      const Result<void> done = object::reapply(change, tree, records);
       ASSERT_TRUE(done.ok()) << change << ": " << done.error().message();
     }
     for (const char* root : {"data", "text", "xml"})

@@ -56,6 +56,7 @@ from ._records import (
     Offer,
     Parked,
     Presence,
+    RecordPath,
     Reverted,
     Version,
 )
@@ -100,6 +101,7 @@ __all__ = [
     "PeerOptions",
     "PeerStatus",
     "Presence",
+    "RecordPath",
     "Resolution",
     "Reverted",
     "SchemaError",

@@ -14,6 +14,14 @@ def time_of(milliseconds: int) -> datetime:
     return datetime.fromtimestamp(milliseconds / 1000, timezone.utc)
 
 
+@dataclass(frozen=True, slots=True)
+class RecordPath:
+    """A place inside the record whose `id`, `_id`, `uuid`, `guid` or `key` is `key`."""
+
+    key: str | int | float
+    path: Path
+
+
 @dataclass(frozen=True, slots=True, repr=False)
 class Change:
     """One change of a data object. Its values are plain copies.
@@ -29,6 +37,8 @@ class Change:
             "compacted", "view_changed", "dropped" or "rebuilt".
         root: The root that `path` starts from.
         delta: For rich text, what was inserted or formatted from `index` on.
+        record: In a rejected edit, the innermost list element with a key. An index in `path` may
+            mean another record by now.
     """
 
     type: Literal["add", "update", "delete", "splice", "format"]
@@ -43,6 +53,7 @@ class Change:
     cause: str | None = None
     root: str = "data"
     delta: Delta | None = None
+    record: RecordPath | None = None
 
     def __repr__(self) -> str:
         values = ((field, getattr(self, field.name)) for field in fields(self))
@@ -130,6 +141,9 @@ class Parked:
 def parked_of(given: dict[str, Any]) -> Parked:
     time = time_of(given["time_ms"]) if given["time_ms"] else None
     why = make_error(*given["why"])
+    for change in given["changes"]:
+        if record := change.get("record"):
+            change["record"] = RecordPath(record["key"], tuple(record["path"]))
     return Parked(given["url"], given["id"], why, time, changes_of(given["changes"]))
 
 

@@ -1,0 +1,191 @@
+#include "object/record_finder.hpp"
+
+#include <algorithm>
+
+#include "content/record_match.hpp"
+#include "crdt/inspect.hpp"
+#include "object/record_marks.hpp"
+#include "object/records.hpp"
+
+namespace syncline::object {
+namespace {
+
+crdt::ID marked_id(const Value& mark) {
+  return {mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()};
+}
+
+Error record_removed(const Path& path, const Value& mark) {
+  const bool is_keyless = mark.find("outline") != nullptr && mark.find("identity") == nullptr;
+  return {Code::kNotFound,
+          "the edit cannot be reapplied: the record at " + to_pointer(path) +
+              (is_keyless ? " was moved or removed, and has no unique key" : " was removed")};
+}
+
+Error ambiguous_key(const std::string& identity) {
+  return {Code::kConflict, "ambiguous_key",
+          "the edit cannot be reapplied: " + identity + " does not identify one record"};
+}
+
+bool is_missing(const Result<Path>& path) {
+  return !path.ok() && path.error().code() == Code::kNotFound;
+}
+
+/// Searches the element's own `list`, which may be null, and then all others.
+Result<Path> find_by_identity(const Value& mark, crdt::SharedType* list, const Path& recorded,
+                              crdt::SharedType& root) {
+  const auto identity = mark["identity"].as<std::string>();
+  std::vector<Path> paths;
+  if (list != nullptr) {
+    const std::vector<crdt::Element> elements = crdt::Array(*list).elements();
+    for (std::size_t i = 0; i < elements.size(); ++i)
+      if (identity_of(elements[i]) == identity) paths.push_back(below(list->path(), i));
+  }
+  if (paths.empty()) {
+    const ElementIndex index(root);
+    const std::span<const ListedElement> namesakes = index.find(identity);
+    if (namesakes.size() <= mark["others"].as<std::size_t>()) return record_removed(recorded, mark);
+    for (const ListedElement& one : namesakes)
+      if (one.has_members(mark["names"].items()))
+        paths.push_back(below(one.list->path(), one.index));
+  }
+  if (paths.size() != 1) return ambiguous_key(identity);
+  return paths.front();
+}
+
+/// Finds an element that has another ID: the object was compacted, the element's insertion was
+/// reapplied too, or a record around it was moved.
+std::optional<std::size_t> find_by_outline(crdt::SharedType& list, const Value& mark,
+                                           std::size_t recorded) {
+  if (const auto unit = crdt::unit_at(list.doc(), marked_id(mark));
+      unit && unit->deleted && !unit->is_gc())
+    return std::nullopt;
+  const crdt::Array elements(list);
+  const Value& was = mark["outline"];
+  if (recorded < elements.size() && outline_of(elements.get(recorded)) == was) return recorded;
+  std::vector<Value> outlines;
+  for (const crdt::Element& element : elements.elements()) outlines.push_back(outline_of(element));
+  const content::Pairing pairing =
+      content::match_records(content::listed(outlines), content::listed({&was, 1})).front();
+  return pairing.is_same() ? std::optional(pairing.from) : std::nullopt;
+}
+
+/// `holder` is the current path of the record's map or list, unless that is missing.
+Result<Path> find_marked(const Value& mark, const Path& recorded, const Result<Path>& holder,
+                         const content::Tree& tree) {
+  const auto* const index = std::get_if<std::size_t>(&recorded.back());
+  if (index == nullptr) {
+    if (!holder.ok()) return holder;
+    Path path = below(*holder, recorded.back());
+    if (!tree.find(path).found()) return record_removed(recorded, mark);
+    return path;
+  }
+  crdt::SharedType* list = nullptr;
+  if (holder.ok())
+    if (const content::Found found = tree.find(*holder); found.found())
+      list = found.type(crdt::TypeKind::kArray);
+  if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), marked_id(mark));
+      record != nullptr && record->parent() == list)
+    return record->path();
+  if (mark.find("identity") != nullptr) return find_by_identity(mark, list, recorded, tree.root());
+  const auto now = list != nullptr ? find_by_outline(*list, mark, *index) : std::nullopt;
+  if (!now) return record_removed(recorded, mark);
+  return below(*holder, *now);
+}
+
+/// Returns the mark of `record` that has its content, or null.
+const Value* mark_with_content(crdt::ID record, const Changes& edit) {
+  for (const Change& change : edit)
+    for (const Value& mark : marks_of(change))
+      if (mark.find("content") != nullptr && marked_id(mark) == record) return &mark;
+  return nullptr;
+}
+
+/// Stores the content of `mark` at `path`, or at the end of a shorter list. Returns where it is.
+Result<Path> put_record_back(const Value& mark, Path path, content::Tree& tree) {
+  if (!mark["holds"].items().empty()) {
+    // A record that was moved out before the removal would be there twice.
+    const ElementIndex index(tree.root());
+    for (const Value& inner : mark["holds"].items())
+      if (!index.find(inner.string()).empty()) return ambiguous_key(inner.string());
+  }
+  SYNCLINE_TRY_ASSIGN(sources, sources_of(&mark["content"]));
+  if (auto* const index = std::get_if<std::size_t>(&path.back())) {
+    const Path holder(path.begin(), path.end() - 1);
+    const content::Found found = tree.find(holder);
+    crdt::SharedType* const list = found.found() ? found.type(crdt::TypeKind::kArray) : nullptr;
+    *index = list != nullptr ? std::min(*index, crdt::Array(*list).size()) : 0;
+    SYNCLINE_TRY(tree.insert(holder, *index, mark["value"], sources));
+  } else {
+    SYNCLINE_TRY(tree.set(path, mark["value"], {.sources = sources}));
+  }
+  return path;
+}
+
+}  // namespace
+
+Result<RecordFinder::Place> RecordFinder::place_of(const Change& change, content::Tree& tree) try {
+  const Marks marks = marks_of(change);
+  // A record may have left a removed one, which then stays removed.
+  Result<Path> path = follow(change.path, marks, tree, Missing::kFail);
+  if (is_missing(path)) path = follow(change.path, marks, tree, Missing::kRestore);
+  if (!path.ok()) return path.error();
+  const auto is_gone = [&](const Value& mark) {
+    const auto unit = crdt::unit_at(tree.root().doc(), marked_id(mark));
+    return mark.find("gone") != nullptr || (unit && unit->deleted);
+  };
+  return Place{*std::move(path), std::ranges::any_of(marks, is_gone)};
+} catch (const Error& error) {  // The marks come from a data file.
+  return error;
+}
+
+bool RecordFinder::is_removal(const Change& change) {
+  const Marks marks = marks_of(change);
+  return !marks.empty() && marks.back()["depth"] == Value(change.path.size() + 1);
+}
+
+Result<void> RecordFinder::remove(const Change& change, content::Tree& tree) try {
+  const Marks marks = marks_of(change);
+  if (marks.back().find("identity") == nullptr) return ambiguous_key(change.removed.to_json());
+  const Result<Path> path = follow(below(change.path, change.index), marks, tree, Missing::kFail);
+  if (is_missing(path)) return {};
+  if (!path.ok()) return path.error();
+  return tree.remove(*path);
+} catch (const Error& error) {
+  return error;
+}
+
+Result<Path> RecordFinder::follow(const Path& path, Marks marks, content::Tree& tree,
+                                  Missing missing) {
+  if (marks.empty()) return path;
+  const auto depth = marks.back()["depth"].as<std::size_t>();
+  if (depth == 0 || depth > path.size())
+    return Error(Code::kMalformed, "the rejected edit of " + to_pointer(path) + " is damaged");
+  const auto inside = path.begin() + static_cast<std::ptrdiff_t>(depth);
+  SYNCLINE_TRY_ASSIGN(now, locate(Path(path.begin(), inside), marks, tree, missing));
+  now.insert(now.end(), inside, path.end());
+  return now;
+}
+
+Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tree& tree,
+                                  Missing missing) {
+  const crdt::ID id = marked_id(marks.back());
+  if (const auto known = found_.find(id); known != found_.end())
+    if (const crdt::SharedType* const record = crdt::live_type_at(tree.root().doc(), known->second))
+      return record->path();
+  Result<Path> holder = follow(Path(recorded.begin(), recorded.end() - 1),
+                               marks.first(marks.size() - 1), tree, missing);
+  if (!holder.ok() && !is_missing(holder)) return holder;
+  Result<Path> path = find_marked(marks.back(), recorded, holder, tree);
+  const bool restores = is_missing(path) && holder.ok() && missing == Missing::kRestore;
+  if (const Value* const mark = restores ? mark_with_content(id, edit_) : nullptr) {
+    // It may have moved to a list that a partial copy lacks.
+    if (const Value* const identity = mark->find("identity"); identity != nullptr && is_partial_)
+      return ambiguous_key("in a partial copy, " + identity->string());
+    path = put_record_back(*mark, below(*holder, recorded.back()), tree);
+  }
+  if (const crdt::SharedType* const record = path.ok() ? tree.find(*path).type() : nullptr)
+    found_.insert_or_assign(id, record->id());
+  return path;
+}
+
+}  // namespace syncline::object

@@ -1,0 +1,49 @@
+// RecordFinder: finds the marked records of a rejected edit (record_marks.hpp) in the current
+// document. docs/internals/decisions/0104-resuming-by-key.md has the rules.
+#pragma once
+
+#include <map>
+#include <span>
+
+#include "content/tree.hpp"
+
+namespace syncline::object {
+
+/// Serves one edit, inside a transaction that is rolled back on an error.
+class RecordFinder {
+ public:
+  struct Place {
+    Path path;
+    /// It is in a copy of its record, where the IDs of the change mean nothing.
+    bool is_copy = false;
+  };
+
+  /// `edit` must outlive this. `is_partial`: the document lacks parts of its object.
+  explicit RecordFinder(const Changes& edit, bool is_partial = false)
+      : edit_(edit), is_partial_(is_partial) {}
+
+  /// Returns where `change` applies now. Puts a record back whose removal has overtaken the edit.
+  /// Errors: kNotFound if another record is gone; kConflict "ambiguous_key"; those of Tree.
+  Result<Place> place_of(const Change& change, content::Tree& tree);
+
+  /// Whether `change` comes from RecordMarker::removal_of().
+  static bool is_removal(const Change& change);
+  /// Repeats such a change, unless its element is gone. Errors: as place_of().
+  Result<void> remove(const Change& change, content::Tree& tree);
+
+ private:
+  using Marks = std::span<const Value>;
+  enum class Missing { kFail, kRestore };
+
+  /// Translates `path`, on which `marks` lie.
+  Result<Path> follow(const Path& path, Marks marks, content::Tree& tree, Missing missing);
+  /// Returns the path of the record with the last mark, which was at `recorded`.
+  Result<Path> locate(const Path& recorded, Marks marks, content::Tree& tree, Missing missing);
+
+  const Changes& edit_;
+  const bool is_partial_;
+  /// The current IDs of the records that were found, since the edit may change their keys.
+  std::map<crdt::ID, crdt::ID> found_;
+};
+
+}  // namespace syncline::object
