@@ -153,7 +153,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   get pending(): number {
     return this.replica.pending + (this.updates.batching || this.tree?.reordering ? 1 : 0);
   }
-  /** The local edits that were undone, oldest first. They stay until `syncer.discard()`. */
+  /** The local edits that were undone, oldest first. They stay until `syncer.resume()` or `syncer.discard()`. */
   get rejected(): RejectedEdit[] {
     return this.wire.rejected.list(this.url);
   }

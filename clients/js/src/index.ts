@@ -16,7 +16,7 @@ export { Remote } from "./wire.js";
 export type { MayWrite } from "./rights.js";
 export type { DataObjectEvents, Refusal } from "./events.js";
 export type { RejectedEdit } from "./recovery/rejected.js";
-export type { Write } from "./recovery/writes.js";
+export type { RecordPath, Write } from "./recovery/writes.js";
 export { indexedDbStorage } from "./storage/indexeddb.js";
 export type { RecordChange, Storage } from "./storage/storage.js";
 export type { Answerer, Question } from "./questions.js";

@@ -28,6 +28,7 @@ import type { Rebased, Trial } from "./recovery/rebase.js";
 import { Recovery } from "./recovery/recovery.js";
 import { hasUndoneEdit, meetsUnsentTombstone } from "./recovery/undone_edits.js";
 import { holdsRejected } from "./recovery/unnoticed.js";
+import { ReportedUnits } from "./recovery/reported.js";
 import { Rights } from "./rights.js";
 import type { MayWrite } from "./rights.js";
 import { Selection } from "./selection.js";
@@ -84,7 +85,8 @@ export class Replica {
   ) {
     this.channel = new Channel(wire, this);
     this.rights = new Rights(wire, url, () => this.channel.isOpen);
-    this.notices = new Notices(url, wire.rejected);
+    const reported = journal?.reported ?? new ReportedUnits();
+    this.notices = new Notices(url, wire.rejected, () => this.recovery.history(), (writes) => reported.admit(writes, this.incarnation));
     this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
   }
 
@@ -255,7 +257,7 @@ export class Replica {
   abandon(error: SynclineError, keep: boolean): void {
     this.host.seal();
     this.outbox.take(() => true);
-    if (keep) this.notices.addUpdate(error, [], stateOf(this.doc), this.doc);
+    if (keep) this.notices.addCopy(error, this.doc);
     this.journal?.clear();
   }
 
@@ -486,8 +488,8 @@ export class Replica {
       this.recovery.confirmed.add(update);
       if (this.selection.view) outbox.noteArrival(update);
     }
-    const overtaken = overtakenBy(updates, outbox.items, doc, accepted);
-    if (overtaken.length > 0) this.notices.add(movedMeanwhile("writes were", this.url), [], overtaken);
+    const overtaken = overtakenBy(updates, outbox.items, doc, this.recovery.history, accepted);
+    if (overtaken?.writes.length) this.notices.add(movedMeanwhile("writes were", this.url), [], overtaken.writes);
     let losers: Units[] = [];
     // In one transaction, so that observers never see an element together with its rival.
     this.applyQuietly(updates, by, (transaction) => {
@@ -498,6 +500,7 @@ export class Replica {
       }
       deleteUnits(transaction, losers);
     });
+    if (overtaken?.removals) this.notices.addRemovals(overtaken.removals.returnedIn(doc));
     if (losers.length > 0) this.enqueue(deletionOf(losers));
   }
 

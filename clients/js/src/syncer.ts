@@ -25,6 +25,7 @@ import { RejectedEdits } from "./recovery/rejected.js";
 import type { RejectedEdit } from "./recovery/rejected.js";
 import { after, atMost, isTransient, Requests } from "./requests.js";
 import type { Request, RequestOptions } from "./requests.js";
+import { applyPatch } from "./resume/apply.js";
 import { selectionOf } from "./selection.js";
 import type { Storage } from "./storage/storage.js";
 import { StorageFailure, Store } from "./storage/store.js";
@@ -223,6 +224,19 @@ export class Syncer extends Emitter<SyncerEvents> {
   async rejected(url?: string): Promise<RejectedEdit[]> {
     await this.resumed;
     return this.wire.rejected.list(url === undefined ? url : objectUrl(url));
+  }
+
+  /**
+   * Repeats a rejected edit of an open object as one new edit, and drops it. It follows moved records by
+   * their keys, and puts back those whose removal has overtaken it. An error changes nothing: 403;
+   * 404 if its place is gone; 409 `text_changed`, `ambiguous_key`, `moved_meanwhile` or `not_resumable`.
+   */
+  resume(edit: RejectedEdit): Promise<void> {
+    return this.wire.rejected.resume(edit, (patch) => {
+      const object = this.subscriptions.get(edit.url)?.object;
+      if (!object?.replica.confirmed && !object?.replica.creation) throw new SynclineError(404, "not_found", `${edit.url} is not open, so the edit cannot be reapplied`);
+      object.transact(() => applyPatch(patch, object.doc));
+    });
   }
 
   /** Drops a rejected edit, also from the storage. */

@@ -10,6 +10,7 @@ export type CounterTotals = Record<string, number>;
 /** A recovery tells a running total by its key. */
 const KEY = /^counter:[0-9a-z]{12}$/;
 export const isTotal = (key: string | null | undefined): key is string => KEY.test(key ?? "");
+export const newTotalKey = (): string => `counter:${randomId().slice(0, 12)}`;
 
 /** By document, since a rebuilt one may lack a total that is still on its way. */
 const keys = new WeakMap<object, string>();
@@ -33,7 +34,7 @@ export class Counter {
   add(amount = 1): void {
     if (!Number.isInteger(amount)) throw new SynclineError(400, "malformed", `cannot add ${String(amount)} to a counter: expected an integer`);
     const owner = this.totals.writer;
-    if (!keys.has(owner)) keys.set(owner, `counter:${randomId().slice(0, 12)}`);
+    if (!keys.has(owner)) keys.set(owner, newTotalKey());
     const key = keys.get(owner)!;
     const total = checked(this.totals.members[key] ?? 0) + amount;
     if (!Number.isSafeInteger(total)) throw new SynclineError(413, "too_large", "counter overflow: each replica's total is limited to 2^53");

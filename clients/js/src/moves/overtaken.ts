@@ -3,10 +3,13 @@
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import { idKey } from "../insertions.js";
-import type { Edit } from "../queue/queue.js";
-import { writesOf } from "../recovery/writes.js";
+import type { Edit, Queued } from "../queue/queue.js";
+import { origins, writesOf } from "../recovery/writes.js";
 import type { Write } from "../recovery/writes.js";
-import { idsOf, itemAt, rangeOf, structsIn, unitsIn } from "../updates.js";
+import type { History } from "../resume/describe.js";
+import { deletionsFrom, idsOf, inside, itemAt, rangeOf, structsIn, unitsIn } from "../updates.js";
+import type { Deletions, Units } from "../updates.js";
+import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
 
 /** The error for a move, or for writes inside an element, that another client's move has overtaken. */
 export function movedMeanwhile(what: "a move was" | "writes were", url: string): SynclineError {
@@ -33,9 +36,10 @@ function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
   return surroundings.get(update)!;
 }
 
-/** The writes of `edit`, which `doc` has applied, inside the live records of `doc` that are gone. */
-export function writesOvertaken({ update, relayed }: Edit, doc: Y.Doc, isGone: (element: Y.ID) => boolean): Write[] {
-  const gone = new Set(relayed ? [] : recordsAround(update, doc).filter(isGone).map((id) => itemAt(doc, id)).filter(isRecord));
+/** The writes of `edits`, which `doc` has applied, inside the live records of `doc` that are gone. */
+export function writesOvertaken(edits: readonly Edit[], doc: Y.Doc, isGone: (element: Y.ID) => boolean): Write[] {
+  const own = edits.filter(({ relayed }) => !relayed).map(({ update }) => update);
+  const gone = new Set(own.flatMap((update) => recordsAround(update, doc).filter(isGone)).map((id) => itemAt(doc, id)).filter(isRecord));
   if (gone.size === 0) return [];
   const isInside = (id: Y.ID): boolean => {
     let holder = itemAt(doc, id);
@@ -44,25 +48,52 @@ export function writesOvertaken({ update, relayed }: Edit, doc: Y.Doc, isGone: (
     return holder !== null;
   };
   const isShown = (id: Y.ID, len: number): boolean => structsIn(doc, { ...id, len }).some(({ deleted }) => !deleted);
-  return writesOf(update, doc, { inserted: (id, len) => isInside(id) && isShown(id, len), deleted: isInside });
+  const touching = own.filter((update) => recordsAround(update, doc).some(isGone));
+  const writes = touching.flatMap((update) => writesOf(update, doc, { inserted: (id, len) => isInside(id) && isShown(id, len), deleted: isInside }));
+  // The edits are resumed as their net change, which includes what they have overwritten themselves.
+  // Yjs has forgotten the places of the units in a deleted type.
+  const within = (all: Units[]): Units[] => inside(all, deletionsFrom(all.flatMap((units) => structsIn(doc, units)).filter((struct) => struct instanceof Y.GC || isInside(struct.id)).map(rangeOf)));
+  const decoded = own.map((update) => Y.decodeUpdate(update));
+  const [inserted, deleted] = [within(decoded.flatMap(({ structs }) => structs.map(rangeOf))), within(decoded.flatMap(({ ds }) => unitsIn(ds)))];
+  const source = { doc, updates: own, inserted, deleted, gone: Array.from(gone, ({ id }) => idKey(id)) };
+  for (const write of writes) origins.get(write)!.source = source;
+  return writes;
+}
+
+/** The units that the overtaken ones among `writes` stand for. */
+export function overtakenUnits(writes: Write[]): Units[] {
+  return [...new Set(writes.map((write) => origins.get(write)?.source))].flatMap((source) => (source?.gone ? source.inserted : []));
+}
+
+/** Whether `write` inserts one of `units`. */
+export function isAmong(write: Write, units: Deletions): boolean {
+  const origin = origins.get(write);
+  return origin !== undefined && Y.isDeleted(units, origin.id);
+}
+
+/** Whether a hub with these clocks has `edit`. Clocks cannot tell that of a mere deletion. */
+export function hasReached({ update }: Edit, clocks: Map<number, number>): boolean {
+  const ids = idsOf(update);
+  return ids.length > 0 && ids.every(({ client, to }) => to <= (clocks.get(client) ?? 0));
 }
 
 /**
- * The writes of `queue` inside the records that `updates`, which `doc` lacks, remove. `accepted` has the hub's clocks at
- * a catch-up. Otherwise only possible moves count: more would fill the rejected edits of a game that removes its entities.
+ * The writes of `queue` inside the records that `updates`, which `doc` lacks, remove, and the removals that both make.
+ * `accepted` has the hub's clocks at a catch-up. Otherwise only possible moves count:
+ * more would fill the rejected edits of a game that removes its entities.
  */
-export function overtakenBy(updates: Uint8Array[], queue: readonly Edit[], doc: Y.Doc, accepted?: Map<number, number>): Write[] {
-  if (queue.length === 0) return [];
+export function overtakenBy(updates: Uint8Array[], queue: readonly Queued[], doc: Y.Doc, history: () => History, accepted?: Map<number, number>): { writes: Write[]; removals: ContestedRemovals | null } | null {
+  if (queue.length === 0) return null;
   const removing = updates.map((update) => Y.decodeUpdate(update)).filter(({ structs }) => accepted || structs.length > 0);
-  const removed = removing.flatMap(({ ds }) => unitsIn(ds)).flatMap((units) => structsIn(doc, units)).filter(isRecord);
-  const records = new Set(removed.filter(({ parentSub }) => accepted || parentSub === null).map(({ id }) => idKey(id)));
-  const isAccepted = ({ update }: Edit): boolean => {
-    const ids = idsOf(update);
-    return ids.length > 0 && ids.every(({ client, to }) => to <= (accepted?.get(client) ?? 0));
-  };
-  const writesIn = (edit: Edit): Write[] => {
-    const writes = writesOvertaken(edit, doc, (id) => records.has(idKey(id)));
-    return writes.length > 0 && isAccepted(edit) ? [] : writes;
-  };
-  return records.size === 0 ? [] : queue.flatMap(writesIn);
+  const deleted = removing.flatMap(({ ds }) => unitsIn(ds));
+  const removed = deleted.flatMap((units) => structsIn(doc, units));
+  const records = new Set(removed.filter(isRecord).filter(({ parentSub }) => accepted || parentSub === null).map(({ id }) => idKey(id)));
+  // Clients that overwrite one plain element while online must not pay for a comparison.
+  const isType = (struct: unknown): boolean => struct instanceof Y.Item && struct.content instanceof Y.ContentType;
+  const mayContest = removed.some(isRemovedElement) && (accepted || removing.some(({ structs }) => structs.some(isType)));
+  if (records.size === 0 && !mayContest) return null;
+  const unsent = accepted ? queue.filter((edit) => !hasReached(edit, accepted)) : queue;
+  const applied = mayContest ? unsent.filter(({ unapplied }) => !unapplied) : [];
+  const contested = inside(removedElements(applied, doc), deletionsFrom(deleted));
+  return { writes: writesOvertaken(unsent, doc, (id) => records.has(idKey(id))), removals: contested.length > 0 ? new ContestedRemovals(contested, doc, applied, history()) : null };
 }

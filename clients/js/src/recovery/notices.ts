@@ -2,8 +2,13 @@
 import type * as Y from "yjs";
 import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
+import { stateOf } from "../incarnation.js";
+import { movedMeanwhile } from "../moves/overtaken.js";
+import { patchesOf } from "../resume/describe.js";
+import type { History } from "../resume/describe.js";
+import type { Patch } from "../resume/patch.js";
 import type { RejectedEdits } from "./rejected.js";
-import { writesOf } from "./writes.js";
+import { origins, writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
 
 export type Notice = Omit<Refusal, "doc">;
@@ -21,6 +26,9 @@ export class Notices {
   constructor(
     readonly url: string,
     private readonly kept: RejectedEdits,
+    private readonly history: () => History,
+    /** Returns those writes that no earlier report has listed. */
+    private readonly admit: (writes: Write[]) => Write[],
   ) {}
 
   /** Whether the document is being replaced by another object at the same URL. */
@@ -30,7 +38,26 @@ export class Notices {
 
   /** Keeps `writes` for the program, and queues their event. */
   add(error: SynclineError, paths: string[], writes: Write[]): void {
-    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes) });
+    this.addAll([{ error, paths, writes }]);
+  }
+
+  /** As `add`, for the edits of one document in their order. */
+  addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[]): void {
+    const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
+    const patches = patchesOf(reports, this.history);
+    reports.forEach(({ error, paths, writes }, at) => {
+      if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone)) return this.addFromOtherTabs();
+      // A report must not keep the old document alive.
+      for (const write of writes) origins.delete(write);
+      this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes, patches[at]!) });
+    });
+  }
+
+  /** Reports the removals that another client's move has overtaken, if there are any. */
+  addRemovals({ writes, patch }: { writes: Write[]; patch: Patch | null }): void {
+    if (writes.length === 0) return;
+    const error = movedMeanwhile("writes were", this.url);
+    this.waiting.push({ error, paths: [], edit: this.kept.add(this.url, error, writes, patch) });
   }
 
   /** As `add`, but does nothing if there are no writes. */
@@ -41,6 +68,13 @@ export class Notices {
   /** As `add`, for an update that `doc` has applied. */
   addUpdate(error: SynclineError, paths: string[], update: Uint8Array, doc: Y.Doc): void {
     this.add(error, paths, writesOf(update, doc));
+  }
+
+  /** As `add`, for all of `doc`. Resuming that would double the elements that the hub's object has too. */
+  addCopy(error: SynclineError, doc: Y.Doc): void {
+    const writes = writesOf(stateOf(doc), doc);
+    for (const write of writes) origins.delete(write);
+    this.add(error, [], writes);
   }
 
   /** Queues the events for the edits that other tabs have kept as rejected. */

@@ -176,8 +176,8 @@ export class Reapplier {
     return this.sourcesOf(edit)?.isOutdated ?? false;
   }
 
-  /** The writes of `edit` inside records that another client has moved or removed. */
-  overtaken(edit: Queued): Write[] {
+  /** The writes of `edits` inside records that another client has moved or removed. */
+  overtaken(edits: Queued[]): Write[] {
     const { views } = this.context;
     const isGone = (id: Y.ID): boolean => (id.clock < this.ids.end(id.client) || this.ids.find(id) !== null) && this.targets.item(id)?.deleted !== false;
     // Another view may lack the whole list. A hidden element stays in it.
@@ -188,7 +188,7 @@ export class Reapplier {
     // A member may be masked in another view, and a new one may have lost to a concurrent value.
     const counts = (id: Y.ID): boolean =>
       itemAt(this.before, id)?.parentSub === null ? views.before === views.now || hasList(id) : views.before === views.now && !Y.isDeleted(this.context.queue.written, id);
-    return edit.unapplied ? [] : writesOvertaken(edit, this.before, (id) => isGone(id) && counts(id));
+    return writesOvertaken(edits.filter(({ unapplied }) => !unapplied), this.before, (id) => isGone(id) && counts(id));
   }
 
   /** Whether an edit that the hub never had writes into a rejected container, or moves an element of a rejected move on. */

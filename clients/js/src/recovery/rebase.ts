@@ -4,13 +4,15 @@
 import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import { isMark } from "../incarnation.js";
-import { movedMeanwhile } from "../moves/overtaken.js";
+import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../moves/overtaken.js";
+import { removedElements } from "../moves/overtaken_removals.js";
 import { placesOf } from "../paths.js";
 import { divide } from "../queue/batch.js";
 import { deletionOf, queued } from "../queue/queue.js";
 import type { Queued } from "../queue/queue.js";
 import { mergeContent } from "../tentative/merge.js";
 import { deleteUnits, deletionsFrom, idsOf, outside, rangeOf, unitsIn } from "../updates.js";
+import type { Units } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Crossing, IdMap } from "./id_map.js";
 import { Made, Reapplier } from "./reapply.js";
@@ -83,6 +85,8 @@ export interface Rebased {
   state: Uint8Array;
   queue: Queued[];
   rejected: { error: SynclineError; paths: string[]; writes: Write[] }[];
+  /** The edits that the hub lacked, and the list elements that they remove although it no longer had those. */
+  contested: { unsent: Queued[]; elements: Units[] };
   /** The ID in the new document of what had `id` in the old one. */
   translate(id: Y.ID): Y.ID;
   /** Null after a compaction, in another view, or for another object. */
@@ -193,7 +197,7 @@ class Run {
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
-    return { doc, state, queue, rejected: this.rejected(), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
+    return { doc, state, queue, rejected: this.rejected(), contested: this.contested(state), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
   }
 
   private succession(): Succession | null {
@@ -325,11 +329,34 @@ class Run {
       } else if (step.lost.length > 0) (step.item.restores ? unrestored : unplaced).push(step);
     }
     const whyUnrestored = new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back");
-    const all = [...groups, { error: this.origin.whyLost, steps: unplaced, paths: [] }, { error: whyUnrestored, steps: unrestored, paths: [] }];
-    const rejected = all.filter(({ steps }) => steps.length > 0).map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: steps.flatMap(({ lost }) => lost) }));
-    const isUnreported = ({ item, lost }: Step): boolean => lost.length === 0 && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted";
-    const writes = this.origin.initial ? [] : this.steps.filter(isUnreported).flatMap(({ item }) => this.reapplier(item).overtaken(item));
-    return writes.length > 0 ? [...rejected, { error: movedMeanwhile("writes were", this.hub.url), paths: [], writes }] : rejected;
+    const overtaken = this.origin.initial ? [] : this.reapplier().overtaken(this.standing());
+    const units = deletionsFrom(overtakenUnits(overtaken));
+    const lostIn = (steps: Step[]): Write[] => steps.flatMap(({ lost }) => lost);
+    const placeless = lostIn(unplaced).filter((write) => !isAmong(write, units));
+    // A place that a compaction has dropped has a reason of its own.
+    const isCompacted = this.origin.maps.has("") && placeless.length < lostIn(unplaced).length;
+    const losses = [
+      { error: this.origin.whyLost, paths: [], writes: isCompacted ? [...overtaken, ...placeless] : placeless },
+      { error: whyUnrestored, paths: [], writes: lostIn(unrestored) },
+      { error: movedMeanwhile("writes were", this.hub.url), paths: [], writes: isCompacted ? [] : overtaken },
+    ];
+    return [...groups.map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: lostIn(steps) })), ...losses.filter(({ writes }) => writes.length > 0)];
+  }
+
+  /** The edits of the old document that were not rejected, undone or taken by another tab. */
+  private standing(): Queued[] {
+    return this.steps.map(({ item }) => item).filter((item) => !item.unapplied && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted");
+  }
+
+  private contested(state: Uint8Array): Rebased["contested"] {
+    const { ids } = this.reapplier();
+    const standing = this.origin.initial ? [] : this.standing();
+    if (removedElements(standing, this.before).length === 0) return { unsent: [], elements: [] };
+    const deleted = Y.mergeDeleteSets([...this.hub.updates, ...this.hub.later].map((update) => Y.decodeUpdate(update).ds));
+    const clocks = this.origin.maps.get("")?.clocks ?? Y.parseUpdateMeta(state).to;
+    const unsent = standing.filter((item) => this.outcomes.has(item) || !hasReached(item, clocks));
+    const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })));
+    return { unsent, elements: elements.filter((id) => (ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id))) };
   }
 
   /** The reapplier for the incarnation of an edit. Without one, that of the old document. */

@@ -7,11 +7,13 @@ import type { Cause } from "../changes.js";
 import type { MessageOf, Position } from "../codec.js";
 import type { Creation } from "../creation.js";
 import { SynclineError } from "../error.js";
-import { baseOf, stateOf, unmarked } from "../incarnation.js";
+import { baseOf, unmarked } from "../incarnation.js";
 import { idKey } from "../insertions.js";
+import { ContestedRemovals } from "../moves/overtaken_removals.js";
 import type { Outbox } from "../queue/outbox.js";
 import { beyond, clocksAfter, hasMore, incarnationOf } from "../queue/queue.js";
 import type { Edit, Queued } from "../queue/queue.js";
+import type { History } from "../resume/describe.js";
 import type { StoredCopy } from "../storage/journal.js";
 import { documentOf, standsOn } from "../updates.js";
 import { viewOf, viewOfDocument } from "../view_mark.js";
@@ -68,6 +70,8 @@ export class Recovery {
   private attempt: Attempt | null = null;
   /** The confirmed state before the view changed, until the rebuild ends. */
   private former: Uint8Array[] | null = null;
+  /** The confirmed state of the old document, until the rebuild ends. */
+  private earlier: Uint8Array[] | null = null;
   private outcomes = new Map<Queued, Outcome>();
   /** The step that was last sent for each edit. */
   private readonly sent = new Map<Queued, Step>();
@@ -90,6 +94,13 @@ export class Recovery {
     this.active = true;
     this.attempt = null;
   }
+
+  /** What led to the program's document. */
+  readonly history = (): History => {
+    const { attempt } = this;
+    const hub = attempt && this.cause !== "recreated" && this.cause !== "compacted" ? attempt.hub.updates : [];
+    return { confirmed: [...(this.former ?? this.earlier ?? this.confirmed.updates), ...hub], queue: this.outbox.items.filter(({ incarnation }) => !incarnation) };
+  };
 
   outcomeOf(item: Queued): Outcome | undefined {
     return this.outcomes.get(item);
@@ -127,6 +138,7 @@ export class Recovery {
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
     const { confirmed } = this;
     const { position, complete } = message;
+    this.earlier ??= confirmed.updates;
     const origin = this.originOf(copy, message);
     const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
     const view = viewOfDocument(copy.doc);
@@ -154,6 +166,7 @@ export class Recovery {
     });
     this.hidesEdits = needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
     if (this.hidesEdits) return null;
+    this.earlier ??= this.confirmed.updates;
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
@@ -183,16 +196,17 @@ export class Recovery {
   }
 
   /** Ends the rebuild at `position`: replaces the queue, and reports what was undone. Returns the cause. */
-  finish({ state, queue, rejected }: Rebased, position: Position | null): Cause {
+  finish({ doc, state, queue, rejected, contested, translate }: Rebased, position: Position | null): Cause {
     const { notices, cause } = this;
     this.confirmed.reset([state], position);
     if (this.outbox.items.some((item) => this.outcomes.get(item)?.kind === "taken")) notices.addFromOtherTabs();
-    for (const { error, paths, writes } of rejected) notices.add(error, paths, writes);
+    notices.addAll(rejected);
+    if (contested.elements.length > 0) notices.addRemovals(new ContestedRemovals(contested.elements, this.attempt!.before, contested.unsent, this.history()).returnedIn(doc, translate));
     this.outbox.replace(queue);
     this.active = this.hidesEdits = false;
     this.cause = "refused";
     this.awaited = -1;
-    this.attempt = this.former = null;
+    this.attempt = this.former = this.earlier = null;
     this.outcomes.clear();
     this.sent.clear();
     return cause;
@@ -220,7 +234,7 @@ export class Recovery {
     }
     if (creation && !notices.replacing) {
       outbox.replace([]);
-      notices.addUpdate(conflict("exists", `${url} already exists; the object that was created offline was replaced by it`), [], stateOf(doc), doc);
+      notices.addCopy(conflict("exists", `${url} already exists; the object that was created offline was replaced by it`), doc);
     }
     if (notices.replacing) {
       // Writes made since the object was found to be replaced belong to the old one.
@@ -229,7 +243,7 @@ export class Recovery {
     }
     if (compaction && !compaction.ids) {
       const writes = this.abandon(doc, ({ incarnation }) => !incarnation);
-      if (compaction.answer.restored) notices.addUpdate(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), [], stateOf(doc), doc);
+      if (compaction.answer.restored) notices.addCopy(conflict("depends_on_refused", `the hub was restored to a state from before ${url} was compacted; this copy was replaced`), doc);
       else notices.addLost(conflict("compacted", `unacknowledged edits were undone because ${url} was compacted too often since this copy was in sync`), writes);
       // Views stay attached to equal content.
       return { ...origin, initial: doc };

@@ -1,6 +1,7 @@
 // The edits that were undone, kept until the program discards them.
 import { SynclineError } from "../error.js";
 import { randomId } from "../random.js";
+import type { Patch } from "../resume/patch.js";
 import { decodeRecord, encodeRecord } from "../storage/records.js";
 import type { Store } from "../storage/store.js";
 import type { Write } from "./writes.js";
@@ -18,12 +19,16 @@ export interface RejectedEdit {
   readonly writes: readonly Write[];
 }
 
-type Stored = Pick<RejectedEdit, "time" | "writes"> & Pick<SynclineError, "code" | "reason" | "message" | "rule">;
+/** The records of version 0.3 have no `patch`. */
+type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> & Pick<SynclineError, "code" | "reason" | "message" | "rule">;
 
 export const REJECTED = "rejected/";
+/** The name of a lock. */
+const RESUMING = "syncline://storage/resuming";
 
 export class RejectedEdits {
   private readonly edits = new Map<string, RejectedEdit>();
+  private readonly patches = new WeakMap<RejectedEdit, Patch>();
   /** The IDs of the edits that other tabs have added while this one was open, until they are announced. */
   private readonly news = new Set<string>();
   private readonly loaded = new Set<string>();
@@ -36,15 +41,36 @@ export class RejectedEdits {
   }
 
   /** Keeps a new edit, unless it wrote nothing. */
-  add(url: string, error: SynclineError, writes: Write[]): RejectedEdit | null {
-    return writes.length === 0 ? null : this.put({ id: randomId(), url, error, time: Date.now(), writes });
+  add(url: string, error: SynclineError, writes: Write[], patch: Patch | null): RejectedEdit | null {
+    const edit = { id: randomId(), url, error, time: Date.now(), writes };
+    if (patch) this.patches.set(edit, patch);
+    return writes.length === 0 ? null : this.put(edit);
+  }
+
+  /** Passes the patch of an edit to `repeat`, and drops the edit unless that throws. Only one tab does so. */
+  async resume({ id, url }: RejectedEdit, repeat: (patch: Patch) => void): Promise<void> {
+    const { store } = this;
+    const release = await store?.lock(RESUMING);
+    try {
+      // A storage that fails has nothing to guard.
+      if (store) await this.read(url).catch(() => {});
+      const edit = this.edits.get(id);
+      if (!edit) throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
+      const patch = this.patches.get(edit);
+      if (!patch) throw new SynclineError(409, "not_resumable", "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself");
+      repeat(patch);
+      this.discard(edit);
+      await store?.save().catch(() => {}); // the store reports that itself
+    } finally {
+      release?.();
+    }
   }
 
   put(edit: RejectedEdit): RejectedEdit {
     const { id, url, time, writes } = edit;
     const { code, reason, message, rule } = edit.error;
     this.edits.set(id, edit);
-    this.store?.put(url, REJECTED + id, encodeRecord<Stored>({ time, writes, code, reason, message, rule }));
+    this.store?.put(url, REJECTED + id, encodeRecord<Stored>({ time, writes, code, reason, message, rule, patch: this.patches.get(edit) }));
     return edit;
   }
 
@@ -71,8 +97,9 @@ export class RejectedEdits {
     for (const [key, bytes] of records) {
       const id = key.slice(REJECTED.length);
       if (!key.startsWith(REJECTED) || known.has(id) || this.edits.has(id)) continue;
-      const { time, writes, code, reason, message, rule } = decodeRecord<Stored>(bytes);
+      const { time, writes, code, reason, message, rule, patch } = decodeRecord<Stored>(bytes);
       this.edits.set(id, { id, url, error: new SynclineError(code, reason, message, rule), time, writes });
+      if (patch) this.patches.set(this.edits.get(id)!, patch);
       if (this.loaded.has(url)) this.news.add(id);
     }
     this.loaded.add(url);

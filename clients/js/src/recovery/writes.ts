@@ -3,20 +3,44 @@ import * as Y from "yjs";
 import type { Path } from "../changes.js";
 import { deletionsOf, hasContent, idKey, insertionsOf, placeKey, unitsOf } from "../insertions.js";
 import type { Insertion, Place } from "../insertions.js";
+import { keyMemberOf } from "../moves/element_index.js";
 import { Paths } from "../paths.js";
 import type { Location } from "../paths.js";
 import { elementsOf } from "../queue/parts.js";
-import { contains, idsOf, itemAt } from "../updates.js";
+import type { Effect } from "../resume/timeline.js";
+import { CURRENT, valueOf } from "../resume/version.js";
+import type { Type } from "../resume/version.js";
+import { contains, idsOf, inside, itemAt, rangeOf, unitsIn } from "../updates.js";
+
+/** A place inside a record. */
+export interface RecordPath {
+  /** The value of the record's `id`, `_id`, `uuid`, `guid` or `key`. */
+  key: string | number;
+  /** Starts at the record. Empty if the write removes the record. */
+  path: Path;
+}
 
 /**
  * One write of an edit. `root` is "data" unless the write went to another root type. `path` leads to
  * the member, or for a splice to the list or text. Both are empty if the place no longer exists.
+ * `record` names the innermost list element with a key, since an index may mean another one by now.
  */
-export type Write = { root: string; path: Path } & (
+export type Write = { root: string; path: Path; record?: RecordPath } & (
   | { type: "set"; value: unknown }
   | { type: "delete" }
   | { type: "splice"; index: number; removed: number; inserted: unknown[] | string }
 );
+
+/** @internal The part of some updates, which `doc` has applied, that a report describes. */
+export interface WriteSource extends Effect {
+  doc: Y.Doc;
+  updates: Uint8Array[];
+  /** If the writes were overtaken: the IDs of the records that another client has moved or removed. */
+  gone?: string[];
+}
+
+/** @internal Where each write comes from, until it is reported. `id` is a unit that it inserts or deletes. */
+export const origins = new WeakMap<Write, { source: WriteSource; id: Y.ID }>();
 
 /** Selects writes by the ID of what they insert or delete. */
 export interface WriteFilter {
@@ -38,22 +62,33 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
   const selected = new Set(insertions.filter(({ struct }) => filter.inserted(struct.id, struct.length)).map(({ struct }) => idKey(struct.id)));
   const children = new Map<string, Insertion[]>();
   const outermost: Insertion[] = [];
+  const formats: Insertion[] = [];
   for (const insertion of insertions) {
     const parent = insertion.parent instanceof Y.ID ? idKey(insertion.parent) : "";
     if (selected.has(parent)) (children.get(parent) ?? children.set(parent, []).get(parent)!).push(insertion);
-    else if (selected.has(idKey(insertion.struct.id)) && insertion.struct.countable) outermost.push(insertion);
+    else if (selected.has(idKey(insertion.struct.id))) (insertion.struct.countable ? outermost : formats).push(insertion);
   }
 
   const paths = new Paths(doc);
-  const writes = outermost.map((insertion): Write => {
+  const { structs, ds } = Y.decodeUpdate(update);
+  const chosen = insertions.filter(({ struct, parent }) => selected.has(idKey(struct.id)) || (parent instanceof Y.ID && selected.has(idKey(parent))));
+  const source: WriteSource = { doc, updates: [update], inserted: [...chosen.map(({ struct }) => rangeOf(struct)), ...inside(structs.map(rangeOf), ds)], deleted: unitsIn(ds) };
+  const writes: Write[] = [];
+  const described = new Set<string>();
+  const add = (write: Write, place: Place, id: Y.ID): void => {
+    const record = recordAround(place, write.path, doc);
+    writes.push(record ? Object.assign(write, { record }) : write);
+    origins.set(write, { source, id });
+    described.add(placeKey(place));
+  };
+  for (const insertion of outermost) {
     const values = valuesOf(insertion, children);
     const { struct } = insertion;
     const here = { ...paths.locate(insertion), key: insertion.key };
     const { root, path, key } = (here.root === "" && elsewhere?.(struct)) || here;
-    if (key !== null) return { type: "set", root, path, value: values.at(-1) };
     const inserted = struct.content instanceof Y.ContentString ? struct.content.str : values;
-    return { type: "splice", root, path, index: paths.indexOf(struct.id), removed: 0, inserted };
-  });
+    add(key === null ? { type: "splice", root, path, index: paths.indexOf(struct.id), removed: 0, inserted } : { type: "set", root, path, value: values.at(-1) }, insertion, struct.id);
+  }
   const ids = idsOf(update);
   const overwritten = new Set(insertions.map(placeKey));
   let previous: Y.Item | null = null;
@@ -62,15 +97,29 @@ export function writesOf(update: Uint8Array, doc: Y.Doc, filter = ALL, elsewhere
     const item = itemAt(doc, deletion.id);
     const last = writes.at(-1);
     if (deletion.key !== null) {
-      if (!overwritten.has(placeKey(deletion))) writes.push({ type: "delete", ...paths.locate(deletion) });
+      if (!overwritten.has(placeKey(deletion))) add({ type: "delete", ...paths.locate(deletion) }, deletion, deletion.id);
     } else if (item === previous && last?.type === "splice") {
       ++last.removed;
     } else {
-      writes.push({ type: "splice", ...paths.locate(deletion), index: paths.indexOf(deletion.id), removed: 1, inserted: [] });
+      add({ type: "splice", ...paths.locate(deletion), index: paths.indexOf(deletion.id), removed: 1, inserted: [] }, deletion, deletion.id);
     }
     previous = item;
   }
+  // A text in which only formats have changed gets an empty splice.
+  for (const format of formats) {
+    if (!described.has(placeKey(format))) add({ type: "splice", ...paths.locate(format), index: paths.indexOf(format.struct.id), removed: 0, inserted: "" }, format, format.struct.id);
+  }
   return writes;
+}
+
+/** The innermost list element with a key around a place that has `path`. */
+function recordAround({ parent, key }: Place, path: Path, doc: Y.Doc): RecordPath | undefined {
+  let depth = path.length - (key === null ? 0 : 1);
+  for (let item = parent instanceof Y.ID ? itemAt(doc, parent) : null; item; item = (item.parent as Type)._item, --depth) {
+    const member = item.parentSub === null && keyMemberOf(valueOf(item), CURRENT);
+    if (member) return { key: member[1], path: path.slice(depth) };
+  }
+  return undefined;
 }
 
 /** The values of an insertion as its update wrote them. */

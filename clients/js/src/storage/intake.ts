@@ -105,7 +105,7 @@ function buildsOn(update: Uint8Array, ids: Ids[]): boolean {
 function overtakes({ update, declared }: Edit, queue: readonly Queued[], doc: Y.Doc): boolean {
   if (!declared?.moves.length) return false;
   const sources = new Set(declared.moves.map(({ from }) => idKey(from)));
-  const writesInSource = (item: Queued): boolean => !item.unapplied && writesOvertaken(item, doc, (id) => sources.has(idKey(id))).length > 0;
+  const writesInSource = (item: Queued): boolean => !item.unapplied && writesOvertaken([item], doc, (id) => sources.has(idKey(id))).length > 0;
   return new Sources(update, declared.moves, doc, doc, new Translation(doc, null)).isOutdated && queue.some(writesInSource);
 }
 

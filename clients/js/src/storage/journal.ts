@@ -9,6 +9,7 @@
 //   crossing/ID            how edits were reapplied across a compaction. A stale tab may still refer to their old IDs.
 //   maps                   the ID maps from earlier incarnations, to which a stale tab may still write
 //   rejected/ID            an edit that was undone (recovery/rejected.ts)
+//   reported               the units that some tab has reported as overtaken (recovery/reported.ts)
 //
 // For a partial copy, INCARNATION is followed by ~VIEW, since tabs with different views cannot share a base.
 //
@@ -22,6 +23,8 @@ import { randomId } from "../random.js";
 import type { MapAnswers } from "../recovery/compaction.js";
 import type { Crossing } from "../recovery/id_map.js";
 import type { RejectedEdits } from "../recovery/rejected.js";
+import { ReportedUnits } from "../recovery/reported.js";
+import type { ReportedRecord } from "../recovery/reported.js";
 import type { Metadata } from "../rights.js";
 import type { Only } from "../selection.js";
 import { Base, BASE } from "./base.js";
@@ -34,6 +37,7 @@ export const CREATION = "creation";
 const CROSSING = "crossing/";
 export const EDIT = "edit/";
 const MAPS = "maps";
+const REPORTED = "reported";
 export const MERGED = "merged/";
 export const OBJECT = "object";
 export const REBUILT = "rebuilt";
@@ -88,6 +92,7 @@ export const writerOf = (key: string): string => key.slice(key.lastIndexOf("-") 
 export const precedes = (key: string, edit: Edit, otherKey: string, other: Edit): boolean => (!edit.rebased === !other.rebased ? key < otherKey : !!edit.rebased);
 
 export class Journal {
+  readonly reported = new ReportedUnits((record) => this.put(REPORTED, record));
   private incarnation = "";
   private view = "";
   private only: Only = null;
@@ -255,7 +260,7 @@ export class Journal {
     }
   }
 
-  /** Deletes the copy. Rejected edits, merged edits and crossings stay. */
+  /** Deletes the copy. Rejected edits, merged edits, crossings and reported units stay. */
   clear(): void {
     for (const key of [OBJECT, CREATION, REBUILT, MAPS]) this.delete(key);
     this.forget([...this.edits.keys()]);
@@ -267,6 +272,8 @@ export class Journal {
     const records = await this.rejected.read(this.url);
     const optional = <T>(key: string): T | null => (records.has(key) ? decodeRecord<T>(records.get(key)!) : null);
     const { metadata = null, incarnation: described = "", only = null, view: describedView = "" } = optional<ObjectRecord>(OBJECT) ?? {};
+    const reported = optional<ReportedRecord>(REPORTED);
+    if (reported) this.reported.add(reported);
     const rebuilt = optional<string>(REBUILT);
     // A tab that has missed a rebuild may store new metadata, with the incarnation of its own copy.
     const rebuiltAt = rebuilt?.slice(rebuilt.indexOf(" ") + 1);

@@ -1,0 +1,79 @@
+// Finds the queued removals of list elements that another client has moved first. The copy of such an element
+// stays in the object, so the remover must be told. src/sync/recovery/overtaken_removals.cpp does the same.
+import * as Y from "yjs";
+import { isScalar } from "../assign/content.js";
+import { placeIn } from "../insertions.js";
+import { Paths } from "../paths.js";
+import type { Edit } from "../queue/queue.js";
+import type { Write } from "../recovery/writes.js";
+import { updatesOf } from "../resume/describe.js";
+import type { History } from "../resume/describe.js";
+import type { Patch } from "../resume/patch.js";
+import { PatchBuilder, rootOf, surroundingsOf } from "../resume/patch_builder.js";
+import { Timeline } from "../resume/timeline.js";
+import { CURRENT, valueOf } from "../resume/version.js";
+import type { Element, Type } from "../resume/version.js";
+import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
+import type { Units } from "../updates.js";
+import { identityOf, keyMemberOf, memberNamesOf } from "./element_index.js";
+import type { ElementIndex } from "./element_index.js";
+
+/** A deleted element of a live list. */
+export const isRemovedElement = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && struct.deleted && struct.parent instanceof Y.Array && !struct.parent._item?.deleted;
+
+/** The elements that `edits`, which `doc` has applied, remove without moving them. */
+export function removedElements(edits: readonly Edit[], doc: Y.Doc): Units[] {
+  return edits.filter(({ relayed }) => !relayed).flatMap(({ update, declared }) => {
+    const deleted = outside(unitsIn(Y.decodeUpdate(update).ds), deletionsFrom(declared?.moves.map(({ from }) => ({ ...from, len: 1 })) ?? []));
+    return inside(deleted, deletionsFrom(deleted.flatMap((units) => structsIn(doc, units)).filter(isRemovedElement).map(rangeOf)));
+  });
+}
+
+/** The elements that both this client and another have removed. */
+export class ContestedRemovals {
+  private readonly timeline: Timeline;
+
+  /** `local` has the `unsent` edits, and lacks the other client's change. */
+  constructor(
+    private readonly contested: Units[],
+    private readonly local: Y.Doc,
+    unsent: readonly Edit[],
+    history: History,
+  ) {
+    const decoded = unsent.filter(({ relayed }) => !relayed).map(({ update }) => Y.decodeUpdate(update));
+    const effect = { inserted: decoded.flatMap(({ structs }) => structs.map(rangeOf)), deleted: decoded.flatMap(({ ds }) => unitsIn(ds)) };
+    this.timeline = new Timeline(local, updatesOf(history), [effect]);
+  }
+
+  /** The removals of those that are back in `merged`, which has the changes of both. `translate` leads to its IDs. */
+  returnedIn(merged: Y.Doc, translate = (id: Y.ID): Y.ID => id): { writes: Write[]; patch: Patch | null } {
+    const { doc } = this.timeline;
+    const [before, after] = [this.timeline.after(0), this.timeline.after(1)];
+    const [old, ours, both] = [surroundingsOf(before), surroundingsOf(after), surroundingsOf(CURRENT)];
+    const builder = new PatchBuilder(before, after, old);
+    const contested = deletionsFrom(this.contested);
+    const lists = new Set(this.contested.flatMap((units) => structsIn(doc, units)).flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
+    const writes = [...lists].flatMap((list) => {
+      const root = rootOf(list);
+      const mergedRoot = merged.get(Y.findRootTypeKey(root));
+      const holder = list._item && itemAt(merged, translate(list._item.id));
+      // A removal inside a moved record is an overtaken write.
+      if (list._item && holder?.deleted !== false) return [];
+      const isBack = ({ id, value }: Element): boolean => {
+        // An equal number or boolean is no sign of a move.
+        if (!Y.isDeleted(contested, id) || (isScalar(value) && typeof value !== "string")) return false;
+        const [identity, names] = [identityOf(value, before), memberNamesOf(value, before)];
+        const count = (index: ElementIndex, own: unknown): number => index.find(identity).filter((each) => each.list === own || index.hasMembers(each, names)).length;
+        const left = count(ours.indexOf(root), list);
+        return left < count(old.indexOf(root), list) && left < count(both.indexOf(mergedRoot), valueOf(holder) ?? mergedRoot);
+      };
+      const location = new Paths(this.local).locate(placeIn(list, null));
+      return before.elements(list).filter(isBack).map((element, earlier): Write => {
+        builder.addRemoval(element);
+        const key = keyMemberOf(element.value, before)?.[1];
+        return { type: "splice", ...location, index: element.index - earlier, removed: 1, inserted: [], ...(key !== undefined && { record: { key, path: [] } }) };
+      });
+    });
+    return { writes, patch: builder.finish(doc, false) };
+  }
+}

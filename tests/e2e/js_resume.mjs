@@ -1,0 +1,87 @@
+// What only JavaScript's `resume` has to handle. tests/conformance/resumes.mjs has the rest.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import test from "node:test";
+import { fileStorage } from "@syncline/client/file-storage";
+import { decodeRecord, encodeRecord } from "../../clients/js/dist/storage/records.js";
+import { offlineSyncer } from "./js_support.mjs";
+import { startHub, syncer, temporaryDirectory, unique } from "./support.mjs";
+
+const hub = await startHub();
+const bob = syncer(hub, "bob");
+test.after(() => Promise.all([bob.close(), hub.stop()]));
+const newStorage = () => fileStorage(join(temporaryDirectory(), "client.db"));
+
+/** Ann tags a card while Bob moves it. */
+async function overtake(t, storage, options) {
+  const url = unique();
+  const his = await bob.create(url, { todo: [{ id: 1, tags: [] }], done: [] }, { access: "open" });
+  const ann = offlineSyncer(hub, "ann", storage);
+  t.after(() => ann.close());
+  await ann.goOnline();
+  const hers = await ann.subscribe(url, options);
+  hers.on("refused", () => {});
+  await ann.goOffline();
+  hers.value.todo[0].tags.push("new");
+  his.value.done.push(his.value.todo.pop());
+  await his.flush();
+  await ann.goOnline();
+  return { url, ann, hers, edit: hers.rejected[0] };
+}
+
+test("two calls resume an edit once", async (t) => {
+  const { ann, hers, edit } = await overtake(t, newStorage());
+  const results = await Promise.allSettled([ann.resume(edit), ann.resume(edit)]);
+  assert.deepEqual([results.map(({ reason }) => reason?.code), hers.toJSON().done], [[undefined, 404], [{ id: 1, tags: ["new"] }]]);
+});
+
+test("an edit stays while its object is not open", async (t) => {
+  const { url, ann, edit } = await overtake(t);
+  await ann.unsubscribe(url);
+  await assert.rejects(ann.resume(edit), { code: 404 });
+  assert.deepEqual(await ann.rejected(url), [edit]);
+});
+
+test("a partial copy does not put back a record that has left it", async (t) => {
+  const { ann, hers, edit } = await overtake(t, undefined, { only: ["/todo"] });
+  await assert.rejects(ann.resume(edit), { reason: "ambiguous_key" });
+  assert.deepEqual(hers.toJSON().todo, []);
+});
+
+test("a report in the form of 0.3.0 is listed, and is not resumed without its kinds", async (t) => {
+  const storage = newStorage();
+  const write = storage.write.bind(storage);
+  const withoutPatch = (bytes) => encodeRecord(Object.fromEntries(Object.entries(decodeRecord(bytes)).filter(([name]) => name !== "patch")));
+  storage.write = (changes) => write(changes.map((change) => (change.key.includes("rejected/") ? { ...change, value: withoutPatch(change.value) } : change)));
+  const { url, ann, edit } = await overtake(t, storage);
+  await ann.close();
+  const again = offlineSyncer(hub, "ann", storage);
+  t.after(() => again.close());
+  const object = await again.subscribe(url);
+  await assert.rejects(again.resume(object.rejected[0]), { reason: "not_resumable" });
+  assert.deepEqual(object.rejected[0].writes, edit.writes);
+});
+
+test("two tabs that have queued one edit report it once", async (t) => {
+  const url = unique();
+  const his = await bob.create(url, { todo: [{ id: 1, tags: [] }], done: [] }, { access: "open" });
+  const storage = newStorage();
+  const one = offlineSyncer(hub, "ann", storage);
+  await one.goOnline();
+  const first = await one.subscribe(url);
+  await one.goOffline();
+  first.value.todo[0].tags.push("new");
+  await one.save();
+  const two = offlineSyncer(hub, "ann", storage);
+  t.after(() => Promise.all([one.close(), two.close()]));
+  const second = await two.subscribe(url);
+  his.value.done.push(his.value.todo.pop());
+  await his.flush();
+  for (const [tab, object] of [[two, second], [one, first]]) {
+    object.on("refused", () => {});
+    await tab.goOnline();
+    for (const edit of object.rejected) await tab.resume(edit);
+    await tab.flush();
+  }
+  assert.deepEqual(await bob.read(url, "/done"), [{ id: 1, tags: ["new"] }]);
+});
