@@ -13,3 +13,7 @@ add_test(NAME conformance.undo
   COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/random_undo.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(conformance.undo PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python"
                      ENVIRONMENT "SYNCLINE_FIRST_SEED=1;SYNCLINE_SEEDS=100")
+
+add_test(NAME conformance.resumes
+  COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/resumes.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+set_tests_properties(conformance.resumes PROPERTIES LABELS property FIXTURES_REQUIRED "client_js;client_python")

@@ -48,7 +48,7 @@ async function undo(run, writer, direction) {
 async function resume(run, writer) {
   await run.sync(writer);
   const before = await run.read(writer);
-  const writes = await writer.call("resume").catch((error) => {
+  const writes = await writer.resume().catch((error) => {
     if (![403, 404, 409, 422].includes(error.code)) throw error;
     return [];
   });
@@ -58,7 +58,9 @@ async function resume(run, writer) {
     if (!isDeepStrictEqual(before, after)) throw new Fault("half resumed", `${writer.name} changed its copy although resuming failed`);
     return;
   }
-  const resumed = writes.flatMap((write) => run.ledger.tokensIn(write));
+  // JavaScript also lists the values that their author has removed or overwritten since.
+  const withdrawn = isTab(writer) ? run.ledger.takenBy(writer.name) : [];
+  const resumed = writes.flatMap((write) => run.ledger.tokensIn(write)).filter((token) => countTokens(after).has(token) || !withdrawn.includes(token));
   const missing = resumed.filter((token) => !countTokens(after).has(token));
   if (missing.length > 0) throw new Fault("half resumed", `${writer.name} has no ${missing.join(", ")} after resuming ${JSON.stringify(writes)}`);
   const [had, has] = [before, after].map(countTokens);
@@ -132,7 +134,7 @@ export const EVENTS = {
 
   undo: { needs: "undo", weight: 20, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "undo") },
   redo: { needs: "undo", weight: 6, for: (writer) => writer.undo, perform: (run, writer) => undo(run, writer, "redo") },
-  "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file, perform: resume },
+  "resume a rejected edit": { needs: "resuming", weight: 10, for: (writer) => writer.file || isTab(writer), perform: resume },
   revert: { needs: "revert", weight: 8, choose: (chance) => chance.below(100) / 100, perform: revert },
   compact: { needs: "compaction", weight: 8, perform: ({ hub }) => hub.ok("POST", "/compact") },
 

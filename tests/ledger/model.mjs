@@ -100,6 +100,11 @@ export class Ledger {
     this.#lock = null;
   }
 
+  /** The tokens that any tab of `writer`'s user has taken. */
+  takenBy(writer) {
+    return this.edits.filter((edit) => userOf(edit.writer) === userOf(writer)).flatMap(({ takes }) => takes.map(({ token }) => token));
+  }
+
   editsOf(writer) {
     return this.edits.filter((edit) => edit.writer === writer);
   }
@@ -296,11 +301,14 @@ export class Ledger {
     return left.reduce((sum, { copy, count }) => sum + (copy ? count : 0), 0) + (left.some(({ copy }) => !copy) ? 1 : 0);
   }
 
-  /** The writer who removed a token from a record, if only declared moves of that record have brought it back and she was not told. */
+  /** The writer who removed a card, or a token from a record, if only declared moves have brought it back and she was not told. */
   #untoldRemover({ token, place, register, puts, takes }) {
-    const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => place.startsWith(`${element}/`)));
+    const isCard = (element) => /^cards\/#[^/]*$/.test(element);
+    const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => place.startsWith(`${element}/`) || (place === element && isCard(element))));
     if (register || records.includes(undefined)) return undefined;
-    const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || records.some((record) => edit.destroyed.includes(record));
+    // A row has no key, and a shape is a plain value.
+    const removesUnknown = (edit) => records.some((record) => !isCard(record) && edit.destroyed.includes(record));
+    const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || removesUnknown(edit);
     const removers = takes.filter(({ edit, all }) => all && !has(edit.puts, token) && !isExcused(edit)).map(({ edit }) => edit.writer);
     return removers.find((writer) => !this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`));
   }

@@ -13,6 +13,8 @@ const require = createRequire(new URL("../../../clients/js/package.json", import
 const { createElement } = require("react");
 const { act, create } = require("react-test-renderer");
 
+const describe = ({ writes }) => writes.map(({ root, path, value, inserted }) => ({ root, path, content: value ?? inserted }));
+
 export class JavaScriptWriter {
   idioms = IDIOMS;
   /** The paths that it subscribes to. */
@@ -108,8 +110,15 @@ export class JavaScriptWriter {
     await this.#syncer.save();
   }
 
+  /** Resumes the newest rejected edit, if there is one, and returns its writes. */
+  async resume() {
+    const newest = this.object.rejected.slice(-1);
+    for (const edit of newest) await this.#syncer.resume(edit);
+    return newest.flatMap(describe);
+  }
+
   takeReports() {
-    return this.#reports.splice(0).flatMap(({ writes }) => writes.map(({ root, path, value, inserted }) => ({ root, path, content: value ?? inserted })));
+    return this.#reports.splice(0).flatMap(describe);
   }
 
   settle() {

@@ -97,6 +97,10 @@ class ProgramWriter {
     await this.call(...idiom(edit));
   }
 
+  resume() {
+    return this.call("resume");
+  }
+
   undo(direction) {
     return this.#process.call(direction);
   }

@@ -1,0 +1,78 @@
+// The cases of resumes.mjs. The writer makes the edits `ours` offline, and the owner `theirs`. Then the writer resumes
+// every report. The result must equal `theirs` followed by `then`, with all kinds and formats.
+//
+//   records   the key and inner path of each reported write
+//   types     the types of those writes in Python
+//   needsIds  it does not hold after a compaction
+//   error     the reason with which resuming fails
+//   deny      a path that the writer may not write until it resumes
+//   whole     `ours` and `theirs` are one transaction each
+const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
+const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", attributes: { level: "1" }, children: [{ $type: "xml-text", text: "draft" }] }] };
+const card = (id) => ({ id, done: false, tags: [`${id}1`, `${id}2`], notes: text("see"), body, steps: [{ id: 1, done: false }], votes: {}, size: { $type: "value", value: { w: 1 } } });
+const node = { position: "a", value: { title: "Intro", notes: text("read") } };
+const column = { id: "week", title: "", cards: [card("k")] };
+export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0 };
+
+const TICK = ["set", "/todo/0/done", true];
+const MOVE = ["move", "/todo/0", "done"];
+const TYPING = [{ retain: 1 }, { delete: 1 }, { insert: "EE", attributes: { bold: true } }];
+const BOLD = [{ retain: 2, attributes: { bold: true } }];
+const workIn = (at) => [
+  ["set", `${at}/done`, "maybe"],
+  ["set", `${at}/done`, true],
+  ["set", `${at}/summary`, text("new")],
+  ["remove", `${at}/size`],
+  ["remove", `${at}/tags/0`],
+  ["push", `${at}/tags`, "urgent"],
+  ["type", `${at}/notes`, [{ insert: "typo" }]],
+  ["type", `${at}/notes`, [{ delete: 4 }]],
+  ["type", `${at}/notes`, TYPING],
+  ["type in XML", `${at}/body`, TYPING],
+  ["set", `${at}/steps/0/done`, true],
+  ["count", `${at}/votes`, 2],
+  ["count", `${at}/votes`, 3],
+];
+
+export const CASES = {
+  "a write follows its record in its list": { ours: [TICK], theirs: [["move", "/todo/0", "todo"]], records: [["a", "done"]], types: ["update"], then: [["set", "/todo/2/done", true]] },
+  "all kinds of work follow a record to another list": { ours: workIn("/todo/0"), theirs: [MOVE, ["set", "/done/0/by", "owner"]], then: workIn("/done/0") },
+  "a format follows its record": { ours: [["type", "/todo/0/notes", BOLD]], theirs: [MOVE], records: [["a", "notes"]], then: [["type", "/done/0/notes", BOLD]] },
+  "a record is removed from a moved one": { ours: [["set", "/todo/0/steps/0/done", true], ["remove", "/todo/0/steps/0"]], theirs: [MOVE], then: [["remove", "/done/0/steps/0"]] },
+  "an edit may change the key": { ours: [["set", "/todo/0/id", "z"], ["push", "/todo/0/tags", "t"]], theirs: [MOVE], then: [["set", "/done/0/id", "z"], ["push", "/done/0/tags", "t"]] },
+  "a changed text fails": { ours: [TICK, ["type", "/todo/0/notes", TYPING]], theirs: [MOVE, ["type", "/done/0/notes", [{ insert: "do " }]]], error: "text_changed" },
+  "changed XML fails": { ours: [TICK, ["type in XML", "/todo/0/body", TYPING]], theirs: [MOVE, ["type in XML", "/done/0/body", [{ insert: "a " }]]], error: "text_changed" },
+  "a doubled key fails": { ours: [TICK], theirs: [MOVE, ["push", "/done", card("a")]], error: "ambiguous_key" },
+  "a note with the key is not the record": { ours: [TICK], theirs: [MOVE, ["push", "/rows", { id: "a" }]], then: [["set", "/done/0/done", true]] },
+  "a record without a key fails": { ours: [["set", "/rows/0/n", 5]], theirs: [["move", "/rows/0", "done"]], records: [null], error: "not_found" },
+  "a removed record is put back": { ours: workIn("/todo/2"), theirs: [["remove", "/todo/2"]], then: [["push", "/todo", card("c")], ...workIn("/todo/2")] },
+  "another list's record with the key is left alone": {
+    ours: [["set", "/todo/0/steps/0/done", true]], theirs: [["remove", "/todo/0/steps/0"]], records: [[1, "done"]], then: [["push", "/todo/0/steps", { id: 1, done: true }]],
+  },
+  "a removed tree node is put back": {
+    ours: [["type", "/tree/n/value/notes", TYPING]], theirs: [["remove", "/tree/n"]], then: [["set", "/tree/n", node], ["type", "/tree/n/value/notes", TYPING]],
+  },
+  "a removed list is put back with the edited record": { ours: [TICK], theirs: [["remove", "/todo"]], then: [["set", "/todo", [card("a")]], TICK] },
+  "a record is followed out of a removed one": {
+    ours: [["set", "/columns/0/cards/0/done", true]], theirs: [["move", "/columns/0/cards/0", "done"], ["remove", "/columns/0"]], then: [["set", "/done/0/done", true]],
+  },
+  "a record is not put back with one that has left it": {
+    ours: [["set", "/columns/0/title", "Week"]], whole: true, theirs: [["move", "/columns/0/cards/0", "done"], ["remove", "/columns/0"]], error: "ambiguous_key",
+  },
+  "a removal follows its record": { ours: [TICK, ["remove", "/todo/0"]], theirs: [MOVE, ["set", "/done/0/by", "owner"]], records: [["a"]], then: [["remove", "/done/0"]] },
+  "a removal follows an unchanged value": {
+    ours: [["remove", "/words/0"], ["remove", "/rows/0"]], theirs: [["move", "/words/0", "words"], ["move", "/rows/0", "done"]], then: [["remove", "/words/1"], ["remove", "/done/0"]],
+  },
+  "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
+  "an overtaken move fails": { ours: [MOVE], theirs: [TICK], error: "moved_meanwhile" },
+  "a denied move is made": { ours: [MOVE], theirs: [], deny: "/done", then: [MOVE] },
+  "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
+  "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },
+  "denied work keeps its kinds": { ours: workIn("/todo/0"), theirs: [["remove", "/todo/1"]], deny: "/todo", then: workIn("/todo/0") },
+  "denied typing keeps its place": {
+    ours: [["type", "/todo/0/notes", TYPING]], theirs: [["type", "/todo/0/notes", [{ insert: "do " }]]], deny: "/todo", needsIds: true, then: [["type", "/todo/0/notes", [{ retain: 3 }, ...TYPING]]],
+  },
+  "a write is reported once if its edit is also denied": {
+    ours: [["push", "/todo/0/tags", "t"], ["set", "/locked", 1]], whole: true, theirs: [MOVE], deny: "/locked", records: [["a", "tags"], null], then: [["push", "/done/0/tags", "t"], ["set", "/locked", 1]],
+  },
+};

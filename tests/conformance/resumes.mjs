@@ -1,0 +1,120 @@
+// Runs resume_cases.mjs with the JavaScript client, and with the Python one, which stands for C++.
+//
+//     node tests/conformance/resumes.mjs build/release/syncline
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import test from "node:test";
+import { fileURLToPath } from "node:url";
+import { Counter } from "@syncline/client";
+import { fileStorage } from "@syncline/client/file-storage";
+import * as Y from "yjs";
+import { denying, offlineSyncer } from "../e2e/js_support.mjs";
+import { command, startHub, syncer, temporaryDirectory, unique } from "../e2e/support.mjs";
+import { operate } from "./recover.mjs";
+import { CASES, INITIAL } from "./resume_cases.mjs";
+
+const hub = await startHub({ data: temporaryDirectory() });
+const owner = syncer(hub, "owner");
+const [interpreter, program] = ["../../build/python/bin/python", "resume.py"].map((path) => fileURLToPath(new URL(path, import.meta.url)));
+const python = spawn(interpreter, [program, hub.url], { env: { ...process.env, PYTHONPATH: join(dirname(command), "python/site") }, stdio: ["pipe", "pipe", "inherit"] });
+const answers = createInterface({ input: python.stdout })[Symbol.asyncIterator]();
+test.after(async () => {
+  python.kill();
+  await owner.close();
+  await hub.stop();
+});
+
+function perform({ value: board, data }, [operation, pointer, value]) {
+  const steps = pointer.split("/").slice(1);
+  const parent = steps.slice(0, -1).reduce((view, step) => view[step], board);
+  const stored = () => steps.reduce((type, step) => type.get(type instanceof Y.Array ? Number(step) : step), data);
+  if (operation === "move") board[value].push(...parent.splice(Number(steps.at(-1)), 1));
+  else if (operation === "type") stored().applyDelta(structuredClone(value));
+  else if (operation === "type in XML") stored().get(0).get(0).applyDelta(structuredClone(value));
+  else if (operation === "count") new Counter(parent, steps.at(-1)).add(value);
+  else operate(board, [operation, pointer, value]);
+}
+
+const makeEdit = (object, edit) => object.transact(() => edit.forEach((operation) => perform(object, operation)));
+
+/** The content with its kinds and formats. A counter is its sum. */
+function exactly(value, key) {
+  if (key === "votes") return [...value.values()].reduce((sum, total) => sum + total, 0);
+  if (value instanceof Y.Map) return new Map([...value].map(([name, member]) => [name, exactly(member, name)]).sort());
+  if (value instanceof Y.Array) return { list: value.map(exactly) };
+  if (value instanceof Y.Text) return { text: value.toDelta().flatMap(({ insert, attributes }) => [...insert].map((letter) => letter + Object.entries(attributes ?? {}).sort())).join(" ") };
+  return value instanceof Y.XmlFragment ? { xml: value.toString() } : value;
+}
+
+/** With a `file`, each call starts a new syncer. */
+function javaScriptWriter(t, url, file) {
+  let writer;
+  t.after(() => writer.close());
+  const calls = {
+    edit: (object, edits) => edits.forEach((edit) => makeEdit(object, edit)),
+    sync: (object) => object.rejected.flatMap(({ error, writes }) => writes.map(({ record }) => [error.reason, record ? [record.key, ...record.path] : null])),
+    async resume(object) {
+      const errors = [];
+      for (const edit of object.rejected) await writer.resume(edit).catch((error) => errors.push(error.reason ?? error));
+      await object.flush();
+      assert.deepEqual(JSON.parse(JSON.stringify(object.value)), await owner.read(url));
+      return { errors, kept: object.rejected.length };
+    },
+  };
+  return async (name, argument) => {
+    const isFirst = !writer;
+    if (file || isFirst) writer = offlineSyncer(hub, "writer", file && fileStorage(file));
+    if (isFirst) await writer.goOnline();
+    const object = await writer.subscribe(url);
+    object.on("refused", () => {});
+    if (name !== "edit" && !isFirst) await Promise.all([object.once("synced"), writer.goOnline()]);
+    const result = await calls[name](object, argument);
+    if (file) await writer.close();
+    else if (name !== "edit") await writer.goOffline();
+    return result;
+  };
+}
+
+const newFile = () => join(temporaryDirectory(), "client.db");
+const WRITERS = {
+  JavaScript: (t, url) => javaScriptWriter(t, url),
+  "JavaScript with restarts": (t, url) => javaScriptWriter(t, url, newFile()),
+  Python: (t, url, file = newFile()) => async (name, argument) => {
+    python.stdin.write(`${JSON.stringify([name, file, url, argument])}\n`);
+    return JSON.parse((await answers.next()).value);
+  },
+};
+
+async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, deny, records, types, error }) {
+  const url = unique();
+  const [object, expected] = await Promise.all([url, unique()].map((each) => owner.create(each, INITIAL, { access: "open" })));
+  const call = makeWriter(t, url);
+  // Two creations of one member make the writer rebuild its document.
+  const rival = recovery === "rebuild" ? [["set", "/new", {}]] : [];
+  await call("sync");
+  const editsOf = (operations) => [rival, ...(whole ? [operations] : operations.map((operation) => [operation]))];
+  await call("edit", editsOf(ours));
+  for (const edit of editsOf(theirs)) makeEdit(object, edit);
+  await object.flush();
+  if (recovery === "compaction") await owner.compact(url);
+  if (deny) await owner.setAccess(url, denying("hyperty://example.org/writer", "write", deny));
+
+  const reports = await call("sync");
+  if (records) assert.deepEqual(reports.map(([, record]) => record).sort(), [...records].sort());
+  if (types && makeWriter === WRITERS.Python) assert.deepEqual(reports.map(([, , type]) => type), types);
+  if (!deny && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, "moved_meanwhile");
+
+  if (deny) await owner.setAccess(url, "open");
+  assert.deepEqual(await call("resume"), { errors: error ? [error] : [], kept: error ? 1 : 0 });
+  await owner.ping();
+  for (const operation of [...rival, ...theirs, ...then]) makeEdit(expected, [operation]);
+  assert.deepEqual(exactly(object.data), exactly(expected.data));
+}
+
+for (const [name, script] of Object.entries(CASES)) {
+  for (const [language, makeWriter] of Object.entries(WRITERS)) {
+    for (const recovery of ["catch-up", "rebuild", ...(script.needsIds ? [] : ["compaction"])]) test(`${name}: ${language}, ${recovery}`, (t) => run(t, makeWriter, recovery, script));
+  }
+}
