@@ -16,11 +16,12 @@ syncline_docs_test(recipes page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/ac
 syncline_docs_test(conditions page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/conditional-writes.md)
 syncline_docs_test(lists page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/lists.md)
 syncline_docs_test(files page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/files.md)
+syncline_docs_test(offline offline ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(design page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/design.md)
 syncline_docs_test(production page ${SYNCLINE_RELEASE_TREE}/syncline docs/guides/production.md)
 syncline_docs_test(presence presence ${SYNCLINE_RELEASE_TREE}/syncline)
 syncline_docs_test(migration migration ${SYNCLINE_RELEASE_TREE}/syncline)
 set_tests_properties(docs.types docs.readme docs.tutorial docs.partial docs.recipes docs.conditions
-                     docs.lists docs.files docs.design docs.presence docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
+                     docs.lists docs.files docs.offline docs.design docs.presence docs.migration PROPERTIES FIXTURES_REQUIRED client_js)
 # These start a browser.
 set_tests_properties(docs.tutorial docs.migration PROPERTIES RESOURCE_LOCK browser)
