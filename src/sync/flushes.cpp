@@ -22,6 +22,24 @@ void Flushes::add(const std::map<std::string, std::shared_ptr<Replica>>& replica
   finish_later();
 }
 
+void Flushes::add_save(const std::map<std::string, std::shared_ptr<Replica>>& replicas,
+                       Callback done) {
+  add(replicas, std::move(done));
+  flushes_.back().is_save = true;
+}
+
+void Flushes::on_storage_error(const std::string& url) {
+  const auto is_unsaved = [&](const auto& target) {
+    const auto replica = target.first.lock();
+    return replica && replica->url() == url && awaited(*replica, target.second);
+  };
+  for (Flush& flush : flushes_)
+    if (flush.is_save && std::erase_if(flush.targets, is_unsaved) > 0)
+      flush.failed = Error(Code::kInternal, "storage",
+                           url + " cannot be stored: the disk is full or has failed; see the log");
+  finish_later();
+}
+
 void Flushes::add_with_timeout(Flush flush) {
   give_up_later(flushes_.insert(flushes_.end(), std::move(flush)), std::nullopt);
   finish_later();

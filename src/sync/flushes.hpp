@@ -32,6 +32,8 @@ class Flushes {
     Callback done;
     /// Ends where the host cannot be reached: what it lacks is kept.
     bool leaves = false;
+    /// Ends when the host cannot store one of the targets.
+    bool is_save = false;
     Handle timeout = {};
     /// Why some of them will not.
     std::optional<Error> failed = {};
@@ -51,6 +53,10 @@ class Flushes {
 
   /// Waits for the changes that `replicas` have made so far.
   void add(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done);
+  /// The same, but it fails at on_storage_error().
+  void add_save(const std::map<std::string, std::shared_ptr<Replica>>& replicas, Callback done);
+  /// Fails the saves that wait for `url`, in a later turn.
+  void on_storage_error(const std::string& url);
   /// Waits for one replica. Fails with kTimeout if that makes no progress.
   void add_with_timeout(Flush flush);
   /// May call back before it returns.

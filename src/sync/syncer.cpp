@@ -21,6 +21,13 @@ Error offline_for_files(const Error& why) {
   return {Code::kUnavailable, "offline", "files need a connection to the hub: " + why.message()};
 }
 
+bool is_storage_error(const bus::Body& body) {
+  const auto says_so = [](const auto* one) { return one != nullptr && one->reason == "storage"; };
+  return says_so(std::get_if<bus::Unsubscribed>(&body)) ||
+         says_so(std::get_if<bus::UpdateRefused>(&body)) ||
+         says_so(std::get_if<bus::Refused>(&body));
+}
+
 /// What a host answers that does not want the message.
 bus::Body refusal_of(const bus::Body& body, const Error& why) {
   const std::string reason(why.reason());
@@ -151,6 +158,7 @@ void Syncer::on_body(bus::Body body) {
     return;
   }
   if (lists_.receive(body)) return;
+  if (is_storage_error(body)) flushes_.on_storage_error(url_of(body));
   const bus::RequestId id = bus::request_of(body);
   if (const auto* notice = std::get_if<bus::Refused>(&body);
       notice != nullptr && id == 0 && notice->code == Code::kTooFast) {

@@ -231,6 +231,9 @@ class Syncer final : private LinkEvents, private ReplicaContext {
   /// Waits until every local change made so far is stored here, and survives a crash. Without a
   /// storage there is nothing to wait for.
   void save(Done<void> done);
+  /// For a host in this process, whose storage stands in for the syncer's. As flush(), but fails
+  /// with kInternal "storage" instead of waiting for a disk that rejects writes.
+  void save_at_host(Done<void> done) { flushes_.add_save(replicas_, std::move(done)); }
 
   /// The objects followed here.
   std::vector<std::string> urls() const;

@@ -362,7 +362,10 @@ Pending<Unit> Syncer::catch_up(const std::string& url) {
 }
 
 Pending<Unit> Syncer::save() {
-  return impl_->ask<Unit>([&](auto done) { impl_->syncer->save(unit(std::move(done))); });
+  return impl_->ask<Unit>([&](auto done) {
+    if (impl_->host) return impl_->syncer->save_at_host(unit(std::move(done)));
+    impl_->syncer->save(unit(std::move(done)));
+  });
 }
 
 void Syncer::Impl::list_hosted(std::vector<std::string> urls,
