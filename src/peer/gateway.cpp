@@ -1,5 +1,6 @@
 #include "peer/gateway.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "room/table/table.hpp"
@@ -28,10 +29,28 @@ Result<void> check_supported(const bus::Body& body) {
   if (std::holds_alternative<bus::SetAccess>(body)) return unsupported_rules();
   if (std::holds_alternative<bus::Transfer>(body) || std::holds_alternative<bus::TakeOver>(body))
     return unsupported("transfers", "its URL names its owner; export it and import it elsewhere");
+  if (const auto* compact = std::get_if<bus::Compact>(&body);
+      compact != nullptr && compact->mode != bus::Compact::kAutoOff)
+    return unsupported("compaction", "it changes all ids, which offline peers still build on");
+  if (const auto* history = std::get_if<bus::History>(&body))
+    return Error(Code::kConflict, "no_history",
+                 history->url + " has no history: only durable objects of a hub can have one");
   if (const auto* edit = std::get_if<bus::Edit>(&body); edit != nullptr && edit->import)
     return check_update_size(edit->import->size());
   const auto* const update = std::get_if<bus::Update>(&body);
   return check_update_size(update != nullptr && update->update ? update->update->size() : 0);
+}
+
+/// Names what a request asks for in vain, or returns null. Released programs rely on its success.
+const char* ignored_part(const bus::Body& body) {
+  if (const auto* subscribe = std::get_if<bus::Subscribe>(&body);
+      subscribe != nullptr && subscribe->only.is_array())
+    return "`only` is ignored, because a partial subscription needs a hub";
+  if (const auto* handlers = std::get_if<bus::HandleActions>(&body);
+      handlers != nullptr && std::ranges::count(handlers->actions, std::string("subscribe")) > 0)
+    return "the handler of join requests is never called, because peers join by ticket or "
+           "invitation";
+  return nullptr;
 }
 
 }  // namespace
@@ -56,6 +75,8 @@ bool Gateway::intercept(bus::Message& message) {
 
 Result<bool> Gateway::handle(bus::Message& message) {
   SYNCLINE_TRY(check_supported(message.body));
+  if (const char* const ignored = ignored_part(message.body))
+    context_.rejections.warning(message.to + ignored, message.to + ": " + ignored);
   // The other messages concern a subscription, whose object is here.
   if (bus::request_of(message.body) == 0) return false;
   SYNCLINE_TRY_ASSIGN(owner, owner_of(message.to));

@@ -12,11 +12,6 @@
 namespace syncline::room {
 
 void Room::compact(const bus::Message& message, const bus::Compact& request) {
-  if (log_.replicated() && request.mode != bus::Compact::kAutoOff)
-    return services_.refuse(message,
-                            Error(Code::kMalformed, "unsupported",
-                                  "a peer:// object does not support compaction: it changes all "
-                                  "ids, which offline peers still build on"));
   if (request.mode == bus::Compact::kNow) {
     services_.send(message.from, bus::Provisional{.request = request.request});
     return start_compaction(

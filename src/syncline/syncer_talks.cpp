@@ -2,13 +2,15 @@
 // something out; events and presence.
 #include <utility>
 
-#include "bus/address.hpp"
+#include "sync/own_url.hpp"
 #include "syncline/syncer_impl.hpp"
 
 namespace syncline {
 namespace {
 
-std::string checked_url(const std::string& url) { return bus::object_url(url).take_or_throw(); }
+std::string checked_url(const std::string& url, const std::string& identity) {
+  return sync::own_url(url, identity).take_or_throw();
+}
 
 std::vector<Presence> others(const sync::Awareness& awareness) {
   std::vector<Presence> out;
@@ -54,7 +56,7 @@ void Question::refuse(const Error& error) const { state_->finish(error); }
 
 Handle Syncer::handle_action(const std::string& url, const std::string& action,
                              Callback<void(const Question&)> callback) {
-  const std::string canonical = checked_url(url);
+  const std::string canonical = checked_url(url, identity());
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Talk& talk = impl_->syncer->talk(canonical);
   return entered(
@@ -176,7 +178,7 @@ Pending<Unit> Syncer::send_event(const std::string& url, const std::string& name
 }
 
 Handle Syncer::on_event(const std::string& url, Callback<void(const EventNotice&)> callback) {
-  const std::string canonical = checked_url(url);
+  const std::string canonical = checked_url(url, identity());
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Talk& talk = impl_->syncer->talk(canonical);
   return entered(
@@ -191,20 +193,20 @@ Handle Syncer::on_event(const std::string& url, Callback<void(const EventNotice&
 }
 
 void Syncer::set_presence(const std::string& url, Value state) {
-  const std::string canonical = checked_url(url);
+  const std::string canonical = checked_url(url, identity());
   const Executor::Guard guard = impl_->runtime->enter();
   impl_->syncer->talk(canonical).set_presence(std::move(state)).or_throw();
 }
 
 std::vector<Presence> Syncer::presence(const std::string& url) const {
-  const std::string canonical = checked_url(url);
+  const std::string canonical = checked_url(url, identity());
   const Executor::Guard guard = impl_->runtime->enter();
   return others(impl_->syncer->talk(canonical).presence());
 }
 
 Handle Syncer::on_presence(const std::string& url,
                            Callback<void(const std::vector<Presence>&)> callback) {
-  const std::string canonical = checked_url(url);
+  const std::string canonical = checked_url(url, identity());
   const Executor::Guard guard = impl_->runtime->enter();
   sync::Awareness& awareness = impl_->syncer->talk(canonical).presence();
   return entered(impl_->runtime,

@@ -74,7 +74,7 @@ void HistoryRecorder::ask(const bus::Message& message, const bus::History& reque
   if (!room_.log.recording())
     return room_.refuse(message, Error(Code::kConflict, "no_history",
                                        room_.url() + " has no history: " +
-                                           (room_.state.head.durable && !room_.log.replicated()
+                                           (room_.state.head.durable
                                                 ? "add it to \"history\" in the hub's configuration"
                                                 : "only durable objects of a hub can have one")));
   Result<HistoryQuery> query = HistoryQuery::parse(request);
