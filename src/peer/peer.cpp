@@ -56,7 +56,8 @@ struct Peer::Impl {
   SetGossip sets{context, objects, links};
   LogGossip logs{context, objects, links, node};
   Receipts receipts{context, objects, links};
-  AddressBook address_book{context, objects, settings, links, node, addresses};
+  AddressBook address_book{
+      context, objects, settings, links, node, addresses, keys_of(options.connect)};
   Ephemeral ephemeral{context, objects, links};
   OwnFeed own_feed{context, node, classic, dialer};
   FeedCarrier carrier{context, objects, classic, own_feed, receipts};
@@ -105,7 +106,7 @@ std::optional<Duration> Peer::Impl::ask_for(const std::string& url) {
 Result<void> Peer::Impl::go_online() {
   std::optional<ssb::Address> listening;
   if (!options.gossip.empty()) {
-    SYNCLINE_TRY_ASSIGN(address, node.listen(options.gossip));
+    SYNCLINE_TRY_ASSIGN(address, address_book.listen(options.gossip));
     listening = address;
     if (address.host == "0.0.0.0" || address.host == "::")
       for (const std::string& host : options.hosts)

@@ -44,7 +44,7 @@ class Settings {
   std::set<ssb::Address> pubs;
   /// The objects that were joined by ticket, with the relays that it named.
   std::map<std::string, std::set<ssb::Address>> joined;
-  /// Where other members were last known to listen.
+  /// Where members, and this peer if it asks for port 0, were last known to listen.
   std::set<ssb::Address> contacts;
   /// The objects whose first download has not ended.
   std::set<std::string> incomplete;

@@ -34,7 +34,10 @@ TEST_F(CoOwners, ACoOwnerInvitesRemovesAndPrunesWithoutTheFounder) {
   restart(olga);
   SimulatedPeer& carol = start("carol", {});
   carol.command("join", ticket_of(olga, "writer")).value();
-  for (int n = 0; n < 35; ++n) carol.set(url, "n", n).or_throw();
+  for (int n = 0; n < 35; ++n) {
+    carol.set(url, "n", n).or_throw();
+    world.run_for(100ms);  // The reserve shrinks once Carol builds on a checkpoint.
+  }
   settle();
   EXPECT_LT(bob.object(url)->ledger().data_entries(), 10U);
   EXPECT_LT(olga.object(url)->ledger().entries().size(), 25U) << "with its reserve";

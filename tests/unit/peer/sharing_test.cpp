@@ -72,6 +72,10 @@ TEST_F(PeerSharing, AKickUndoesOnlyWhatNoRemainingWriterHasSeen) {
 
   alice.kick(url, bob).or_throw();
   alice.set(url, "after", "the kick").or_throw();
+  // Carol learns of the kick before Dave can pass the edit on to her.
+  network.heal();
+  isolate(dave);
+  world.run_for(12s);
   settle();
   const Value expected = Value::object({{"title", "Plan"}, {"seen", 1}, {"after", "the kick"}});
   EXPECT_EQ(alice.get(url).value(), expected);
