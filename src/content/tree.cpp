@@ -616,6 +616,7 @@ Result<void> Tree::make_text(const Path& path) {
   SYNCLINE_TRY(reach(path, place));
   if (place.holder == nullptr)
     return wrong_kind(place.above, find(place.above).element, "a shared map or list");
+  const Handle first_use = writer_.first_use();
   if (!place.old) {
     if (place.in_list())
       return Error(Code::kNotFound, "nothing is at " + to_pointer(place.path()) +

@@ -21,6 +21,7 @@ Result<void> Tree::make_xml(const Path& path) {
     SYNCLINE_TRY(require_xml(path));
     return {};
   }
+  const Handle first_use = writer_.first_use();
   return Tree(*root_, records_, gate_, writer_.with(TypedForms::kKinds))
       .set(path, Value::object({{"$type", "xml-fragment"}}));
 }

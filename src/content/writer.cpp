@@ -3,6 +3,7 @@
 #include "base/check.hpp"
 #include "content/move_log.hpp"
 #include "content/rich_values.hpp"
+#include "crdt/derived_containers.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/relative_position.hpp"
@@ -29,14 +30,31 @@ crdt::Clock main_clock(const Doc& doc) { return crdt::clock_of(doc, doc.client()
 
 }  // namespace
 
+std::string doubling_warning(const std::string& url) {
+  return url +
+         ": a list element was moved or written by index; if two peers do that at once, the list "
+         "keeps both results: use an OrderedList or a map";
+}
+
+Handle Writer::first_use() const {
+  if (log_ == nullptr) return {};
+  log_->is_first_use = true;
+  return Handle([log = log_] { log->is_first_use = false; });
+}
+
 SharedType* Writer::set(Map map, std::string_view key, Input value) const {
-  if (log_ == nullptr || !mergeable_kind(value)) return map.set(key, std::move(value));
+  const std::optional<TypeKind> kind = mergeable_kind(value);
+  if (log_ == nullptr || !kind) return map.set(key, std::move(value));
   const std::optional<Element> old = map.get(key);
   const Value* const plain = old ? std::get_if<Value>(&*old) : nullptr;
   SharedType* made = nullptr;
   map.type().doc().transact([&](Transaction& transaction) {
     const crdt::Clock since = main_clock(transaction.doc());
-    made = map.set(key, std::move(value));
+    if (log_->is_first_use && !log_->has_hub) made = crdt::create_derived(map.type(), key, *kind);
+    // A map is noted by its collection, and a converted string as a conversion.
+    if (made != nullptr && kind != TypeKind::kMap && Array(*made).size() == 0)
+      log_->new_collections.push_back({made->id(), old.has_value()});
+    if (made == nullptr) made = map.set(key, std::move(value));
     const bool was_missing =
         !old || (plain != nullptr && (plain->is_null() || plain->is_undefined()));
     if (was_missing || is_copy_of(*made, plain)) note_creation(*made, since, plain);
@@ -54,6 +72,7 @@ void Writer::remove(Map map, std::string_view key) const {
 void Writer::replace(Array list, std::size_t index, Input value) const {
   if (moves_ != nullptr && mergeable_kind(value)) moves_->note_removal(list, index, 1);
   if (log_ == nullptr) return list.replace(index, std::move(value));
+  log_->has_replaced_element = true;
   const bool is_text = mergeable_kind(value) == TypeKind::kText;
   const Element old = is_text ? list.get(index) : Element();
   list.type().doc().transact([&](Transaction& transaction) {
@@ -102,8 +121,11 @@ void Writer::note_creation(SharedType& made, crdt::Clock since, const Value* old
   marks.units.add(made.id().client, made.id().clock, 1);
   if (const crdt::Clock end = main_clock(doc); end > since)
     marks.units.add(doc.client(), since, end - since);
-  if (old != nullptr && old->is_string() && !old->string().empty())
-    marks.conversions.push_back({made.id(), element_id(made, 0), old->string()});
+  if (old == nullptr || !old->is_string() || old->string().empty()) return;
+  const ID first = element_id(made, 0);
+  // The characters of a derived text are not the main client's.
+  marks.units.add(first.client, first.clock, Text(made).size());
+  marks.conversions.push_back({made.id(), first, old->string()});
 }
 
 ID element_id(SharedType& list, std::size_t index) {

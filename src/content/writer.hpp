@@ -31,13 +31,27 @@ struct TreeTouch {
 
 class MoveLog;
 
+/// A container that the library has made, and that other users write into too.
+struct NewCollection {
+  ID map;
+  bool replaces_null = false;
+};
+
 struct WriteLog {
   crdt::Tentative tentative;
   /// The members and elements that were removed. Nothing is noted while this is nullopt.
   std::optional<crdt::IdSet> removed;
   /// False among peers, where nothing makes a tentative unit yield.
   bool has_hub = true;
+  /// See Writer::first_use().
+  bool is_first_use = false;
+  bool has_replaced_element = false;
+  /// They are no part of an undo step.
+  std::vector<NewCollection> new_collections = {};
 };
+
+/// Returns the warning about a move or a replacement of a list element among peers.
+std::string doubling_warning(const std::string& url);
 
 /// What an assigned object such as {"$type": "text", "text": "a"} is.
 enum class TypedForms : bool { kData, kKinds };
@@ -61,6 +75,9 @@ class Writer {
   }
   bool is_draft() const { return is_draft_; }
 
+  /// While the handle lives, set() is given what the library makes at a member's first use: an
+  /// empty container, or a text with the member's string. Among peers, that gets a derived ID.
+  Handle first_use() const;
   /// Returns the type that `value` made, if any.
   SharedType* set(Map map, std::string_view key, Input value) const;
   void remove(Map map, std::string_view key) const;

@@ -57,6 +57,7 @@ syncline_layer(crdt SOURCES
   rewrite.cpp
   squash.cpp
   tentative.cpp
+  derived_containers.cpp
   moves.cpp
   source_aliases.cpp
   restoration.cpp

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "crdt/derived_containers.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/schedule.hpp"
@@ -256,6 +257,8 @@ ID Reapplier::standing_for(ID old) const {
 }
 
 void Reapplier::insert_unless_yielding(Struct item, const DeleteSet& deleted) {
+  if (const std::optional<Clock> length = recreate_derived(item, before_, doc_))
+    add({.from = item.id, .length = *length, .to = item.id});
   const bool is_unsent = item.id.clock >= ids_.clocks().get(item.id.client);
   if (is_unsent && tentative_.contains(item.id) && !yielded_.contains(item.id) &&
       find_item(doc_, new_id(item.id)) == nullptr)

@@ -9,6 +9,7 @@
 
 #include "base/callbacks.hpp"
 #include "base/check.hpp"
+#include "base/last_resort.hpp"
 #include "base/log.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/rollback.hpp"
@@ -316,14 +317,18 @@ void LiveObject::end_change(std::exception_ptr thrown) {
   if (!delivery_.open().empty()) delivery_.close();
   crdt::Tentative& marks = log_.tentative;
   if (SharedBytes made = std::exchange(made_, nullptr); made != nullptr && events_ != nullptr) {
-    if (const auto moves = moves_.finish(*doc_); !moves.empty() && log_.has_hub)
-      marks.moves = content::moves_of(moves);
+    const auto moves = moves_.finish(*doc_);
+    if (!moves.empty() && log_.has_hub) marks.moves = content::moves_of(moves);
+    if (!log_.has_hub && (!moves.empty() || log_.has_replaced_element) &&
+        !std::exchange(has_warned_of_doubling_, true))
+      log::warn_anyway("object", content::doubling_warning(url()));
     // A copy that yielded to a rival would take the moved record along.
     for (const crdt::Move& move : marks.moves) marks.units.remove(move.to.client, move.to.clock, 1);
     events_->on_local_update(std::move(made));
   }
   if (!marks.empty() || !marks.totals.empty() || marks.stays_alone()) marks = {};
-  new_collections_.clear();
+  log_.new_collections.clear();
+  log_.has_replaced_element = false;
   moves_.clear();
   deliver();
   if (thrown) std::rethrow_exception(thrown);

@@ -202,12 +202,11 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   std::optional<Value> copy(const detail::Target& target, const Path& path, const void* holder);
   /// The marks of the local transaction that is open or is being handed to on_local_update.
   crdt::Tentative& tentative() { return log_.tentative; }
-  struct NewCollection {
-    crdt::ID map;
-    bool replaces_null = false;
-  };
-  /// The maps that create_collection_map() has made in that transaction.
-  std::vector<NewCollection>& new_collections() { return new_collections_; }
+  using NewCollection = content::NewCollection;
+  /// The maps of collections that it has made, and among peers its empty texts and XML fragments.
+  std::vector<NewCollection>& new_collections() { return log_.new_collections; }
+  /// As content::Writer::first_use().
+  Handle first_use() { return content::Writer(&log_).first_use(); }
   /// Has the moves of that transaction.
   content::MoveLog& move_log() { return moves_; }
   /// Runs `body`, which makes one transaction on doc() itself, as a local change. Rules by path are
@@ -326,7 +325,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   Anchors anchors_;
   Orders orders_;
   PositionRuns position_runs_;
-  std::vector<NewCollection> new_collections_;
+  bool has_warned_of_doubling_ = false;
   /// Of the open transaction, if it can be rolled back.
   struct Attempt;
   std::unique_ptr<Attempt> attempt_;

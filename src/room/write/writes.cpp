@@ -114,6 +114,8 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
   ObjectState& state = room_.state;
   state.doc->use_hot_keys();
   content::MoveLog moves;
+  std::optional<content::WriteLog> among_peers;
+  if (room_.log.replicated()) among_peers.emplace().has_hub = false;
   std::unique_ptr<crdt::Doc> earlier;
   const auto reserve = [&](std::size_t bytes) -> Result<void> {
     if (capacity_.reserve(*state.doc, bytes))
@@ -124,6 +126,7 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
                                   {.grain = write.grain,
                                    .memory_max = room_.ports.conversion_bytes,
                                    .warnings = &write.warnings,
+                                   .log = among_peers ? &*among_peers : nullptr,
                                    .moves = &moves,
                                    .results = &write.results,
                                    .reserve = reserve,
@@ -131,6 +134,9 @@ Result<void> Writes::make_edit(Write& write, const std::string& author) {
   if (earlier) state.go_back_to(std::move(earlier));
   if (!made.ok()) return made.error();
   write.relay = *std::move(made);
+  if (among_peers && (among_peers->has_replaced_element || !moves.entries().empty()) &&
+      !std::exchange(has_warned_of_doubling_, true))
+    log::warning("room", write.warnings.emplace_back(content::doubling_warning(room_.url())));
   // Among several assignments, an earlier one may have changed the source.
   const std::vector<bus::EditOp>& ops = write.edit->ops;
   if (!moves.entries().empty() && (ops.size() == 1 || bus::is_conditional(ops)))

@@ -119,6 +119,7 @@ class Writes {
   /// The document has changed since is_compaction_due() ran.
   bool written_ = false;
   bool nearly_full_ = false;
+  bool has_warned_of_doubling_ = false;
 };
 
 }  // namespace syncline::room
