@@ -78,3 +78,6 @@ function malformed(given: string, what: string, why: string, form: string): Sync
   const quoted = `"${start}${text.length > 80 ? "…" : ""}"`;
   return new SynclineError(400, "malformed", `invalid ${what} ${quoted}: ${why}; expected ${form}`);
 }
+
+/** Whether peers share the object, so that no hub orders its edits. */
+export const isPeerUrl = (url: string): boolean => url.startsWith("peer://");

@@ -3,6 +3,7 @@
 import { applyAwarenessUpdate } from "y-protocols/awareness";
 import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
+import { isPeerUrl } from "./address.js";
 import { changesOf } from "./changes.js";
 import type { Cause } from "./changes.js";
 import type { Json, Message } from "./codec.js";
@@ -12,6 +13,7 @@ import { Emitter } from "./emitter.js";
 import { SynclineError, undisturbed } from "./error.js";
 import type { DataObjectEvents } from "./events.js";
 import type { FileReference, StoredFile, TransferOptions, UploadOptions } from "./files.js";
+import { HotKeys } from "./hot_keys.js";
 import { plain } from "./json.js";
 import { LocalUpdates } from "./local_updates.js";
 import { Presence } from "./presence.js";
@@ -98,6 +100,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
     this.tree ??= new ViewTree(this.document, {
       foresight: this.replica.rights.foresight,
       typedForms: this.wire.typedForms,
+      hasHub: !isPeerUrl(this.url),
       reporting: () => this.reporting,
       requireWriter: () => this.requireWriter(),
       write: (change, commit, checked) => this.write(change, commit, checked),
@@ -349,6 +352,7 @@ export class DataObject<T extends object = Content> extends Emitter<DataObjectEv
   private adopt(doc: Y.Doc, presence: Content | null): void {
     this.document = doc;
     doc.getMap("data"); // gives the root its type before updates arrive
+    if (isPeerUrl(this.url)) HotKeys.of(doc).deriveFirstUses();
     this.updates = new LocalUpdates(doc, {
       sealing: () => doc === this.document && this.tree?.settle(),
       transacted: (transaction) => doc === this.document && this.tree?.transacted(transaction),

@@ -1,4 +1,5 @@
 // The files of objects: uploads and downloads, part by part over the syncer's connection.
+import { isPeerUrl } from "./address.js";
 import type { Message, MessageOf } from "./codec.js";
 import type { ConnectionState } from "./connection.js";
 import { refuseUnknown, SynclineError, undisturbed } from "./error.js";
@@ -142,7 +143,7 @@ export class Files {
 
   /** Waits for a connection attempt, and for an object that was created offline to reach the hub. */
   private async confirmed(object: FileOwner, stop: AbortSignal): Promise<void> {
-    if (object.url.startsWith("peer://")) throw new SynclineError(400, "unsupported", `${object.url} cannot have files: only a durable object at a hub can`);
+    if (isPeerUrl(object.url)) throw new SynclineError(400, "unsupported", `${object.url} cannot have files: only a durable object at a hub can`);
     const until = performance.now() + this.requests.timeout;
     for (;;) {
       stop.throwIfAborted();

@@ -3,9 +3,10 @@
 import { uint32 } from "lib0/random";
 import * as Y from "yjs";
 import { isMark } from "./incarnation.js";
+import { DerivedContainers } from "./peers/derived_containers.js";
 import { SingleWrites } from "./single_writes.js";
 import { Marks } from "./tentative/marks.js";
-import { itemAt, tailsSince } from "./updates.js";
+import { itemAt, rangeOf, tailsSince } from "./updates.js";
 import type { Tail, Units } from "./updates.js";
 
 /** A key is hot after this many consecutive overwrites under the document's main client ID. */
@@ -24,9 +25,11 @@ const SWEEP_PAUSE_MIN = 16;
 const instances = new WeakMap<Y.Doc, HotKeys>();
 
 export class HotKeys {
-  /** Counts the items that were written under hot-key IDs. */
+  /** Counts the items that were written under hot-key IDs and derived IDs. */
   writes = 0;
   readonly singleWrites: SingleWrites;
+  /** Null unless `deriveFirstUses` was called. */
+  derived: DerivedContainers | null = null;
 
   /** The main ID at the time of each hot-key ID. A program that sets `doc.clientID` writes under that ID. */
   private readonly ids = new Map<number, number>();
@@ -51,7 +54,12 @@ export class HotKeys {
 
   /** Whether this document writes under `client`. */
   owns(client: number): boolean {
-    return client === this.doc.clientID || this.ids.has(client);
+    return client === this.doc.clientID || this.ids.has(client) || this.derived?.has(client) === true;
+  }
+
+  /** Call it for the document of a peer:// object. */
+  deriveFirstUses(): void {
+    this.derived ??= new DerivedContainers((client) => client === this.doc.clientID || this.ids.has(client));
   }
 
   /** Overrides `set` on the maps among these structs that are below "data". */
@@ -88,9 +96,24 @@ export class HotKeys {
     const content = client === null ? null : contentOf(value);
     const old = isContainer(value) ? (map.get(key) ?? null) : undefined;
     const start = old === undefined ? 0 : Y.getState(this.doc.store, this.doc.clientID);
-    if (content) this.append(transaction, last!, client!, content);
+    const mayCreate = old === null || typeof old === "string";
+    if (mayCreate && this.derived) this.setAmongPeers(map, key, value as Y.AbstractType<unknown>);
+    else if (content) this.append(transaction, last!, client!, content);
     else Y.Map.prototype.set.call(map, key, value);
-    if (old === null || typeof old === "string") this.markCreation(value as Y.AbstractType<unknown>, old, start);
+    if (mayCreate) this.markCreation(value as Y.AbstractType<unknown>, old, start);
+  }
+
+  private setAmongPeers(map: Y.Map<unknown>, key: string, container: Y.AbstractType<unknown>): void {
+    if (!this.derived!.set(map, key, container)) return;
+    const { id } = container._item!;
+    this.noteWrite({ ...id, len: Y.getState(this.doc.store, id.client) });
+  }
+
+  /** Notes units that are written under another ID than the main one. */
+  private noteWrite(units: Units): void {
+    ++this.writes;
+    this.collected?.push(units);
+    this.singleWrites.note(units.client);
   }
 
   /** Marks `type`, which was just set over `old`, if it is a creation. The main ID was at the clock `start` before. */
@@ -98,7 +121,8 @@ export class HotKeys {
     const { doc } = this;
     const { id } = type._item!;
     const clock = id.client === doc.clientID ? start + 1 : start;
-    const content = { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
+    const characters = this.derived?.has(id.client) && type._start;
+    const content = characters ? rangeOf(characters) : { client: doc.clientID, clock, len: Y.getState(doc.store, doc.clientID) - clock };
     if (old !== null && !((type as unknown) instanceof Y.Text && String(type) === old)) return;
     // Formats have IDs too, and then the characters are not at their indexes.
     Marks.of(doc).created(id, content, old?.length === content.len ? old : undefined);
@@ -128,9 +152,7 @@ export class HotKeys {
     const { right, parent, parentSub } = left;
     const id = Y.createID(client, Y.getState(this.doc.store, client));
     const item = new Y.Item(id, left, left.lastId, right, right?.id ?? null, parent, parentSub, content);
-    ++this.writes;
-    this.collected?.push({ client, clock: id.clock, len: 1 });
-    this.singleWrites.note(client);
+    this.noteWrite({ client, clock: id.clock, len: 1 });
     item.integrate(transaction, 0);
     return item;
   }

@@ -4,6 +4,7 @@
 // stored. After a lost connection the replica subscribes again from its position and sends what is
 // still queued; the hub skips what it already has. Whenever that is not enough, recovery/ rebuilds the document.
 import * as Y from "yjs";
+import { isPeerUrl } from "./address.js";
 import type { Cause } from "./changes.js";
 import { Channel } from "./channel.js";
 import type { Message, MessageOf, Part, Position } from "./codec.js";
@@ -14,6 +15,7 @@ import type { DataObjectEvents } from "./events.js";
 import { HotKeys } from "./hot_keys.js";
 import { baseOf, clocksOf, hasRefused, isOfAnother, mark, markedIncarnation, markRefused, stateOf, unmarked } from "./incarnation.js";
 import { movedMeanwhile, overtakenBy } from "./moves/overtaken.js";
+import { DoublingWarning } from "./peers/doubling_warning.js";
 import { editOf } from "./queue/capture.js";
 import type { Capture } from "./queue/capture.js";
 import { Outbox } from "./queue/outbox.js";
@@ -69,6 +71,7 @@ export class Replica {
   private readonly outbox = new Outbox((edit, sequence) => this.transmit(edit, sequence));
   private readonly notices: Notices;
   private readonly recovery: Recovery;
+  private readonly doubling: DoublingWarning | null;
   private incarnation = "";
   private position: Position | null = null;
   /** The pending subscription asks for the hub's whole state. */
@@ -85,6 +88,7 @@ export class Replica {
   ) {
     this.channel = new Channel(wire, this);
     this.rights = new Rights(wire, url, () => this.channel.isOpen);
+    this.doubling = isPeerUrl(url) ? new DoublingWarning(url) : null;
     const reported = journal?.reported ?? new ReportedUnits();
     this.notices = new Notices(url, wire.rejected, () => this.recovery.history(), (writes) => reported.admit(writes, this.incarnation));
     this.recovery = new Recovery(this.outbox, this.rights.foresight, this.notices, (item, edit) => this.post(item, edit));
@@ -333,6 +337,7 @@ export class Replica {
     if (this.position && isOfAnother(capture.clients.map(({ client }) => client), this.url, this.position.incarnation)) return this.recreated();
     const edit = editOf(update, this.doc, capture, this.selection.view !== "");
     if (!edit.relayed) this.rights.foresight.noteAuthor(update, this.wire.identity, this.doc);
+    this.doubling?.check(edit, this.doc);
     edit.unaware = this.recovery.hidesEdits;
     this.enqueue(edit);
   }

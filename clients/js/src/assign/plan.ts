@@ -269,5 +269,5 @@ function isOtherTuple(shown: unknown, given: unknown): boolean {
   const [node, old, now] = [nodeOf(shown) as ListNode, open(shown), open(given)];
   if (!isTuple(old) || !isTuple(now) || old.length !== now.length) return false;
   const different = now.filter((item, at) => !Object.is(item, old[at])).length;
-  return 2 * different > now.length && !readings.baseOf(now, node) && !readings.partIn(now, node);
+  return different > (node.tree.writer.hasHub ? now.length / 2 : 0) && !readings.baseOf(now, node) && !readings.partIn(now, node);
 }

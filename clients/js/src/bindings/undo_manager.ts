@@ -11,6 +11,7 @@ import { idKey, idsIn, valueAt } from "../insertions.js";
 import { createdEmpty } from "../json.js";
 import { MoveLog } from "../moves/move_log.js";
 import { MovesBack } from "../moves/moves_back.js";
+import { derivedEmpty } from "../peers/derived_containers.js";
 import type { Succession } from "../recovery/succession.js";
 import { successorsOf } from "../successors.js";
 import { carriedSteps } from "../undo/carried_steps.js";
@@ -202,7 +203,7 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
 const isEditable = (type: unknown): boolean => type instanceof Y.Text || isXml(type);
 
 function isCollection({ content }: Y.Item): boolean {
-  return content instanceof Y.ContentType && collectionMaps.has(content.type);
+  return content instanceof Y.ContentType && (collectionMaps.has(content.type) || derivedEmpty.has(content.type));
 }
 
 /** Whether `step` has removed the value that stood in the place of a collection's map, which no other user has written in. */
@@ -277,7 +278,9 @@ function noteConversion(text: Y.Text): void {
   if (parentSub === null || typeof old !== "string") return;
   const items = [];
   for (let item = text._start; item; item = item.right) items.push(item);
-  items.sort((a, b) => a.id.clock - b.id.clock);
+  // The first characters of a derived text have its client ID, and later ones have another.
+  const rank = ({ id }: Y.Item): number => Number(id.client !== text._item!.id.client);
+  items.sort((a, b) => rank(a) - rank(b) || a.id.clock - b.id.clock);
   const written = items.map(({ content }) => (content instanceof Y.ContentString ? content.str : "\ufffc")).join("");
   if (written.startsWith(old)) conversions.set(text, { ...(items[0] ?? text._item!).id, len: old.length });
 }

@@ -37,7 +37,10 @@ export class StoredMap<V> {
   set(name: string, value: V): void {
     const { given, key, members } = this;
     if (members !== EMPTY) return void (members[name] = value);
-    given[key!] = { [name]: value };
+    const parent = nodeOf(given);
+    const create = (): void => void (given[key!] = { [name]: value });
+    if (parent?.tree.hot.derived) parent.tree.hot.derived.creatingCollection(parent.type, key!, create);
+    else create();
     const made = nodeOf(given[key!])?.type;
     if (made) collectionMaps.add(made);
   }

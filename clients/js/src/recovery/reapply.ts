@@ -8,6 +8,7 @@ import { idKey, insertionsOf, isLive, placeIn, placeOf, valueAt } from "../inser
 import { writesOvertaken } from "../moves/overtaken.js";
 import { Sources } from "../moves/sources.js";
 import { deletedBy, Paths, removalsIn } from "../paths.js";
+import { recreateDerived } from "../peers/derived_containers.js";
 import { partsOf } from "../queue/parts.js";
 import type { Edit, Queued } from "../queue/queue.js";
 import type { Creation, Mark } from "../tentative/marks.js";
@@ -436,6 +437,7 @@ export class Reapplier {
   /** Returns whether the new document has all of the content of `struct` now. */
   private insert(struct: Y.Item, edit: Edit, transaction: Y.Transaction): boolean {
     if (struct.content instanceof Y.ContentDeleted) return true;
+    recreateDerived(struct, () => (this.isAbsent(struct) ? this.targetOf(struct, struct.id, edit) : null));
     const { ids, doc } = this;
     let [rest, restClock, complete] = [struct.content, struct.id.clock, true];
     for (const gap of ids.absent({ ...struct.id, len: struct.length })) {

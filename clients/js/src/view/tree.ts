@@ -33,6 +33,8 @@ export interface Writer {
   readonly foresight: Foresight;
   /** Whether typed forms in assigned values name kinds. */
   readonly typedForms: boolean;
+  /** False among peers, where two concurrent replacements of a list element both stay. */
+  readonly hasHub: boolean;
   /** Whether `changed` events are computed. */
   reporting(): boolean;
   requireWriter(): void;
