@@ -23,5 +23,5 @@ syncline_ledger(regressions ${CMAKE_CURRENT_SOURCE_DIR}/regressions.jsonl)
 add_test(NAME ledger.peers
          COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED client_js
+set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
                      ENVIRONMENT SYNCLINE_FIRST_SEED=1)

@@ -14,8 +14,12 @@ const count = SYNCLINE_SEED ? 1 : Number(SYNCLINE_SEEDS);
 // Most of a run's time would be spent in fsync.
 if (existsSync("/dev/shm")) process.env.TMPDIR = "/dev/shm";
 
+// The scripts move list elements on purpose.
+const { warn } = console;
+console.warn = (line) => line.includes("use an OrderedList") || warn(line);
+
 const failed = [];
-const totals = { edits: 0, resumed: 0 };
+const totals = { edits: 0, saved: 0, resumed: 0 };
 
 async function play(seed) {
   const run = new PeerRun(seed);
@@ -28,6 +32,7 @@ async function play(seed) {
     console.log(`  repeat: SYNCLINE_SEED=${seed} node ${process.argv.slice(1).join(" ")}\n`);
   }
   totals.edits += run.ledger.edits.length - 1;
+  totals.saved += run.saved;
   totals.resumed += run.resumed;
 }
 
@@ -37,5 +42,5 @@ await Promise.all([1, 2].map(async () => {
   while (next < first + count) await play(next++);
 }));
 const passed = `${count - failed.length} of ${count} seeds passed, from ${first}`;
-console.log(`peers: ${passed}; ${totals.edits} edits, ${totals.resumed} changes resumed${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
+console.log(`peers: ${passed}; ${totals.edits} edits, ${totals.saved} of them saved before a kill, ${totals.resumed} changes resumed${failed.length > 0 ? `; failed: ${failed.join(" ")}` : ""}`);
 process.exit(failed.length > 0 ? 1 : 0);

@@ -41,6 +41,7 @@ export const EVENTS = {
   "move to network": { weight: 22, for: () => true, choose: (chance) => chance.pick([0, 1, 1, 2]), perform: (run, peer, network) => run.move(peer, network) },
   stop: { needs: "restarts", weight: 6, for: isRunning, perform: (run, peer) => run.stop(peer) },
   start: { weight: 20, for: (peer) => !peer.isRunning, perform: (_run, peer) => peer.start() },
+  "run a program": { needs: "restarts", weight: 4, for: isRunning, perform: (run, peer, _argument, chance) => run.editInProgram(peer, chance) },
 
   kick: roleChange(3),
   demote: roleChange(2, "reader"),

@@ -3,14 +3,26 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Syncer } from "@syncline/client";
+import { Counter, liveText, SharedSet, Syncer } from "@syncline/client";
 import { WebSocket } from "ws";
 import { run, startHub, temporaryDirectory } from "../../e2e/support.mjs";
 import { IDIOMS } from "../idioms/javascript.mjs";
 import { Gate } from "./gate.mjs";
 
+/** Among peers, only these ways to create a container merge. */
+const FIRST_USES = {
+  vote: { Counter: ({ parent, key, amount }) => new Counter(parent, key).add(amount) },
+  join: { SharedSet: ({ parent, key, name }) => new SharedSet(parent, key).add(name) },
+  "create text": {
+    liveText({ parent, key, next }) {
+      parent[key] = liveText();
+      parent[key] = next;
+    },
+  },
+};
+
 export class Peer {
-  idioms = IDIOMS;
+  idioms = { ...IDIOMS, ...FIRST_USES };
   /** Tells edit.mjs that this writer has a copy of its own. */
   link = true;
   /** Peers reach each other while they are on the same network. */
@@ -19,7 +31,7 @@ export class Peer {
   options = [];
   log = "";
   #folder = temporaryDirectory();
-  #data = join(this.#folder, "data");
+  data = join(this.#folder, "data");
   #secret;
   #process = null;
   #gate = null;
@@ -40,7 +52,7 @@ export class Peer {
 
   async start() {
     if (this.isRunning) return;
-    this.#process = await startHub({ mode: "peer", data: this.#data, more: ["--gossip", "127.0.0.1:0", ...this.options] });
+    this.#process = await startHub({ mode: "peer", data: this.data, more: ["--gossip", "127.0.0.1:0", ...this.options] });
     [, this.identity] = /identity (hyperty:\S+)/.exec(this.#process.stderr);
     this.gossipPort = Number(/gossip on net:\S+:(\d+)~/.exec(this.#process.stderr)[1]);
     this.#gate ??= await new Gate(() => this.#process?.port).listen();
@@ -73,16 +85,16 @@ export class Peer {
 
   /** Leaves only the key in the data directory. */
   loseStore() {
-    rmSync(this.#data, { recursive: true, force: true });
-    mkdirSync(this.#data);
-    writeFileSync(join(this.#data, "secret"), this.#secret, { mode: 0o400 });
+    rmSync(this.data, { recursive: true, force: true });
+    mkdirSync(this.data);
+    writeFileSync(join(this.data, "secret"), this.#secret, { mode: 0o400 });
   }
 
   /** Runs `syncline backup` or `syncline restore`. */
   async useBackup(command) {
     const file = join(this.#folder, "backup.db");
     if (command === "backup") rmSync(file, { force: true });
-    const { status, stderr } = await run([command, file, "--data", this.#data]);
+    const { status, stderr } = await run([command, file, "--data", this.data]);
     assert.equal(status, 0, stderr);
   }
 

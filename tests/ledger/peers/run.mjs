@@ -11,15 +11,18 @@ import { Fault, Ledger } from "../model.mjs";
 import { EVENTS } from "./events.mjs";
 import { Gate } from "./gate.mjs";
 import { Peer, unlessRefused } from "./peer.mjs";
+import { Program } from "./program.mjs";
 
 const STEPS = 90;
 /** Real milliseconds after which the peers count as stuck. A stalled download moves on after 20 s. */
 const PATIENCE_MS = 60_000;
 /** The probability with which a run has each feature. */
 const FEATURES = { relay: 0.35, "co-owners": 0.6, restarts: 0.6, "open clients": 0.4, restores: 0.4, "lost stores": 0.25, pruning: 0.5 };
-const MEMBERS = ["title", "point", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue", "outline"];
-/** Merging these needs a hub's order. */
-const UNSUPPORTED = new Set(["create list", "replace"]);
+const MEMBERS = ["title", "point", "position", "tags", "tags", "labels", "notes", "cards", "cards", "rows", "queue", "outline"];
+/** The first edit of each of these creates its container. Every run has one of them. */
+const UNUSED_MEMBERS = ["summary", "memo", "likes", "guests"];
+/** Merging the first two needs a hub's order. A drop would excuse the loss of any first use. */
+const UNSUPPORTED = new Set(["create list", "replace", "drop"]);
 
 const canWrite = ({ role }) => role === "writer" || role === "owner";
 
@@ -31,6 +34,8 @@ export class PeerRun {
   peers = [];
   /** The number of changes that were resumed. */
   resumed = 0;
+  /** The number of edits that a program saved just before it was killed. */
+  saved = 0;
   #members = [];
   #gates = [];
   /** By peer, the tokens that it has shown. */
@@ -43,6 +48,7 @@ export class PeerRun {
     const writers = { ann: "founder", bob: chance.pick(["writer", owner]), cat: owner, dan: "writer" };
     if (features.includes("relay")) writers.relay = "relay";
     this.setup = { seed, features, writers, members: Array.from({ length: 3 }, () => chance.pick(MEMBERS)) };
+    this.setup.members.push(chance.pick(UNUSED_MEMBERS));
   }
 
   peer(name) {
@@ -53,6 +59,7 @@ export class PeerRun {
   async play() {
     try {
       await this.#start();
+      await this.#makeFirstUses(new Chance(this.setup.seed * 1000 + STEPS));
       for (let i = 0; i < STEPS; i++) await this.#step(new Chance(this.setup.seed * 1000 + i));
       for (const peer of this.peers) this.move(peer, 0);
       await Promise.all(this.peers.map((peer) => peer.start()));
@@ -99,6 +106,27 @@ export class PeerRun {
     await syncer.create(this.url, doc);
   }
 
+  /** Each member makes the first use by itself. Some stay apart afterwards. */
+  async #makeFirstUses(chance) {
+    for (const peer of this.#members) this.move(peer, peer.name);
+    for (const peer of this.#members) await (chance.chance(0.3) ? this.editInProgram(peer, chance) : this.#edit(peer, chance, this.setup.members.slice(-1)));
+    for (const peer of this.#members) this.move(peer, chance.pick([0, 0, 1]));
+  }
+
+  /** Replaces the peer by a program that edits, waits for `save()` and is killed. */
+  async editInProgram(peer, chance) {
+    if (!(await this.mayWrite(peer))) return;
+    await this.stop(peer);
+    const program = new Program(peer, this.url);
+    try {
+      await program.receive();
+      if (await this.#record(program, chance, this.setup.members.slice(-1))) this.saved++;
+    } finally {
+      await program.kill();
+    }
+    await peer.start();
+  }
+
   async #step(chance) {
     const events = Object.entries(EVENTS).filter(([, { needs }]) => !needs || this.setup.features.includes(needs));
     const event = chance.weighted([[130, null], ...events.map(([name, { weight }]) => [weight, name])]);
@@ -108,19 +136,25 @@ export class PeerRun {
     if (applies && !peer) return;
     const argument = choose?.(chance);
     this.script.push({ event, by: peer?.name, argument });
-    await perform(this, peer, argument);
+    await perform(this, peer, argument, chance);
   }
 
-  async #edit(peer, chance) {
+  /** Makes an edit in one of the board's `members`. Returns its entry in the ledger, or null if none was drawn. */
+  async #record(writer, chance, members) {
     const number = this.script.filter(({ change }) => change).length + 1;
-    if (number > EDITS_MAX || !(await this.mayWrite(peer))) return;
-    // No message can arrive between here and the flush, since nothing waits for I/O.
-    const step = await chooseEdit(this, peer, chance, number);
-    if (!step || UNSUPPORTED.has(step.change)) return;
+    const narrowed = { setup: { ...this.setup, members }, copies: this.copies, read: () => this.read(writer) };
+    const step = number <= EDITS_MAX && (await chooseEdit(narrowed, writer, chance, number));
+    if (!step || UNSUPPORTED.has(step.change)) return null;
     this.script.push(step);
-    await performEdit(this, peer, step);
-    const edit = this.ledger.edits.at(-1);
-    Object.assign(edit, { peer, writer: `edit ${number}` });
+    await performEdit(this, writer, step);
+    return Object.assign(this.ledger.edits.at(-1), { peer: this.peer(writer.name), writer: `edit ${number}` });
+  }
+
+  async #edit(peer, chance, members = this.setup.members) {
+    if (!(await this.mayWrite(peer))) return;
+    // No message can arrive between here and the flush, since nothing waits for I/O.
+    const edit = await this.#record(peer, chance, members);
+    if (!edit) return;
     // The peer may have learned of a revocation that its client does not know of yet.
     const { object } = peer;
     const rejections = object.rejected.length;
@@ -135,7 +169,7 @@ export class PeerRun {
     const copy = peer.read();
     if (!copy) return null;
     this.ledger.inspect(copy, peer.name);
-    for (const { token } of tokensOf(copy)) this.#shown.get(peer).add(token);
+    for (const { token } of tokensOf(copy)) this.#shown.get(this.peer(peer.name)).add(token);
     return copy;
   }
 
@@ -178,7 +212,7 @@ export class PeerRun {
       if (!isDeepStrictEqual(status.members, members)) return `${peer.name} and bob have different members`;
       await peer.follow(this.url);
       const [own, other] = [this.read(peer), this.read(bob)];
-      const key = Object.keys(INITIAL).find((name) => !own || !isDeepStrictEqual(own[name], other?.[name]));
+      const key = Object.keys(LAYOUT.members).find((name) => !own || !isDeepStrictEqual(own[name], other?.[name]));
       if (key) return `${peer.name} has ${key} = ${JSON.stringify(own?.[key])}, and bob ${JSON.stringify(other?.[key])}`;
     }
     return null;
