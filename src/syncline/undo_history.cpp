@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/callbacks.hpp"
+#include "base/last_resort.hpp"
 #include "crdt/inspect.hpp"
 #include "crdt/undo_manager.hpp"
 #include "encoding/utf16.hpp"
@@ -114,8 +115,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
               collection_maps_.give_way(live->doc(), step);
               const bool changed = step.moves.empty() ? take_back() : move_back(step, take_back);
-              for (const auto& one : crdt::new_restorations(live->doc(), step.deletions.ids()))
-                live->tentative().restored.push_back(one);
+              note_restorations(step);
               return changed;
             },
         .steps_max = options_.steps_max};
@@ -149,6 +149,19 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
       for (const crdt::IdSet::Range& range : ranges)
         for (const auto& run : succession.own_runs_in({client, range.clock, range.length}))
           created_empty_.add(run.to.client, run.to.clock, run.length);
+  }
+
+  void note_restorations(const crdt::StackItem& step) {
+    for (const crdt::Restoration& one : crdt::new_restorations(live->doc(), step.deletions.ids())) {
+      live->tentative().restored.push_back(one);
+      if (live->url().starts_with("peer://") &&
+          crdt::live_type_at(live->doc(), one.copy) != nullptr && !std::exchange(has_warned_, true))
+        log::warn_anyway(
+            "object",
+            live->url() +
+                ": undo has restored a copy of a removed value, without other peers' concurrent "
+                "edits: mark shared records as archived instead of removing them");
+    }
   }
 
   bool move_back(crdt::StackItem& step, FunctionRef<bool()> take_back) {
@@ -204,6 +217,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   Handle settled_;
   /// Since report_change() last ran.
   bool has_changed_ = false;
+  bool has_warned_ = false;
 };
 
 // Under the lock, since another thread may call an Impl's listeners before make_shared has

@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "content/record_match.hpp"
 #include "crdt/inspect.hpp"
+#include "object/element_index.hpp"
 #include "sync/trees.hpp"
 #include "sync/units.hpp"
 
@@ -26,16 +26,12 @@ crdt::IdSet sources_in(const Outbox::Entry& entry) {
   return units;
 }
 
-/// Returns the key of the live list element `id`, or an empty string.
+/// Returns what a move keeps of the live list element `id`. It is empty unless that is a map.
 std::string key_of_element(const crdt::Doc& doc, crdt::ID id) {
   crdt::SharedType* const type = crdt::live_type_at(doc, id);
-  if (type == nullptr || type->kind() != crdt::TypeKind::kMap || crdt::unit_at(doc, id)->key)
-    return {};
-  for (const std::string_view name : content::kKeyMembers)
-    if (const std::optional<crdt::Element> member = crdt::Map(*type).get(name))
-      if (const auto* const plain = std::get_if<Value>(&*member))
-        return std::string(name) + plain->to_json();
-  return {};
+  const bool is_record =
+      type != nullptr && type->kind() == crdt::TypeKind::kMap && !crdt::unit_at(doc, id)->key;
+  return is_record ? object::identity_of(type) : std::string();
 }
 
 class UndoneSearch {

@@ -1,8 +1,62 @@
 // The cells that cannot hold. Each limit names its reason, and its `play` checks what the users get instead.
 
 const USE_ANOTHER_KIND = /OrderedList or a map/;
+const RESTORED_A_COPY = /undo has restored a copy/;
 
 export const LIMITS = [
+  {
+    cells: /^(hub|host)\/.*\/undo beside another's work\/.*\/missing position$/,
+    reason: "undoing the addition of a value removes it whole, and redo brings it back with the other user's edits",
+    async *play({ ann, bob }) {
+      await ann.add(1);
+      yield "sync";
+      await bob.add(2);
+      yield "sync";
+      await ann.undo();
+      await ann.sees([]);
+      await ann.redo();
+      yield "sync";
+      await bob.sees([1, 2]);
+    },
+  },
+  ...["value", "card"].map((part) => ({
+    cells: new RegExp(`^peers/.*/delete the ${part} and undo offline/`),
+    reason: "the local peer accepts a removal at once, so its undo restores a copy; its author is warned",
+    async *play({ ann, bob, row }) {
+      await bob.add(1);
+      yield "sync";
+      yield "disconnect";
+      await ann.remove(part);
+      await ann.undo();
+      await bob.add(2);
+      yield "reconnect";
+      await (row.isOneValue ? ann.sees([1], [2]) : ann.sees([1]));
+      await ann.wasWarned(RESTORED_A_COPY);
+    },
+  })),
+  {
+    cells: /^peers\/.*\/a denied offline write/,
+    reason: "a demotion that undoes edits gives the object new IDs, which clears the undo history",
+    async *play({ ann, bob }) {
+      await ann.note("before");
+      yield "sync";
+      yield "disconnect";
+      await ann.add(1);
+      await bob.lock();
+      yield "reconnect";
+      await ann.sees([]);
+      await ann.hasReport("403 denied");
+      await bob.unlock();
+      yield "sync";
+      await ann.undo();
+      await ann.resume();
+      yield "sync";
+      await bob.add(2);
+      yield "sync";
+      await ann.sees([1, 2]);
+      await ann.seesNotes("before");
+    },
+  },
   {
     cells: /^peers\/.*\/first use by two users\/.*\/missing (map|records)$/,
     reason: "of two plain maps or lists that peers create under one key, one wins whole, without a warning",
@@ -53,7 +107,7 @@ export const LIMITS = [
   },
   {
     cells: /^peers\/.*\/offline beside an undone removal\//,
-    reason: "a peer's undo of a removal restores a copy without the concurrent edits, and without a report",
+    reason: "a peer's undo of a removal restores a copy without the concurrent edits; its author is warned",
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.add(1);
@@ -62,6 +116,7 @@ export const LIMITS = [
       await bob.undo();
       yield "reconnect";
       await ann.sees([]);
+      await bob.wasWarned(RESTORED_A_COPY);
     },
   },
 ];

@@ -1,5 +1,9 @@
 // The undo history of one object's local edits, shared by the components that show it.
+import * as Y from "yjs";
+import { isPeerUrl } from "../address.js";
 import type { DataObject } from "../data_object.js";
+import { valueAt } from "../insertions.js";
+import { restorations } from "../undo/restorations.js";
 import { SharedUndoManager } from "./undo_manager.js";
 
 /** The result of `useUndo`. */
@@ -19,6 +23,7 @@ export class History {
   state = NO_HISTORY;
   private manager!: SharedUndoManager;
   private readonly listeners = new Set<() => void>();
+  private hasWarned = false;
 
   private constructor(private readonly object: DataObject<object>) {
     this.start();
@@ -62,7 +67,15 @@ export class History {
   private start(): void {
     this.manager = new SharedUndoManager(this.object.data);
     for (const event of ["stack-item-added", "stack-item-popped", "stack-cleared"] as const) this.manager.on(event, this.refresh);
+    if (isPeerUrl(this.object.url)) this.object.doc.on("afterTransaction", this.warnOfCopy);
   }
+
+  /** The local peer accepts a removal at once, so no undo can cancel it. */
+  private readonly warnOfCopy = (transaction: Y.Transaction): void => {
+    if (this.hasWarned || !restorations.get(transaction)?.some(({ copy }) => valueAt(transaction.doc, copy) instanceof Y.AbstractType)) return;
+    this.hasWarned = true;
+    console.warn(`syncline: ${this.object.url}: undo has restored a copy of a removed value, without other peers' concurrent edits: mark shared records as archived instead of removing them`);
+  };
 
   private readonly undo = (): void => {
     this.object.seal();

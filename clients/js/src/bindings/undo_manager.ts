@@ -184,7 +184,7 @@ function carryNotes(old: Y.Item, succession: Succession): void {
   const [was, id] = [old.content.type, ownId(old.id)];
   const type = id && valueAt(doc, id);
   if (!(type instanceof Y.AbstractType)) return;
-  for (const types of [createdEmpty, collectionMaps]) if (types.has(was)) types.add(type);
+  for (const types of [createdEmpty, collectionMaps, derivedEmpty]) if (types.has(was)) types.add(type);
   const initial = conversions.get(was);
   if (initial) conversions.set(type, { ...initial, ...ownId(initial) });
 }

@@ -5,8 +5,9 @@
 import * as Y from "yjs";
 import { clocksOf } from "../incarnation.js";
 import { idKey, idsIn, insertionsOf, placeKey, placeOf } from "../insertions.js";
-import { recordKey } from "../moves/record_keys.js";
+import { identityOf } from "../moves/element_index.js";
 import type { Edit, Queued } from "../queue/queue.js";
+import { CURRENT } from "../resume/version.js";
 import type { Restoration } from "../undo/restorations.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
@@ -37,7 +38,7 @@ const setOf = (ids: Iterable<Y.ID>): Deletions => deletionsFrom(Array.from(ids, 
 
 function keyOfElement(struct: unknown): string | undefined {
   const record: unknown = struct instanceof Y.Item && !struct.deleted && struct.parentSub === null && struct.content instanceof Y.ContentType && struct.content.type;
-  return record instanceof Y.Map ? recordKey(Object.fromEntries(record)) : undefined;
+  return record instanceof Y.Map ? identityOf(record, CURRENT) : undefined;
 }
 
 /** All IDs are those of the old document. */
