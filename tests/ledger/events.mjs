@@ -67,9 +67,10 @@ async function resume(run, writer) {
   const doubled = resumed.filter((token) => has.get(token).count > Math.max(1, had.get(token)?.count ?? 0));
   if (doubled.length > 0) throw new Fault("duplicated", `${writer.name} has ${doubled.join(", ")} twice after resuming ${JSON.stringify(writes)}`);
   run.copies.delete(writer);
-  // A resumed record replaces the one that is there.
+  // A resumed record replaces the one that is there. In JavaScript, so does a member.
   const replaced = nodesOf(before).filter(({ layout, value }) => layout.name && resumed.includes(value[layout.name])).map(({ place }) => place);
-  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced] }), { dependent: true, isCompound: true });
+  const destroyed = isTab(writer) ? writes.filter(({ type, path, content }) => type === "set" && path.length === 1 && content instanceof Object).map(({ path }) => path[0]) : [];
+  run.ledger.record(writer.name, effectsOf(before, after, { moved: [...movedBetween(before, after), ...replaced], destroyed }), { dependent: true, isCompound: true });
 }
 
 /** Whether two strings have a letter in common between their common start and end. */

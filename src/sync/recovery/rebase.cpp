@@ -233,7 +233,8 @@ class Rebaser {
       return reapplier_->yielded().contains(move.to) || undone_.withdrawn.contains(move.from);
     });
     const bool is_cancelled = undone_.cancels(update);
-    update.deletes = minus(std::move(update.deletes), undone_.spared);
+    // Deleting a withdrawn value that the hub has rejected would delete the spared one instead.
+    update.deletes = minus(minus(std::move(update.deletes), undone_.spared), undone_.withdrawn);
     if (is_cancelled) entry.refused = false;
     return is_cancelled;
   }

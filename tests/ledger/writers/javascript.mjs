@@ -13,7 +13,7 @@ const require = createRequire(new URL("../../../clients/js/package.json", import
 const { createElement } = require("react");
 const { act, create } = require("react-test-renderer");
 
-const describe = ({ writes }) => writes.map(({ root, path, value, inserted }) => ({ root, path, content: value ?? inserted }));
+const describe = ({ writes }) => writes.map(({ type, root, path, value, inserted }) => ({ type, root, path, content: value ?? inserted }));
 
 export class JavaScriptWriter {
   idioms = IDIOMS;

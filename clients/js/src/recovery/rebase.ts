@@ -110,6 +110,9 @@ export function rebase(before: Y.Doc, hub: HubState, queue: Queue, origin: Origi
   return run.reapplyAwaited(queue) ?? run.finish();
 }
 
+/** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
+const authorOf = ({ writer = "", incarnation = "" }: Pick<Queued, "writer" | "incarnation">): string => `${writer} ${incarnation}`;
+
 /** The working state of one call of `rebase`. */
 class Run {
   readonly doc: Y.Doc;
@@ -123,8 +126,8 @@ class Run {
   /** Each denial by the hub costs an attempt, so after the first one the client applies the rules itself. */
   private foresees = false;
   private readonly unseen: UnseenParts | undefined;
-  /** By the reappliers whose edits include an undo. */
-  private readonly undone = new Map<Reapplier, UndoneEdits>();
+  /** By the authors whose edits include an undo. */
+  private readonly undone = new Map<string, UndoneEdits>();
 
   constructor(
     private readonly before: Y.Doc,
@@ -166,9 +169,10 @@ class Run {
       const outcome = this.outcomes.get(item);
       return outcome?.kind === "rejected" ? !outcome.partly : outcome?.kind !== "accepted";
     });
-    for (const reapplier of new Set(open.filter(({ restored }) => restored).map((item) => this.reapplier(item)))) {
-      const edits = open.filter((item) => this.reapplier(item) === reapplier);
-      this.undone.set(reapplier, new UndoneEdits(edits, reapplier.before, this.doc, reapplier.ids, reapplier.targets));
+    for (const author of new Set(open.filter(({ restored }) => restored).map(authorOf))) {
+      const edits = open.filter((item) => authorOf(item) === author);
+      const { before, ids, targets } = this.reapplier(edits[0]);
+      this.undone.set(author, new UndoneEdits(edits, before, ids, targets, this.context));
     }
   }
 
@@ -215,13 +219,13 @@ class Run {
       doc,
       runsIn: (old) => [...ids.runsIn(old), ...outside(ids.absent(old), rejected).flatMap((units) => ids.collected(units))].sort((a, b) => a.clock - b.clock),
       undeleted: deletionsFrom(edits.flatMap(({ ds }) => unitsIn(ds))),
-      yielded: deletionsFrom(outside(ids.allYielded, deletionsFrom(this.undone.get(this.reapplier())?.cancelled ?? []))),
+      yielded: deletionsFrom(outside(ids.allYielded, deletionsFrom(this.undone.get(authorOf({}))?.cancelled ?? []))),
     };
   }
 
   /** Whether an undo has cancelled a part of `item`. */
   private isUndone(item: Queued): boolean {
-    return this.undone.get(this.reapplier(item))?.changes(item) ?? false;
+    return this.undone.get(authorOf(item))?.changes(item) ?? false;
   }
 
   /** Corrects the outcome of `item` by what the hub's state shows. */
@@ -275,7 +279,7 @@ class Run {
     const item = this.rest.pop()!;
     const reapplier = this.reapplier(item);
     if (!item.members && this.isUndone(item)) {
-      const rest = this.undone.get(reapplier)!.leaveOut(item);
+      const rest = this.undone.get(authorOf(item))!.leaveOut(item);
       reapplier.mergedEdits.add(item);
       if (!outcomes.has(item)) return this.add({ ...reapplier.reapply(rest), gaveWay: false, item, seen: this.seen });
     }

@@ -11,6 +11,7 @@ import { CURRENT } from "../resume/version.js";
 import type { Restoration } from "../undo/restorations.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, tailsSince, unitsIn, updateOf } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
+import type { Context } from "./reapply.js";
 import type { Targets } from "./targets.js";
 import type { Translation } from "./translation.js";
 
@@ -59,14 +60,15 @@ export class UndoneEdits {
   private readonly unseen: Deletions;
   private readonly unseenKeys: Set<string>;
 
-  /** `before` has applied `queue`. `hub` has the hub's state and nothing else yet, and `ids` leads there. */
+  /** `before` has applied `queue`, which has one tab's edits. The new document has the hub's state and nothing else yet, and `ids` leads there. */
   constructor(
     queue: readonly Edit[],
     private readonly before: Y.Doc,
-    private readonly hub: Y.Doc,
     private readonly ids: Translation,
     private readonly targets: Targets,
+    private readonly context: Pick<Context, "doc" | "queue">,
   ) {
+    const hub = context.doc;
     const allOf = (doc: Y.Doc): Units[] => Array.from(clocksOf(doc), ([client, len]) => ({ client, clock: 0, len }));
     this.unseen = deletionsFrom(outside(allOf(hub), deletionsFrom(this.atHub(allOf(before)))));
     this.unseenKeys = new Set(unitsIn(this.unseen).flatMap((units) => structsIn(hub, units)).flatMap((struct) => keyOfElement(struct) ?? []));
@@ -111,7 +113,7 @@ export class UndoneEdits {
 
   /** Whether the hub shows some of `units`, or has never had them all. */
   private isUndeleted(units: Units): boolean {
-    return !this.ids.hasReached({ ...units, clock: units.clock + units.len - 1 }) || this.atHub([units]).some((id) => !itemAt(this.hub, id)!.deleted);
+    return !this.ids.hasReached({ ...units, clock: units.clock + units.len - 1 }) || this.atHub([units]).some((id) => !itemAt(this.context.doc, id)!.deleted);
   }
 
   /** Cancels the restorations of the last of `effects`. */
@@ -131,7 +133,7 @@ export class UndoneEdits {
       open = outside(open, deleted);
     }
     // Another tab may have cancelled the removal already.
-    for (const id of open.flatMap(idsIn)) if (this.targets.item(this.sourceOf(id))?.deleted === false) spare(id);
+    for (const id of outside(open, this.context.queue.deleted).flatMap(idsIn)) if (this.targets.item(this.sourceOf(id))?.deleted === false) spare(id);
     this.spared = deletionsFrom([...unitsIn(this.spared), ...unitsIn(setOf(spared))]);
     this.copies = deletionsFrom([...unitsIn(this.copies), ...unitsIn(setOf(spared.map((id) => copyOf.get(idKey(id))!)))]);
     this.withdraw(effects.slice(first));

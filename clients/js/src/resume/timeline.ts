@@ -44,7 +44,8 @@ export class Timeline {
       const inserted = this.insertedBy.get(item);
       const deleted = this.deletedBy.get(item);
       if (inserted !== undefined && inserted >= count) return false;
-      if (deleted !== undefined) return deleted >= count;
+      // Reports are grouped by reason, so an overwrite may come before the value that it deletes.
+      if (deleted !== undefined && deleted >= (inserted ?? 0)) return deleted >= count;
       return inserted === undefined ? this.live.has(item) : !this.isTakenOut(item);
     });
   }
