@@ -43,6 +43,21 @@ Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const E
   return made;
 }
 
+void forget_deleted(Doc& doc, ID id) {
+  Engine& engine = engine_of(doc);
+  if (engine.undo_managers == 0 || id.clock >= engine.store.state(id.client)) return;
+  const ClientIndex client = engine.store.index_of(id.client);
+  const Ref run = engine.store.find(client, id.clock);
+  if (!engine.store[run].deleted || engine.store[run].is_gc()) return;
+  engine.transact(Origin(), false, [&](RunningTransaction& transaction) {
+    const Ref ref = engine.cut_before(transaction, run, id.clock);
+    engine.store[engine.cut_behind(transaction, ref, id.clock)].keep = false;
+    engine.restructured(transaction);
+    transaction.add_deleted(client, id.clock, 1);
+    transaction.emptied = true;
+  });
+}
+
 std::optional<Engine::Spot> Redo::spot_of(Ref ref, TypeIndex parent) {
   const KeyIndex key = store_[ref].key();
   Engine::Spot spot{parent, key, kNone, kNone};

@@ -24,6 +24,9 @@ void copy_content(const Engine& source, const Item& from, Engine& target, Item& 
 /// Puts a copy of the deleted `item` at `spot`, and notes it as that item's copy.
 Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const Engine::Spot& spot);
 
+/// Collects the deleted unit `id` if it is kept for undo, so that nothing can bring it back.
+void forget_deleted(Doc& doc, ID id);
+
 /// What one step of an undo manager brings back. Valid during its transaction.
 class Redo {
  public:

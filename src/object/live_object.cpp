@@ -44,6 +44,21 @@ void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
     for (const crdt::Struct& one : structs) units.add(client, one.id.clock, one.length);
 }
 
+/// A copy is created empty and then filled. Adds its content to the `tentative` units, if it is a
+/// creation that the document's client has made from the clock `since` on.
+void mark_initial_content(const crdt::Doc& doc, crdt::Clock since, crdt::IdSet& tentative) {
+  const crdt::IdRange made{doc.client(), since, crdt::clock_of(doc, doc.client()) - since};
+  crdt::IdSet initial;
+  crdt::all_parts(doc, made, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    if (unit == nullptr) return true;
+    const std::optional<crdt::ID>& holder = unit->parent.holder;
+    if ((unit->key && tentative.contains(unit->id)) || (holder && initial.contains(*holder)))
+      initial.add(part.client, part.clock, part.length);
+    return true;
+  });
+  tentative.add(initial);
+}
+
 /// Stands in for the syncer of a copy that has ended.
 class EndedEvents final : public LiveObjectEvents {
  public:
@@ -376,6 +391,12 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
   if (options.grain == content::Grain::kFine && !options.is_draft && events_ != nullptr &&
       events_->forbids_fine_edits())
     options.grain = options.coarse();
+  if (!options.sources.empty() && holder == nullptr) {
+    const crdt::Clock since = crdt::clock_of(*doc_, doc_->client());
+    SYNCLINE_TRY(tree.set(path, value, options));
+    mark_initial_content(*doc_, since, log_.tentative.units);
+    return {};
+  }
   // No change arrives while an observer runs, so what it reads is current.
   if (holder == nullptr || delivery_.is_delivering()) return tree.set(path, value, options);
   return copies_.assign(tree, target, path, value, options, holder);

@@ -9,9 +9,11 @@
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "bus/incarnation.hpp"
+#include "crdt/redo.hpp"
 #include "crdt/update.hpp"
 #include "object/client_id.hpp"
 #include "object/reapply.hpp"
+#include "object/record_marks.hpp"
 #include "sync/replica.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
@@ -39,6 +41,16 @@ Result<std::unique_ptr<crdt::Doc>> hub_document(const Kept& confirmed,
   if (hub->has_pending() || (answer.complete && hub->state_vector() != clocks))
     return Error(Code::kMalformed, "the hub's answer does not lead to its state");
   return hub;
+}
+
+/// Keeps undo from restoring the removed elements that another client had moved first.
+void forget_overtaken_removals(const Changes& changes, crdt::Doc& doc) {
+  for (const Change& change : changes) {
+    if (!object::RecordFinder::is_removal(change)) continue;
+    const Value& mark = object::marks_of(change).back();
+    crdt::forget_deleted(doc,
+                         {mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()});
+  }
 }
 
 /// Makes all of the changes by value, as one edit, or none of them.
@@ -405,6 +417,7 @@ Result<void> Replica::rebuild(const bus::Subscribed& subscribed, const Recovery:
 
 void Replica::report(ParkedEdit edit, std::uint64_t count) {
   if (context_ == nullptr) return;
+  forget_overtaken_removals(edit.changes, live_->doc());
   edit.time_ms = context_->wall_ms();
   const bool is_saved = edits_.store_rejected(edit);
   if (is_saved || count == 0) count = edit.changes.size();

@@ -78,6 +78,11 @@ auto reading(Read read, std::function<void(Result<T>)> done) {
         return error;
       }
     };
+    if (!answer.ok() && answer.error().code() == Code::kNotFound &&
+        answer.error().message().ends_with(kPeerCommands))
+      return done(
+          Error(Code::kNotFound,
+                "this call needs a peer, but the syncer neither is one nor is connected to one"));
     done(answer.ok() ? convert() : answer.error());
   };
 }
@@ -136,7 +141,8 @@ Pending<Unit> PeerCommands::wait_until_sent(const std::string& url,
 }
 
 Pending<Value> PeerCommands::rejected_edits(const std::string& url) const {
-  return syncer_->execute(kPeerCommands, "rejected", Value::object({{"url", url}}));
+  return call<Value>("rejected", Value::object({{"url", url}}),
+                     [](const Value& all) { return all; });
 }
 
 Pending<Unit> PeerCommands::resume_rejected(const std::string& url) const {

@@ -214,6 +214,11 @@ void Syncer::Impl::warn_of_dropped_writes() const {
                                  ", which may be lost; wait for flush(), or set a data file");
 }
 
+void Syncer::Impl::warn_of_idle_save() {
+  if (!has_data_file_ && !std::exchange(has_warned_of_save_, true))
+    log::warn_anyway("syncline", "save() stores nothing, because the option \"data\" is not set");
+}
+
 void Syncer::Impl::flush_until(Duration deadline) {
   const auto flushed = std::make_shared<bool>(false);
   adapters::AsioExecutor& executor = runtime->executor();
@@ -363,6 +368,7 @@ Pending<Unit> Syncer::catch_up(const std::string& url) {
 
 Pending<Unit> Syncer::save() {
   return impl_->ask<Unit>([&](auto done) {
+    impl_->warn_of_idle_save();
     if (impl_->host) return impl_->syncer->save_at_host(unit(std::move(done)));
     impl_->syncer->save(unit(std::move(done)));
   });

@@ -144,6 +144,8 @@ class Syncer::Impl {
   /// Goes on behind the last of `urls` until there are no more.
   void list_hosted(std::vector<std::string> urls,
                    std::function<void(Result<std::vector<std::string>>)> done);
+  /// Logs once if there is no data file. Released programs rely on the success of save() there.
+  void warn_of_idle_save();
 
  private:
   void open_data(const SyncerOptions& options);
@@ -157,6 +159,7 @@ class Syncer::Impl {
   void tear_down();
 
   bool has_data_file_ = false;
+  bool has_warned_of_save_ = false;
 };
 
 }  // namespace syncline

@@ -113,6 +113,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
             [this](crdt::ID made) { live->tentative().units.add(made.client, made.clock, 1); },
         .around_step =
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
+              leave_out_forgotten(step);
               collection_maps_.give_way(live->doc(), step);
               const bool changed = step.moves.empty() ? take_back() : move_back(step, take_back);
               note_restorations(step);
@@ -149,6 +150,17 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
       for (const crdt::IdSet::Range& range : ranges)
         for (const auto& run : succession.own_runs_in({client, range.clock, range.length}))
           created_empty_.add(run.to.client, run.to.clock, run.length);
+  }
+
+  /// See crdt::forget_deleted().
+  void leave_out_forgotten(crdt::StackItem& step) const {
+    const crdt::IdSet deleted = step.deletions.ids();
+    crdt::all_parts(live->doc(), deleted, [&](const crdt::UnitView* unit, const auto& part) {
+      if (unit != nullptr && unit->kind == crdt::StructKind::kDeleted && !unit->key &&
+          !step.insertions.ids().intersects(part))
+        step.deletions.remove(part.client, part.clock, part.length);
+      return true;
+    });
   }
 
   void note_restorations(const crdt::StackItem& step) {

@@ -21,11 +21,11 @@ async function apart(t, initial, denied) {
   await bob.goOnline();
   const his = await bob.subscribe(hers.url);
   if (!denied) await bob.goOffline();
-  const merged = async () => {
+  const merged = async (...reasons) => {
     await hers.flush();
     if (!denied) await bob.goOnline();
     await his.update("/nothing", () => undefined);
-    assert.deepEqual(his.rejected, []);
+    assert.deepEqual(his.rejected.map(({ error }) => error.reason), reasons);
     assert.deepEqual(JSON.parse(JSON.stringify(his.value)), await ann.read(hers.url));
     return his.toJSON();
   };
@@ -227,4 +227,26 @@ test("an offline creation outlasts another user's that was undone", async (t) =>
   history.undo();
   his.value.todo = cards(2);
   assert.deepEqual(await merged(), { todo: cards(2) });
+});
+
+for (const steps of [["undo", "redo"], ["undo", "redo", "undo"]]) {
+  test(`a seed merges with another user's after ${steps.join(", ")}`, async (t) => {
+    const { hers, his, merged } = await apart(t, {});
+    const history = new UndoHistory(his);
+    his.value.inbox = { tags: ["new"] };
+    for (const step of steps) history[step]();
+    hers.value.inbox = { tags: ["new", "hers"] };
+    assert.deepEqual(await merged(), { inbox: { tags: ["new", "hers"] } });
+  });
+}
+
+test("undo passes over a removal that a move has overtaken", async (t) => {
+  const { hers, his, merged } = await apart(t, { todo: cards(1, 2), done: [] });
+  const history = new UndoHistory(his);
+  his.on("refused", () => history.undo());
+  his.value.title = "His";
+  history.endStep();
+  his.value.todo.pop();
+  hers.value.done.push(hers.value.todo.pop());
+  assert.deepEqual(await merged("moved_meanwhile"), { todo: cards(1), done: cards(2) });
 });

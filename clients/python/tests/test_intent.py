@@ -132,3 +132,25 @@ def test_a_denied_edit_is_resumed_without_an_outdated_move(connect, ann, url, tm
         bob.catch_up(url)
         bob.resume(denied)
         assert his.to_py() == {"title": "new", "todo": [{"id": 1, "note": 1}], "done": []}
+
+
+def test_two_users_who_paste_a_template_under_one_id_keep_their_work(pair):
+    users = pair({"nodes": {}, "template": {"tags": ["new"]}})
+    for board, tag in (users.ours, "ours"), (users.theirs, "theirs"):
+        tree = Tree(board, "nodes")
+        tree.insert(None, 0, board["template"], id="inbox")
+        board["copy"] = board["template"]
+        for pasted in tree["inbox"], board["copy"]:
+            pasted["tags"].append(tag)
+    content = users.sync()
+    for pasted in content["nodes"]["inbox"]["value"], content["copy"]:
+        assert sorted(pasted["tags"]) == ["new", "ours", "theirs"]
+
+
+def test_save_without_data_warns_once_and_a_peer_command_needs_a_peer(ann, caplog):
+    ann.save()
+    ann.save()
+    with raises(syncline.Error, "not_found", match="needs a peer"):
+        ann.peer.status()
+    ann.close()
+    assert caplog.text.count("save() stores nothing") == 1

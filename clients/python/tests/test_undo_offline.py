@@ -100,3 +100,25 @@ def test_the_history_outlasts_a_schema_violation(ann, url):
         board["title"] = 7
     assert [history.undo() for _ in range(3)] == [True, True, False]
     assert board == initial
+
+
+@pytest.mark.parametrize("steps", [["undo", "redo"], ["undo", "redo", "undo"]])
+def test_a_seed_merges_with_another_users_after_undo_and_redo(apart, steps):
+    def his_work(board, history):
+        board["inbox"] = {"tags": ["new"]}
+        assert all(getattr(history, step)() for step in steps)
+
+    alone, merged = apart({}, his_work, lambda hers: hers.update(inbox={"tags": ["new", "hers"]}))
+    assert merged == alone
+
+
+def test_undo_passes_over_a_removal_that_a_move_has_overtaken(pair):
+    users = pair({"todo": cards(1, 2), "done": []})
+    history = UndoHistory(users.theirs, capture_timeout=0)
+    finish_last(users.ours)
+    users.syncers[0].flush()
+    users.theirs["title"] = "His"
+    users.theirs["todo"].pop()
+    users.sync()
+    assert history.undo()
+    assert users.sync() == {"todo": cards(1), "done": cards(2)}

@@ -88,6 +88,7 @@ class Rebaser {
         options_(options),
         known_(options.ids != nullptr ? options.ids->clocks() : doc.state_vector()) {
     for (const Outbox::Entry& entry : queue) {
+      unreplayed_.push_back(entry.update);
       marks_.add(entry.tentative);
       arrived_.add(entry.arrived);
       if (!entry.needs_new_ids || !options.has_same_ids) continue;
@@ -241,8 +242,9 @@ class Rebaser {
 
   /// A creation does not merge if it would lose a member that its writer may not change. It then
   /// replaces the rival, and the hub rejects that with its reason.
-  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) const {
-    std::vector<crdt::Alias> aliases = content::yield_to(rival, before_, ours, marks_);
+  std::vector<crdt::Alias> yield(crdt::ID ours, crdt::SharedType& rival) {
+    const crdt::Doc& source = undone_.surviving.contains(ours) ? as_created(ours) : before_;
+    std::vector<crdt::Alias> aliases = content::yield_to(rival, source, ours, marks_);
     const auto may_change = [this](const crdt::UnitView* unit, const crdt::IdRange&) {
       if (unit == nullptr || !unit->key || !options_.may_edit) return true;
       return options_
@@ -256,6 +258,14 @@ class Rebaser {
                            may_change))
         return {};
     return aliases;
+  }
+
+  /// Returns the old document after the edit that made `unit`. Call it in the order of the queue.
+  const crdt::Doc& as_created(crdt::ID unit) {
+    if (!replayed_) replayed_ = base_document(options_.confirmed, 0);
+    for (; !unreplayed_.empty() && !crdt::unit_at(*replayed_, unit); unreplayed_.pop_front())
+      replayed_->apply(decoded(*unreplayed_.front()));
+    return *replayed_;
   }
 
   /// Whether `update` deletes something that the hub had kept, and that the new view may hide.
@@ -458,6 +468,9 @@ class Rebaser {
   UndoneEdits undone_;
   /// Its copies for which a unit stands that has not yielded.
   crdt::IdSet cancelled_;
+  /// The state of as_created().
+  std::unique_ptr<crdt::Doc> replayed_;
+  std::deque<SharedBytes> unreplayed_;
   bool has_misfit_ = false;
   crdt::IdMap identity_;
   std::optional<crdt::Reapplier> reapplier_;

@@ -59,6 +59,9 @@ class UndoneSearch {
           {is_unsent ? units_of(update) : crdt::IdSet(), std::move(update.deletes), is_unsent});
       if (is_unsent && !entry.tentative.restored.empty()) cancel(entry);
     }
+    crdt::IdSet deleted;
+    for (const Edit& edit : edits_) deleted.add(edit.deleted);
+    found_.surviving = minus(found_.spared, found_.sources_of(minus(deleted, found_.spared)));
     return std::move(found_);
   }
 

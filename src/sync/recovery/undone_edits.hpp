@@ -26,6 +26,8 @@ bool buries_unseen_value(const crdt::Update& update, const crdt::Doc& before, co
 struct UndoneEdits {
   /// The units whose deletion is left out.
   crdt::IdSet spared;
+  /// Those of them that no later edit deletes through their copies.
+  crdt::IdSet surviving;
   /// The units that are not made: values that the undone edits put in the place of those.
   crdt::IdSet withdrawn;
   /// The copies that are not made, since their sources stand for them.

@@ -16,8 +16,8 @@ import type { Succession } from "../recovery/succession.js";
 import { successorsOf } from "../successors.js";
 import { carriedSteps } from "../undo/carried_steps.js";
 import { carryKeptContent, ownRuns } from "../undo/kept_content.js";
-import { restorations } from "../undo/restorations.js";
-import { deletionsFrom, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
+import { noteOvertaken, overtakenRemovals, restorations } from "../undo/restorations.js";
+import { deletionsFrom, inside, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
 type Step = Y.UndoManager["undoStack"][number];
@@ -48,6 +48,7 @@ export class SharedUndoManager extends Y.UndoManager {
     formerClients.set(doc, clients);
     if (!earlier.canUndo() && !earlier.canRedo()) return;
     carryKeptContent(succession);
+    for (const id of overtakenRemovals.get(before) ?? []) noteOvertaken(id, doc);
     this.undoStack = carriedSteps(earlier.undoStack, succession);
     this.redoStack = carriedSteps(earlier.redoStack, succession);
     for (const [client, structs] of before.store.clients) {
@@ -114,7 +115,7 @@ export class SharedUndoManager extends Y.UndoManager {
 
   private amend(step: Step): void {
     const { stuck } = (this.movesBack = new MovesBack(this.doc, step));
-    const skipped: Units[] = [];
+    const skipped = inside(overtakenRemovals.get(this.doc) ?? [], step.deletions);
     const spared: Units[] = [];
     for (const item of itemsOf(this.doc, step.deletions)) {
       skipped.push(...unusedCollection(item.right, step));
@@ -194,7 +195,9 @@ function obstaclesOf(item: Y.Item, step: Step): Units[] {
   // The concurrent writes that lost to this one stand between it and the value that it overwrote.
   const losers = [];
   let previous = item.left;
-  for (; previous && isForeign(previous) && !Y.isDeleted(step.deletions, previous.lastId); previous = previous.left) losers.push(unitsOf(previous));
+  // After a rebuild, so may this user's own writes that no step lists any more.
+  const isEarlier = ({ id, parent }: Y.Item): boolean => !HotKeys.of((parent as Y.Map<unknown>).doc!).owns(id.client);
+  for (; previous && isEarlier(previous) && !Y.isDeleted(step.deletions, previous.lastId); previous = previous.left) if (isForeign(previous) || !previous.redone) losers.push(unitsOf(previous));
   if (!previous || !Y.isDeleted(step.deletions, previous.lastId)) return [];
   const wasNull = previous.content.getContent().at(-1) === null;
   return wasNull && isInUse(item) ? [{ ...previous.lastId, len: 1 }] : losers;

@@ -13,6 +13,7 @@ import { PatchBuilder, rootOf, surroundingsOf } from "../resume/patch_builder.js
 import { Timeline } from "../resume/timeline.js";
 import { CURRENT, valueOf } from "../resume/version.js";
 import type { Element, Type } from "../resume/version.js";
+import { noteOvertaken } from "../undo/restorations.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Units } from "../updates.js";
 import { identityOf, keyMemberOf, memberNamesOf } from "./element_index.js";
@@ -70,6 +71,7 @@ export class ContestedRemovals {
       const location = new Paths(this.local).locate(placeIn(list, null));
       return before.elements(list).filter(isBack).map((element, earlier): Write => {
         builder.addRemoval(element);
+        noteOvertaken(element.id, this.local);
         const key = keyMemberOf(element.value, before)?.[1];
         return { type: "splice", ...location, index: element.index - earlier, removed: 1, inserted: [], ...(key !== undefined && { record: { key, path: [] } }) };
       });

@@ -70,8 +70,8 @@ export interface Context {
   made: Made;
   views: Views;
   rules: Pick<Foresight, "judges" | "forbids" | "rejection">;
-  /** The units that all queued edits together have written, deleted and marked, and what has arrived with content since they were made. */
-  queue: { written: Deletions; deleted: Deletions; tentative: Deletions; arrived: Units[] };
+  /** The units that all queued edits together have written, deleted and marked, and what has arrived with content since they were made. A backlog has dropped the content of the written units that are not among `values`. */
+  queue: { written: Deletions; values: Deletions; deleted: Deletions; tentative: Deletions; arrived: Units[] };
 }
 
 export class Reapplier {
@@ -98,6 +98,8 @@ export class Reapplier {
   private readonly overwriting = new Set<Edit>();
   /** The edits that were made over a value which their author had not seen. */
   private readonly blind = new Set<Edit>();
+  /** The units that the old document has deleted, and for whose restored copies they stand. */
+  surviving: Deletions = deletionsFrom([]);
 
   /** `before` has applied the edits, as far as it can. `map` leads to the new IDs if the hub has compacted the object. */
   constructor(
@@ -377,7 +379,7 @@ export class Reapplier {
   private merge(creation: Creation, edit: Edit, rival: Type): void {
     const own = itemAt(this.before, creation);
     // A creation that a later edit only deletes still merges, since the hub may reject that edit.
-    const isReplaced = own?.deleted === true && own.right !== null;
+    const isReplaced = own?.deleted === true && own.right !== null && !Y.isDeleted(this.surviving, creation);
     const pairs: [ours: Y.ID, theirs: Y.ID | null][] = [];
     const merges = !isReplaced && mergeCreation(creation, edit.update, rival, (ours, theirs) => {
       // Another tab has already added this unit to the rival, so it would be paired with its own copy.

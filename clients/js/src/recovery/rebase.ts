@@ -142,6 +142,7 @@ class Run {
     const decoded = items.map(({ update }) => Y.decodeUpdate(update));
     const queue = {
       written: deletionsFrom(decoded.flatMap(({ structs }) => structs.map(rangeOf))),
+      values: deletionsFrom(decoded.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf))),
       deleted: Y.mergeDeleteSets(decoded.map(({ ds }) => ds)),
       tentative: deletionsFrom(items.flatMap(({ marks }) => marks)),
       arrived: items.flatMap(({ arrived }) => arrived ?? []),
@@ -171,8 +172,10 @@ class Run {
     });
     for (const author of new Set(open.filter(({ restored }) => restored).map(authorOf))) {
       const edits = open.filter((item) => authorOf(item) === author);
-      const { before, ids, targets } = this.reapplier(edits[0]);
-      this.undone.set(author, new UndoneEdits(edits, before, ids, targets, this.context));
+      const reapplier = this.reapplier(edits[0]);
+      const undone = new UndoneEdits(edits, reapplier.before, reapplier.ids, reapplier.targets, this.context);
+      reapplier.surviving = deletionsFrom([...unitsIn(reapplier.surviving), ...undone.surviving]);
+      this.undone.set(author, undone);
     }
   }
 

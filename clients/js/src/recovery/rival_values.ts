@@ -46,6 +46,7 @@ export class RivalValues {
         if ((startOfRange(tentative, first) ?? Infinity) > tombstone.id.clock) return undefined;
         first = tombstone.origin;
       }
+      if (first && ids.cancelled.has(idKey(first)) && !targets.item(first)?.deleted) return undefined;
       if (!first || (targets.item(first)?.deleted === false && !ids.yields(first.client, first.clock))) return undefined;
       if (ids.isDropped(first) || ids.yields(first.client, first.clock)) return null;
       const [left, right] = [ids.find(first), rightOrigin && ids.find(rightOrigin)];

@@ -20,6 +20,8 @@ interface Lane {
 export class Translation {
   /** By old client and clock: the units that yield to a rival, and what stands for them. */
   private readonly yielded = new Map<number, Map<number, Y.ID | null>>();
+  /** The IDs of those that do so because an undo has cancelled them. They have no rival. */
+  readonly cancelled = new Set<string>();
   /** By old client. It holds while the new document has this many `clients`. */
   private readonly known = new Map<number, { clients: number; sources: Lane[]; lanes: Lane[] }>();
 

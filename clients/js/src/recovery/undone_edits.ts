@@ -54,8 +54,6 @@ export class UndoneEdits {
   /** The copies for which a unit stands that has not yielded. */
   readonly cancelled: Units[] = [];
 
-  /** The queued values. A backlog drops those that it deletes itself. */
-  private readonly values: Deletions;
   /** The hub's units that `before` lacks, and the keys of the list elements among them. */
   private readonly unseen: Deletions;
   private readonly unseenKeys: Set<string>;
@@ -73,7 +71,6 @@ export class UndoneEdits {
     this.unseen = deletionsFrom(outside(allOf(hub), deletionsFrom(this.atHub(allOf(before)))));
     this.unseenKeys = new Set(unitsIn(this.unseen).flatMap((units) => structsIn(hub, units)).flatMap((struct) => keyOfElement(struct) ?? []));
     const edits = queue.flatMap((edit) => (edit.relayed ? [] : (edit.members ?? [edit]).map(({ update }) => ({ ...Y.decodeUpdate(update), restored: edit.restored }))));
-    this.values = deletionsFrom(edits.flatMap(({ structs }) => structs.filter((struct) => struct instanceof Y.Item && !(struct.content instanceof Y.ContentDeleted)).map(rangeOf)));
     const effects: Effect[] = [];
     for (const { structs, ds, restored } of edits) {
       const inserted = structs.filter((struct) => struct instanceof Y.Item).map(rangeOf);
@@ -82,7 +79,7 @@ export class UndoneEdits {
       effects.push({ inserted: isUnsent ? inserted : [], deleted: ds, isUnsent });
       if (isUnsent && restored) this.cancel(restored, effects);
     }
-    for (const id of unitsIn(this.withdrawn).flatMap(idsIn)) ids.give(id, null);
+    for (const id of unitsIn(this.withdrawn).flatMap(idsIn)) this.give(id, null);
   }
 
   /** Whether a part of the edit is left out. */
@@ -100,11 +97,22 @@ export class UndoneEdits {
       const source = this.sources.get(idKey(copy))!;
       const [now, yields] = [ids.find(source), ids.yields(source.client, source.clock)];
       // The copy of an unsent source that was not made is an ordinary write.
-      if (now || yields || source.clock < ids.end(source.client)) ids.give(copy, now);
+      if (now || yields || source.clock < ids.end(source.client)) this.give(copy, now);
       if (now && !yields) this.cancelled.push({ ...copy, len: 1 });
     }
     const moves = item.declared?.moves.filter(({ from, to }) => !ids.yields(to.client, to.clock) && !Y.isDeleted(this.withdrawn, from));
     return { ...item, update: updateOf(structs, deletionsFrom(outside(unitsIn(ds), this.spared))), declared: moves && { ...item.declared!, moves }, restored: undefined, hollow: true };
+  }
+
+  /** The spared units that no later edit deletes through their copies. */
+  get surviving(): Units[] {
+    const deleted = outside(inside(unitsIn(this.copies), this.context.queue.deleted), this.spared);
+    return outside(unitsIn(this.spared), setOf(deleted.flatMap(idsIn).map((id) => this.sourceOf(id))));
+  }
+
+  private give(old: Y.ID, now: Y.ID | null): void {
+    this.ids.give(old, now);
+    this.ids.cancelled.add(idKey(old));
   }
 
   private atHub(old: Units[]): Units[] {
@@ -122,7 +130,7 @@ export class UndoneEdits {
     const spared: Y.ID[] = [];
     const spare = (deleted: Y.ID): boolean => {
       const source = this.sourceOf(deleted);
-      if (Y.isDeleted(this.withdrawn, source) || !(this.ids.hasReached(source) || Y.isDeleted(this.values, source))) return false;
+      if (Y.isDeleted(this.withdrawn, source) || !(this.ids.hasReached(source) || Y.isDeleted(this.context.queue.values, source))) return false;
       this.sources.set(idKey(copyOf.get(idKey(deleted))!), source);
       return spared.push(deleted) > 0;
     };

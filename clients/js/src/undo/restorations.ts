@@ -10,3 +10,10 @@ export interface Restoration extends Units {
 
 /** By the transactions of an undo history. */
 export const restorations = new WeakMap<Y.Transaction, Restoration[]>();
+
+/** The removed elements that another client had moved first. Restoring one would double it. */
+export const overtakenRemovals = new WeakMap<Y.Doc, Units[]>();
+
+export function noteOvertaken({ client, clock }: Y.ID, doc: Y.Doc): void {
+  (overtakenRemovals.get(doc) ?? overtakenRemovals.set(doc, []).get(doc)!).push({ client, clock, len: 1 });
+}
