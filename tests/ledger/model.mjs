@@ -257,7 +257,9 @@ export class Ledger {
     const isGone = (entry, putter) =>
       !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
     const isCertain = (put) => !put.edit.mayBeLost && !put.edit.mayBeRejected;
-    const wasRemoved = (entry) => isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
+    // An undo may cancel an unsent edit, whatever becomes of the rest of it.
+    const mayBeCancelled = (put) => edit.isUndo && put.edit.writer === edit.writer && put.edit.delivered > edit.time;
+    const wasRemoved = (entry) => !mayBeCancelled(entry.puts[0]) && isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
     const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry, { edit })) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
