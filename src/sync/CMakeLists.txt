@@ -8,6 +8,8 @@ syncline_layer(sync SOURCES
   queue/outbox.cpp
   queue/pending_edits.cpp
   pending_creation.cpp
+  recovery/overtaken_groups.cpp
+  recovery/overtaken_moves.cpp
   recovery/overtaken_removals.cpp
   recovery/overtaken_writes.cpp
   recovery/rebase.cpp recovery/unseen_parts.cpp

@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/log.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/trees.hpp"
 #include "sync/tuning.hpp"
@@ -396,9 +397,11 @@ Result<bool> Replica::apply(const std::vector<bus::Part>& parts,
   Overtaken overtaken = overtaken_by(parts, live_->doc(), edits_, which, accepted);
   if (overtaken.changes.empty()) return live_->apply_remote(remote, tentative);
   recovery_.note_reported(overtaken.units);
+  mark_groups(overtaken.changes, edits_.outbox().edits(), live_->doc());
   const auto self = shared_from_this();
   Result<bool> pending = live_->apply_remote(remote, tentative);
-  report({.why = moved_meanwhile("writes were", url_), .changes = std::move(overtaken.changes)});
+  for (Changes& group : split_groups(std::move(overtaken.changes)))
+    report({.why = moved_meanwhile("writes were", url_), .changes = std::move(group)});
   return pending;
 }
 

@@ -10,6 +10,8 @@
 #include "crdt/inspect.hpp"
 #include "crdt/reapply.hpp"
 #include "object/reapply.hpp"
+#include "sync/recovery/overtaken_groups.hpp"
+#include "sync/recovery/overtaken_moves.hpp"
 #include "sync/recovery/overtaken_removals.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/rejected_amounts.hpp"
@@ -181,26 +183,34 @@ class Rebaser {
     const bool is_compacted = !options_.has_same_ids && overlap(lost_, inside.units);
     Changes& report = is_compacted ? out.placeless : out.overtaken;
     report.insert(report.begin(), inside.changes.begin(), inside.changes.end());
+    mark_groups(out.placeless, queue, before_);
+    mark_groups(out.overtaken, queue, before_);
+    if (!reapplier_ || view_ != old_view_) return;
+    const auto is_live = [this](crdt::ID old) { return is_live_type(old); };
+    std::ranges::move(
+        find_writes_around_moves(before_, options_.confirmed, queue, is_live, accepted_),
+        std::back_inserter(out.overtaken));
+  }
+
+  /// Whether the new document shows a shared type of the old one.
+  bool is_live_type(crdt::ID old) const {
+    const std::optional<crdt::ID> id = reapplier_ ? new_id(old) : old;
+    return id && crdt::live_type_at(doc_, *id) != nullptr;
   }
 
   Overtaken overtaken(Queue queue) const {
     if (!options_.has_same_ids && options_.ids == nullptr) return {};
     if (!undone_.spared.empty())
       for (Outbox::Entry& entry : queue) entry.refused |= undone_.changes(decoded(*entry.update));
-    const auto now = [this](crdt::ID old) { return reapplier_ ? new_id(old) : old; };
-    const auto is_live = [&](crdt::ID old) {
-      const std::optional<crdt::ID> id = now(old);
-      return id && crdt::live_type_at(doc_, *id) != nullptr;
-    };
     const auto is_gone = [&](crdt::ID old) {
-      if (rejected_.contains(old) || is_live(old)) return false;
+      if (rejected_.contains(old) || is_live_type(old)) return false;
       // A member may be masked in another view, and a new one may have lost to a concurrent value.
       if (crdt::unit_at(before_, old)->key)
         return view_ == old_view_ && old.clock < accepted_.get(old.client);
       if (view_ == old_view_) return true;
       // Another view may lack the whole list. A hidden element stays in it.
-      if (const auto list = crdt::unit_at(before_, old)->parent.holder) return is_live(*list);
-      const std::optional<crdt::ID> id = now(old);
+      if (const auto list = crdt::unit_at(before_, old)->parent.holder) return is_live_type(*list);
+      const std::optional<crdt::ID> id = reapplier_ ? new_id(old) : old;
       const auto unit = id ? crdt::unit_at(doc_, *id) : std::nullopt;
       return unit && !unit->is_gc();
     };

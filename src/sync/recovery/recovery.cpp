@@ -5,6 +5,7 @@
 
 #include "access/view_mark.hpp"
 #include "bus/incarnation.hpp"
+#include "sync/recovery/overtaken_groups.hpp"
 #include "sync/recovery/overtaken_writes.hpp"
 #include "sync/recovery/undone_edits.hpp"
 #include "sync/trees.hpp"
@@ -181,12 +182,12 @@ Recovery::Outcome Recovery::run(const Copy& copy, const bus::Subscribed& answer,
     if (!remade_) out.verdict = Verdict::kAskHook;
     if (!compacted_ && !view_changed_) out.cause = "refused";
   }
-  out.losses.push_back({.why = has_rival_ && out.rebased.has_lost_source
-                                   ? moved_meanwhile("writes were", copy.url)
-                                   : why_undone(copy.url),
-                        .changes = std::move(out.rebased.placeless)});
-  out.losses.push_back({.why = moved_meanwhile("writes were", copy.url),
-                        .changes = std::move(out.rebased.overtaken)});
+  const Error moved = moved_meanwhile("writes were", copy.url);
+  const Error unplaced = has_rival_ && out.rebased.has_lost_source ? moved : why_undone(copy.url);
+  for (Changes& group : split_groups(std::move(out.rebased.placeless)))
+    out.losses.push_back({.why = unplaced, .changes = std::move(group)});
+  for (Changes& group : split_groups(std::move(out.rebased.overtaken)))
+    out.losses.push_back({.why = moved, .changes = std::move(group)});
   // A hub whose log goes on has lost nothing.
   if (!answer.complete) add_hub_losses(out, copy, confirmed, queue, options.has_same_ids);
   std::erase_if(out.losses, [](const ParkedEdit& loss) { return loss.changes.empty(); });

@@ -1,0 +1,92 @@
+#include "sync/recovery/overtaken_groups.hpp"
+
+#include <map>
+
+#include "object/record_finder.hpp"
+#include "object/record_marks.hpp"
+#include "sync/trees.hpp"
+#include "sync/units.hpp"
+
+namespace syncline::sync {
+namespace {
+
+constexpr const char* kGroupMember = "group";
+
+/// Returns the outermost moved or removed record around `change`, or the element that it removes.
+std::optional<crdt::ID> overtaken_record_of(const Change& change) {
+  const std::span<const Value> marks = object::marks_of(change);
+  for (const Value& mark : marks)
+    if (mark.find("gone") != nullptr ||
+        (&mark == &marks.back() && object::RecordFinder::is_removal(change)))
+      return crdt::ID{mark["client"].as<crdt::ClientId>(), mark["clock"].as<crdt::Clock>()};
+  return std::nullopt;
+}
+
+/// Disjoint sets of records.
+class RecordGroups {
+ public:
+  void add(crdt::ID record) { leaders_.try_emplace(record, record); }
+
+  crdt::ID leader_of(crdt::ID record) {
+    while (leaders_.at(record) != record)
+      record = leaders_.at(record) = leaders_.at(leaders_.at(record));
+    return record;
+  }
+
+  /// Joins the records that are among `units`, or around them.
+  void join(const crdt::IdSet& units, const crdt::Doc& doc) {
+    std::vector<crdt::ID> records;
+    crdt::all_parts(doc, units, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+      if (unit == nullptr || unit->is_gc()) return true;
+      const auto end = leaders_.lower_bound({part.client, part.clock + part.length});
+      for (auto at = leaders_.lower_bound({part.client, part.clock}); at != end; ++at)
+        records.push_back(at->first);
+      for (auto at = unit->parent.holder; at; at = crdt::unit_at(doc, *at)->parent.holder)
+        if (leaders_.contains(*at)) records.push_back(*at);
+      return true;
+    });
+    for (const crdt::ID record : records) leaders_.at(leader_of(record)) = leader_of(records[0]);
+  }
+
+ private:
+  std::map<crdt::ID, crdt::ID> leaders_;
+};
+
+}  // namespace
+
+void mark_groups(Changes& changes, const Queue& queue, const crdt::Doc& doc) {
+  if (changes.empty()) return;
+  RecordGroups groups;
+  for (const Change& change : changes) {
+    const std::optional<crdt::ID> record = overtaken_record_of(change);
+    if (!record) return;
+    groups.add(*record);
+  }
+  for (const Outbox::Entry& entry : queue) {
+    if (entry.refused || entry.relayed) continue;
+    const crdt::Update update = decoded(*entry.update);
+    crdt::IdSet units = units_of(update);
+    units.add(update.deletes);
+    groups.join(units, doc);
+  }
+  for (Change& change : changes) {
+    const crdt::ID leader = groups.leader_of(*overtaken_record_of(change));
+    object::set_context(change, kGroupMember,
+                        std::to_string(leader.client) + ":" + std::to_string(leader.clock));
+  }
+}
+
+std::vector<Changes> split_groups(Changes changes) {
+  std::vector<Changes> groups;
+  std::map<std::string, std::size_t> indexes;
+  for (Change& change : changes) {
+    const Value* const name = change.context.find(kGroupMember);
+    const auto [at, is_new] =
+        indexes.try_emplace(name != nullptr ? name->string() : std::string(), groups.size());
+    if (is_new) groups.emplace_back();
+    groups[at->second].push_back(std::move(change));
+  }
+  return groups;
+}
+
+}  // namespace syncline::sync
