@@ -6,6 +6,7 @@
 //   needsIds  it does not hold after a compaction
 //   error     the reason with which resuming fails
 //   deny      a path that the writer may not write until it resumes
+//   forbid    a path that the writer may not write when it resumes; the hub rejects one edit for that
 //   whole     `ours` and `theirs` are one transaction each
 const text = (insert) => ({ $type: "text", delta: [{ insert, attributes: { link: "here" } }, { insert: " it" }] });
 const body = { $type: "xml-fragment", children: [{ $type: "xml-element", name: "p", attributes: { level: "1" }, children: [{ $type: "xml-text", text: "draft" }] }] };
@@ -15,7 +16,11 @@ const column = { id: "week", title: "", cards: [card("k")] };
 export const INITIAL = { todo: ["a", "b", "c"].map(card), done: [], columns: [column], tree: { n: node }, rows: [{ n: 1 }, { n: 2 }], words: ["x", "y"], at: [0, 0], locked: 0 };
 
 const TICK = ["set", "/todo/0/done", true];
+const TICK_ALL = [2, 1, 0].map((index) => ["set", `/todo/${index}/done`, true]);
 const MOVE = ["move", "/todo/0", "done"];
+const TO_END = ["move", "/todo/0", "todo"];
+const REMOVE = ["remove", "/todo/0"];
+const RETYPE = ["type", "/done/0/notes", [{ insert: "do " }]];
 const TYPING = [{ retain: 1 }, { delete: 1 }, { insert: "EE", attributes: { bold: true } }];
 const BOLD = [{ retain: 2, attributes: { bold: true } }];
 const workIn = (at) => [
@@ -65,6 +70,24 @@ export const CASES = {
   },
   "two removals of a record give no report": { ours: [["remove", "/todo/0"]], theirs: [["remove", "/todo/0"], ["push", "/done", { id: "a" }]], records: [] },
   "an overtaken move fails": { ours: [MOVE], theirs: [TICK], error: "moved_meanwhile" },
+  "a changed text blocks no other record": {
+    ours: [["type", "/todo/0/notes", TYPING], ["set", "/todo/1/done", true]], theirs: [MOVE, MOVE, RETYPE], error: "text_changed", then: [["set", "/done/1/done", true]],
+  },
+  "the records of one edit fail together": { ours: [["type", "/todo/0/notes", TYPING], ["set", "/todo/1/done", true]], whole: true, theirs: [MOVE, MOVE, RETYPE], error: "text_changed" },
+  "an ambiguous removal blocks no other": { ours: [REMOVE, REMOVE], theirs: [MOVE, MOVE, ["push", "/done", card("a")]], error: "ambiguous_key", then: [["remove", "/done/1"]] },
+  "a denied write blocks no other record": {
+    ours: [TICK, ["set", "/todo/1/by", "writer"]], theirs: [REMOVE, REMOVE, REMOVE], forbid: "/todo/*/by", then: [["push", "/todo", card("a")], TICK],
+  },
+  "removed records come back in their order": {
+    ours: TICK_ALL, theirs: [["remove", "/todo"]], then: [["set", "/todo", INITIAL.todo], ...TICK_ALL],
+  },
+  "work before an overtaken move follows its record": { ours: [...workIn("/todo/0"), MOVE], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
+  "work after an overtaken move follows its record": { ours: [MOVE, ...workIn("/done/0")], theirs: [TO_END], error: "moved_meanwhile", then: workIn("/todo/2") },
+  "work around an overtaken move keeps its order": {
+    ours: [...workIn("/todo/0"), MOVE, ["set", "/done/0/done", "later"], ["type", "/done/0/notes", TYPING]], theirs: [TO_END], error: "moved_meanwhile",
+    then: [...workIn("/todo/2"), ["set", "/todo/2/done", "later"], ["type", "/todo/2/notes", TYPING]],
+  },
+  "a write in the edit of an overtaken move fails with it": { ours: [TICK, MOVE], whole: true, theirs: [TO_END], error: "moved_meanwhile" },
   "a denied move is made": { ours: [MOVE], theirs: [], deny: "/done", then: [MOVE] },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },
   "a denied position overwrites a newer one": { ours: [["set", "/at", [1, 2]]], theirs: [["set", "/at", [3, 4]]], deny: "/at", then: [["set", "/at", [1, 2]]] },

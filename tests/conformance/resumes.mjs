@@ -87,7 +87,7 @@ const WRITERS = {
   },
 };
 
-async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, deny, records, types, error }) {
+async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, deny, forbid, records, types, error }) {
   const url = unique();
   const [object, expected] = await Promise.all([url, unique()].map((each) => owner.create(each, INITIAL, { access: "open" })));
   const call = makeWriter(t, url);
@@ -107,7 +107,8 @@ async function run(t, makeWriter, recovery, { ours, theirs, then = [], whole, de
   if (!deny && recovery !== "compaction") for (const [reason] of reports) assert.equal(reason, "moved_meanwhile");
 
   if (deny) await owner.setAccess(url, "open");
-  assert.deepEqual(await call("resume"), { errors: error ? [error] : [], kept: error ? 1 : 0 });
+  if (forbid) await owner.setAccess(url, { version: 2, ...denying("hyperty://example.org/writer", "write", forbid) });
+  assert.deepEqual(await call("resume"), { errors: error ? [error] : [], kept: error || forbid ? 1 : 0 });
   await owner.ping();
   for (const operation of [...rival, ...theirs, ...then]) makeEdit(expected, [operation]);
   assert.deepEqual(exactly(object.data), exactly(expected.data));

@@ -290,6 +290,7 @@ export class Replica {
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
     if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
+    if (diverges) this.recovery.keepBase();
     confirmed.extend(diverges ? message.missing.map(({ update }) => unmarked(update)) : [], message.position);
     if (!diverges) {
       this.creation = null;

@@ -9,6 +9,7 @@ import type { Write } from "../recovery/writes.js";
 import type { History } from "../resume/describe.js";
 import { deletionsFrom, idsOf, inside, itemAt, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
+import { RecordGroups } from "./overtaken_groups.js";
 import { ContestedRemovals, isRemovedElement, removedElements } from "./overtaken_removals.js";
 
 /** The error for a move, or for writes inside an element, that another client's move has overtaken. */
@@ -21,10 +22,11 @@ const holderOf = (item: Y.Item): Y.Item | null => (item.parent as Y.AbstractType
 const isRecord = (struct: unknown): struct is Y.Item =>
   struct instanceof Y.Item && !struct.deleted && struct.content instanceof Y.ContentType && (struct.parentSub === null ? struct.parent instanceof Y.Array : struct.content.type instanceof Y.Map);
 
-/** By update: the IDs of the records that it writes in. */
-const surroundings = new WeakMap<Uint8Array, Y.ID[]>();
+/** By document and update: the IDs of the records that it writes in. */
+const known = new WeakMap<Y.Doc, WeakMap<Uint8Array, Y.ID[]>>();
 
 function recordsAround(update: Uint8Array, doc: Y.Doc): Y.ID[] {
+  const surroundings = known.get(doc) ?? known.set(doc, new WeakMap()).get(doc)!;
   if (!surroundings.has(update)) {
     const { structs, ds } = Y.decodeUpdate(update);
     const holders = new Set<Y.Item>();
@@ -56,7 +58,8 @@ export function writesOvertaken(edits: readonly Edit[], doc: Y.Doc, isGone: (ele
   const decoded = own.map((update) => Y.decodeUpdate(update));
   const [inserted, deleted] = [within(decoded.flatMap(({ structs }) => structs.map(rangeOf))), within(decoded.flatMap(({ ds }) => unitsIn(ds)))];
   const source = { doc, updates: own, inserted, deleted, gone: Array.from(gone, ({ id }) => idKey(id)) };
-  for (const write of writes) origins.get(write)!.source = source;
+  const groups = new RecordGroups(Array.from(gone, ({ id }) => id), edits, doc);
+  for (const origin of writes.map((write) => origins.get(write)!)) Object.assign(origin, { source, group: groups.groupOf(origin.id) });
   return writes;
 }
 

@@ -7,8 +7,7 @@ import { Paths } from "../paths.js";
 import type { Edit } from "../queue/queue.js";
 import type { Write } from "../recovery/writes.js";
 import { updatesOf } from "../resume/describe.js";
-import type { History } from "../resume/describe.js";
-import type { Patch } from "../resume/patch.js";
+import type { Described, History } from "../resume/describe.js";
 import { PatchBuilder, rootOf, surroundingsOf } from "../resume/patch_builder.js";
 import { Timeline } from "../resume/timeline.js";
 import { CURRENT, valueOf } from "../resume/version.js";
@@ -18,6 +17,7 @@ import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } f
 import type { Units } from "../updates.js";
 import { identityOf, keyMemberOf, memberNamesOf } from "./element_index.js";
 import type { ElementIndex } from "./element_index.js";
+import { groupBy, RecordGroups } from "./overtaken_groups.js";
 
 /** A deleted element of a live list. */
 export const isRemovedElement = (struct: unknown): struct is Y.Item => struct instanceof Y.Item && struct.deleted && struct.parent instanceof Y.Array && !struct.parent._item?.deleted;
@@ -38,7 +38,7 @@ export class ContestedRemovals {
   constructor(
     private readonly contested: Units[],
     private readonly local: Y.Doc,
-    unsent: readonly Edit[],
+    private readonly unsent: readonly Edit[],
     history: History,
   ) {
     const decoded = unsent.filter(({ relayed }) => !relayed).map(({ update }) => Y.decodeUpdate(update));
@@ -47,14 +47,13 @@ export class ContestedRemovals {
   }
 
   /** The removals of those that are back in `merged`, which has the changes of both. `translate` leads to its IDs. */
-  returnedIn(merged: Y.Doc, translate = (id: Y.ID): Y.ID => id): { writes: Write[]; patch: Patch | null } {
+  returnedIn(merged: Y.Doc, translate = (id: Y.ID): Y.ID => id): Described[] {
     const { doc } = this.timeline;
     const [before, after] = [this.timeline.after(0), this.timeline.after(1)];
     const [old, ours, both] = [surroundingsOf(before), surroundingsOf(after), surroundingsOf(CURRENT)];
-    const builder = new PatchBuilder(before, after, old);
     const contested = deletionsFrom(this.contested);
     const lists = new Set(this.contested.flatMap((units) => structsIn(doc, units)).flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
-    const writes = [...lists].flatMap((list) => {
+    const removals = [...lists].flatMap((list) => {
       const root = rootOf(list);
       const mergedRoot = merged.get(Y.findRootTypeKey(root));
       const holder = list._item && itemAt(merged, translate(list._item.id));
@@ -69,13 +68,17 @@ export class ContestedRemovals {
         return left < count(old.indexOf(root), list) && left < count(both.indexOf(mergedRoot), valueOf(holder) ?? mergedRoot);
       };
       const location = new Paths(this.local).locate(placeIn(list, null));
-      return before.elements(list).filter(isBack).map((element, earlier): Write => {
-        builder.addRemoval(element);
+      return before.elements(list).filter(isBack).map((element, earlier): [Element, Write] => {
         noteOvertaken(element.id, this.local);
         const key = keyMemberOf(element.value, before)?.[1];
-        return { type: "splice", ...location, index: element.index - earlier, removed: 1, inserted: [], ...(key !== undefined && { record: { key, path: [] } }) };
+        return [element, { type: "splice", ...location, index: element.index - earlier, removed: 1, inserted: [], ...(key !== undefined && { record: { key, path: [] } }) }];
       });
     });
-    return { writes, patch: builder.finish(doc, false) };
+    const groups = new RecordGroups(removals.map(([{ id }]) => id), this.unsent, doc);
+    return groupBy(removals, ([{ id }]) => groups.groupOf(id)).map((group) => {
+      const builder = new PatchBuilder(before, after, old);
+      for (const [element] of group) builder.addRemoval(element);
+      return { writes: group.map(([, write]) => write), patch: builder.finish(doc, false) };
+    });
   }
 }

@@ -4,9 +4,8 @@ import type { SynclineError } from "../error.js";
 import type { Refusal } from "../events.js";
 import { stateOf } from "../incarnation.js";
 import { movedMeanwhile } from "../moves/overtaken.js";
-import { patchesOf } from "../resume/describe.js";
-import type { History } from "../resume/describe.js";
-import type { Patch } from "../resume/patch.js";
+import { describe } from "../resume/describe.js";
+import type { Described, History } from "../resume/describe.js";
 import type { RejectedEdits } from "./rejected.js";
 import { origins, writesOf } from "./writes.js";
 import type { Write } from "./writes.js";
@@ -44,20 +43,22 @@ export class Notices {
   /** As `add`, for the edits of one document in their order. */
   addAll(all: { error: SynclineError; paths: string[]; writes: Write[] }[]): void {
     const reports = all.map((report) => ({ ...report, writes: this.admit(report.writes) }));
-    const patches = patchesOf(reports, this.history);
+    const parts = describe(reports, this.history);
     reports.forEach(({ error, paths, writes }, at) => {
       if (writes.length === 0 && all[at]!.writes.some((write) => origins.get(write)?.source.gone)) return this.addFromOtherTabs();
       // A report must not keep the old document alive.
       for (const write of writes) origins.delete(write);
-      this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes, patches[at]!) });
+      for (const part of parts[at]!) this.keep(error, paths, part);
     });
   }
 
   /** Reports the removals that another client's move has overtaken, if there are any. */
-  addRemovals({ writes, patch }: { writes: Write[]; patch: Patch | null }): void {
-    if (writes.length === 0) return;
-    const error = movedMeanwhile("writes were", this.url);
-    this.waiting.push({ error, paths: [], edit: this.kept.add(this.url, error, writes, patch) });
+  addRemovals(removals: Described[]): void {
+    for (const part of removals) this.keep(movedMeanwhile("writes were", this.url), [], part);
+  }
+
+  private keep(error: SynclineError, paths: string[], { writes, patch }: Described): void {
+    this.waiting.push({ error, paths, edit: this.kept.add(this.url, error, writes, patch) });
   }
 
   /** As `add`, but does nothing if there are no writes. */

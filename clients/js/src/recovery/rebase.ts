@@ -5,6 +5,7 @@ import * as Y from "yjs";
 import { SynclineError } from "../error.js";
 import { isMark } from "../incarnation.js";
 import { hasReached, isAmong, movedMeanwhile, overtakenUnits } from "../moves/overtaken.js";
+import { OvertakenMoves } from "../moves/overtaken_moves.js";
 import { removedElements } from "../moves/overtaken_removals.js";
 import { placesOf } from "../paths.js";
 import { divide } from "../queue/batch.js";
@@ -70,6 +71,8 @@ export interface Queue {
   /** The hub must answer the edits up to this number before there is a result. A trial has at most `trialMax` of them. */
   awaited: number;
   trialMax: number;
+  /** The confirmed state on which the items were made. */
+  base: Uint8Array[];
 }
 
 /** The edits of the steps after `done` are to be sent. `items` and `outcomes` replace those of the queue. */
@@ -107,7 +110,7 @@ export function rebase(before: Y.Doc, hub: HubState, queue: Queue, origin: Origi
   const { clocks } = hub;
   if (clocks && ![...clocks.keys(), ...store.clients.keys()].every((client) => isMark(client) || Y.getState(store, client) === (clocks.get(client) ?? 0))) return null;
   run.begin(queue);
-  return run.reapplyAwaited(queue) ?? run.finish();
+  return run.reapplyAwaited(queue) ?? run.finish(queue);
 }
 
 /** The tab and incarnation of an edit. An undo cancels only their own removal, although another tab may have made the same. */
@@ -188,7 +191,7 @@ class Run {
     return count > 0 ? { items: [...steps.map(({ item }) => item), ...rest.reverse()], outcomes, steps } : null;
   }
 
-  finish(): Rebased {
+  finish({ base }: Queue): Rebased {
     const { doc, outcomes } = this;
     const state = Y.encodeStateAsUpdate(doc);
     const queue = this.reapplyRest();
@@ -204,7 +207,7 @@ class Run {
       const clients = new Set(edits.flatMap(({ update }) => idsOf(update).map(({ client }) => client)));
       return clients.size > 0 ? [map.crossingOf(clients)] : [];
     });
-    return { doc, state, queue, rejected: this.rejected(), contested: this.contested(state), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
+    return { doc, state, queue, rejected: this.rejected(state, base), contested: this.contested(state), translate: this.reapplier().shownAt, succession: () => this.succession(), merged, crossings };
   }
 
   private succession(): Succession | null {
@@ -323,7 +326,10 @@ class Run {
   }
 
   /** The edits of one batch or turn that the same rule denies are one rejected edit. So are all writes that have lost their place. */
-  private rejected(): Rebased["rejected"] {
+  private rejected(state: Uint8Array, base: Uint8Array[]): Rebased["rejected"] {
+    const moves = this.overtakenMoves();
+    const inCopies = new Set(this.standing().filter((item) => moves.writesOnlyInCopies(item)));
+    const aroundMoves = moves.isEmpty ? [] : [moves.writesInSources(this.unsent(state), base), moves.writesInCopies([...inCopies])];
     const groups: { error: SynclineError; steps: Step[]; paths: Set<string> }[] = [];
     const [unplaced, unrestored]: [Step[], Step[]] = [[], []];
     for (const step of this.steps) {
@@ -333,7 +339,7 @@ class Run {
         if (last?.steps[0]!.item.number !== step.item.number || error.rule === "" || last.error.rule !== error.rule) groups.push({ error, steps: [], paths: new Set() });
         groups.at(-1)!.steps.push(step);
         for (const path of paths) groups.at(-1)!.paths.add(path);
-      } else if (step.lost.length > 0) (step.item.restores ? unrestored : unplaced).push(step);
+      } else if (step.lost.length > 0 && !inCopies.has(step.item)) (step.item.restores ? unrestored : unplaced).push(step);
     }
     const whyUnrestored = new SynclineError(409, "depends_on_refused", "content was undone because the hub had lost it and cannot take it back");
     const overtaken = this.origin.initial ? [] : this.reapplier().overtaken(this.standing());
@@ -345,7 +351,7 @@ class Run {
     const losses = [
       { error: this.origin.whyLost, paths: [], writes: isCompacted ? [...overtaken, ...placeless] : placeless },
       { error: whyUnrestored, paths: [], writes: lostIn(unrestored) },
-      { error: movedMeanwhile("writes were", this.hub.url), paths: [], writes: isCompacted ? [] : overtaken },
+      ...[isCompacted ? [] : overtaken, ...aroundMoves].map((writes) => ({ error: movedMeanwhile("writes were", this.hub.url), paths: [], writes })),
     ];
     return [...groups.map(({ error, steps, paths }) => ({ error, paths: [...paths], writes: lostIn(steps) })), ...losses.filter(({ writes }) => writes.length > 0)];
   }
@@ -355,13 +361,29 @@ class Run {
     return this.steps.map(({ item }) => item).filter((item) => !item.unapplied && !this.isUndone(item) && (this.outcomes.get(item)?.kind ?? "accepted") === "accepted");
   }
 
+  /** Those of them that the hub lacked before this rebuild. */
+  private unsent(state: Uint8Array): Queued[] {
+    const clocks = this.origin.maps.get("")?.clocks ?? Y.parseUpdateMeta(state).to;
+    return this.standing().filter((item) => this.outcomes.has(item) || !hasReached(item, clocks));
+  }
+
+  private overtakenMoves(): OvertakenMoves {
+    const { views, queue } = this.context;
+    const items = this.origin.initial || views.before !== views.now ? [] : this.steps.map(({ item }) => item).filter(({ unapplied }) => !unapplied);
+    const isOutdated = (item: Queued): boolean => {
+      const outcome = this.outcomes.get(item);
+      return outcome?.kind === "rejected" && outcome.error.reason === "moved_meanwhile";
+    };
+    const isGone = (id: Y.ID): boolean => !Y.isDeleted(queue.written, id) && this.reapplier().targets.item(id)?.deleted !== false;
+    return new OvertakenMoves(this.before, items, new Set(items.filter(isOutdated)), isGone);
+  }
+
   private contested(state: Uint8Array): Rebased["contested"] {
     const { ids } = this.reapplier();
     const standing = this.origin.initial ? [] : this.standing();
     if (removedElements(standing, this.before).length === 0) return { unsent: [], elements: [] };
     const deleted = Y.mergeDeleteSets([...this.hub.updates, ...this.hub.later].map((update) => Y.decodeUpdate(update).ds));
-    const clocks = this.origin.maps.get("")?.clocks ?? Y.parseUpdateMeta(state).to;
-    const unsent = standing.filter((item) => this.outcomes.has(item) || !hasReached(item, clocks));
+    const unsent = this.unsent(state);
     const elements = removedElements(unsent, this.before).flatMap(({ client, clock, len }) => Array.from({ length: len }, (_, at) => ({ client, clock: clock + at, len: 1 })));
     return { unsent, elements: elements.filter((id) => (ids.find(id) ? Y.isDeleted(deleted, ids.find(id)!) : ids.isDropped(id))) };
   }

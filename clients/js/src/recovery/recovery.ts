@@ -95,6 +95,11 @@ export class Recovery {
     this.attempt = null;
   }
 
+  /** Call it before the confirmed state gets updates that the program's document will not get. */
+  keepBase(): void {
+    this.earlier ??= this.confirmed.updates;
+  }
+
   /** What led to the program's document. */
   readonly history = (): History => {
     const { attempt } = this;
@@ -138,7 +143,7 @@ export class Recovery {
   start(copy: Copy, message: MessageOf<"subscribed">): Rebased | Trial | null {
     const { confirmed } = this;
     const { position, complete } = message;
-    this.earlier ??= confirmed.updates;
+    this.keepBase();
     const origin = this.originOf(copy, message);
     const [missing, clocks] = [message.missing.map(({ update }) => unmarked(update)), Y.decodeStateVector(message.state_vector)];
     const view = viewOfDocument(copy.doc);
@@ -166,7 +171,7 @@ export class Recovery {
     });
     this.hidesEdits = needsHub || stored.incarnation !== incarnation || stored.view !== viewOfDocument(doc);
     if (this.hidesEdits) return null;
-    this.earlier ??= this.confirmed.updates;
+    this.keepBase();
     this.confirmed.drop();
     // Nothing is awaited, so there is no trial.
     this.awaited = -1;
@@ -178,7 +183,7 @@ export class Recovery {
     const { attempt, outbox, outcomes, awaited } = this;
     if (!attempt || attempt.done.some(({ item, edit }) => edit && !outcomes.has(item))) return null;
     const { before, hub, origin, done, trialMax } = attempt;
-    return rebase(before, hub, { items: outbox.items, outcomes, done, awaited, trialMax }, origin);
+    return rebase(before, hub, { items: outbox.items, outcomes, done, awaited, trialMax, base: this.earlier ?? [] }, origin);
   }
 
   /** Sends the new edits of a trial. */

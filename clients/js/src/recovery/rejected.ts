@@ -22,7 +22,15 @@ export interface RejectedEdit {
 /** The records of version 0.3 have no `patch`. */
 type Stored = { patch?: Patch | undefined } & Pick<RejectedEdit, "time" | "writes"> & Pick<SynclineError, "code" | "reason" | "message" | "rule">;
 
+/** The calls of `resume` that wait together share one lock, one read and one save. */
+interface Round {
+  ready: Promise<unknown>;
+  attempts: Promise<void>[];
+  saved: Promise<void>;
+}
+
 export const REJECTED = "rejected/";
+const ORDER_DIGITS = 8;
 /** The name of a lock. */
 const RESUMING = "syncline://storage/resuming";
 
@@ -32,38 +40,52 @@ export class RejectedEdits {
   /** The IDs of the edits that other tabs have added while this one was open, until they are announced. */
   private readonly news = new Set<string>();
   private readonly loaded = new Set<string>();
+  /** By URL, until they are ready. */
+  private readonly rounds = new Map<string, Round>();
+  private added = 0;
 
   constructor(private readonly store: Store | null) {}
 
   /** The edits of one object, or of all, oldest first. */
   list(url?: string): RejectedEdit[] {
-    return [...this.edits.values()].filter((edit) => url === undefined || edit.url === url).sort((a, b) => a.time - b.time);
+    return [...this.edits.values()].filter((edit) => url === undefined || edit.url === url).sort((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   }
 
   /** Keeps a new edit, unless it wrote nothing. */
   add(url: string, error: SynclineError, writes: Write[], patch: Patch | null): RejectedEdit | null {
-    const edit = { id: randomId(), url, error, time: Date.now(), writes };
+    // The ID orders the edits of one millisecond, also after a restart.
+    const edit = { id: String(this.added++).padStart(ORDER_DIGITS, "0") + randomId(), url, error, time: Date.now(), writes };
     if (patch) this.patches.set(edit, patch);
     return writes.length === 0 ? null : this.put(edit);
   }
 
   /** Passes the patch of an edit to `repeat`, and drops the edit unless that throws. Only one tab does so. */
   async resume({ id, url }: RejectedEdit, repeat: (patch: Patch) => void): Promise<void> {
-    const { store } = this;
-    const release = await store?.lock(RESUMING);
-    try {
-      // A storage that fails has nothing to guard.
-      if (store) await this.read(url).catch(() => {});
+    const round = this.rounds.get(url) ?? this.openRound(url);
+    const attempt = round.ready.then(() => {
       const edit = this.edits.get(id);
       if (!edit) throw new SynclineError(404, "not_found", `${url} has no rejected edit with the ID ${id}`);
       const patch = this.patches.get(edit);
       if (!patch) throw new SynclineError(409, "not_resumable", "the edit cannot be reapplied: only its JSON was kept; repeat its `writes` yourself");
       repeat(patch);
       this.discard(edit);
+    });
+    round.attempts.push(attempt);
+    await Promise.all([attempt, round.saved]);
+  }
+
+  private openRound(url: string): Round {
+    const { store } = this;
+    const attempts: Promise<void>[] = [];
+    const lock = Promise.resolve(store?.lock(RESUMING));
+    // A storage that fails has nothing to guard.
+    const ready = lock.then(() => store && this.read(url).catch(() => {})).finally(() => this.rounds.delete(url));
+    const saved = ready.then(async () => {
+      await Promise.allSettled(attempts);
       await store?.save().catch(() => {}); // the store reports that itself
-    } finally {
-      release?.();
-    }
+      (await lock)?.();
+    });
+    return this.rounds.set(url, { ready, attempts, saved }).get(url)!;
   }
 
   put(edit: RejectedEdit): RejectedEdit {

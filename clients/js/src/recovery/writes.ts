@@ -39,8 +39,8 @@ export interface WriteSource extends Effect {
   gone?: string[];
 }
 
-/** @internal Where each write comes from, until it is reported. `id` is a unit that it inserts or deletes. */
-export const origins = new WeakMap<Write, { source: WriteSource; id: Y.ID }>();
+/** @internal Where each write comes from, until it is reported. `id` is a unit that it inserts or deletes. Overtaken writes have a `group`. */
+export const origins = new WeakMap<Write, { source: WriteSource; id: Y.ID; group?: string }>();
 
 /** Selects writes by the ID of what they insert or delete. */
 export interface WriteFilter {

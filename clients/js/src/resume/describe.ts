@@ -1,9 +1,10 @@
 // Leads from the writes of reports to their patches.
 import * as Y from "yjs";
 import type { SynclineError } from "../error.js";
+import { groupBy } from "../moves/overtaken_groups.js";
 import type { Edit } from "../queue/queue.js";
 import { origins } from "../recovery/writes.js";
-import type { Write } from "../recovery/writes.js";
+import type { Write, WriteSource } from "../recovery/writes.js";
 import { itemAt, unitsIn } from "../updates.js";
 import type { Patch } from "./patch.js";
 import { PatchBuilder, surroundingsOf } from "./patch_builder.js";
@@ -17,12 +18,39 @@ export interface History {
 
 export const updatesOf = ({ confirmed, queue }: History): Uint8Array[] => [...confirmed, ...queue.map(({ update }) => update)];
 
-/** The patch of each report, or null if its writes are not known exactly. Each builds on the earlier ones. */
-export function patchesOf(reports: { error: SynclineError; writes: Write[] }[], history: () => History): (Patch | null)[] {
-  // The edits of another incarnation are described with an empty document.
-  const sources = reports.map(({ writes }) => [...new Set(writes.flatMap((write) => origins.get(write)?.source ?? []))].filter(({ doc }) => doc.store.clients.size > 0));
+type Report = { error: SynclineError; writes: Write[] };
+
+/** Writes that are resumed together. `patch` is null if they are not known exactly. */
+export interface Described {
+  writes: Write[];
+  patch: Patch | null;
+}
+
+/** The edits of another incarnation are described with an empty document. */
+const sourcesOf = ({ writes }: Report): WriteSource[] => [...new Set(writes.flatMap((write) => origins.get(write)?.source ?? []))].filter(({ doc }) => doc.store.clients.size > 0);
+
+/** Divides each report into the parts that can be resumed apart. A report builds on the earlier ones of its document. */
+export function describe(reports: Report[], history: () => History): Described[][] {
+  const parts = new Map<Report, Described[]>();
+  for (const related of groupBy(reports, (report) => sourcesOf(report)[0]?.doc)) describeInOneDocument(related, history).forEach((each, at) => parts.set(related[at]!, each));
+  return reports.map((report) => parts.get(report)!);
+}
+
+/** The groups come in the order of their paths, in which removed records get their old indexes back. */
+function groupsOf(writes: Write[]): Write[][] {
+  const groupOf = (write: Write): string | undefined => origins.get(write)?.group;
+  return writes.every(groupOf) ? groupBy(writes, groupOf).sort(([a], [b]) => byPath(a!, b!)) : [writes];
+}
+
+function byPath({ path: a }: Write, { path: b }: Write): number {
+  const at = a.findIndex((step, depth) => depth < b.length && step !== b[depth]);
+  return at < 0 ? a.length - b.length : a[at]! < b[at]! ? -1 : 1;
+}
+
+function describeInOneDocument(reports: Report[], history: () => History): Described[][] {
+  const sources = reports.map(sourcesOf);
   const local = sources.flat()[0]?.doc;
-  if (!local) return reports.map(() => null);
+  if (!local) return reports.map(({ writes }) => [{ writes, patch: null }]);
   const past = history();
   const updates = new Set([...updatesOf(past), ...sources.flat().flatMap((source) => source.updates)]);
   const effects = sources.map((all) => ({ inserted: all.flatMap(({ inserted }) => inserted), deleted: all.flatMap(({ deleted }) => deleted) }));
@@ -31,9 +59,12 @@ export function patchesOf(reports: { error: SynclineError; writes: Write[] }[], 
   // Another client may bring back what the hub has lost, and then it would be there twice.
   const resent = new Set(past.queue.filter(({ restores }) => restores).map(({ update }) => update));
   return reports.map(({ error, writes }, at) => {
-    if (sources[at]!.some((source) => source.updates.some((update) => resent.has(update)))) return null;
-    const builder = new PatchBuilder(timeline.after(at), timeline.after(at + 1), surroundings, new Set(sources[at]!.flatMap(({ gone }) => gone ?? [])));
-    for (const origin of writes.map((write) => origins.get(write))) builder.add(origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null);
-    return builder.finish(timeline.doc, error.reason === "moved_meanwhile");
+    if (sources[at]!.some((source) => source.updates.some((update) => resent.has(update)))) return [{ writes, patch: null }];
+    const [before, after, gone] = [timeline.after(at), timeline.after(at + 1), new Set(sources[at]!.flatMap((source) => source.gone ?? []))];
+    return groupsOf(writes).map((group) => {
+      const builder = new PatchBuilder(before, after, surroundings, gone);
+      for (const origin of group.map((write) => origins.get(write))) builder.add(origin?.source.doc === local ? itemAt(timeline.doc, origin.id) : null);
+      return { writes: group, patch: builder.finish(timeline.doc, error.reason === "moved_meanwhile") };
+    });
   });
 }

@@ -29,11 +29,13 @@ export function surroundingsOf(first: Version, moves: Move[] = []): Surroundings
 export const rootOf = (type: Type): Type => (type.parent ? rootOf(type.parent) : type);
 const stored = ({ client, clock }: Y.ID): StoredId => [client, clock];
 
+/** The indexes of the elements of each list. The patches of one version share them. */
+const positions = new WeakMap<Version, Map<Type, Map<unknown, number>>>();
+
 export class PatchBuilder {
   private readonly roots: PatchNode[] = [];
   private readonly nodes = new Map<Type, PatchNode>();
   private readonly places = new Map<Type, Set<string | null>>();
-  private readonly indexes = new Map<Type, Map<unknown, number>>();
   /** The removed elements, by their IDs, and the sources of the inserted ones. */
   private readonly removed = new Map<string, Splice["removed"][number]>();
   private readonly sources: Y.ID[] = [];
@@ -118,8 +120,9 @@ export class PatchBuilder {
 
   private indexOf(element: Type): number {
     const list = element.parent!;
-    if (!this.indexes.has(list)) this.indexes.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
-    return this.indexes.get(list)!.get(element) ?? 0;
+    const lists = positions.get(this.after) ?? positions.set(this.after, new Map()).get(this.after)!;
+    if (!lists.has(list)) lists.set(list, new Map(this.after.elements(list).map(({ value, index }) => [value, index])));
+    return lists.get(list)!.get(element) ?? 0;
   }
 
   private lookupOf(value: unknown, list: Type): Lookup | undefined {

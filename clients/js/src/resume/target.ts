@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { fromTyped } from "../assign/typed.js";
 import { SynclineError } from "../error.js";
 import { isLive } from "../insertions.js";
-import { ElementIndex } from "../moves/element_index.js";
+import { ElementIndex, identityOf } from "../moves/element_index.js";
 import { itemAt } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Lookup, PatchNode } from "./patch.js";
@@ -24,6 +24,8 @@ export class Target {
   private type: Type | null;
   /** Its elements at any depth, as the first search found them. */
   private index: ElementIndex | undefined;
+  /** The same for its own elements, which cost much less to list. */
+  private own: [identity: string, element: Element][] | undefined;
 
   constructor(
     private readonly doc: Y.Doc,
@@ -60,7 +62,8 @@ export class Target {
 
   /** Finds an element that was in this list: here, or else in any other. Its index may be outdated. Throws 409. */
   findElement({ identity, names, others }: Lookup): Element | undefined {
-    let found = this.search(identity).filter(({ list }) => list === this.type);
+    if (this.type) this.own ??= CURRENT.elements(this.type).map((element) => [identityOf(element.value, CURRENT), element]);
+    let found = (this.own ?? []).filter((each) => each[0] === identity && isLive(this.doc, each[1].id)).map(([, element]) => element);
     if (found.length === 0) {
       const namesakes = this.root.search(identity);
       if (namesakes.length <= others) return undefined;
