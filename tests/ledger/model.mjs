@@ -257,9 +257,7 @@ export class Ledger {
     const isGone = (entry, putter) =>
       !present.has(entry.token) && hasRecords(entry, present) && !this.edits.some((other) => other !== edit && this.#mayRemove(other, putter, entry));
     const isCertain = (put) => !put.edit.mayBeLost && !put.edit.mayBeRejected;
-    // An undo may cancel an unsent edit, whatever becomes of the rest of it.
-    const mayBeCancelled = (put) => edit.isUndo && put.edit.writer === edit.writer && put.edit.delivered > edit.time;
-    const wasRemoved = (entry) => !mayBeCancelled(entry.puts[0]) && isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
+    const wasRemoved = (entry) => !mayCancel(edit, entry.puts[0].edit) && isCertain(entry.puts[0]) && entry.puts.some((put) => isCertain(put) && isGone(entry, put.edit));
     const done = puts.find((entry) => entry.puts[0].edit === edit && isThere(entry)) ?? takes.find(wasRemoved);
     const undone = puts.find((entry) => isGone(entry, edit) && !isCarried(entry, { edit })) ?? takes.find((entry) => !has(edit.puts, entry.token) && isThere(entry));
     if (!done || !undone) return;
@@ -338,7 +336,7 @@ export class Ledger {
     const replaced = this.#replacedBy(token);
     if (other === edit || precedes(other, edit)) return false;
     // A rejected write removes nothing. But a report need not list a rejected value that was overwritten.
-    if (!edit.mayBeRejected && this.#isRejectedAt(other, place)) return false;
+    if (!edit.mayBeRejected && !mayCancel(other, edit) && this.#isRejectedAt(other, place)) return false;
     if (replaced.some((old) => has(other.takes, old))) return true;
     // An undo restores a replaced element by replacing it in turn.
     const isRestoredOver = (taken) => this.#replacedBy(taken.token).includes(token) && has(other.takes, taken.token);
@@ -356,6 +354,11 @@ export class Ledger {
       (register && other.puts.some((rival) => rival.place === place && !wasSeen(rival)))
     );
   }
+}
+
+/** An undo may cancel an unsent edit, whatever becomes of the rest of it. */
+function mayCancel(undo, edit) {
+  return undo.isUndo && edit.writer === undo.writer && edit.delivered > undo.time;
 }
 
 /** Whether the rejected `content`, whose JSON text is `words`, has the token. */

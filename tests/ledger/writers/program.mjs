@@ -121,8 +121,8 @@ class ProgramWriter {
   async settle() {
     while (!this.link.isAttached && !this.#process.ended) await sleep(1);
     await roundTrip(this.#socket);
-    this.#reports.push(...(await this.#process.call("save")));
-    if (!this.file) this.#reports.push(...(await this.#process.call("notices")).flatMap(reportsIn));
+    if (this.file) this.#reports.push(...(await this.#process.call("save")));
+    else this.#reports.push(...(await this.#process.call("notices")).flatMap(reportsIn));
     await roundTrip(this.#socket);
   }
 

@@ -205,7 +205,7 @@ export class Outbox {
   send(item: Queued, edit: Edit = item): boolean {
     if (!this.transmit(edit, this.sequence + 1)) return false;
     item.sequence = ++this.sequence;
-    item.fixed = true;
+    item.fixed = item.wasSent = true;
     return true;
   }
 

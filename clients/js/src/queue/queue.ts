@@ -67,6 +67,8 @@ export interface Queued extends Edit {
   sequence: number;
   /** The hub or another tab may know it, so it is not merged with others. */
   fixed: boolean;
+  /** This tab has sent it, on any channel. */
+  wasSent: boolean;
   /** The keys of its records in the storage. */
   keys: string[];
   /** It is another tab's edit that does not fit the document. The next rebuild applies it. */
@@ -82,7 +84,7 @@ export interface Queued extends Edit {
 }
 
 export function queued({ update, marks, relayed, viaView, restores, isUndo, restored, blind = false, hollow = false, wholes, declared, members, places, madeIn, unaware, rebased, writer, original }: Edit, number: number): Queued {
-  return { update, marks, relayed, viaView, restores, isUndo, restored, blind, hollow, wholes, declared, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, keys: [], setbacks: 0 };
+  return { update, marks, relayed, viaView, restores, isUndo, restored, blind, hollow, wholes, declared, members, places, madeIn, unaware, rebased, writer, original, number, sequence: 0, fixed: false, wasSent: false, keys: [], setbacks: 0 };
 }
 
 /** The edit that deletes `units`. */

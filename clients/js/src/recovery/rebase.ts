@@ -242,6 +242,8 @@ class Run {
     const wasStored = outcome?.kind === "accepted" || (outcome?.kind === "rejected" && outcome.partly);
     if (wasStored && idsOf((outcome.sent?.edit ?? item).update).some(({ client, to }) => to > Y.getState(doc.store, client))) outcomes.delete(item);
     if (outcome?.kind === "taken" && outcome.into && outcome.into !== this.hub.incarnation) outcomes.delete(item);
+    // The other tab may have cancelled an undo while its removal was on the way from this one.
+    if (outcome?.kind === "taken" && item.restored && item.wasSent) outcomes.delete(item);
     if (outcomes.has(item) || item.restores || item.setbacks > 0 || !keptAgainst(item.update, doc).some(({ parentSub }) => parentSub !== null)) return;
     outcomes.set(item, { kind: "rejected", error: new SynclineError(403, "refused_before", "the hub rejected this edit on an earlier connection"), paths: [], partly: true });
   }
