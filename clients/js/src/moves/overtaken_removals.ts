@@ -52,6 +52,8 @@ export class ContestedRemovals {
     const [before, after] = [this.timeline.after(0), this.timeline.after(1)];
     const [old, ours, both] = [surroundingsOf(before), surroundingsOf(after), surroundingsOf(CURRENT)];
     const contested = deletionsFrom(this.contested);
+    // An element whose own removal was rejected is back without a move.
+    const isUndeleted = ({ id, list }: Element): boolean => list.doc === merged && merged !== this.local && structsIn(this.local, { ...id, len: 1 }).some(({ deleted }) => deleted) && Y.compareIDs(translate(id), id);
     const lists = new Set(this.contested.flatMap((units) => structsIn(doc, units)).flatMap((struct) => (struct instanceof Y.Item ? [struct.parent as Type] : [])));
     const removals = [...lists].flatMap((list) => {
       const root = rootOf(list);
@@ -63,7 +65,7 @@ export class ContestedRemovals {
         // An equal number or boolean is no sign of a move.
         if (!Y.isDeleted(contested, id) || (isScalar(value) && typeof value !== "string")) return false;
         const [identity, names] = [identityOf(value, before), memberNamesOf(value, before)];
-        const count = (index: ElementIndex, own: unknown): number => index.find(identity).filter((each) => each.list === own || index.hasMembers(each, names)).length;
+        const count = (index: ElementIndex, own: unknown): number => index.find(identity).filter((each) => (each.list === own || index.hasMembers(each, names)) && !isUndeleted(each)).length;
         const left = count(ours.indexOf(root), list);
         return left < count(old.indexOf(root), list) && left < count(both.indexOf(mergedRoot), valueOf(holder) ?? mergedRoot);
       };
