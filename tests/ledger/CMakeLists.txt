@@ -25,3 +25,10 @@ add_test(NAME ledger.peers
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 set_tests_properties(ledger.peers PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
                      ENVIRONMENT SYNCLINE_FIRST_SEED=1)
+
+# A member is kicked by an owner whom it knows to be removed, and the founder upholds that kick.
+add_test(NAME ledger.peers_upheld_kick
+         COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/peers.mjs ${SYNCLINE_RELEASE_TREE}/syncline
+         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties(ledger.peers_upheld_kick PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED "client_js;client_python"
+                     ENVIRONMENT "SYNCLINE_FIRST_SEED=156;SYNCLINE_SEEDS=1")

@@ -174,6 +174,11 @@ std::vector<Hash> Membership::revocations_of(const PublicKey& key) const {
   for (const Hash& grant : items_at(grants_of_, key))
     if (const Origin& origin = grants_.at(grant).origin; !is_valid(origin))
       members.insert(origin.authority->issuer->member);
+  // A former owner's revocation is valid only together with the one that upholds it.
+  for (const Revoked& revoked : items_at(revocations_, key))
+    if (const auto& authority = revoked.origin.authority;
+        authority && authority->issuer && upheld_.contains(revoked.origin.hash))
+      members.insert(authority->issuer->member);
   std::vector<Hash> hashes;
   for (const PublicKey& member : members)
     for (const Revoked& revoked : items_at(revocations_, member))
