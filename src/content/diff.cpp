@@ -393,9 +393,11 @@ Result<std::optional<Diff::Insertion>> Diff::plan_step(Array list, const ListPla
 /// `splices` are keyed by the index at which they end, and have their insertions in reverse.
 void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
   std::size_t removed = 0;
+  std::size_t inserted = 0;
   std::size_t moved = 0;
   for (const auto& [end, splice] : splices) {
     removed += splice.count;
+    inserted += splice.insertions.size();
     for (const Insertion& made : splice.insertions) moved += made.is_equal ? 1 : 0;
   }
   for (const auto& [end, splice] : splices) {
@@ -408,6 +410,7 @@ void Diff::plan_splices(Array list, std::map<std::size_t, Splice> splices) {
     if (!splice.insertions.empty()) touches_.push_back({.kind = Touch::kAdd, .type = &list.type()});
   }
   if (splices.empty()) return;
+  if (removed > 0 && inserted > 0) edits_.emplace_back([this] { writer_.note_replacement(); });
   edits_.emplace_back([this, list, splices = std::move(splices)]() mutable {
     for (auto& [end, splice] : splices)
       for (Insertion& made : splice.insertions) copy_moved(made);

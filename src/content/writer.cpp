@@ -32,7 +32,7 @@ crdt::Clock main_clock(const Doc& doc) { return crdt::clock_of(doc, doc.client()
 
 std::string doubling_warning(const std::string& url) {
   return url +
-         ": a list element was moved or written by index; if two peers do that at once, the list "
+         ": a list element was moved or replaced; if two peers do that at once, the list "
          "keeps both results: use an OrderedList or a map";
 }
 
@@ -72,7 +72,7 @@ void Writer::remove(Map map, std::string_view key) const {
 void Writer::replace(Array list, std::size_t index, Input value) const {
   if (moves_ != nullptr && mergeable_kind(value)) moves_->note_removal(list, index, 1);
   if (log_ == nullptr) return list.replace(index, std::move(value));
-  log_->has_replaced_element = true;
+  note_replacement();
   const bool is_text = mergeable_kind(value) == TypeKind::kText;
   const Element old = is_text ? list.get(index) : Element();
   list.type().doc().transact([&](Transaction& transaction) {
@@ -97,6 +97,7 @@ void Writer::splice(Array list, std::size_t index, std::size_t count,
     log_->removed->add(unit.client, unit.clock, 1);
   }
   if (moves_ != nullptr && count > 0) moves_->note_removal(list, index, count);
+  if (count > 0 && !values.empty()) note_replacement();
   const bool at_end = index + count == list.size();
   list.type().doc().transact([&](Transaction&) {
     if (count > 0) SYNCLINE_CHECK(list.remove(index, count).ok(), "the range was checked");
@@ -106,6 +107,20 @@ void Writer::splice(Array list, std::size_t index, std::size_t count,
         at_end ? list.push(std::move(values)) : list.insert(index, std::move(values));
     SYNCLINE_CHECK(inserted.ok(), "the values were checked");
   });
+}
+
+void Writer::mark_initial_content(const crdt::Doc& doc, crdt::Clock since) const {
+  crdt::IdSet& tentative = log_->tentative.units;
+  const crdt::IdRange made{doc.client(), since, crdt::clock_of(doc, doc.client()) - since};
+  crdt::IdSet initial;
+  crdt::all_parts(doc, made, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
+    if (unit == nullptr) return true;
+    const std::optional<crdt::ID>& holder = unit->parent.holder;
+    if ((unit->key && tentative.contains(unit->id)) || (holder && initial.contains(*holder)))
+      initial.add(part.client, part.clock, part.length);
+    return true;
+  });
+  tentative.add(initial);
 }
 
 void Writer::keep_content_of(SharedType& list) const {

@@ -48,6 +48,8 @@ struct WriteLog {
   bool has_replaced_element = false;
   /// They are no part of an undo step.
   std::vector<NewCollection> new_collections = {};
+  /// The new records that undo leaves once another user has written in them.
+  std::vector<ID> shared_records = {};
 };
 
 /// Returns the warning about a move or a replacement of a list element among peers.
@@ -85,7 +87,14 @@ class Writer {
   void replace(Array list, std::size_t index, Input value) const;
   /// REQUIRES: the range is in the list, and Array::insert accepts `values`.
   void splice(Array list, std::size_t index, std::size_t count, std::vector<Input> values) const;
+  /// Notes that one write removes elements of a list and inserts others, which peers cannot merge.
+  void note_replacement() const {
+    if (log_ != nullptr) log_->has_replaced_element = true;
+  }
 
+  /// A copy is created empty and then filled. Makes its content tentative too, if it is a creation
+  /// that the client of `doc` has made from the clock `since` on. REQUIRES: a log.
+  void mark_initial_content(const crdt::Doc& doc, crdt::Clock since) const;
   /// Makes the content of a list that was just created an ordinary write, and no longer tentative.
   void keep_content_of(SharedType& list) const;
 

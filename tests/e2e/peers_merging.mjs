@@ -178,7 +178,7 @@ test("JavaScript, REST and the command replace the tuples of the shared table", 
   }
 });
 
-test("the first move or write by index warns", async (t) => {
+test("the first move or replacement of a list element warns", async (t) => {
   const warn = t.mock.method(console, "warn", () => {});
   const peer = await startPeer(t);
   const client = clientOf(t, peer);
@@ -187,11 +187,16 @@ test("the first move or write by index warns", async (t) => {
     ["peer://self/index", ({ position }) => position[0]++, 1],
     ["peer://self/tuple", (board) => (board.position = [board.position[0] + 1, 0, 0]), 0],
     ["peer://self/map", (board) => (board.position = board.position.map((n) => n + 1)), 1],
+    ["peer://self/nested", ({ points }) => (points[0] = [7, 8, 9]), 1],
+    ["peer://self/shifted", ({ points }) => (points[0] = [2, 3, 4]), 1],
+    ["peer://self/shorter", (board) => (board.position = [1, 2]), 1],
+    ["peer://self/longer", (board) => (board.position = [1, 2, 3, 4]), 1],
+    ["peer://self/appended", (board) => (board.position = [0, 0, 0, 1]), 0],
     ["peer://self/push", ({ cards }) => (cards[0].n = cards.push({})), 0],
     ["comm://example.org/index", ({ position }) => position[0]++, 0],
   ]) {
     const earlier = warn.mock.calls.length;
-    const object = await client.create(url, { position: [0, 0, 0], cards: [{ id: 1 }, { id: 2 }] });
+    const object = await client.create(url, { position: [0, 0, 0], points: [[1, 2, 3]], cards: [{ id: 1 }, { id: 2 }] });
     for (let round = 0; round < 2; round++) {
       write(object.value);
       await object.flush();

@@ -7,6 +7,7 @@ import type { Foresight } from "../foresight.js";
 import { isContainer, isPlain } from "../json.js";
 import type { MoveLog } from "../moves/move_log.js";
 import { RecordsByKey } from "../moves/record_keys.js";
+import { withReplacedElements } from "../peers/doubling_warning.js";
 import type { Action } from "../rules.js";
 import type { ListNode } from "../view/list_node.js";
 import type { MapNode } from "../view/map_node.js";
@@ -105,7 +106,11 @@ export class Plan {
     if (edits.some(({ removed }) => removed.length > 0)) actions.push("remove");
     const overwrites = edits.length === 1 && edits[0]!.removed.length === 1 && edits[0]!.values.length === 1;
     this.addsOneElement = !splice.all && splice.count === 0 && splice.items.length === 1;
-    this.steps.push({ type: node.type!, key: null, actions, overwrites, run: () => editList(node.type!, edits) });
+    const run = (): void => {
+      if (actions.includes("add") && actions.includes("remove")) withReplacedElements.add(node.type!.doc!);
+      editList(node.type!, edits);
+    };
+    this.steps.push({ type: node.type!, key: null, actions, overwrites, run });
     return list;
   }
 

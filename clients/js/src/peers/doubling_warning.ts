@@ -3,6 +3,9 @@ import type * as Y from "yjs";
 import type { Edit } from "../queue/queue.js";
 import { itemAt } from "../updates.js";
 
+/** The documents in which one write has removed elements of a list and inserted others. */
+export const withReplacedElements = new WeakSet<Y.Doc>();
+
 /** For one peer:// object. */
 export class DoublingWarning {
   private isGiven = false;
@@ -12,8 +15,9 @@ export class DoublingWarning {
   /** Logs the warning at the first edit that moves or replaces a list element. `doc` has applied the edit. */
   check({ marks, declared }: Edit, doc: Y.Doc): void {
     if (this.isGiven) return;
-    this.isGiven = !!declared?.moves.length || marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
+    this.isGiven =
+      withReplacedElements.has(doc) || !!declared?.moves.length || marks.some((mark) => mark.kind === "replacement" || itemAt(doc, mark)?.parentSub === null);
     if (!this.isGiven) return;
-    console.warn(`syncline: ${this.url}: a list element was moved or written by index; if two peers do that at once, the list keeps both results: use an OrderedList or a map`);
+    console.warn(`syncline: ${this.url}: a list element was moved or replaced; if two peers do that at once, the list keeps both results: use an OrderedList or a map`);
   }
 }
