@@ -6,4 +6,4 @@ syncline_layer(peer SOURCES
   gossip/want_server.cpp gossip/receipt_log.cpp gossip/receipts.cpp network/address_book.cpp network/dialer.cpp
   network/reception.cpp network/twins.cpp network/ephemeral.cpp network/sealed_channel.cpp fetcher.cpp gateway.cpp
   network/joiner.cpp network/ticket.cpp network/ticket_office.cpp commands.cpp gossip/feed_carrier.cpp
-  gossip/own_feed.cpp peer.cpp status.cpp)
+  gossip/own_feed.cpp peer.cpp status.cpp object/loss_finder.cpp object/lost_edits.cpp)

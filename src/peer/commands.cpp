@@ -58,6 +58,7 @@ void Commands::execute(const std::string& method, const Value& parameters,
       {"join", &Commands::join},
       {"wait", &Commands::wait},
       {"rejected", &Commands::rejected},
+      {"lost", &Commands::lost},
       {"export", &Commands::export_copy},
       {"publish", &Commands::publish},
       {"read", &Commands::read_feed},
@@ -221,6 +222,12 @@ Result<void> Commands::rejected(const Value& parameters, const Done<Value>& done
     replaced.ok() ? object->when_stored(answer_with(std::move(changes), done))
                   : done(replaced.error());
   });
+  return {};
+}
+
+Result<void> Commands::lost(const Value& parameters, const Done<Value>& done) {
+  SYNCLINE_TRY_ASSIGN(object, object_in(parameters));
+  done(object->lost_edits().list());
   return {};
 }
 

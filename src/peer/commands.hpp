@@ -34,6 +34,7 @@ class Commands {
   Result<void> join(const Value& parameters, const Done<Value>& done);
   Result<void> wait(const Value& parameters, const Done<Value>& done);
   Result<void> rejected(const Value& parameters, const Done<Value>& done);
+  Result<void> lost(const Value& parameters, const Done<Value>& done);
   Result<void> export_copy(const Value& parameters, const Done<Value>& done);
   Result<void> publish(const Value& parameters, const Done<Value>& done);
   Result<void> read_feed(const Value& parameters, const Done<Value>& done);

@@ -52,6 +52,17 @@ inline constexpr Duration kReloadDelay = std::chrono::seconds(1);
 /// that change members or allow pruning may use as much again.
 inline constexpr std::size_t kQuotaBytes = std::size_t{256} << 20;
 
+// Lost edits.
+
+/// For this long after another peer's entry, an own entry is checked as if it were concurrent.
+inline constexpr Duration kRoomLag = std::chrono::seconds(1);
+/// The JSON of an object's lost edits. Past it, the oldest are dropped; the last one always stays.
+inline constexpr std::size_t kLossBytesMax = std::size_t{1} << 20;
+/// Lost content that is nested deeper is listed as null, which bounds the stack.
+inline constexpr int kLossDepthMax = 32;
+/// A loss is logged only after this long without one, so a game that removes entities logs once.
+inline constexpr Duration kLossSilence = std::chrono::minutes(10);
+
 // Gossip.
 
 /// The period in which missing entries are looked for.

@@ -20,7 +20,8 @@ endforeach()
 function(syncline_e2e name)
   cmake_parse_arguments(ARG "" "TIMEOUT" "ARGS" ${ARGN})
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 240)
+    # It only ends a hang. On two busy cores, a browser test takes several minutes.
+    set(ARG_TIMEOUT 600)
   endif()
   add_test(NAME e2e.${name}
            COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.mjs ${SYNCLINE_RELEASE_TREE}/syncline ${ARG_ARGS}
@@ -90,6 +91,7 @@ syncline_e2e(peers)
 syncline_e2e(peers_lan)
 set_tests_properties(e2e.peers_lan PROPERTIES SKIP_RETURN_CODE 77)
 syncline_e2e(peers_merging)
+syncline_e2e(peers_losses)
 syncline_e2e(peers_pub)
 syncline_e2e(quotas)
 syncline_e2e(rest)

@@ -397,11 +397,15 @@ Revoke Ledger::cut(const PublicKey& member, std::vector<Hash> grants) const {
 }
 
 std::vector<const Entry*> Ledger::take_applied() {
+  std::vector<const Entry*> fresh = unshown();
+  for (Node* node : std::exchange(unshown_, {})) node->shown = true;
+  return fresh;
+}
+
+std::vector<const Entry*> Ledger::unshown() const {
   std::vector<const Entry*> fresh;
-  for (Node* node : std::exchange(unshown_, {})) {
-    node->shown = true;
-    fresh.push_back(&node->entry);
-  }
+  fresh.reserve(unshown_.size());
+  for (const Node* node : unshown_) fresh.push_back(&node->entry);
   return fresh;
 }
 

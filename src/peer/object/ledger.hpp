@@ -100,6 +100,8 @@ class Ledger {
   /// Returns the entries that were applied since the last call, parents first. They are *shown*
   /// from then on.
   std::vector<const Entry*> take_applied();
+  /// What take_applied() would return.
+  std::vector<const Entry*> unshown() const;
   /// The shown entries that are no longer applied, without those that others of them name.
   std::vector<Hash> retracted() const;
   /// Marks all retracted entries as not shown.

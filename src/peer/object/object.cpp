@@ -43,6 +43,7 @@ void Object::loaded(StoredObject stored) {
   }
   ledger_.settle();
   ledger_.take_applied();
+  lost_.note_shown();
   stored_head_ = std::move(stored.head);
   if (stored_head_) view_.adopt(*stored_head_);
   view_.update_head(membership());
@@ -72,6 +73,7 @@ void Object::abort(const Error& error) {
   commit_posted_ = conflict_ = reload_due_ = rewrite_due_ = evicted_ = false;
   payload_waiters_.clear();
   undone_ = {};
+  lost_.drop_copy();
   Change change{.reloaded = true};
   for (const LogId& log : ledger_.logs()) change.logs.cut.push_back({log, 0});
   ledger_ = Ledger(owner_of(url_).value(), context_.self());
@@ -113,6 +115,7 @@ void Object::evict_when_idle() {
     eviction_.reset();
     const bool busy = committing_ || commit_posted_ || !payload_waiters_.empty();
     if (busy || last_used_ != armed) return evict_when_idle();
+    lost_.drop_copy();
     if (ledger_.evict_payloads()) evicted_ = true;
   });
 }
@@ -264,6 +267,9 @@ void Object::commit() {
     append({});
     if (ledger_.retracted() == before) break;
   }
+  if (conflict_ || !ledger_.retracted().empty()) lost_.drop_copy();
+  // A checkpoint would drop the lost content, so this comes first.
+  lost_.check([this] { return need_payloads(); });
   if (role() == Role::kOwner && author_.can_write(ledger_) && !write_failed_) {
     if (!next_.change.controls.empty() || next_.entries.empty()) maintain_members();
     // A removed member receives only its revocations, so these tell it which edits were kept.
@@ -300,6 +306,7 @@ void Object::commit() {
   rewrite_due_ = ledger_.take_pruned() || rewrite_due_;
   if (rewrite_due_ && need_payloads()) {
     rewrite_due_ = false;
+    lost_.drop_copy();
     std::vector<SharedBytes> held;
     for (const Entry* entry : ledger_.entries()) held.push_back(entry->bytes);
     store_.rewrite(held);
@@ -381,6 +388,7 @@ Delivery Object::prepare_delivery(const Batch& batch) {
     delivery.rights = {head.owner, head.rules, head.invited, head.kicked};
   }
   std::vector<const Entry*> applied = ledger_.take_applied();
+  lost_.note_shown();
   // The room already has the updates that it wrote.
   std::erase_if(applied, [&](const Entry* entry) {
     return !entry->is_control() && batch.own.contains(entry->hash);
@@ -422,7 +430,8 @@ void Object::finish_commit() {
   // Scheduled first, because the callbacks below may add more work.
   if (!next_.entries.empty() || !next_.writes.empty() || !next_.waiters.empty() || conflict_ ||
       reload_due_ ||
-      ((rewrite_due_ || undone_.is_estimate || !next_.reads.empty()) && need_payloads()))
+      ((rewrite_due_ || undone_.is_estimate || lost_.is_waiting() || !next_.reads.empty()) &&
+       need_payloads()))
     schedule_commit();
   // A room that is being loaded gets its state from this commit or a later one.
   const bool room_is_loading = !batch.reads.empty() || !next_.reads.empty();

@@ -15,6 +15,7 @@
 #include "base/callback_scope.hpp"
 #include "peer/object/entry_store.hpp"
 #include "peer/object/intake.hpp"
+#include "peer/object/lost_edits.hpp"
 #include "peer/object/room_view.hpp"
 
 namespace syncline::peer {
@@ -65,6 +66,7 @@ class Object {
   /// The number of changes in this peer's rejected edits. It may include a few that were
   /// overwritten.
   std::size_t undone_edits() const { return undone_.changes; }
+  const LostEdits& lost_edits() const { return lost_; }
 
   // For other peers.
   Intake receive(std::vector<Entry> entries, Allowance allowance);
@@ -173,6 +175,7 @@ class Object {
   std::size_t checkpoint_again_at_ = 0;
 
   UndoneCount undone_;
+  LostEdits lost_{context_, ledger_, view_};
 
   bool evicted_ = false;
   std::vector<std::function<void()>> payload_waiters_;

@@ -1,4 +1,5 @@
 // The cells that cannot hold. Each limit names its reason, and its `play` checks what the users get instead.
+import { COLUMNS } from "./columns.mjs";
 
 const USE_ANOTHER_KIND = /OrderedList or a map/;
 const RESTORED_A_COPY = /undo has restored a copy/;
@@ -21,7 +22,7 @@ export const LIMITS = [
   },
   ...["value", "card"].map((part) => ({
     cells: new RegExp(`^peers/.*/delete the ${part} and undo offline/`),
-    reason: "the local peer accepts a removal at once, so its undo restores a copy; its author is warned",
+    reason: "the local peer accepts a removal at once, so its undo restores a copy; both users are warned",
     async *play({ ann, bob, row }) {
       await bob.add(1);
       yield "sync";
@@ -31,6 +32,8 @@ export const LIMITS = [
       await bob.add(2);
       yield "reconnect";
       await (row.isOneValue ? ann.sees([1], [2]) : ann.sees([1]));
+      // An assignment does not write into the removed value.
+      if (part === "card" || !row.isOneValue) await bob.hasLost(2, [1]);
       await ann.wasWarned(RESTORED_A_COPY);
     },
   })),
@@ -59,24 +62,26 @@ export const LIMITS = [
   },
   {
     cells: /^peers\/.*\/first use by two users\/.*\/missing (map|records)$/,
-    reason: "of two plain maps or lists that peers create under one key, one wins whole, without a warning",
+    reason: "of two plain maps or lists that peers create under one key, one wins whole; the other peer lists what it lost",
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.add(1);
       await bob.add(2);
       yield "reconnect";
       await ann.sees([1], [2]);
+      await (JSON.stringify(await ann.content()).includes("work1") ? bob.hasLost(2) : ann.hasLost(1));
     },
   },
   {
     cells: /^peers\/.*\/offline beside a move\/in a list\//,
-    reason: "a peer's move in a plain list is a copy without the concurrent edits; the mover is warned",
+    reason: "a peer's move in a plain list is a copy without the concurrent edits; both users are warned",
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.add(1);
       await bob.move();
       yield "reconnect";
       await ann.sees([]);
+      await ann.hasLost(1);
       await bob.wasWarned(USE_ANOTHER_KIND);
     },
   },
@@ -95,19 +100,28 @@ export const LIMITS = [
     },
   },
   {
+    cells: /^peers\/.*\/offline removal beside a move\/in (a Tree|an OrderedList)\//,
+    reason: "the removal of a node wins over its move; the mover's peer lists the lost position",
+    async *play(cell) {
+      yield* COLUMNS.find(({ name }) => name === "offline removal beside a move").play(cell);
+      await cell.bob.hasLostJson('"position":');
+    },
+  },
+  {
     cells: /^peers\/.*\/offline beside a removal\//,
-    reason: "a peer accepts its own edits at once, so a concurrent removal of their record takes them without a report",
+    reason: "a peer accepts its own edits at once, so a concurrent removal of their record takes them; it lists what it lost",
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.add(1);
       await bob.remove("card");
       yield "reconnect";
       await ann.lacks("card");
+      await ann.hasLost(1);
     },
   },
   {
     cells: /^peers\/.*\/offline beside an undone removal\//,
-    reason: "a peer's undo of a removal restores a copy without the concurrent edits; its author is warned",
+    reason: "a peer's undo of a removal restores a copy without the concurrent edits; both users are warned",
     async *play({ ann, bob }) {
       yield "disconnect";
       await ann.add(1);
@@ -116,6 +130,7 @@ export const LIMITS = [
       await bob.undo();
       yield "reconnect";
       await ann.sees([]);
+      await ann.hasLost(1);
       await bob.wasWarned(RESTORED_A_COPY);
     },
   },

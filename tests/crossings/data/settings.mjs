@@ -95,6 +95,11 @@ class OnHub {
     return program.call("reports", { url });
   }
 
+  /** Only peers have lost edits. */
+  losses() {
+    return [];
+  }
+
   resume(program, url) {
     return program.call("resume", { url });
   }
@@ -184,6 +189,15 @@ class OnPeers extends OnHub {
   async reports(program, url) {
     const undone = await this.#command(program, "rejected", { url });
     return [...(await super.reports(program, url)), ...(undone.length > 0 ? ["403 denied"] : [])];
+  }
+
+  losses(program, url) {
+    return this.#command(program, "lost", { url });
+  }
+
+  /** The log lines of the program's peer. */
+  async peerLog(program, url) {
+    return this.#processes.get(program)?.stderr.split("\n") ?? (await program.call("warnings", { url }));
   }
 
   async resume(program, url) {

@@ -1,10 +1,13 @@
 // What one user does and checks in one cell.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
+import { eventually } from "../../e2e/peer_support.mjs";
 
 const valueAt = (content, path) => path.reduce((value, step) => value?.[step], content);
 
 export class User {
+  #checkedLosses = [];
+
   /** Works in the record `id` of the cell's object. */
   constructor(program, cell, id = "card") {
     Object.assign(this, { program, cell, id });
@@ -102,6 +105,24 @@ export class User {
 
   async hasNoReport() {
     this.#expect("has the reports", await this.#reports(), []);
+    this.#expect("has lost", await this.cell.setting.losses(this.program, this.cell.url), this.#checkedLosses);
+  }
+
+  /** Checks that `work` is listed as lost. A counter's share includes the user's `earlier` works. */
+  hasLost(work, earlier = []) {
+    const { add, shows } = this.cell.row;
+    const word = /work\d/.exec(JSON.stringify(add(work)))?.[0];
+    return this.hasLostJson(word ?? `:${JSON.stringify(shows([...earlier, work]))}`);
+  }
+
+  /** Checks that the user's peer lists a lost value whose JSON contains `text`, and has warned once. */
+  async hasLostJson(text) {
+    const { setting, url } = this.cell;
+    this.#checkedLosses = await setting.losses(this.program, url);
+    const listed = JSON.stringify(this.#checkedLosses.filter(({ path }) => path.startsWith("/cards/")).map(({ value }) => value));
+    assert.ok(listed.includes(text), `${this.program.name} has lost ${listed}, expected ${text}`);
+    const isWarning = (line) => line.includes(`${url}: edits at "/cards/`);
+    await eventually("one warning of the loss", async () => (await setting.peerLog(this.program, url)).filter(isWarning).length === 1);
   }
 
   /** Checks that exactly one warning names the object and matches `pattern`. */
