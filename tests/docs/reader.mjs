@@ -147,7 +147,7 @@ export class Reader {
   /** Performs the steps in order, and names the one that fails. */
   async follow(steps) {
     assert.ok(steps.length > 0, "there is no code to run");
-    for (const step of steps) {
+    for (const step of steps.filter(({ action }) => action !== "fragment")) {
       try {
         await this[step.action](step);
       } catch (error) {

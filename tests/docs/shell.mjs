@@ -7,8 +7,11 @@ import { fileURLToPath } from "node:url";
 import { temporaryDirectory, within } from "../e2e/support.mjs";
 
 const MODULES = fileURLToPath(new URL("../../node_modules", import.meta.url));
-/** The npm packages that a page may tell its reader to install. */
-const PACKAGES = ["@syncline/client", "yjs", "y-websocket", "ws", "vite", "@hocuspocus/provider", "@tiptap", "standardwebhooks"];
+/** The npm packages that a page may tell its reader to install, and Node's stand-in for IndexedDB. */
+const PACKAGES = [
+  "@syncline/client", "yjs", "y-websocket", "ws", "vite", "@hocuspocus/provider", "@y-sweet/client", "@tiptap", "standardwebhooks",
+  "fake-indexeddb",
+];
 
 /** Writes a file, and creates its directory if needed. */
 export function write(path, text, options) {
@@ -61,6 +64,7 @@ export class Shell {
   home = temporaryDirectory();
   cwd = join(this.home, "reader");
   #env;
+  #onExit = () => this.close();
 
   /** `prefix` holds the installed Syncline. The ports replace the default ports of the hub and of Vite. */
   constructor(prefix, { hubPort, vitePort }) {
@@ -89,7 +93,7 @@ export class Shell {
       SYNCLINE_HUB: `ws://127.0.0.1:${hubPort}`,
       npm_config_offline: "true",
     };
-    process.on("exit", () => this.close());
+    process.on("exit", this.#onExit);
   }
 
   /** Starts a script and returns its job. Its standard input stays open, as a terminal's does. */
@@ -115,6 +119,7 @@ export class Shell {
 
   /** Kills every process that the scripts started. */
   close() {
+    process.off("exit", this.#onExit);
     for (const job of this.jobs.splice(0)) job.signal("SIGKILL");
   }
 }

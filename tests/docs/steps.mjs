@@ -2,16 +2,18 @@
 import { marked } from "marked";
 
 const MARKER = /<!--\s*test:\s*(\w+)\s*(.*?)\s*-->/gs;
-const BLOCK_MARKERS = ["file", "background", "fails", "output", "skip"];
+const BLOCK_MARKERS = ["file", "background", "fails", "output", "fragment", "skip"];
 const LONE_MARKERS = ["hub", "stop", "browse"];
 
 /**
  * Returns the page's steps in order, as `{ action, argument, language, code }`. The action is the marker's first
- * word, or "run" for a block without a marker. Throws on an unknown or misplaced marker.
+ * word, or "run" for a block without a marker. A block below a heading also has that `heading`.
+ * Throws on an unknown or misplaced marker.
  */
 export function readSteps(markdown) {
   const steps = [];
   let marker;
+  let section;
   const requireNoMarker = () => {
     if (marker) throw new Error(`the marker "${marker.action} ${marker.argument}" is not followed by a code block`);
   };
@@ -25,10 +27,11 @@ export function readSteps(markdown) {
       }
     } else if (token.type === "code") {
       const block = { language: token.lang ?? "", code: `${token.text}\n` };
-      if (marker || block.language !== "text") steps.push({ action: "run", argument: "", ...marker, ...block });
+      if (marker || block.language !== "text") steps.push({ action: "run", argument: "", ...section, ...marker, ...block });
       marker = undefined;
     } else if (token.type !== "space") {
       requireNoMarker();
+      if (token.type === "heading") section = { heading: token.text };
     }
   });
   requireNoMarker();
