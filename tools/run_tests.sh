@@ -31,6 +31,8 @@ if [ "$total" -gt 20 ]; then
   printf 'The 20 slowest tests:\n'
   head -n 20 "$build/test-times.txt"
 fi
+# A long log is read from its end, so the first lines of the failures are repeated there.
+[ "$failed" -eq 0 ] || grep -aE -A 9 '^ *not ok |^watchdog: |: Failure$|^E  ' "$build/Testing/Temporary/LastTest.log" | cut -c 1-200 | head -n 30
 while IFS= read -r name; do
   printf 'skipped: %s\n' "$name"
   if [ -v SYNCLINE_MAY_SKIP ] && [[ " $SYNCLINE_MAY_SKIP " != *" $name "* ]]; then

@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { launchChromium } from "./browser.mjs";
-import { asking, DEADLINE, run, startHub, temporaryDirectory } from "./support.mjs";
+import { asking, DEADLINE, killChildren, run, startHub, temporaryDirectory } from "./support.mjs";
 
 const demo = await startHub({ mode: "demo" });
 const browser = await launchChromium();
@@ -17,7 +17,8 @@ const complaints = [];
 const pathOn = (hub) => (hub === demo ? "/" : "/demo.html");
 
 async function open(hub, path = pathOn(hub)) {
-  const context = await browser.newContext();
+  // Without a GPU, animations cost more than all else here.
+  const context = await browser.newContext({ reducedMotion: "reduce" });
   const page = await context.newPage();
   page.setDefaultTimeout(DEADLINE);
   page.on("pageerror", (error) => complaints.push(String(error.stack)));
@@ -57,7 +58,7 @@ const valueIs = (locator, text) =>
 
 test.after(async () => {
   await browser.close();
-  await demo.stop();
+  killChildren();
 });
 
 test("the page comes from the binary, closed to the outside, and is not sent twice", async () => {
@@ -241,21 +242,6 @@ test("the sequence chart shows a change of either side as the seed does", async 
   await a.locator("#chart .arrow.machine").nth(5).waitFor({ state: "attached" });
 });
 
-test("a board that a page creates is there at once", async () => {
-  const hub = await startHub();
-  const page = await tab(hub);
-  const create = page.getByRole("button", { name: "Create it" });
-  // Time stands still: what waits for its next look waits for ever.
-  await page.clock.install();
-  await page.reload();
-  await create.waitFor();
-  await page.clock.pauseAt(Date.now() + 5000);
-  await create.click();
-  await page.locator("#board-title-input:enabled").waitFor();
-  await page.close();
-  await hub.stop();
-});
-
 test("the page can open sockets to its own hub alone", async () => {
   const page = await browser.newPage();
   await page.goto(`http://127.0.0.1:${demo.port}/`);
@@ -273,6 +259,42 @@ const BOARD = "comm://local/board";
 const steps = (page) => page.locator("#board .steps li");
 const newStep = (page) => page.getByLabel("New step");
 const stored = (page) => page.locator("#board .saved", { hasText: /^stored$/ }).waitFor();
+
+test("without the hub the page says so, and warns whoever leaves before all is stored", async () => {
+  await stored(a);
+  await demo.stop();
+  await a.getByRole("alert").getByText("The hub cannot be reached").waitFor();
+  await title(a).fill("Typed while offline");
+  await a.locator("#board .saved.pending").waitFor();
+  // Seconds that pass are no news to whoever listens.
+  await a.locator("#banner", { hasText: /Next attempt in \d+ s/ }).waitFor();
+  assert.doesNotMatch(await a.getByRole("alert").textContent(), /Next attempt/);
+  await title(a).click(); // browsers warn of pages that were used
+  const asked = a.waitForEvent("dialog");
+  const closing = a.close({ runBeforeUnload: true });
+  const dialog = await asked;
+  assert.equal(dialog.type(), "beforeunload");
+  await dialog.dismiss();
+  await closing;
+  await valueIs(title(a), "Typed while offline");
+  // Their live figures would take the CPU from the tests below.
+  for (const page of [a, b]) await page.context().close();
+});
+
+test("a board that a page creates is there at once", async () => {
+  const hub = await startHub();
+  const page = await tab(hub);
+  const create = page.getByRole("button", { name: "Create it" });
+  // Time stands still: what waits for its next look waits for ever.
+  await page.clock.install();
+  await page.reload();
+  await create.waitFor();
+  await page.clock.pauseAt(Date.now() + 5000);
+  await create.click();
+  await page.locator("#board-title-input:enabled").waitFor();
+  await page.close();
+  await hub.stop();
+});
 
 test("an empty board takes a title, steps and notes; plain steps are steps, too", async () => {
   const hub = await startHub();
@@ -429,22 +451,3 @@ test("the longest words make no page scroll sideways", async () => {
 });
 
 test("nothing complained, and nothing was asked for outside", () => assert.deepEqual(complaints, []));
-
-test("without the hub the page says so, and warns whoever leaves before all is stored", async () => {
-  await stored(a);
-  await demo.stop();
-  await a.getByRole("alert").getByText("The hub cannot be reached").waitFor();
-  await title(a).fill("Typed while offline");
-  await a.locator("#board .saved.pending").waitFor();
-  // Seconds that pass are no news to whoever listens.
-  await a.locator("#banner", { hasText: /Next attempt in \d+ s/ }).waitFor();
-  assert.doesNotMatch(await a.getByRole("alert").textContent(), /Next attempt/);
-  await title(a).click(); // browsers warn of pages that were used
-  const asked = a.waitForEvent("dialog");
-  const closing = a.close({ runBeforeUnload: true });
-  const dialog = await asked;
-  assert.equal(dialog.type(), "beforeunload");
-  await dialog.dismiss();
-  await closing;
-  await valueIs(title(a), "Typed while offline");
-});

@@ -24,8 +24,14 @@ if (!command) {
 const children = new Map();
 const waits = new Set();
 const directories = new Set();
-process.on("exit", () => {
+
+/** A process that a failed test has left would keep the script running until its timeout. */
+export function killChildren() {
   for (const child of children.keys()) child.kill("SIGKILL");
+}
+
+process.on("exit", () => {
+  killChildren();
   for (const directory of directories) rmSync(directory, { recursive: true, force: true });
 });
 
