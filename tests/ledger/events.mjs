@@ -41,7 +41,8 @@ async function undo(run, writer, direction) {
   run.copies.delete(writer);
   // YKeyValue removes one of two records with the same key.
   const doublesShape = run.setup.writers.yjs && effects.puts.some(({ place, count }) => isWithin(place, "shapes") && count > 1);
-  run.ledger.record(writer.name, effects, { isUndo: true, dependent: true, isCompound: true }).mayBeLost = doublesShape;
+  const recorded = run.ledger.record(writer.name, effects, { isUndo: true, dependent: true, isCompound: true });
+  Object.assign(recorded, { mayBeLost: doublesShape, isOffline: writer.link.isOffline });
 }
 
 /** Resuming is a new edit. It restores all of the rejected one, or fails and changes nothing. */

@@ -301,13 +301,12 @@ export class Ledger {
     return left.reduce((sum, { copy, count }) => sum + (copy ? count : 0), 0) + (left.some(({ copy }) => !copy) ? 1 : 0);
   }
 
-  /** The writer who removed a card, or a token from a record, if only declared moves have brought it back and she was not told. */
+  /** The writer who removed a record, or a token from one, if only declared moves have brought it back and she was not told. */
   #untoldRemover({ token, place, register, puts, takes }) {
-    const isCard = (element) => /^cards\/#[^/]*$/.test(element);
-    const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => place.startsWith(`${element}/`) || (place === element && isCard(element))));
+    const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => isWithin(place, element)));
     if (register || records.includes(undefined)) return undefined;
-    // A row has no key, and a shape is a plain value.
-    const removesUnknown = (edit) => records.some((record) => !isCard(record) && edit.destroyed.includes(record));
+    // A shape is a plain value. A client looks for its copy only when it catches up.
+    const removesUnknown = (edit) => !edit.isOffline && records.some((record) => record.startsWith("shapes/") && edit.destroyed.includes(record));
     const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || removesUnknown(edit);
     const removers = takes.filter(({ edit, all }) => all && !has(edit.puts, token) && !isExcused(edit)).map(({ edit }) => edit.writer);
     return removers.find((writer) => !this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`));

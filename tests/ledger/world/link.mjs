@@ -26,6 +26,11 @@ export class Link {
     return this.#connection !== null;
   }
 
+  /** Whether the client will catch up before it sends its next edit. */
+  get isOffline() {
+    return !this.#connection?.socket;
+  }
+
   /**
    * Accepts a connection from `client`, which has a `path`, `protocols`, and the callbacks `opened`,
    * `received` and `closed`. Returns its `send` and `close`.
