@@ -87,6 +87,10 @@ export const CASES = {
     ours: [...workIn("/todo/0"), MOVE, ["set", "/done/0/done", "later"], ["type", "/done/0/notes", TYPING]], theirs: [TO_END], error: "moved_meanwhile",
     then: [...workIn("/todo/2"), ["set", "/todo/2/done", "later"], ["type", "/todo/2/notes", TYPING]],
   },
+  "work before a move puts a removed record back": {
+    ours: [...workIn("/todo/2"), ["move", "/todo/2", "done"]], theirs: [["remove", "/todo/2"]], error: "moved_meanwhile", then: [["push", "/todo", card("c")], ...workIn("/todo/2")],
+  },
+  "work after a move puts a removed record back": { ours: [MOVE, ...workIn("/done/0")], theirs: [REMOVE], error: "moved_meanwhile", then: [["push", "/done", card("a")], ...workIn("/done/0")] },
   "a write in the edit of an overtaken move fails with it": { ours: [TICK, MOVE], whole: true, theirs: [TO_END], error: "moved_meanwhile" },
   "a denied move is made": { ours: [MOVE], theirs: [], deny: "/done", then: [MOVE] },
   "a denied record keeps its kinds": { ours: [["push", "/todo", card("d")]], theirs: [], deny: "/todo", then: [["push", "/todo", card("d")]] },

@@ -286,7 +286,7 @@ export class Replica {
     // The document may hold what the hub rejected before a session could rebuild it.
     const tainted = mayWrite && (hasRefused(doc, this.url) || holdsRejected(doc, outbox.items, message));
     const isUndone = this.pending > 0 && (hasUndoneEdit(outbox.items, clocks) || meetsUnsentTombstone(message.missing.map(({ update }) => update), doc, clocks));
-    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing) || isUndone;
+    const diverges = tainted || this.wasReapplied(clocks) || this.collides(message.missing, true) || isUndone;
     // A hub that was restored from a backup may have lost a part of the confirmed state.
     if (tainted || hasMore(doc, message.state_vector, outbox.items)) confirmed.drop();
     if (!message.complete) confirmed.noteDifference(message.missing.map(({ update }) => update));
@@ -455,8 +455,8 @@ export class Replica {
     if (this.position && this.channel.isOpen && !this.rebuilding) this.recovery.confirmed.advance(this.position, this.doc, this.outbox);
   }
 
-  private collides(parts: Part[]): boolean {
-    return parts.some(({ update }) => this.outbox.collides(update, this.doc));
+  private collides(parts: Part[], isCatchUp = false): boolean {
+    return parts.some(({ update }) => this.outbox.collides(update, this.doc, isCatchUp));
   }
 
   private catchUp({ position, missing, state_vector }: MessageOf<"subscribed">): void {

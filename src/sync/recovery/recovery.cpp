@@ -57,8 +57,10 @@ bool Recovery::meets_rival(const crdt::Doc& doc, PendingEdits& edits,
     const Result<crdt::Update> update = crdt::decode_update_v1(*part.update);
     if (!update.ok()) return false;
     // Until the hub's rejection, the record would be there twice.
+    // At a catch-up, a mere removal counts too: only a rebuild reports the writes before the move.
+    const bool may_take = !update->structs.empty() || !accepted.clocks().empty();
     const auto loses_source = [&](const crdt::Move& move) {
-      return update->deletes.contains(move.from) && !update->structs.empty() &&
+      return may_take && update->deletes.contains(move.from) &&
              move.to.clock >= accepted.get(move.to.client);
     };
     return std::ranges::any_of(moves, loses_source) ||

@@ -27,10 +27,11 @@ const NEVER_ACKNOWLEDGED = Infinity;
 /** What an item may begin with, besides its edit. */
 type ItemState = Partial<Pick<Queued, "number" | "fixed" | "unapplied" | "incarnation" | "inOtherView">>;
 
-function takesSource(update: Uint8Array, moves: Move[]): boolean {
+/** At a catch-up, a mere removal counts too: only a rebuild reports the writes before the move. */
+function takesSource(update: Uint8Array, moves: Move[], isCatchUp: boolean): boolean {
   if (moves.length === 0) return false;
   const [ids, { ds }] = [idsOf(update), Y.decodeUpdate(update)];
-  return ids.length > 0 && moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to));
+  return (isCatchUp || ids.length > 0) && moves.some(({ from, to }) => Y.isDeleted(ds, from) && !contains(ids, to));
 }
 
 export class Outbox {
@@ -71,11 +72,11 @@ export class Outbox {
    * creation, of which Yjs would delete one, a copy of the edit that another tab has reapplied, or
    * the original of a reapplied edit. Or it moves the source of a queued move, which would be there twice.
    */
-  collides(update: Uint8Array, doc: Y.Doc): boolean {
+  collides(update: Uint8Array, doc: Y.Doc, isCatchUp = false): boolean {
     if (this.queue.length === 0) return false;
     const { marks } = this;
     if (marks.length > 0 && bringsRival(update, doc, marks)) return true;
-    if (takesSource(update, this.queue.flatMap(({ declared }) => declared?.moves ?? []))) return true;
+    if (takesSource(update, this.queue.flatMap(({ declared }) => declared?.moves ?? []), isCatchUp)) return true;
     if (!this.queue.some(({ keys, relayed }) => relayed || keys.length > 0)) return false;
     const grown = idsOf(update).filter(({ client, to }) => to > Y.getState(doc.store, client));
     const copies = new Set(grown.flatMap(({ client }) => successorsOf(client, (each) => doc.store.clients.has(each))));
