@@ -43,6 +43,13 @@ Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const E
   return made;
 }
 
+ID latest_copy(Doc& doc, ID id) {
+  Engine& engine = engine_of(doc);
+  const auto [ref, offset] = engine.follow_redone({engine.store.index_of(id.client), id.clock});
+  const ID first = engine.store.id_of(engine.store[ref]);
+  return {first.client, first.clock + offset};
+}
+
 void forget_deleted(Doc& doc, ID id) {
   Engine& engine = engine_of(doc);
   if (engine.undo_managers == 0 || id.clock >= engine.store.state(id.client)) return;

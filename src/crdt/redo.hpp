@@ -24,6 +24,9 @@ void copy_content(const Engine& source, const Item& from, Engine& target, Item& 
 /// Puts a copy of the deleted `item` at `spot`, and notes it as that item's copy.
 Ref copy_item(Engine& engine, RunningTransaction& transaction, Ref item, const Engine::Spot& spot);
 
+/// Returns the unit that stands for `id`, after any number of undone deletions.
+ID latest_copy(Doc& doc, ID id);
+
 /// Collects the deleted unit `id` if it is kept for undo, so that nothing can bring it back.
 void forget_deleted(Doc& doc, ID id);
 

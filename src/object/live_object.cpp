@@ -44,21 +44,6 @@ void add_changed_units(const crdt::Update& update, crdt::IdSet& units) {
     for (const crdt::Struct& one : structs) units.add(client, one.id.clock, one.length);
 }
 
-/// A copy is created empty and then filled. Adds its content to the `tentative` units, if it is a
-/// creation that the document's client has made from the clock `since` on.
-void mark_initial_content(const crdt::Doc& doc, crdt::Clock since, crdt::IdSet& tentative) {
-  const crdt::IdRange made{doc.client(), since, crdt::clock_of(doc, doc.client()) - since};
-  crdt::IdSet initial;
-  crdt::all_parts(doc, made, [&](const crdt::UnitView* unit, const crdt::IdRange& part) {
-    if (unit == nullptr) return true;
-    const std::optional<crdt::ID>& holder = unit->parent.holder;
-    if ((unit->key && tentative.contains(unit->id)) || (holder && initial.contains(*holder)))
-      initial.add(part.client, part.clock, part.length);
-    return true;
-  });
-  tentative.add(initial);
-}
-
 /// Stands in for the syncer of a copy that has ended.
 class EndedEvents final : public LiveObjectEvents {
  public:
@@ -343,6 +328,7 @@ void LiveObject::end_change(std::exception_ptr thrown) {
   }
   if (!marks.empty() || !marks.totals.empty() || marks.stays_alone()) marks = {};
   log_.new_collections.clear();
+  log_.shared_records.clear();
   log_.has_replaced_element = false;
   moves_.clear();
   deliver();
@@ -394,7 +380,7 @@ Result<void> LiveObject::assign(content::Tree& tree, const detail::Target& targe
   if (!options.sources.empty() && holder == nullptr) {
     const crdt::Clock since = crdt::clock_of(*doc_, doc_->client());
     SYNCLINE_TRY(tree.set(path, value, options));
-    mark_initial_content(*doc_, since, log_.tentative.units);
+    content::Writer(&log_).mark_initial_content(*doc_, since);
     return {};
   }
   // No change arrives while an observer runs, so what it reads is current.

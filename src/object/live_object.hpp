@@ -205,6 +205,7 @@ class LiveObject : public std::enable_shared_from_this<LiveObject> {
   using NewCollection = content::NewCollection;
   /// The maps of collections that it has made, and among peers its empty texts and XML fragments.
   std::vector<NewCollection>& new_collections() { return log_.new_collections; }
+  std::vector<crdt::ID>& shared_records() { return log_.shared_records; }
   /// As content::Writer::first_use().
   Handle first_use() { return content::Writer(&log_).first_use(); }
   /// Has the moves of that transaction.

@@ -103,10 +103,14 @@ std::string PositionedMap::add(const Insertion& where, const Value& value,
       id, position_in(parent, live.position_runs().between(low, high, salt_of(unused)))};
   const Value entry = Value::object({{"position", *change.position}, {"value", value}});
   const Node place = node_[id];
-  write_at(place.target_, root_kind_for(place.path(), entry),
-           [&](content::Tree& tree, const Path& at) {
-             return live.assign(tree, place.target_, at, entry, {.sources = sources}, nullptr);
-           });
+  write_at(
+      place.target_, root_kind_for(place.path(), entry),
+      [&](content::Tree& tree, const Path& at) -> Result<void> {
+        SYNCLINE_TRY(live.assign(tree, place.target_, at, entry, {.sources = sources}, nullptr));
+        if (const crdt::SharedType* const made = where.id ? tree.find(at).type() : nullptr)
+          live.shared_records().push_back(made->id());
+        return {};
+      });
   lent_.front().hierarchy->update({&change, 1});
   return id;
 }

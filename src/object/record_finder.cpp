@@ -183,8 +183,10 @@ Result<Path> RecordFinder::locate(const Path& recorded, Marks marks, content::Tr
       return ambiguous_key("in a partial copy, " + identity->string());
     path = put_record_back(*mark, below(*holder, recorded.back()), tree);
   }
-  if (const crdt::SharedType* const record = path.ok() ? tree.find(*path).type() : nullptr)
+  if (const crdt::SharedType* const record = path.ok() ? tree.find(*path).type() : nullptr) {
     found_.insert_or_assign(id, record->id());
+    if (restores) restored_.push_back(record->id());
+  }
   return path;
 }
 

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <span>
+#include <vector>
 
 #include "content/tree.hpp"
 
@@ -31,6 +32,9 @@ class RecordFinder {
   /// Repeats such a change, unless its element is gone. Errors: as place_of().
   Result<void> remove(const Change& change, content::Tree& tree);
 
+  /// Returns the records that place_of() has put back.
+  const std::vector<crdt::ID>& restored() const { return restored_; }
+
  private:
   using Marks = std::span<const Value>;
   enum class Missing { kFail, kRestore };
@@ -44,6 +48,7 @@ class RecordFinder {
   const bool is_partial_;
   /// The current IDs of the records that were found, since the edit may change their keys.
   std::map<crdt::ID, crdt::ID> found_;
+  std::vector<crdt::ID> restored_;
 };
 
 }  // namespace syncline::object

@@ -65,6 +65,7 @@ Result<void> remake_changes(object::LiveObject& live, const Changes& changes) tr
                    SYNCLINE_TRY(object::check_move(change, changes, tree, records));
                    return object::reapply(change, tree, records);
                  });
+    for (const crdt::ID record : records.restored()) live.shared_records().push_back(record);
   });
   return {};
 } catch (const Error& error) {

@@ -1,6 +1,6 @@
 syncline_layer(syncline SOURCES
   ask_identity.cpp
-  client.cpp carried_steps.cpp collection_maps.cpp
+  client.cpp carried_steps.cpp collection_maps.cpp shared_records.cpp
   conditional_writes.cpp
   late_shutdown.cpp
   live_list.cpp

@@ -29,6 +29,7 @@ class StepCarrier {
       deleted = sync::minus(std::move(deleted), former);
       if (!has_item(succession_.new_id(id))) replaced_[id] = standing_for(former);
     });
+    deleted = sync::minus(deleted, merged_among(deleted, step));
     for (const crdt::Move& move : step.moves)
       if (const auto from = succession_.new_id(move.from), to = succession_.own_id(move.to);
           has_item(from) && has_item(to))
@@ -43,6 +44,18 @@ class StepCarrier {
   }
 
  private:
+  /// Returns those of the `deleted` containers, with their content, for which a live rival stands.
+  /// Restoring that content would add it to the rival's.
+  crdt::IdSet merged_among(const crdt::IdSet& deleted, const crdt::StackItem& step) const {
+    crdt::IdSet merged;
+    each_value_in(sync::common(deleted, succession_.yielded), [&](const auto&, crdt::ID id) {
+      const std::optional<crdt::ID> rival = succession_.new_id(id);
+      if (rival && crdt::live_type_at(succession_.doc, *rival) != nullptr && !merged.contains(id))
+        merged.add(with_content(id, step));
+    });
+    return merged;
+  }
+
   /// Whether the new document has nothing for one of the old `values`, but has its container.
   bool lacks_value(const crdt::IdSet& values) const {
     bool lacks = false;

@@ -6,6 +6,7 @@
 #include "content/diff.hpp"
 #include "crdt/engine.hpp"
 #include "crdt/inspect.hpp"
+#include "crdt/redo.hpp"
 
 namespace syncline {
 
@@ -17,7 +18,7 @@ MovesBack::MovesBack(crdt::Doc& doc, crdt::StackItem& step)
     : doc_(doc), step_(step), own_(step.insertions.ids()) {
   crdt::all_parts(doc, step.insertions.ids(), [&](const crdt::UnitView* unit, const auto& part) {
     for (std::uint64_t i = 0; unit != nullptr && unit->deleted && i < part.length; ++i) {
-      const ID now = current({part.client, part.clock + i});
+      const ID now = crdt::latest_copy(doc_, {part.client, part.clock + i});
       own_.add(now.client, now.clock, 1);
     }
     return true;
@@ -25,7 +26,7 @@ MovesBack::MovesBack(crdt::Doc& doc, crdt::StackItem& step)
   for (const auto [from, to] : crdt::join_chains(step.moves)) {
     // The step has also created the record, or has removed it in the end.
     if (step.insertions.ids().contains(from) || step.deletions.ids().contains(to)) continue;
-    const ID copy = current(to);
+    const ID copy = crdt::latest_copy(doc_, to);
     const std::optional<crdt::Element> element = crdt::live_element_at(doc, copy);
     if (!element || !can_restore(from)) {
       step.deletions.remove(from.client, from.clock, 1);
@@ -39,19 +40,12 @@ MovesBack::MovesBack(crdt::Doc& doc, crdt::StackItem& step)
   }
 }
 
-ID MovesBack::current(ID id) const {
-  crdt::Engine& engine = engine_of(doc_);
-  const auto [ref, offset] = engine.follow_redone({engine.store.index_of(id.client), id.clock});
-  const ID first = engine.store.id_of(engine.store[ref]);
-  return {first.client, first.clock + offset};
-}
-
 bool MovesBack::can_restore(ID source) const {
   // A source outside the history's scope has lost its content.
   const std::optional<crdt::UnitView> unit = crdt::unit_at(doc_, source);
   if (!unit || unit->is_gc() || unit->kind == crdt::StructKind::kDeleted) return false;
   const std::optional<ID> list = unit->parent.holder;
-  return !list || crdt::live_type_at(doc_, current(*list)) != nullptr ||
+  return !list || crdt::live_type_at(doc_, crdt::latest_copy(doc_, *list)) != nullptr ||
          (step_.deletions.ids().contains(*list) && can_restore(*list));
 }
 
@@ -135,7 +129,7 @@ void MovesBack::repeat(LaterChange& change, SharedType& restored) {
 std::vector<crdt::Move> MovesBack::finish() {
   std::vector<crdt::Move> moves;
   for (Record& record : records_) {
-    const ID restored = current(record.source);
+    const ID restored = crdt::latest_copy(doc_, record.source);
     if (!crdt::live_element_at(doc_, restored)) continue;
     if (SharedType* const type = crdt::live_type_at(doc_, restored))
       for (LaterChange& change : record.changes) repeat(change, *type);

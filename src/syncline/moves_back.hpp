@@ -36,8 +36,6 @@ class MovesBack {
     std::vector<LaterChange> changes;
   };
 
-  /// Returns what stands for a unit, after any number of undone deletions.
-  crdt::ID current(crdt::ID id) const;
   bool can_restore(crdt::ID source) const;
   bool is_later_change(crdt::SharedType& holder, std::uint32_t item) const;
   bool has_later_change(crdt::SharedType& type) const;

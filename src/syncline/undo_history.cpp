@@ -13,6 +13,7 @@
 #include "syncline/carried_steps.hpp"
 #include "syncline/collection_maps.hpp"
 #include "syncline/moves_back.hpp"
+#include "syncline/shared_records.hpp"
 
 namespace syncline {
 
@@ -97,6 +98,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     if (!earlier || succession == nullptr) {
       created_empty_ = {};
       collection_maps_ = {};
+      shared_records_ = {};
     }
     if (earlier && !live->is_rolling_back())
       has_changed_ = has_changed_ || earlier->can_undo() || earlier->can_redo();
@@ -114,6 +116,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
         .around_step =
             [this](crdt::StackItem& step, FunctionRef<bool()> take_back) {
               leave_out_forgotten(step);
+              shared_records_.spare(live->doc(), step);
               collection_maps_.give_way(live->doc(), step);
               const bool changed = step.moves.empty() ? take_back() : move_back(step, take_back);
               note_restorations(step);
@@ -145,6 +148,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     manager->set_steps(crdt::UndoStack::kUndo, carried_steps(earlier.undo_stack(), succession));
     manager->set_steps(crdt::UndoStack::kRedo, carried_steps(earlier.redo_stack(), succession));
     collection_maps_.carry_over(succession);
+    shared_records_.carry_over(succession);
     const crdt::IdSet containers = std::exchange(created_empty_, {});
     for (const auto& [client, ranges] : containers.ranges())
       for (const crdt::IdSet::Range& range : ranges)
@@ -166,6 +170,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   void note_restorations(const crdt::StackItem& step) {
     for (const crdt::Restoration& one : crdt::new_restorations(live->doc(), step.deletions.ids())) {
       live->tentative().restored.push_back(one);
+      shared_records_.note(one);
       if (live->url().starts_with("peer://") &&
           crdt::live_type_at(live->doc(), one.copy) != nullptr && !std::exchange(has_warned_, true))
         log::warn_anyway(
@@ -190,6 +195,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
     crdt::Doc& doc = live->doc();
     for (const content::MoveLog::Entry& entry : live->move_log().finish(doc))
       step.moves.push_back(entry.move);
+    shared_records_.note(live->shared_records(), step);
     collection_maps_.leave_out(doc, live->new_collections(), step);
     const crdt::Tentative& marks = live->tentative();
     for (const auto& [text, first, string] : marks.conversions) {
@@ -220,6 +226,7 @@ class UndoHistory::Impl : public std::enable_shared_from_this<Impl> {
   const UndoHistoryOptions options_;
   crdt::IdSet created_empty_;
   CollectionMaps collection_maps_;
+  SharedRecords shared_records_;
   /// Set while a step with moves is undone.
   std::optional<MovesBack> moves_back_;
   Handle replaced_;

@@ -1,7 +1,7 @@
 // Writes of the JavaScript client that must not be taken for something else, and writes that throw.
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Counter, OrderedList, replace, SharedSet, Tree, UndoHistory } from "@syncline/client";
+import { Counter, liveText, OrderedList, replace, SharedSet, Tree, UndoHistory } from "@syncline/client";
 import * as Y from "yjs";
 import { denying, offlineSyncer } from "./js_support.mjs";
 import { startHub, syncer, unique } from "./support.mjs";
@@ -29,7 +29,7 @@ async function apart(t, initial, denied) {
     assert.deepEqual(JSON.parse(JSON.stringify(his.value)), await ann.read(hers.url));
     return his.toJSON();
   };
-  return { hers, his, merged };
+  return { hers, his, merged, bob };
 }
 
 const card = (votes) => ({ id: 7, votes });
@@ -237,6 +237,55 @@ for (const steps of [["undo", "redo"], ["undo", "redo", "undo"]]) {
     for (const step of steps) history[step]();
     hers.value.inbox = { tags: ["new", "hers"] };
     assert.deepEqual(await merged(), { inbox: { tags: ["new", "hers"] } });
+  });
+}
+
+const seed = ({ value }) => new Tree(value, "nodes").insert(null, 0, { note: liveText("Inbox") }, "inbox");
+const noteOf = ({ value }) => new Tree(value, "nodes").at("inbox").note;
+
+test("undoing a seed removes its node until another user has written in it", async (t) => {
+  const { hers, his, merged } = await apart(t, {});
+  const history = new UndoHistory(hers);
+  seed(hers);
+  history.undo();
+  assert.deepEqual(hers.toJSON(), { nodes: {} });
+  history.redo();
+  seed(his);
+  await null;
+  his.data.get("nodes").get("inbox").get("value").get("note").insert(5, " of Bob");
+  await merged();
+  await ann.ping();
+  history.undo();
+  assert.equal(String(noteOf(hers)), "Inbox of Bob");
+});
+
+test("undoing a resumed edit leaves the restored record if another user has written in it", async (t) => {
+  const { hers, his, merged, bob } = await apart(t, { todo: cards(1) });
+  const history = new UndoHistory(his);
+  his.on("refused", () => {});
+  his.value.todo[0].votes = 1;
+  history.endStep();
+  hers.value.todo.pop();
+  await merged("moved_meanwhile");
+  await bob.resume(his.rejected[0]);
+  await his.flush();
+  await ann.ping();
+  hers.value.todo[0].by = "Ann";
+  await hers.flush();
+  await bob.ping();
+  history.undo();
+  assert.deepEqual(his.toJSON(), { todo: [{ id: 1, votes: 1, by: "Ann" }] });
+});
+
+for (const [offline, online] of [[["undo"], ["redo"]], [[], ["undo", "redo"]]]) {
+  test(`a merged seed keeps one text after ${[...offline, "reconnecting", ...online].join(", ")}`, async (t) => {
+    const { hers, his, merged } = await apart(t, { nodes: {} });
+    const history = new UndoHistory(his);
+    [hers, his].forEach(seed);
+    for (const step of offline) history[step]();
+    await merged();
+    for (const step of online) history[step]();
+    assert.equal(String(noteOf(his)), "Inbox");
   });
 }
 

@@ -73,6 +73,38 @@ def test_undoing_a_seed_leaves_the_node_that_another_device_has_seeded(pair):
     assert users.sync() == before
 
 
+def seed(board):
+    tree = Tree(board, "nodes")
+    return tree[tree.insert(None, 0, {"note": {"$type": "text", "text": "Inbox"}}, id="inbox")]
+
+
+def test_undoing_a_seed_removes_its_node_until_another_user_has_written_in_it(pair):
+    users = pair({})
+    history = UndoHistory(users.ours)
+    seed(users.ours)
+    history.undo()
+    assert users.ours == {"nodes": {}}
+    history.redo()
+    seed(users.theirs).text("note").insert(5, " of Bob")
+    users.sync()
+    history.undo()
+    assert users.sync()["nodes"]["inbox"]["value"] == {"note": "Inbox of Bob"}
+
+
+@pytest.mark.parametrize("initial", [{}, {"nodes": {}}])
+@pytest.mark.parametrize("unsent", [0, 1, 2])
+def test_a_merged_seed_keeps_one_text_after_undo_and_redo(pair, initial, unsent):
+    users = pair(initial)
+    history = UndoHistory(users.theirs)
+    seed(users.ours)
+    seed(users.theirs)
+    steps = [history.undo, history.redo]
+    steps.insert(unsent, users.sync)
+    for step in steps:
+        step()
+    assert users.sync()["nodes"]["inbox"]["value"] == {"note": "Inbox"}
+
+
 def test_a_copied_or_cut_node_keeps_its_formats():
     board = local()
     tree, cards = Tree(board, "nodes"), OrderedList(board, "cards")

@@ -17,6 +17,7 @@ import { successorsOf } from "../successors.js";
 import { carriedSteps } from "../undo/carried_steps.js";
 import { carryKeptContent, ownRuns } from "../undo/kept_content.js";
 import { noteOvertaken, overtakenRemovals, restorations } from "../undo/restorations.js";
+import { isSharedRecord, sharedRecords, spareSharedRecords } from "../undo/shared_records.js";
 import { deletionsFrom, inside, itemAt, outside, tailsSince, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 
@@ -114,6 +115,7 @@ export class SharedUndoManager extends Y.UndoManager {
   }
 
   private amend(step: Step): void {
+    spareSharedRecords(step, this.doc, holdsForeign);
     const { stuck } = (this.movesBack = new MovesBack(this.doc, step));
     const skipped = inside(overtakenRemovals.get(this.doc) ?? [], step.deletions);
     const spared: Units[] = [];
@@ -168,7 +170,10 @@ export class SharedUndoManager extends Y.UndoManager {
 function noteRestorations({ deletions }: Step, transaction: Y.Transaction): void {
   const restored = itemsOf(transaction.doc, deletions).flatMap((item) => {
     const copy = item.redone;
-    return copy && copy.clock >= (transaction.beforeState.get(copy.client) ?? 0) ? [{ ...unitsOf(item), copy }] : [];
+    if (!copy || copy.clock < (transaction.beforeState.get(copy.client) ?? 0)) return [];
+    const record = isSharedRecord(item) && valueAt(transaction.doc, copy);
+    if (record) sharedRecords.add(record);
+    return [{ ...unitsOf(item), copy }];
   });
   if (restored.length > 0) restorations.set(transaction, restored);
 }
@@ -185,7 +190,7 @@ function carryNotes(old: Y.Item, succession: Succession): void {
   const [was, id] = [old.content.type, ownId(old.id)];
   const type = id && valueAt(doc, id);
   if (!(type instanceof Y.AbstractType)) return;
-  for (const types of [createdEmpty, collectionMaps, derivedEmpty]) if (types.has(was)) types.add(type);
+  for (const types of [createdEmpty, collectionMaps, derivedEmpty, sharedRecords]) if (types.has(was)) types.add(type);
   const initial = conversions.get(was);
   if (initial) conversions.set(type, { ...initial, ...ownId(initial) });
 }

@@ -3,6 +3,7 @@ import type { Members } from "../assign/content.js";
 import { SynclineError } from "../error.js";
 import { isPlain } from "../json.js";
 import { randomId } from "../random.js";
+import { sharedRecords } from "../undo/shared_records.js";
 import { MapNode } from "../view/map_node.js";
 import { nodeOf } from "../view/node.js";
 import { Hierarchy, isWithin } from "./hierarchy.js";
@@ -83,7 +84,8 @@ export class PositionedMap<T> {
   }
 
   /** Returns the new entry's ID. */
-  insert(parentId: string | null, index: number, value: T, id = this.newId()): string {
+  insert(parentId: string | null, index: number, value: T, givenId?: string): string {
+    const id = givenId === undefined ? this.newId() : givenId;
     const { hierarchy, stored } = this;
     if (typeof id !== "string" || id === "") throw new SynclineError(400, "malformed", `invalid ID for ${this.name}: expected a non-empty string`);
     if (hierarchy.entries.has(id)) return id;
@@ -91,6 +93,8 @@ export class PositionedMap<T> {
     this.requireIndex(index, hierarchy.children(parent).length + 1);
     const fraction = PositionRuns.of(stored.writer).between(...hierarchy.gapAt(null, parent, index));
     stored.set(id, { position: below(parent, fraction), value });
+    const shared = givenId && nodeOf(stored.members[id])?.type;
+    if (shared) sharedRecords.add(shared);
     return id;
   }
 

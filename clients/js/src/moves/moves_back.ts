@@ -2,6 +2,7 @@
 // it was, and deletes its copy. This then repeats in the restored record what has changed in the copy since.
 import * as Y from "yjs";
 import { idKey } from "../insertions.js";
+import { latestCopy } from "../undo/restorations.js";
 import { deleteUnits, deletionsFrom, inside, itemAt, outside, rangeOf, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { joinChains, MoveLog } from "./move_log.js";
@@ -41,7 +42,7 @@ export class MovesBack {
       const from = history.get(idKey(to));
       return from && Y.isDeleted(deletions, from) ? [{ from, to }] : [];
     });
-    this.own = deletionsFrom(moves.length > 0 ? [...inserted, ...ids.map((id) => ({ ...this.current(id), len: 1 }))] : []);
+    this.own = deletionsFrom(moves.length > 0 ? [...inserted, ...ids.map((id) => ({ ...latestCopy(this.doc, id), len: 1 }))] : []);
     for (const move of joinChains(moves)) {
       // The step has also created the record, or has removed it in the end.
       if (!Y.isDeleted(insertions, move.from) && !Y.isDeleted(deletions, move.to)) this.prepare(move);
@@ -58,7 +59,7 @@ export class MovesBack {
   finish(): void {
     const { doc } = this;
     for (const { source, copy, repeat } of this.records.splice(0)) {
-      const id = this.current(source);
+      const id = latestCopy(this.doc, source);
       const restored = itemAt(doc, id);
       if (!restored || restored.deleted) continue;
       if (typeIn(restored)) repeat(typeIn(restored)!);
@@ -68,7 +69,7 @@ export class MovesBack {
   }
 
   private prepare(move: Move): void {
-    const copy = this.current(move.to);
+    const copy = latestCopy(this.doc, move.to);
     const item = itemAt(this.doc, copy);
     if (!item || item.deleted || !this.canRestore(itemAt(this.doc, move.from))) {
       this.stuck.push(move);
@@ -80,16 +81,10 @@ export class MovesBack {
     this.records.push({ source: move.from, copy, repeat: (restored) => (refill ? refill(restored) : changes.forEach((change) => repeat(change, restored as unknown as Y.Map<unknown>))) });
   }
 
-  /** What stands for a unit, after any number of undone deletions. */
-  private current(id: Y.ID): Y.ID {
-    for (let item = itemAt(this.doc, id); item?.redone; item = itemAt(this.doc, id)) id = Y.createID(item.redone.client, item.redone.clock + id.clock - item.id.clock);
-    return id;
-  }
-
   private canRestore(source: Y.Item | null): boolean {
     if (!source || source.content instanceof Y.ContentDeleted) return false;
     const list = (source.parent as Type)._item;
-    return !list || itemAt(this.doc, this.current(list.id))?.deleted === false || (Y.isDeleted(this.step.deletions, list.id) && this.canRestore(list));
+    return !list || itemAt(this.doc, latestCopy(this.doc, list.id))?.deleted === false || (Y.isDeleted(this.step.deletions, list.id) && this.canRestore(list));
   }
 
   private hasLaterChange(type: Type): boolean {

@@ -4,6 +4,7 @@ import { fromTyped } from "../assign/typed.js";
 import { SynclineError } from "../error.js";
 import { isLive } from "../insertions.js";
 import { ElementIndex, identityOf } from "../moves/element_index.js";
+import { sharedRecords } from "../undo/shared_records.js";
 import { itemAt } from "../updates.js";
 import { viewOfDocument } from "../view_mark.js";
 import type { Lookup, PatchNode } from "./patch.js";
@@ -57,6 +58,7 @@ export class Target {
     const type = restore ? (fromTyped(restore.content, this.pointer) as Type) : new Y.Array();
     if (typeof step === "string") (holder as Y.Map<unknown>).set(step, type);
     else (holder as Y.Array<unknown>).insert(Math.min(step, holder._length), [type]);
+    if (restore) sharedRecords.add(type);
     return (this.type = type);
   }
 

@@ -1,12 +1,13 @@
 // Translates the steps of an undo history for a rebuilt document.
 // docs/internals/decisions/0105-undo-across-rebuilds.md has the rules.
 import * as Y from "yjs";
-import { idKey, idsIn, itemsIn } from "../insertions.js";
+import { idKey, idsIn } from "../insertions.js";
 import { MoveLog } from "../moves/move_log.js";
 import type { Succession } from "../recovery/succession.js";
 import { deletionsFrom, inside, itemAt, outside, rangeOf, structsIn, unitsIn } from "../updates.js";
 import type { Deletions, Units } from "../updates.js";
 import { newId, originAt } from "./kept_content.js";
+import { unitsWithin } from "./shared_records.js";
 
 type Step = Y.UndoManager["undoStack"][number];
 
@@ -69,9 +70,8 @@ class StepCarrier {
   }
 
   private withContent(old: Y.ID): Units[] {
-    const within = ({ content }: Y.Item): Units[] => (content instanceof Y.ContentType ? [...itemsIn(content.type)].flatMap((item) => [rangeOf(item), ...within(item)]) : []);
     const item = itemAt(this.succession.before, old);
-    return item ? [{ ...old, len: 1 }, ...within(item)] : [];
+    return item ? [{ ...old, len: 1 }, ...unitsWithin(item)] : [];
   }
 
   /** What deleting these old units has deleted in effect. */
