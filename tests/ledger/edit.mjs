@@ -176,7 +176,7 @@ export async function performEdit(run, writer, step) {
   const effects = effectsOf(before, after, { moved, declared, destroyed: overwrote });
   if (current) effects.takes.push(...overwrittenAtIndex(current, edit));
   const recorded = run.ledger.record(writer.name, effects, { basis, replaces, dependent: idiom.dependent, turn, isStock: writer.isStock, isCompound: halves.length > 1 });
-  Object.assign(recorded, { moved, overwrote, isOffline: writer.link?.isOffline });
+  Object.assign(recorded, { moved, overwrote, isOffline: run.ledger.hasHub && run.isOffline(writer) });
 
   await expectCopy(run, writer, !idiom.fromCopy && after, "wrong result");
   if (idiom.atOnce || !writer.link) await run.sync(writer);

@@ -42,7 +42,7 @@ async function undo(run, writer, direction) {
   // YKeyValue removes one of two records with the same key.
   const doublesShape = run.setup.writers.yjs && effects.puts.some(({ place, count }) => isWithin(place, "shapes") && count > 1);
   const recorded = run.ledger.record(writer.name, effects, { isUndo: true, dependent: true, isCompound: true });
-  Object.assign(recorded, { mayBeLost: doublesShape, isOffline: writer.link.isOffline });
+  Object.assign(recorded, { mayBeLost: doublesShape, isOffline: run.ledger.hasHub && run.isOffline(writer) });
 }
 
 /** Resuming is a new edit. It restores all of the rejected one, or fails and changes nothing. */

@@ -17,7 +17,7 @@ export class Fault extends Error {
 const precedes = (a, b) => a.time < b.time && !a.mayBeLost && (a.writer === b.writer || a.delivered <= b.basis);
 const has = (list, token) => list.some((found) => found.token === token);
 /** Tabs of one user see each other's unsent edits. */
-const userOf = (writer) => writer.replace(/^(\D+)2$/, "$1");
+export const userOf = (writer) => writer.replace(/^(\D+)2$/, "$1");
 
 /** Such an edit creates a text, if the summary is still a plain string. */
 const editsSummary = ({ puts, takes }) => [...puts, ...takes].some(({ place }) => isWithin(place, "summary"));
@@ -305,8 +305,9 @@ export class Ledger {
   #untoldRemover({ token, place, register, puts, takes }) {
     const records = puts.slice(1).map(({ edit }) => edit.declared.find((element) => isWithin(place, element)));
     if (register || records.includes(undefined)) return undefined;
-    // A shape is a plain value. A client looks for its copy only when it catches up.
-    const removesUnknown = (edit) => !edit.isOffline && records.some((record) => record.startsWith("shapes/") && edit.destroyed.includes(record));
+    // A client looks for the copy of a plain value only when it catches up.
+    const plain = records.filter((record) => !/^(cards|rows)\/#[^/]*$/.test(record));
+    const removesUnknown = (edit) => !edit.isOffline && plain.some((record) => record === place || edit.destroyed.includes(record));
     const isExcused = (edit) => edit.mayBeLost || edit.mayBeRejected || edit.isStock || edit.isByOwner || removesUnknown(edit);
     const removers = takes.filter(({ edit, all }) => all && !has(edit.puts, token) && !isExcused(edit)).map(({ edit }) => edit.writer);
     return removers.find((writer) => !this.#told.has(`${userOf(writer)} ${place.split("/")[0]}`));

@@ -8,7 +8,7 @@ import { INITIAL, LAYOUT, RULES, SCHEMA, toYjs } from "./board.mjs";
 import { chooseEdit, EDITS_MAX, halvesOf, performEdit } from "./edit.mjs";
 import { EVENTS } from "./events.mjs";
 import { Files } from "./files.mjs";
-import { Fault, Ledger } from "./model.mjs";
+import { Fault, Ledger, userOf } from "./model.mjs";
 import { auditPresence } from "./presence.mjs";
 import { describeStep } from "./script.mjs";
 import { Secrets } from "./secrets.mjs";
@@ -113,6 +113,11 @@ export class Run {
     if (step.keepsTurn) return;
     await clock.endTurn();
     await clock.advance(0);
+  }
+
+  /** Tabs share their queue, so any of them may send the edit of `writer`. */
+  isOffline(writer) {
+    return this.writers.every(({ name, link }) => userOf(name) !== userOf(writer.name) || link?.isOffline);
   }
 
   /** Starts a client. Unless it may go `online`, it must open the object from its storage. */
