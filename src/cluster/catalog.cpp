@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/glob.hpp"
+#include "cluster/erasure.hpp"
 #include "cluster/log_reader.hpp"
 #include "storage/attachment_keys.hpp"
 #include "storage/contents.hpp"
@@ -43,6 +44,16 @@ void Catalog::look_up(Query query) {
 
 void Catalog::update() {
   updating_ = std::exchange(waiting_, {});
+  read_index();
+}
+
+void Catalog::clear() {
+  heads_.clear();
+  journal_.lose();
+  position_ = erasures_position_ = 0;
+}
+
+void Catalog::read_index() {
   const Topic all{kIndexStream, Topic::kAll};
   const auto on_entries = [this](const Result<std::vector<StreamEntry>>& entries) {
     if (!entries.ok()) return finish_update(entries.error());
@@ -50,12 +61,10 @@ void Catalog::update() {
     resolve(*entries, scope_.bind([this, position](Result<Entries> resolved) {
       if (!resolved.ok()) return finish_update(resolved.error());
       for (storage::ListEntry& entry : *resolved) {
-        // The keys of an erased file are never used again.
-        if (entry.head.empty() && storage::is_file_key(entry.object))
-          heads_.erase(entry.object);
-        else
-          heads_[entry.object] = std::move(entry.head);
+        journal_.add(entry);
+        heads_[entry.object] = std::move(entry.head);
       }
+      if (heads_.erase(std::string(kErasureMarkerKey)) > 0) return apply_erasures(position);
       position_ = position;
       finish_update({});
     }));
@@ -65,13 +74,30 @@ void Catalog::update() {
         if (!newest.ok()) return finish_update(newest.error());
         const std::uint64_t position = *newest ? (*newest)->sequence : 0;
         if (position == position_) return finish_update({});
-        if (position < position_) {
-          // The stream was replaced.
-          heads_.clear();
-          position_ = 0;
-        }
+        // The stream was replaced, or the first copy has failed halfway.
+        if (position < position_ || position_ == 0) clear();
         streams_.read(all, position_ + 1, position, scope_.bind(on_entries));
       }));
+}
+
+void Catalog::apply_erasures(std::uint64_t position) {
+  const auto on_erasures = [this, position](const Result<Erasures>& erased) {
+    if (!erased.ok()) return finish_update(erased.error());
+    if (position_ > 0 && erased->records.size() >= kErasuresKept) {
+      clear();
+      return read_index();
+    }
+    for (const std::string& record : erased->records) {
+      const std::string parts = std::string(storage::kFilePartPrefix) +
+                                record.substr(storage::kFileRecordPrefix.size()) + '/';
+      heads_.erase(record);
+      heads_.erase(heads_.lower_bound(parts), heads_.lower_bound(parts + '~'));
+    }
+    position_ = position;
+    erasures_position_ = erased->position;
+    finish_update({});
+  };
+  read_erasures(streams_, erasures_position_, scope_.bind(on_erasures));
 }
 
 void Catalog::resolve(const std::vector<StreamEntry>& entries, Done<Entries> done) {
@@ -115,6 +141,13 @@ void Catalog::finish_update(const Result<void>& result) {
 Catalog::Entries Catalog::select(const Query& query) const {
   const std::string prefix = query.glob.substr(0, query.glob.find('*'));
   Entries entries;
+  if (query.among) {
+    for (const std::string& url : *query.among)
+      if (entries.size() < query.limit && glob_match(query.glob, url))
+        if (const auto found = heads_.find(url); found != heads_.end())
+          entries.push_back({url, found->second});
+    return entries;
+  }
   auto at = prefix > query.after ? heads_.lower_bound(prefix) : heads_.upper_bound(query.after);
   for (; at != heads_.end() && at->first.starts_with(prefix) && entries.size() < query.limit; ++at)
     if (glob_match(query.glob, at->first)) entries.push_back({at->first, at->second});

@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/callback_scope.hpp"
 #include "cluster/streams.hpp"
+#include "storage/head_source.hpp"
 
 namespace syncline::cluster {
 
@@ -21,9 +23,11 @@ class Catalog {
     std::string after;
     std::size_t limit = 0;
     Done<Entries> done;
+    /// If set, only these objects are examined.
+    std::optional<std::vector<std::string>> among = {};
 
     /// Whether `glob` is the URL of one object.
-    bool exact() const { return !glob.empty() && glob.find('*') == std::string::npos; }
+    bool exact() const { return !among && !glob.empty() && glob.find('*') == std::string::npos; }
   };
 
   /// `streams` must outlive it.
@@ -31,12 +35,19 @@ class Catalog {
 
   /// As Storage::list. Sees every change that any hub has acknowledged.
   void list(Query query);
+  /// Takes the changes that lists have brought into the copy.
+  storage::HeadChanges take_changes() { return journal_.take(); }
   /// Fails all queries at once. REQUIRES: the operations of `streams` were cancelled.
   void fail_all(const Error& error);
 
  private:
   void look_up(Query query);
   void update();
+  void read_index();
+  /// Removes the files that were erased, and ends an update that has read the index up to
+  /// `position`.
+  void apply_erasures(std::uint64_t position);
+  void clear();
   /// Decodes index entries, and reads the heads that they omit from the logs.
   void resolve(const std::vector<StreamEntry>& entries, Done<Entries> done);
   void read_heads(std::shared_ptr<Entries> entries, std::vector<std::size_t> omitted,
@@ -45,9 +56,12 @@ class Catalog {
   Entries select(const Query& query) const;
 
   Streams& streams_;
+  storage::HeadJournal journal_;
   std::map<std::string, Bytes> heads_;
   /// The sequence of the last index entry in `heads_`.
   std::uint64_t position_ = 0;
+  /// The same for the journal of erased files.
+  std::uint64_t erasures_position_ = 0;
   /// The queries that the running update answers, and those that need the next one.
   std::vector<Query> updating_;
   std::vector<Query> waiting_;

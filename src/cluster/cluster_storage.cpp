@@ -13,6 +13,7 @@ ClusterStorage::ClusterStorage(Streams& streams, Hooks hooks)
                .is_alive = std::move(hooks.is_alive),
                .holds_lease = std::move(hooks.holds_lease)},
       health_(std::move(hooks.health)),
+      all_read_erasures_(std::move(hooks.all_read_erasures)),
       catalog_(streams) {}
 
 ObjectLog& ClusterStorage::log_of(const std::string& url) {
@@ -98,6 +99,10 @@ storage::Ticket ClusterStorage::append(std::vector<storage::Record> records,
   SYNCLINE_CHECK(!records.empty(), "an append has records");
   std::map<std::string, std::vector<storage::Record>> by_object;
   for (storage::Record& record : records) {
+    // An older hub would list a purged record for ever. A sweep erases the empty one later.
+    if (record.kind == storage::RecordKind::kErase && storage::is_file_record_key(record.object) &&
+        all_read_erasures_ && !all_read_erasures_())
+      record.kind = storage::RecordKind::kReset;
     std::vector<storage::Record>& its_records = by_object[record.object];
     its_records.push_back(std::move(record));
   }
@@ -134,18 +139,35 @@ void ClusterStorage::fold(const std::string& object, std::uint64_t upto, Bytes s
 
 void ClusterStorage::list(const std::string& glob, const std::string& after, std::size_t limit,
                           std::function<void(Result<std::vector<storage::ListEntry>>)> done) {
+  ask_catalog({glob, after, limit, std::move(done)});
+}
+
+void ClusterStorage::take_changes(std::function<void(Result<storage::HeadChanges>)> done) {
+  // The empty list brings the catalog up to date.
+  list({}, {}, 0, [this, done = std::move(done)](const Result<Catalog::Entries>& updated) {
+    updated.ok() ? done(catalog_.take_changes()) : done(updated.error());
+  });
+}
+
+void ClusterStorage::list_among(std::vector<std::string> objects, const std::string& glob,
+                                std::size_t limit,
+                                std::function<void(Result<std::vector<storage::ListEntry>>)> done) {
+  ask_catalog({glob, {}, limit, std::move(done), std::move(objects)});
+}
+
+void ClusterStorage::ask_catalog(Catalog::Query query) {
   struct Waiting {
     Catalog::Query query;
     std::size_t left = 1;
   };
-  const auto waiting = std::make_shared<Waiting>(Waiting{{glob, after, limit, std::move(done)}});
+  const auto waiting = std::make_shared<Waiting>(Waiting{std::move(query)});
   const auto proceed = scope_.bind([this, waiting] {
     if (--waiting->left > 0) return;
     if (!context_.self.hub.empty()) return catalog_.list(std::move(waiting->query));
     waiting->query.done(fault("this hub is not a member of its cluster: see its log"));
   });
   for (const auto& [url, count] : appending_) {
-    if (waiting->query.exact() && url != glob) continue;
+    if (waiting->query.exact() && url != waiting->query.glob) continue;
     ++waiting->left;
     log_of(url).after_earlier(proceed);
   }

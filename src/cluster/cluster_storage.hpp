@@ -16,7 +16,7 @@
 namespace syncline::cluster {
 
 /// Thread: the executor of its streams.
-class ClusterStorage final : public storage::Storage {
+class ClusterStorage final : public storage::Storage, private storage::HeadSource {
  public:
   struct Hooks {
     /// See LogContext.
@@ -24,6 +24,8 @@ class ClusterStorage final : public storage::Storage {
     std::function<bool()> holds_lease = {};
     /// Answers writable(); may be null.
     std::function<Result<void>()> health = {};
+    /// See View; null: they do.
+    std::function<bool()> all_read_erasures = {};
   };
 
   /// `streams` must outlive it.
@@ -62,7 +64,11 @@ class ClusterStorage final : public storage::Storage {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override { return health_ ? health_() : Result<void>(); }
+  bool has_space_for_file(std::uint64_t bytes) const override {
+    return context_.streams.has_space_for_file(bytes);
+  }
 
  private:
   struct Known {
@@ -72,10 +78,17 @@ class ClusterStorage final : public storage::Storage {
     bool used = true;
   };
 
+  void take_changes(std::function<void(Result<storage::HeadChanges>)> done) override;
+  void list_among(std::vector<std::string> objects, const std::string& glob, std::size_t limit,
+                  std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  /// Passes `query` to the catalog once the earlier appends have ended.
+  void ask_catalog(Catalog::Query query);
+
   ObjectLog& log_of(const std::string& url);
 
   LogContext context_;
   const std::function<Result<void>()> health_;
+  const std::function<bool()> all_read_erasures_;
   std::unordered_map<std::string, Known> objects_;
   /// Those keys of `objects_` that are attachments.
   std::set<std::string> attachment_keys_;

@@ -1,1 +1,1 @@
-syncline_layer(storage SOURCES contents.cpp memory.cpp pending_appends.cpp)
+syncline_layer(storage SOURCES contents.cpp head_source.cpp memory.cpp pending_appends.cpp)

@@ -8,6 +8,10 @@ namespace syncline::storage {
 
 void Contents::append(std::span<const Record> records) {
   for (const Record& record : records) {
+    if (record.kind == RecordKind::kErase) {
+      objects_.erase(record.object);
+      continue;
+    }
     Stored& stored = objects_[record.object];
     if (record.kind == RecordKind::kReset) stored = {};
     if (record.kind == RecordKind::kUpdate)
@@ -39,7 +43,9 @@ std::optional<Stored> Contents::load(const std::string& object) const {
 std::vector<ListEntry> Contents::list(std::string_view glob, const std::string& after,
                                       std::size_t limit) const {
   std::vector<ListEntry> entries;
-  for (auto it = objects_.upper_bound(after); it != objects_.end() && entries.size() < limit; ++it)
+  const std::string prefix(glob_prefix(glob));
+  auto it = prefix > after ? objects_.lower_bound(prefix) : objects_.upper_bound(after);
+  for (; it != objects_.end() && it->first.starts_with(prefix) && entries.size() < limit; ++it)
     if (glob.empty() || glob_match(glob, it->first))
       entries.push_back({it->first, it->second.head});
   return entries;

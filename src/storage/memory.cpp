@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/glob.hpp"
+
 namespace syncline::storage {
 
 MemoryStorage::MemoryStorage(Executor& executor) : executor_(executor) {}
@@ -22,6 +24,7 @@ Ticket MemoryStorage::append(std::vector<Record> records,
     return ticket;
   }
   contents_.append(records);
+  for (const ListEntry& head : heads_in(records)) journal_.add(head);
   executor_.post([pending, ticket] {
     if (const auto alive = pending.lock()) alive->durable_upto(ticket);
   });
@@ -43,6 +46,20 @@ void MemoryStorage::fold(const std::string& object, std::uint64_t upto, Bytes sn
 void MemoryStorage::list(const std::string& glob, const std::string& after, std::size_t limit,
                          std::function<void(Result<std::vector<ListEntry>>)> done) {
   answer(std::move(done), Result<std::vector<ListEntry>>(contents_.list(glob, after, limit)));
+}
+
+void MemoryStorage::take_changes(std::function<void(Result<HeadChanges>)> done) {
+  answer(std::move(done), Result<HeadChanges>(journal_.take()));
+}
+
+void MemoryStorage::list_among(std::vector<std::string> objects, const std::string& glob,
+                               std::size_t limit,
+                               std::function<void(Result<std::vector<ListEntry>>)> done) {
+  std::vector<ListEntry> found;
+  for (const std::string& object : objects)
+    if (found.size() < limit && glob_match(glob, object))
+      for (ListEntry& entry : contents_.list(object, {}, 1)) found.push_back(std::move(entry));
+  answer(std::move(done), Result<std::vector<ListEntry>>(std::move(found)));
 }
 
 template <typename Done, typename Answer>

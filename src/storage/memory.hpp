@@ -7,6 +7,7 @@
 
 #include "base/executor.hpp"
 #include "storage/contents.hpp"
+#include "storage/head_source.hpp"
 #include "storage/pending_appends.hpp"
 #include "storage/storage.hpp"
 
@@ -14,7 +15,7 @@ namespace syncline::storage {
 
 /// Keeps everything until it is destroyed; "durable" means as durable as the process. Callbacks are
 /// posted to the executor. Thread: the executor, which must outlive it.
-class MemoryStorage : public Storage {
+class MemoryStorage : public Storage, private HeadSource {
  public:
   explicit MemoryStorage(Executor& executor);
   ~MemoryStorage() override;
@@ -27,17 +28,23 @@ class MemoryStorage : public Storage {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<ListEntry>>)> done) override;
+  HeadSource* head_source() override { return this; }
 
   /// For tests of what stands above: with an error every append fails with it, until called with
   /// none.
   void fail_appends(std::optional<Error> error) { failure_ = std::move(error); }
 
  private:
+  void take_changes(std::function<void(Result<HeadChanges>)> done) override;
+  void list_among(std::vector<std::string> objects, const std::string& glob, std::size_t limit,
+                  std::function<void(Result<std::vector<ListEntry>>)> done) override;
+
   template <typename Done, typename Answer>
   void answer(Done done, Answer result);
 
   Executor& executor_;
   Contents contents_;
+  HeadJournal journal_;
   std::optional<Error> failure_;
   std::uint64_t failed_generation_ = 0;  ///< appends of this generation fail without being tried
   std::shared_ptr<PendingAppends> pending_ = std::make_shared<PendingAppends>();

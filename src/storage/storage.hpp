@@ -18,12 +18,17 @@
 
 namespace syncline::storage {
 
+class HeadSource;
+
 enum class RecordKind : std::uint8_t {
   kUpdate = 1,
   kHead = 2,
   /// A head that also discards the object's snapshot and log without decoding them. It removes a
   /// damaged object. Sequence numbers may restart after it.
   kReset = 3,
+  /// Removes a key of a file (attachment_keys.hpp), and is not stored itself. It must be the key's
+  /// only record in its append. A cluster may list an erased part until its record is erased too.
+  kErase = 0,
 };
 
 /// One entry of an object's log. Head and update of one decision go in one append.
@@ -109,9 +114,16 @@ class Storage {
   virtual void list(const std::string& glob, const std::string& after, std::size_t limit,
                     std::function<void(Result<std::vector<ListEntry>>)> done) = 0;
 
+  /// Null if the storage does not track its heads. Lists then scan it.
+  virtual HeadSource* head_source() { return nullptr; }
+
   /// Fails while the store is known to reject writes, for example on a full disk. Does not wait for
   /// the writes in progress. The message names no path, so it may be shown to clients.
   virtual Result<void> writable() const { return {}; }
+
+  /// Whether `bytes` more of files would leave the reserve for edits (file_space.hpp). A cluster
+  /// knows that only roughly, and may still fail the append of a part with no_space_for_files().
+  virtual bool has_space_for_file(std::uint64_t /*bytes*/) const { return true; }
 };
 
 }  // namespace syncline::storage

@@ -65,6 +65,8 @@ struct ListCall {
   std::string after_object;  ///< moves on with the last one looked at
   std::size_t limit;
   std::vector<storage::ListEntry> found = {};  ///< so far
+  /// If set, only these objects are examined. In ascending order.
+  std::optional<std::vector<std::string>> among = {};
 };
 
 /// A queue from the executor to one thread. Thread: any.

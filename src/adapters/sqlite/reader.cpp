@@ -136,6 +136,7 @@ Result<Stored> Reader::load_parts(ObjectKey object, const Fresh::Object& fresh) 
 /// Looks at some more objects, in a transaction of its own. True: that was all.
 Result<bool> Reader::look_on(ListCall& call) {
   if (call.limit == 0) return true;
+  if (call.among) return look_among(call);
   // What the glob says before its first wildcard bounds the range of the index that is looked at.
   const std::string prefix = call.glob.substr(0, std::min(call.glob.find('*'), call.glob.size()));
   Statement& select = statements_.objects;
@@ -161,12 +162,7 @@ Result<bool> Reader::look_on(ListCall& call) {
     if (call.glob.empty() || glob_match(call.glob, url)) {
       const ObjectKey object{select.integer(1), url};
       const auto fresh = heads.find(object.id);
-      Result<Bytes> head = rows_.head(object, fresh == heads.end() ? 0 : fresh->second);
-      if (!head.ok() && head.error().reason() != storage::kDamaged) return head.error();
-      // One damaged object must not hide the others; loading it says what is wrong.
-      if (!head.ok()) log::error("storage", explained(url, head.error()).message());
-      call.after_object = url;
-      call.found.push_back({std::string(url), head.ok() ? *std::move(head) : Bytes()});
+      SYNCLINE_TRY(add_head(call, object, fresh == heads.end() ? 0 : fresh->second));
     }
     if (std::chrono::steady_clock::now() >= end) {
       call.after_object = url;
@@ -176,6 +172,52 @@ Result<bool> Reader::look_on(ListCall& call) {
     more = next;
   }
   return true;
+}
+
+/// The same for a list of named objects.
+Result<bool> Reader::look_among(ListCall& call) {
+  const auto end = std::chrono::steady_clock::now() + kListTurn;
+  auto next = std::ranges::upper_bound(*call.among, call.after_object);
+  for (bool has_time = true; next != call.among->end() && call.found.size() < call.limit;) {
+    if (!has_time) return false;
+    const std::size_t wanted = std::min(kLookUpsAtOnce, call.limit - call.found.size());
+    std::vector<std::string_view> urls;
+    for (; next != call.among->end() && urls.size() < wanted && has_time; ++next) {
+      if (glob_match(call.glob, *next)) urls.emplace_back(*next);
+      has_time = std::chrono::steady_clock::now() < end;
+    }
+    SYNCLINE_TRY(look_up(call, urls));
+    call.after_object = *std::prev(next);
+  }
+  return true;
+}
+
+Result<void> Reader::look_up(ListCall& call, const std::vector<std::string_view>& urls) {
+  std::vector<std::pair<ObjectKey, std::int64_t>> objects;
+  std::unique_lock begin(fresh_.mutex);
+  SYNCLINE_TRY_ASSIGN(transaction, Transaction::begin(database_));
+  static_cast<void>(transaction);
+  for (const std::string_view url : urls) {
+    const StatementScope scope(statements_.object);
+    SYNCLINE_TRY_ASSIGN(exists, statements_.object.bind(1, url).step());
+    if (!exists) continue;
+    const ObjectKey object{statements_.object.integer(0), url};
+    const auto fresh = fresh_.objects.find(object.id);
+    objects.emplace_back(object, fresh == fresh_.objects.end() ? 0 : fresh->second.head);
+  }
+  begin.unlock();
+  for (const auto& [object, fresh_head] : objects) SYNCLINE_TRY(add_head(call, object, fresh_head));
+  return {};
+}
+
+Result<void> Reader::add_head(ListCall& call, ObjectKey object, std::int64_t fresh_head) {
+  Result<Bytes> head = rows_.head(object, fresh_head);
+  if (!head.ok() && head.error().reason() != storage::kDamaged) return head.error();
+  // One damaged object must not hide the others; loading it says what is wrong.
+  if (!head.ok()) log::error("storage", explained(object.url, head.error()).message());
+  call.after_object = object.url;
+  call.found.push_back({std::string(object.url), head.ok() ? *std::move(head) : Bytes()});
+  return {};
 }
 
 Error Reader::explained(std::string_view object, const Error& error) const {

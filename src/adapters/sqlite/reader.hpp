@@ -51,6 +51,10 @@ class Reader {
   Result<std::optional<storage::Stored>> load(const std::string& object);
   Result<storage::Stored> load_parts(ObjectKey object, const Fresh::Object& fresh);
   Result<bool> look_on(ListCall& call);
+  Result<bool> look_among(ListCall& call);
+  /// Adds those of `urls` that exist to the list, in one transaction.
+  Result<void> look_up(ListCall& call, const std::vector<std::string_view>& urls);
+  Result<void> add_head(ListCall& call, ObjectKey object, std::int64_t fresh_head);
   /// Adds the file, the object and the remedy to an error of Rows.
   Error explained(std::string_view object, const Error& error) const;
 

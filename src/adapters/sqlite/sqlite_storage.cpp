@@ -1,13 +1,12 @@
 #include "adapters/sqlite/sqlite_storage.hpp"
 
-#include <filesystem>
-#include <system_error>
+#include <mutex>
 #include <utility>
 
-#include "adapters/os/path.hpp"
 #include "adapters/sqlite/calls.hpp"
 #include "adapters/sqlite/file_lock.hpp"
 #include "adapters/sqlite/files.hpp"
+#include "adapters/sqlite/log_drain.hpp"
 #include "adapters/sqlite/reader.hpp"
 #include "adapters/sqlite/repair.hpp"
 #include "adapters/sqlite/schema.hpp"
@@ -36,7 +35,11 @@ struct SqliteStorage::Threads {
   /// for too few.
   std::atomic<std::uint64_t> writes = 0;
 
-  std::string folder;
+  /// Guards the two fields below, which the executors share.
+  std::mutex journal_mutex;
+  storage::HeadJournal journal;
+  /// Fresh::repairs when the journal was last taken.
+  int journal_repairs = 0;
 
   explicit Threads(FileLock file_lock) : lock(std::move(file_lock)) {}
 };
@@ -48,17 +51,25 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
   const std::string file = followed(path);
   SYNCLINE_TRY_ASSIGN(lock, FileLock::acquire(file + ".lock"));
   auto threads = std::make_shared<Threads>(std::move(lock));
-  threads->folder = folder_of(file);
   make_private(file);
   SYNCLINE_TRY(threads->lock.extend_to(file));
-  sync_directory(threads->folder);
+  sync_directory(folder_of(file));
+  const auto lacks_space = [&] {
+    const std::optional<storage::Space> volume = volume_of(file);
+    return options.keeps_reserve && volume &&
+           volume->free < kDiskFullBytes + static_cast<std::uint64_t>(size_of_file(file + "-wal"));
+  };
+  if (lacks_space()) remove_reserve_file(file);
+  SYNCLINE_TRY(finish_drain(file));
   const SchemaOptions schema{.vfs = options.vfs,
                              .pages_max = options.pages_max,
                              .value_bytes_max = options.value_bytes_max};
   const auto start_writer = [&]() -> Result<std::unique_ptr<Writer>> {
     SYNCLINE_TRY_ASSIGN(database, open_for_writing(file, schema));
     return Writer::start(std::move(database), threads->fresh, threads->progress,
-                         {.repairs = options.repairs, .paces_commits = options.paces_commits});
+                         {.repairs = options.repairs,
+                          .paces_commits = options.paces_commits,
+                          .keeps_reserve = options.keeps_reserve});
   };
   Result<std::unique_ptr<Writer>> writer = start_writer();
   if (!writer.ok() && is_corruption(writer.error())) {
@@ -68,6 +79,12 @@ Result<std::unique_ptr<SqliteStorage>> SqliteStorage::open_file(const std::strin
     log_repair(file, repaired);
   }
   if (!writer.ok() && is_corruption(writer.error())) writer = start_writer();
+  // Only a writer that has started shows that the log belongs to this database.
+  if (writer.ok() && lacks_space()) {
+    (*writer).reset();
+    SYNCLINE_TRY(drain_log(file));
+    writer = start_writer();
+  }
   if (!writer.ok()) return port_error(writer.error());
   threads->writer = *std::move(writer);
   SYNCLINE_TRY_ASSIGN(reading, open_for_reading(file, schema));
@@ -98,6 +115,16 @@ SqliteStorage::~SqliteStorage() { callbacks_->appends.close(); }
 
 Ticket SqliteStorage::append(std::vector<Record> records,
                              std::function<void(Result<Ticket>)> on_durable) {
+  if (std::vector<ListEntry> heads = storage::heads_in(records); !heads.empty()) {
+    on_durable = [this, heads = std::move(heads),
+                  next = std::move(on_durable)](Result<Ticket> stored) {
+      if (stored.ok()) {
+        const std::lock_guard lock(threads_->journal_mutex);
+        for (const ListEntry& head : heads) threads_->journal.add(head);
+      }
+      if (next) next(std::move(stored));
+    };
+  }
   storage::PendingAppends& appends = callbacks_->appends;
   const std::uint64_t generation = appends.generation();
   const Ticket ticket = appends.add(std::move(on_durable));
@@ -132,6 +159,27 @@ void SqliteStorage::list(const std::string& glob, const std::string& after, std:
   threads_->reader->push(ListCall{caller_, calls_, threads_->writes, glob, after, limit});
 }
 
+void SqliteStorage::take_changes(std::function<void(Result<storage::HeadChanges>)> done) {
+  // The empty list waits for the earlier appends.
+  list({}, {}, 0, [this, done = std::move(done)](const Result<std::vector<ListEntry>>&) {
+    std::unique_lock lock(threads_->journal_mutex);
+    const int repairs = threads_->fresh.repairs;
+    if (std::exchange(threads_->journal_repairs, repairs) != repairs) threads_->journal.lose();
+    storage::HeadChanges changes = threads_->journal.take();
+    lock.unlock();
+    done(std::move(changes));
+  });
+}
+
+void SqliteStorage::list_among(std::vector<std::string> objects, const std::string& glob,
+                               std::size_t limit,
+                               std::function<void(Result<std::vector<ListEntry>>)> done) {
+  callbacks_->lists.add(++calls_, std::move(done));
+  ListCall call{caller_, calls_, threads_->writes, glob, {}, limit};
+  call.among = std::move(objects);
+  threads_->reader->push(std::move(call));
+}
+
 Result<void> SqliteStorage::writable() const {
   const WriteState state = threads_->writer->state();
   if (state == WriteState::kStopped)
@@ -139,12 +187,15 @@ Result<void> SqliteStorage::writable() const {
         "the database is damaged or the disk has failed; see the hub's log, then restart the hub");
   if (state == WriteState::kFailing)
     return storage::storage_error("the disk is full or rejects writes; see the hub's log");
-  std::error_code failed;
-  const std::filesystem::space_info space =
-      std::filesystem::space(os::to_path(threads_->folder), failed);
-  if (!failed && space.capacity > 0 && space.available < kDiskFullBytes)
+  const std::optional<storage::Space> space = threads_->writer->usable_space();
+  if (space && space->free < kDiskFullBytes)
     return storage::storage_error("the disk is full; free some space");
   return {};
+}
+
+bool SqliteStorage::has_space_for_file(std::uint64_t bytes) const {
+  const std::optional<storage::Space> space = threads_->writer->usable_space();
+  return !space || bytes < space->for_files();
 }
 
 }  // namespace syncline::adapters

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/executor.hpp"
+#include "storage/head_source.hpp"
 #include "storage/storage.hpp"
 
 namespace syncline::adapters {
@@ -19,7 +20,7 @@ struct Caller;
 ///
 /// After a failed fsync, or a write that meets a damaged page that is not repaired, every later
 /// append and fold fails until the file is reopened. The failed batch may or may not be stored.
-class SqliteStorage : public storage::Storage {
+class SqliteStorage : public storage::Storage, private storage::HeadSource {
  public:
   struct Options {
     std::int64_t pages_max = 0;  ///< of 4 KiB; past it appends fail as on a full disk; 0: no limit
@@ -28,6 +29,8 @@ class SqliteStorage : public storage::Storage {
     bool repairs = false;
     /// Whether appends may wait a few milliseconds to share a commit (commit_pacer.hpp).
     bool paces_commits = false;
+    /// Whether to keep disk space for deletions (disk_space.hpp).
+    bool keeps_reserve = false;
     int value_bytes_max = 0;  ///< lowers SQLite's limit for one row, for tests
   };
 
@@ -60,11 +63,17 @@ class SqliteStorage : public storage::Storage {
             std::function<void(Result<void>)> done) override;
   void list(const std::string& glob, const std::string& after, std::size_t limit,
             std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
+  storage::HeadSource* head_source() override { return this; }
   Result<void> writable() const override;
+  bool has_space_for_file(std::uint64_t bytes) const override;
 
  private:
   struct Threads;
   SqliteStorage(std::shared_ptr<Threads> threads, Executor& executor);
+
+  void take_changes(std::function<void(Result<storage::HeadChanges>)> done) override;
+  void list_among(std::vector<std::string> objects, const std::string& glob, std::size_t limit,
+                  std::function<void(Result<std::vector<storage::ListEntry>>)> done) override;
 
   const std::shared_ptr<Threads> threads_;
   const std::shared_ptr<Callbacks> callbacks_;

@@ -30,6 +30,8 @@ inline constexpr std::size_t kFreshRowsMax = 8192;
 /// between two commits (10 ms or so); only a reader that stays in an old state makes the file grow
 /// beyond.
 inline constexpr int kWalPagesMax = 1000;
+/// The same while a file is erased, which would make other writers wait that long all the time.
+inline constexpr int kWalPagesWhileErasing = 128;
 /// A commit of this size, such as the part of a file, is copied back at once. Other writers then
 /// wait briefly for each, instead of long for many.
 inline constexpr std::size_t kLargeCommitBytes = std::size_t{256} << 10;
@@ -41,6 +43,8 @@ inline constexpr std::size_t kNamesCachedMax = 100'000;
 /// How long one list is worked at before waiting loads, and then other lists, have their turn: a
 /// list may look at every object there is. Each turn costs some 0.1 ms.
 inline constexpr std::chrono::milliseconds kListTurn{5};
+/// Objects that a list finds by name in one transaction. A commit waits for these look-ups.
+inline constexpr std::size_t kLookUpsAtOnce = 16;
 
 /// Milliseconds that a connection waits for a lock held by a foreign process that looks into the
 /// file (sqlite3).
@@ -60,6 +64,11 @@ inline constexpr std::uintmax_t kIdleWalBytesMax = 2U << 20;
 inline constexpr std::int64_t kFreePagesKept = 64;
 /// Pages released in one transaction. Writes wait for at most one such step.
 inline constexpr std::int64_t kReleaseStepPages = 1024;
+/// Free pages that the erasure of a file leaves until the writer is idle. SQLite searches all of
+/// them for each page that it releases. With fewer, it moves the data behind the file more often.
+inline constexpr std::int64_t kFreePagesWhileErasing = 1024;
+/// Pages released for each erased key: a little more than a file's part has.
+inline constexpr std::int64_t kReleasedPagesPerKey = 68;
 /// Time spent releasing pages while opening or closing. The rest is released when idle.
 inline constexpr std::chrono::seconds kReleaseTimeMax{5};
 
@@ -69,6 +78,21 @@ inline constexpr std::chrono::seconds kReleaseTimeMax{5};
 inline constexpr std::int64_t kConvertOnlineBytesMax = std::int64_t{128} << 20;
 inline constexpr std::int64_t kSomeFreeShare = 10;
 inline constexpr std::int64_t kMuchFreeShare = 4;
+
+// ---- a hub's disk
+
+inline constexpr std::int64_t kDatabasePageBytes = 4096;
+/// What a row needs beside its bytes, with its index entries.
+inline constexpr std::size_t kRowBytes = 128;
+/// With fewer bytes available, the hub holds a reserve file and checks that each write fits.
+inline constexpr std::int64_t kLowDiskBytes = std::int64_t{2} << 30;
+/// How often an idle hub checks that.
+inline constexpr std::chrono::seconds kDiskCheckInterval{5};
+/// The reserve file has this part of the volume, within the bounds. It must hold a checkpoint and a
+/// deletion.
+inline constexpr std::int64_t kReserveFileShare = 32;
+inline constexpr std::int64_t kReserveFileBytesMin = std::int64_t{512} << 10;
+inline constexpr std::int64_t kReserveFileBytesMax = std::int64_t{4} << 20;
 
 // ---- failures
 
