@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# bench/applications/run.sh [--rounds N] [--jobs files,lists] [--syncline PATH]: compiles and runs the benchmark of files and live lists.
+# bench/applications/run.sh [--rounds N] [--jobs files,deletions,thumbnails,lists,sidebar] [--syncline PATH]: compiles and runs the benchmark of files and live lists.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 node_modules/.bin/tsc --project bench/applications

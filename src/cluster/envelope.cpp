@@ -246,6 +246,13 @@ void read_appendix(FieldReader& in, bus::Body& body) {
   if (auto* done = std::get_if<bus::Done>(&body)) in(done->warnings);
 }
 
+/// Calls `io` with the appendix of an internal message.
+template <typename Io, typename Message>
+void internal_appendix(Io& io, Message& message) {
+  if (auto* const listed = std::get_if<room::VolatileListed>(&message)) io(listed->depends_on_time);
+  if (auto* const changed = std::get_if<room::TopicChanged>(&message)) io(changed->head);
+}
+
 bus::Body read_body(FieldReader& in, const bus::Address& to) {
   switch (in.next<BodyKind>()) {
     case BodyKind::kFlow:
@@ -257,6 +264,7 @@ bus::Body read_body(FieldReader& in, const bus::Address& to) {
     case BodyKind::kInternal: {
       const auto content = std::make_shared<bus::Internal::Content>();
       in(content->message);
+      if (!in.reader.at_end()) internal_appendix(in, content->message);
       return bus::Internal{content};
     }
     case BodyKind::kFrame: {
@@ -287,6 +295,7 @@ Bytes encode_envelope(const bus::Message& message) {
     out(BodyKind::kPresenceQuery);
   } else if (const auto* const internal = std::get_if<bus::Internal>(&body)) {
     out(BodyKind::kInternal, internal->content->message);
+    internal_appendix(out, internal->content->message);
   } else if (const auto* update = std::get_if<bus::Update>(&body);
              update && (update->tentative || update->whole)) {
     // During a rolling upgrade, a hub that does not know the marks ignores them here.

@@ -54,6 +54,8 @@ struct Counters {
   /// Decisions that the storage could not take: nothing of them holds.
   std::uint64_t not_stored = 0;
   std::uint64_t compactions = 0;
+  /// Stored objects whose rules were evaluated for a list.
+  std::uint64_t list_examined = 0;
   /// Loaded objects at kNearlyFullPercent of the size limit or more.
   std::uint64_t objects_nearly_full = 0;
 };

@@ -239,6 +239,9 @@ inline constexpr std::size_t kInvitedBytes = std::size_t{4} << 20;
 inline constexpr std::size_t kNoticesOfOne = 100;
 /// Objects of which a list reads the heads at once, at least.
 inline constexpr std::size_t kListPage = 100;
+/// Candidates that a list takes from the index at once, at most. It begins with one page, and
+/// doubles that while its glob or the rules reject them.
+inline constexpr std::size_t kListCandidates = 4000;
 
 /// Identities that an object keeps out. Past it: 413.
 inline constexpr std::size_t kKicked = 10'000;
@@ -312,6 +315,13 @@ struct FileLimits {
 };
 /// Their records are in the room's memory. Past it: 413.
 inline constexpr std::size_t kFilesPerObject = 100'000;
+/// How long a count of all files is reused, for each full page of kListEntries records. Counting
+/// thus takes about 1 % of a core, however often the metrics are read.
+inline constexpr Duration kCensusPausePerPage = std::chrono::milliseconds(500);
+/// How long the metrics wait for that count. Past it: they show the previous one.
+inline constexpr Duration kCensusWait = std::chrono::milliseconds(250);
+/// File IDs in one search of a history. Past it: 400.
+inline constexpr std::size_t kFilesSearched = 10'000;
 /// Uploads in progress. Past it: 429.
 inline constexpr std::size_t kUploadsPerObject = 1000;
 /// How long an upload waits for its next part. Past it: the upload is erased.
@@ -320,7 +330,13 @@ inline constexpr Duration kUploadPause = std::chrono::minutes(2);
 inline constexpr Duration kFileSweepPause = std::chrono::minutes(15);
 /// Past it: 400.
 inline constexpr std::size_t kMediaTypeBytes = 255;
-/// Parts that one commit erases. Other writers wait for that commit.
-inline constexpr std::size_t kErasedPartsAtOnce = 8;
+/// Parts that one commit erases. Other writers wait while the storage returns their space.
+inline constexpr std::size_t kErasedPartsAtOnce = 2;
+/// Failures in a row that an erasure retries. Past it: the next sweep continues it.
+inline constexpr int kErasureRetries = 3;
+
+/// Attempts of a revert to pair values with those of the same creator. Each copies the object. Past
+/// it, a list that still has a wrong pair is rewritten whole.
+inline constexpr std::size_t kRevertRounds = 4;
 
 }  // namespace syncline::room

@@ -3,7 +3,7 @@ add_test(NAME nats_server.build COMMAND ${PROJECT_SOURCE_DIR}/tools/nats_server.
 set_tests_properties(nats_server.build PROPERTIES LABELS e2e TIMEOUT 900 FIXTURES_SETUP nats_server SKIP_RETURN_CODE 77)
 
 set(cluster_tests cluster cluster_applications cluster_conditions cluster_editors cluster_errors cluster_history cluster_inspector
-                  cluster_ledger cluster_login cluster_moves cluster_operations cluster_webhooks)
+                  cluster_ledger cluster_lists cluster_login cluster_moves cluster_operations cluster_space cluster_webhooks)
 foreach(name IN LISTS cluster_tests)
   syncline_e2e(${name})
 endforeach()

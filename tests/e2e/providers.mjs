@@ -68,11 +68,11 @@ export function tokenIssuer() {
   const secret = randomBytes(32);
   const keyFile = join(temporaryDirectory(), "key.json");
   writeFileSync(keyFile, JSON.stringify({ kty: "oct", k: secret.toString("base64url") }), { mode: 0o600 });
-  const tokenOf = (name, role = "writer", seconds = 600) => {
+  const tokenOf = (name, role = "writer", seconds = 600, rights = {}) => {
     const claims = {
       sub: `hyperty://example.org/${name}`,
       exp: Math.floor(Date.now() / 1000) + seconds,
-      syncline: { grants: [{ object: "**", role }] },
+      syncline: { grants: [{ object: "**", role }], ...rights },
     };
     const signed = [{ alg: "HS256" }, claims]
       .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))

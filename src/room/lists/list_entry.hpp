@@ -8,6 +8,11 @@ namespace syncline::room {
 /// The `op` of the bus::Inspect request. Its arguments are the list's `only`.
 inline constexpr const char* kListEntryOp = "entry";
 
+inline bool asks_for_list_entry(const bus::Message& message) {
+  const auto* const inspect = std::get_if<bus::Inspect>(&message.body);
+  return inspect != nullptr && inspect->op == kListEntryOp;
+}
+
 /// Answers with what a list has about the object, and the member `value`. The gate has checked
 /// `read`. REQUIRES: as JobQueue::run().
 void answer_list_entry(const RoomServices& room, const bus::Message& message, const Value& only);

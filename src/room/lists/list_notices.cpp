@@ -10,18 +10,19 @@ void ListNotices::publish_changes() {
   // A room that Yjs clients have opened becomes an object with its first write.
   const bool is_new = std::exchange(stored_, room_.state.stored) != room_.state.stored;
   const bool concerns_all = std::exchange(entry_changed_, false) || is_new;
-  const bool depends_on_time = room_.state.head.rules.depends_on_time();
   // A list that opens before the change is durable may not find it in the storage.
   if (concerns_all)
-    room_.when_durable([this, depends_on_time] {
+    room_.when_durable([this, head = timed_head(room_.state.head)] {
       for (const ListTopics::Topic& topic : topics_.matching(room_.url()))
-        room_.subscribers.send(topics_.notice(*topic, room_.url(), depends_on_time));
+        room_.subscribers.send(topics_.notice(*topic, room_.url(), head));
     });
   if (topics_.empty()) return sights_.clear();
+  // The directory tells a list about all rules but those that a subdocument inherits.
+  const Bytes inherited = room_.state.head.parent ? timed_head(room_.state.head) : Bytes();
   decltype(sights_) sights;
   for (const ListTopics::Topic& topic : topics_.matching(room_.url())) {
     if (!concerns_all && concerns(topic, after))
-      room_.log.outputs().push(topics_.notice(*topic, room_.url(), depends_on_time));
+      room_.log.outputs().push(topics_.notice(*topic, room_.url(), inherited));
     if (auto known = sights_.extract(topic))
       sights.insert(std::move(known));
     else if (topic->selection)

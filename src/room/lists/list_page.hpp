@@ -14,6 +14,7 @@
 #include <string>
 
 #include "base/callback_scope.hpp"
+#include "room/lists/audience.hpp"
 #include "room/ports.hpp"
 
 namespace syncline::room {
@@ -39,6 +40,7 @@ class ListPage {
   void touch(const std::string& url);
   /// Reads the page again at each full minute, from now on.
   void watch_clock();
+  ListCaller caller() const { return {watch_.identity, watch_.token.get(), ports_.policy}; }
   const std::shared_ptr<std::size_t>& session_bytes() const { return hooks_.session_bytes; }
   /// No round starts while the caller's connection is congested.
   void set_congested(bool congested);

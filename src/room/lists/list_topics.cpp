@@ -17,6 +17,13 @@ Result<access::Selection> parse_list_selection(const std::vector<std::string>& o
   return std::move(selection);
 }
 
+Bytes timed_head(const Head& head) {
+  if (!head.rules.depends_on_time()) return {};
+  Head own = head;
+  own.leave_parent();
+  return own.encode();
+}
+
 ListTopics::Topic ListTopics::add(const bus::Address& watcher, const WatchTopic& request) {
   remove(watcher, request.topic);
   ListTopic topic{watcher, request.topic, request.glob, nullptr};
@@ -60,20 +67,20 @@ std::vector<ListTopics::Topic> ListTopics::matching(const std::string& url) cons
 }
 
 bus::Message ListTopics::notice(const ListTopic& topic, const std::string& url,
-                                bool depends_on_time) const {
+                                const Bytes& head) const {
   return internal_message(bus_,
                           bus::is_remote(topic.watcher) ? topic.watcher : bus::Address(bus::kLists),
-                          TopicChanged{topic.number, url, depends_on_time});
+                          TopicChanged{topic.number, url, !head.empty(), head});
 }
 
 void ListTopics::notify(const std::string& url) const {
-  for (const Topic& topic : matching(url)) bus_.send(notice(*topic, url, false));
+  for (const Topic& topic : matching(url)) bus_.send(notice(*topic, url));
 }
 
 void ListTopics::notify_all() const {
   std::vector<bus::Message> notices;
   notices.reserve(topics_.size());
-  for (const auto& [key, topic] : topics_) notices.push_back(notice(*topic, {}, false));
+  for (const auto& [key, topic] : topics_) notices.push_back(notice(*topic, {}));
   for (bus::Message& message : notices) bus_.send(std::move(message));
 }
 

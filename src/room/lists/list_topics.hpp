@@ -46,8 +46,9 @@ class ListTopics {
   /// The time depends on the topics whose glob begins like `url`, not on the others.
   std::vector<Topic> matching(const std::string& url) const;
 
-  /// Returns the notice for `topic` that the object at `url` has changed.
-  bus::Message notice(const ListTopic& topic, const std::string& url, bool depends_on_time) const;
+  /// Returns the notice for `topic` that the object at `url` has changed. `head` is the
+  /// result of timed_head(), if the rights may be new to the topic.
+  bus::Message notice(const ListTopic& topic, const std::string& url, const Bytes& head = {}) const;
   /// Sends that notice to each matching topic.
   void notify(const std::string& url) const;
   /// Tells every topic that any of its objects may have changed.
@@ -59,6 +60,9 @@ class ListTopics {
   /// By the length of the glob's text before its first wildcard, then by that text.
   std::map<std::size_t, std::multimap<std::string, Topic, std::less<>>> by_prefix_;
 };
+
+/// Encodes `head` with its inherited rights. Returns no bytes unless its rules depend on the time.
+Bytes timed_head(const Head& head);
 
 /// Reads the `only` of a live list. Errors: kMalformed.
 Result<access::Selection> parse_list_selection(const std::vector<std::string>& only);

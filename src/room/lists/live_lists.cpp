@@ -42,10 +42,14 @@ void LiveLists::receive(bus::Message message) {
 void LiveLists::topic_changed(const TopicChanged& notice) {
   const auto topic = topics_.find(notice.topic);
   if (topic == topics_.end()) return;
-  topic->second.depends_on_time |= notice.depends_on_time;
+  std::optional<Head> timed;
+  if (notice.depends_on_time) {
+    if (Result<Head> head = Head::decode(notice.head); head.ok()) timed = *std::move(head);
+    topic->second.depends_on_time |= !timed;
+  }
   for (ListPage* const page : topic->second.pages) {
     page->touch(notice.url);
-    if (notice.depends_on_time) page->watch_clock();
+    if (timed ? reads_by_time(*timed, page->caller()) : notice.depends_on_time) page->watch_clock();
   }
 }
 

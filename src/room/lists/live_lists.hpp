@@ -35,7 +35,7 @@ class LiveLists final : private bus::Gate {
   struct Topic {
     TopicKey key;
     std::set<ListPage*> pages = {};
-    /// The rules of one of its objects have named a time.
+    /// A hub of an earlier version has reported rules about the time, but not whom they concern.
     bool depends_on_time = false;
   };
   struct Watched {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/decide.hpp"
+#include "base/glob.hpp"
 #include "base/log.hpp"
 #include "bus/address.hpp"
 #include "room/tuning.hpp"
@@ -102,28 +103,57 @@ void Directory::add_volatile(const VolatileListed& listed) {
   if (!listed.entries.ok()) return fail_list(listed.listing, listed.entries.error());
   Listing& listing = found->second;
   std::ranges::copy(*listed.entries, std::back_inserter(listing.in_memory));
-  if (--listing.tables_left == 0) read_page(listed.listing);
+  listing.depends_on_time |= listed.depends_on_time;
+  if (--listing.tables_left == 0) read_stored(listed.listing);
+}
+
+void Directory::read_stored(std::uint64_t id) {
+  Listing& listing = listings_.at(id);
+  // A single URL needs no index.
+  if (!listing.glob.empty() && glob_prefix(listing.glob) == listing.glob) return read_page(id);
+  readers_.update([this, &listing, id](const Result<void>& updated) {
+    if (!updated.ok()) return fail_list(id, updated.error());
+    listing.candidates = std::max(listing.limit, kListPage);
+    read_page(id);
+  });
 }
 
 void Directory::read_page(std::uint64_t id) {
   Listing& listing = listings_.at(id);
   const std::size_t page = std::max(listing.limit, kListPage);
-  const auto on_page = scope_.bind(
-      [this, &listing, id, page](const Result<std::vector<storage::ListEntry>>& entries) {
-        if (!entries.ok()) return fail_list(id, entries.error());
-        for (const storage::ListEntry& entry : *entries) {
-          if (storage::is_attachment_key(entry.object)) return finish_list(id);
-          listing.after = entry.object;
-          if (const Result<Head> head = Head::decode(entry.head); head.ok()) {
-            add_entry(*head, listing.request.identity, listing.request.token.get(), ports_,
-                      listing.stored);
-            listing.depends_on_time |= !head->deleted_ms && head->rules.depends_on_time();
-          }
-          if (listing.stored.size() == listing.limit) return finish_list(id);
-        }
-        entries->size() == page ? read_page(id) : finish_list(id);
-      });
-  ports_.storage.list(listing.glob, listing.after, page, on_page);
+  // `more_after`: the last candidate, if the index may have further ones.
+  const auto on_page = [this, &listing, id, page](std::string more_after) {
+    return scope_.bind([this, &listing, id, page, more_after = std::move(more_after)](
+                           const Result<std::vector<storage::ListEntry>>& entries) {
+      if (!entries.ok()) return fail_list(id, entries.error());
+      if (!examine(listing, *entries)) return finish_list(id);
+      listing.after = entries->size() == page ? entries->back().object : more_after;
+      listing.after.empty() ? finish_list(id) : read_page(id);
+    });
+  };
+  if (listing.candidates == 0 || !readers_.is_ready())
+    return ports_.storage.list(listing.glob, listing.after, page, on_page({}));
+  const std::size_t count = listing.candidates;
+  listing.candidates = std::min(2 * count, kListCandidates);
+  std::vector<std::string> urls =
+      readers_.candidates(caller_of(listing), glob_prefix(listing.glob), listing.after, count);
+  if (urls.empty()) return finish_list(id);
+  const auto done = on_page(urls.size() == count ? urls.back() : std::string());
+  ports_.storage.head_source()->list_among(std::move(urls), listing.glob, page, done);
+}
+
+bool Directory::examine(Listing& listing, const std::vector<storage::ListEntry>& page) const {
+  const ListCaller caller = caller_of(listing);
+  for (const storage::ListEntry& entry : page) {
+    if (storage::is_attachment_key(entry.object)) return false;
+    ++ports_.counters.list_examined;
+    if (const Result<Head> head = Head::decode(entry.head); head.ok()) {
+      add_entry(*head, caller.identity, caller.token, ports_, listing.stored);
+      listing.depends_on_time = listing.depends_on_time || reads_by_time(*head, caller);
+    }
+    if (listing.stored.size() == listing.limit) return false;
+  }
+  return true;
 }
 
 void Directory::finish_list(std::uint64_t id) {
@@ -132,7 +162,7 @@ void Directory::finish_list(std::uint64_t id) {
   std::ranges::move(listing.in_memory, std::back_inserter(entries));
   std::ranges::sort(entries, {}, &bus::Entry::url);
   if (entries.size() > listing.limit) entries.resize(listing.limit);
-  listing.depends_on_time |= ports_.policy != nullptr && ports_.policy->rules().depends_on_time();
+  listing.depends_on_time |= policy_reads_by_time(caller_of(listing));
   send(listing.request.from, bus::Entries{.request = bus::request_of(listing.request.body),
                                           .entries = std::move(entries),
                                           .depends_on_time = listing.depends_on_time});

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/callback_scope.hpp"
+#include "room/lists/reader_index.hpp"
 #include "room/ports.hpp"
 #include "room/table/internal.hpp"
 
@@ -33,8 +34,8 @@ class Directory final : private bus::Gate {
   void refresh();
 
  private:
-  /// A list request in progress. It asks every table, then reads the storage page by page, because
-  /// entries that the caller may not read do not count.
+  /// A list request in progress. It asks every table, then reads its candidates page by page,
+  /// because entries that the caller may not read do not count.
   struct Listing {
     bus::Message request;
     std::string glob;
@@ -44,6 +45,8 @@ class Directory final : private bus::Gate {
     std::vector<bus::Entry> in_memory = {};
     std::vector<bus::Entry> stored = {};
     bool depends_on_time = false;
+    /// How many it takes from the index next; 0 if it scans the storage.
+    std::size_t candidates = 0;
   };
   enum class Index { kNone, kBuilding, kReady };
 
@@ -52,7 +55,13 @@ class Directory final : private bus::Gate {
 
   void list(const bus::Message& message, const bus::List& request);
   void add_volatile(const VolatileListed& listed);
+  void read_stored(std::uint64_t id);
   void read_page(std::uint64_t id);
+  /// Adds the readable objects of `page`. Returns false if the listing needs no more.
+  bool examine(Listing& listing, const std::vector<storage::ListEntry>& page) const;
+  ListCaller caller_of(const Listing& listing) const {
+    return {listing.request.identity, listing.request.token.get(), ports_.policy};
+  }
   void finish_list(std::uint64_t id);
   void fail_list(std::uint64_t id, const Error& error);
 
@@ -65,6 +74,7 @@ class Directory final : private bus::Gate {
   void send(const bus::Address& to, bus::Body body);
 
   const Ports ports_;
+  ReaderIndex readers_{ports_.storage};
   std::map<std::uint64_t, Listing> listings_;
   std::uint64_t last_listing_ = 0;
   Invitations invitations_;

@@ -41,6 +41,8 @@ struct ListVolatile {
 struct VolatileListed {
   std::uint64_t listing = 0;
   Result<std::vector<bus::Entry>> entries;
+  /// What the caller may read of these objects may change with the time alone.
+  bool depends_on_time = false;
 };
 
 // ---- live lists ----
@@ -60,6 +62,8 @@ struct TopicChanged {
   std::string url;
   /// Its rights may change again with the time of day alone.
   bool depends_on_time = false;
+  /// If so, its encoded head, which shows whose rights. Hubs of an earlier version send none.
+  Bytes head = {};
 };
 
 // ---- subdocuments ----

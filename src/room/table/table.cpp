@@ -10,6 +10,7 @@
 #include "room/drawn_random.hpp"
 #include "room/gate.hpp"
 #include "room/history/archive.hpp"
+#include "room/lists/list_entry.hpp"
 #include "room/table/directory.hpp"
 #include "room/tuning.hpp"
 #include "storage/contents.hpp"
@@ -18,9 +19,10 @@ namespace syncline::room {
 namespace {
 
 /// Thread: any.
-Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes) {
+Result<Creation> validate_create(const bus::Message& message, std::size_t object_bytes,
+                                 const access::Circumstances& now) {
   SYNCLINE_TRY_ASSIGN(creation, judge_creation(std::get<bus::Create>(message.body),
-                                               message.identity, message.token.get()));
+                                               message.identity, message.token.get(), now));
   if (creation.initial)
     SYNCLINE_TRY(check_initial_size(*creation.initial, message.to, object_bytes));
   return creation;
@@ -100,8 +102,8 @@ void RoomTable::receive(const bus::Message& message) {
     const bool remote = bus::is_remote(message.from);
     // A hub that is stopping must not fail the lists of the others.
     send_internal(ports_.bus, remote ? message.from : bus::Address(bus::kRooms),
-                  VolatileListed{list->listing, remote && closing_ ? std::vector<bus::Entry>()
-                                                                   : list_volatile(*list)});
+                  remote && closing_ ? VolatileListed{list->listing, std::vector<bus::Entry>()}
+                                     : list_volatile(*list));
   } else if (const auto* named = internal_in<SubdocumentsNamed>(message)) {
     for (const std::string& url : named->urls) give_rights(url, named->naming);
   } else if (const auto* watch = internal_in<WatchTopic>(message)) {
@@ -115,29 +117,33 @@ void RoomTable::receive(const bus::Message& message) {
 
 void RoomTable::watch_topic(const bus::Address& watcher, const WatchTopic& request) {
   const ListTopics::Topic topic = list_topics_.add(watcher, request);
-  // The directory finds such rules only in stored heads.
+  if (!bus::is_remote(watcher)) return;
+  // A hub of an earlier version ignores VolatileListed::depends_on_time.
   for (const Head* const head : volatile_heads(request.glob))
     if (head->rules.depends_on_time())
-      ports_.bus.send(list_topics_.notice(*topic, head->url, true));
+      ports_.bus.send(list_topics_.notice(*topic, head->url, timed_head(*head)));
 }
 
 std::vector<const Head*> RoomTable::volatile_heads(const std::string& glob) const {
   const std::string prefix(glob_prefix(glob));
   std::vector<const Head*> heads;
-  for (auto at = rooms_.lower_bound(prefix); at != rooms_.end() && at->first.starts_with(prefix);
+  for (auto at = volatile_.lower_bound(prefix); at != volatile_.end() && at->starts_with(prefix);
        ++at)
-    if (const Head& head = at->second.room->head(); !head.durable && glob_match(glob, head.url))
-      heads.push_back(&head);
+    if (glob_match(glob, *at)) heads.push_back(&rooms_.at(*at).room->head());
   return heads;
 }
 
-Result<std::vector<bus::Entry>> RoomTable::list_volatile(const ListVolatile& request) const {
-  if (closing_) return Error(Code::kUnavailable, "shutdown", "the hub is shutting down");
-  std::vector<bus::Entry> entries;
-  for (const Head* const head : volatile_heads(request.glob))
-    if (head->url > request.after)
-      add_entry(*head, request.identity, request.token.get(), ports_, entries);
-  return entries;
+VolatileListed RoomTable::list_volatile(const ListVolatile& request) const {
+  if (closing_)
+    return {request.listing, Error(Code::kUnavailable, "shutdown", "the hub is shutting down")};
+  const ListCaller caller{request.identity, request.token.get(), ports_.policy};
+  VolatileListed listed{request.listing, std::vector<bus::Entry>()};
+  for (const Head* const head : volatile_heads(request.glob)) {
+    if (head->url <= request.after) continue;
+    add_entry(*head, caller.identity, caller.token, ports_, *listed.entries);
+    listed.depends_on_time |= reads_by_time(*head, caller);
+  }
+  return listed;
 }
 
 void RoomTable::on_notice(const std::string& identity, const Notice& notice) {
@@ -221,8 +227,11 @@ bool RoomTable::validate_large_create(const std::string& url,
   loading.validated = &*large;
   loading.job = run_job(
       ports_.workers, ports_.executor,
-      [&loading, limit = ports_.object_bytes] {
-        loading.creation.emplace(validate_create(*loading.validated, limit));
+      // The policy is copied, since a reload may replace it while the worker runs.
+      [&loading, limit = ports_.object_bytes, now_ms = ports_.clock.wall_ms(),
+       policy = ports_.policy != nullptr ? *ports_.policy : access::Policy()] {
+        loading.creation.emplace(
+            validate_create(*loading.validated, limit, {.now_ms = now_ms, .hub = &policy}));
       },
       [this, url, tombstone = std::move(stored)] { loaded(url, tombstone); });
   return true;
@@ -272,6 +281,8 @@ void RoomTable::finish_load(const std::string& url, ObjectState state) {
   if (loading_.at(url).outdated) return start_load(url);
   Loading loading = std::move(loading_.extract(url).mapped());
   const std::shared_ptr<Room> room = attach(std::move(state));
+  rooms_.at(url).is_only_listed = loading.named.empty() && !loading.waiting.empty() &&
+                                  std::ranges::all_of(loading.waiting, asks_for_list_entry);
   if (ports_.recorder != nullptr) ports_.recorder->adopt(url, room->head().outbox);
   for (const auto& named : loading.named) join_family(*room, *named);
   on_idle(*room);  // The gate may let none of them in, and then the room takes no turn.
@@ -287,8 +298,10 @@ void RoomTable::answer_missing(const std::string& url, Loading loading, std::uin
   if (gone) HistoryArchive::erase(ports_.storage, *tombstone);
   Waiting& waiting = loading.waiting;
   const auto validate = [&](const bus::Message& message) {
-    return &message == loading.validated ? std::move(*loading.creation)
-                                         : validate_create(message, ports_.object_bytes);
+    return &message == loading.validated
+               ? std::move(*loading.creation)
+               : validate_create(message, ports_.object_bytes,
+                                 {.now_ms = ports_.clock.wall_ms(), .hub = ports_.policy});
   };
   while (!waiting.empty()) {
     const bus::Message& message = waiting.front();
@@ -345,8 +358,11 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
   const auto room = std::make_shared<Room>(ports_, events, std::move(state));
   Loaded& loaded = rooms_[room->url()];
   loaded.room = room;
+  if (!room->head().durable) volatile_.insert(room->url());
   loaded.attached = ports_.bus.attach(room->url(), room->gate(),
-                                      [weak = std::weak_ptr(room)](bus::Message message) {
+                                      [&loaded, weak = std::weak_ptr(room)](bus::Message message) {
+                                        if (!asks_for_list_entry(message))
+                                          loaded.is_only_listed = false;
                                         if (const auto alive = weak.lock())
                                           alive->receive(std::move(message));
                                       });
@@ -357,6 +373,7 @@ std::shared_ptr<Room> RoomTable::attach(ObjectState state) {
 }
 
 void RoomTable::detach(const std::string& url) {
+  volatile_.erase(url);
   const auto room = rooms_.extract(url);
   if (!room.empty()) families_.leave(url);
 }
@@ -366,13 +383,16 @@ void RoomTable::detach(const std::string& url) {
 void RoomTable::on_idle(Room& room) {
   const auto found = rooms_.find(room.url());
   if (found == rooms_.end() || closing_ || !room.unloadable()) return;
+  const Duration delay = found->second.is_only_listed ? Duration() : kIdleBeforeUnload;
   found->second.idle_timer =
-      ports_.executor.after(kIdleBeforeUnload, [this, url = room.url()] { look_idle(url); });
+      ports_.executor.after(delay, [this, url = room.url()] { look_idle(url); });
 }
 
 void RoomTable::look_idle(const std::string& url) {
   const auto found = rooms_.find(url);
   if (found == rooms_.end() || !found->second.room->idle()) return;
+  // A list would load further rooms while this one waits for its fold.
+  if (found->second.is_only_listed) return forget_if_idle(std::string(url));
   // Folded first, so that the next load is short.
   const std::shared_ptr<Room> room = found->second.room;
   room->fold(scope_.bind([this, url] { forget_if_idle(url); }));

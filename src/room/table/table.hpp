@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -77,6 +78,8 @@ class RoomTable final : private RoomEvents {
     std::shared_ptr<Room> room;
     Handle attached;
     Handle idle_timer;
+    /// Only lists have used it, so it is unloaded as soon as it is idle.
+    bool is_only_listed = false;
   };
   using Waiting = std::deque<bus::Message>;
   /// An object that is being loaded.
@@ -163,7 +166,7 @@ class RoomTable final : private RoomEvents {
   void watch_topic(const bus::Address& watcher, const WatchTopic& request);
   /// The heads of the objects that match `glob` and are not durable.
   std::vector<const Head*> volatile_heads(const std::string& glob) const;
-  Result<std::vector<bus::Entry>> list_volatile(const ListVolatile& request) const;
+  VolatileListed list_volatile(const ListVolatile& request) const;
 
   void refuse(const bus::Message& message, const Error& error) {
     ports_.bus.refuse(message, error);
@@ -173,6 +176,8 @@ class RoomTable final : private RoomEvents {
   TableGate gate_;
   ListTopics list_topics_{ports_.bus};
   std::map<std::string, Loaded> rooms_;
+  /// The URLs of those that are not durable.
+  std::set<std::string> volatile_;
   std::map<std::string, Loading> loading_;
   Families families_;
   bool closing_ = false;

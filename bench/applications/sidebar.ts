@@ -1,0 +1,48 @@
+// One user's five boards among few and among many private boards of other users.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { Hub, identityOf, median } from "../partial/hub.js";
+import type { Report } from "./run.js";
+
+const COUNTS = [1000, 10_000];
+const OWN = 5;
+const REPEATS = 50;
+
+async function fill(hub: Hub, count: number): Promise<void> {
+  const create = (owner: string, invite: string[] = []): Promise<void> =>
+    hub.rest(owner, "POST", "", { url: `boards/${randomUUID()}`, data: { title: "Plan" }, access: "private", invite });
+  let next = 0;
+  const createOthers = async (): Promise<void> => {
+    while (next < count) await create(`user${Math.floor(next++ / OWN)}`);
+  };
+  await Promise.all(Array.from({ length: 50 }, createOthers));
+  for (let i = 0; i < OWN; i++) await (i % 2 ? create("bob", [identityOf("ann")]) : create("ann"));
+}
+
+async function measure(hubs: Hub[], rounds: number, report: Report): Promise<void> {
+  const readers = hubs.map((hub) => hub.connect("ann"));
+  const costs = hubs.map((): number[] => []);
+  // The first round builds the index.
+  for (let round = 0; round <= 3 * rounds; round++) {
+    for (const [i, hub] of hubs.entries()) {
+      const before = hub.cpuMicroseconds();
+      for (let repeat = 0; repeat < REPEATS; repeat++) {
+        const list = await readers[i].watchList("boards/*", { only: ["/title"] });
+        assert.equal(list.entries.length, OWN);
+        list.close();
+      }
+      if (round > 0) costs[i].push((hub.cpuMicroseconds() - before) / REPEATS);
+    }
+  }
+  const [few, many] = costs.map(median);
+  report(`a user's ${OWN} boards among 10,000 private ones`, `${(many / few).toFixed(2)}× the ${(few / 1000).toFixed(2)} ms among 1,000`, "at most 2×", many <= 2 * few);
+}
+
+export async function measureSidebar(syncline: string, rounds: number, report: Report): Promise<void> {
+  await Hub.run([syncline], async (few) => {
+    await Hub.run([syncline], async (many) => {
+      await Promise.all([fill(few, COUNTS[0]), fill(many, COUNTS[1])]);
+      await measure([few, many], rounds, report);
+    });
+  });
+}
