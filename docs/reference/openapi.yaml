@@ -288,7 +288,7 @@ paths:
       summary: Store a file with the object
       requestBody:
         required: true
-        description: The file's bytes, not a form. Content-Type becomes its type.
+        description: The file's bytes, not a form. Content-Type becomes its type. A partial Content-Range is rejected.
         content:
           "*/*":
             schema: {type: string, format: binary}
@@ -312,6 +312,8 @@ paths:
       summary: Download a file, or one range of it
       description: A script or style sheet is served as application/octet-stream.
       parameters:
+        - {name: name, in: query, description: The name under which a browser saves the file, schema: {type: string}}
+        - {name: link, in: query, description: From getFileLink; takes the place of a token, schema: {type: string}}
         - {name: Range, in: header, description: Ignored if it is invalid or has several ranges, schema: {type: string}}
         - {name: If-Range, in: header, schema: {type: string}}
         - $ref: "#/components/parameters/ifMatch"
@@ -339,6 +341,29 @@ paths:
       summary: Delete a file, even if the object refers to it
       responses:
         "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/objects/{object}/link/{id}:
+    parameters:
+      - $ref: "#/components/parameters/object"
+      - {name: id, in: path, required: true, description: The member "file" of a reference, schema: {type: string}}
+    get:
+      operationId: getFileLink
+      summary: Get a link to a file, which needs no token and can be cached
+      parameters:
+        - {name: name, in: query, description: The name under which a browser saves the file, schema: {type: string}}
+      responses:
+        "200":
+          description: The link
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url, expires_ms, valid_ms]
+                properties:
+                  url: {type: string, description: Its path and query}
+                  expires_ms: {type: integer, description: Its end in milliseconds since 1970}
+                  valid_ms: {type: integer, description: The milliseconds until then}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/objects/{object}/compact:
@@ -508,7 +533,7 @@ paths:
                 action: {type: string, description: Each action by default}
                 root: {type: string, default: data}
                 path: {type: string, description: The JSON pointer of a write}
-                value: {description: The value that is added there}
+                value: {description: The value that is written there}
                 grant: {type: string, enum: [reader, writer, owner, admin]}
                 groups: {type: array, items: {type: string}}
                 roles: {type: array, items: {type: string}}
@@ -944,6 +969,8 @@ components:
         subscribers: {type: integer}
         bytes: {type: integer}
         content_bytes: {type: integer}
+        files: {type: [integer, "null"], description: Null if rules hide a part from the caller}
+        file_bytes: {type: [integer, "null"], description: Null if rules hide a part from the caller}
         auto_compact: {type: boolean}
         history: {type: boolean}
         state_vector: {type: object, additionalProperties: {type: integer}}

@@ -36,6 +36,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
       rejections_(executor, "sync"),
       brake_(executor, clock),
       logins_(executor, options.verifier ? *options.verifier : local_),
+      links_(clock),
       bus_(options.shard, options.group ? options.group->size() : 1),
       authorizer_(std::make_unique<Authorizer>(executor, clock, random, bus_,
                                                first_thread_of(*this, options.shard))),
@@ -63,6 +64,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
              .gate = gate_,
              .verifier = options.verifier ? *options.verifier : local_,
              .logins = logins_,
+             .links = links_,
              .frames = frames_,
              .backlog = *backlog_,
              .uploads = shard_.group().uploads(),
@@ -77,6 +79,7 @@ Host::Host(Executor& executor, Clock& clock, Random& random, storage::Storage& s
   if (options.quotas != nullptr) sweep_quotas();
   directory_.emplace(rooms_.ports());
   live_lists_.emplace(rooms_.ports());
+  file_census_.emplace(rooms_.ports());
   file_sweep_.emplace(rooms_.ports());
   ports_.uploads.frame_bytes_max = std::max(tuning::kUploadPerObjectByte * options.object_bytes,
                                             transport::tuning::kMessageBytesMax);
@@ -220,25 +223,31 @@ void Host::collect_statistics(std::function<void(const std::vector<HostStatistic
   collections_[id] = {.shards = std::vector<HostStatistics>(bus_.shards()),
                       .done = std::move(done)};
   for (std::size_t shard = 0; shard < bus_.shards(); ++shard) {
-    shard_.post(shard, [id, shard, home = bus_.shard()](Host& other) {
-      HostStatistics statistics{.sessions = other.sessions(),
-                                .objects_loaded = other.rooms_.loaded(),
-                                .counters = other.counters_,
-                                .logins_rejected = other.logins_.rejected()};
-      if (other.cluster_ != nullptr) statistics.cluster = other.cluster_->counters();
-      statistics.webhooks = other.webhooks_->dispatcher().counters();
-      if (const Quotas* quotas = other.quotas();
-          shard == 0 && quotas != nullptr && quotas->enabled())
-        statistics.quotas = quotas->counters();
-      other.shard_.post(home, [id, shard, statistics](Host& self) {
-        Collection& collection = self.collections_.at(id);
-        collection.shards[shard] = statistics;
-        if (++collection.answers < collection.shards.size()) return;
-        collection.done(collection.shards);
-        self.collections_.erase(id);
-      });
+    shard_.post(shard, [id, home = bus_.shard()](Host& other) {
+      const auto send = [&other, home, id] { other.send_statistics(home, id); };
+      other.file_census_ ? other.file_census_->refresh(send) : send();
     });
   }
+}
+
+void Host::send_statistics(std::size_t home, std::uint64_t id) {
+  const std::size_t shard = bus_.shard();
+  HostStatistics statistics{.sessions = sessions(),
+                            .objects_loaded = rooms_.loaded(),
+                            .counters = counters_,
+                            .logins_rejected = logins_.rejected()};
+  if (cluster_ != nullptr) statistics.cluster = cluster_->counters();
+  statistics.webhooks = webhooks_->dispatcher().counters();
+  if (const Quotas* quotas = ports_.quotas; shard == 0 && quotas != nullptr && quotas->enabled())
+    statistics.quotas = quotas->counters();
+  if (file_census_) statistics.files = file_census_->totals();
+  shard_.post(home, [id, shard, statistics](Host& self) {
+    Collection& collection = self.collections_.at(id);
+    collection.shards[shard] = statistics;
+    if (++collection.answers < collection.shards.size()) return;
+    collection.done(collection.shards);
+    self.collections_.erase(id);
+  });
 }
 
 void Host::shutdown(std::function<void()> done) {

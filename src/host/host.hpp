@@ -14,6 +14,7 @@
 #include "base/executor.hpp"
 #include "bus/bus.hpp"
 #include "host/cluster_member.hpp"
+#include "host/file_links.hpp"
 #include "host/logins.hpp"
 #include "host/quotas.hpp"
 #include "host/reconnect_brake.hpp"
@@ -21,6 +22,7 @@
 #include "host/shard.hpp"
 #include "host/tuning.hpp"
 #include "host/y_session.hpp"
+#include "room/files/file_census.hpp"
 #include "room/files/file_sweep.hpp"
 #include "room/lists/live_lists.hpp"
 #include "room/table/directory.hpp"
@@ -75,6 +77,8 @@ struct HostStatistics {
   std::vector<webhook::Counters> webhooks = {};
   /// Of the whole hub; only in the first shard's, and only if quotas are set.
   std::optional<QuotaCounters> quotas = {};
+  /// Of the whole storage; only in the first shard's.
+  std::optional<room::FileTotals> files = {};
 };
 
 /// Identity. Thread: its executor.
@@ -121,6 +125,7 @@ class Host {
   /// May be null.
   Quotas* quotas() { return ports_.quotas; }
   Authorizer& authorizer() { return *authorizer_; }
+  FileLinks& links() { return links_; }
   Webhooks& webhooks() { return *webhooks_; }
   /// See Shard::post().
   void post(std::size_t shard, std::function<void(Host&)> task) {
@@ -151,6 +156,8 @@ class Host {
   void accept_with(const SessionPorts& ports, std::unique_ptr<transport::Connection> connection,
                    access::Claim outside);
   void sweep_quotas();
+  /// Adds this shard's statistics to collection `id` of shard `home`.
+  void send_statistics(std::size_t home, std::uint64_t id);
   /// Ends the session called `name`, which session `id` replaces.
   void replace(const std::string& name, SessionId id);
   /// Ends the session called `name` on this shard, if it belongs to `identity`.
@@ -169,6 +176,7 @@ class Host {
   ReconnectBrake brake_;
   access::LocalVerifier local_;
   Logins logins_;
+  FileLinks links_;
   bus::Bus bus_;
   const std::unique_ptr<Authorizer> authorizer_;
   Shard shard_;
@@ -181,6 +189,7 @@ class Host {
   std::optional<room::Directory> directory_;
   std::optional<room::LiveLists> live_lists_;
   std::optional<room::FileSweep> file_sweep_;
+  std::optional<room::FileCensus> file_census_;
   const SessionPorts ports_;
   /// A copy without quotas.
   SessionPorts internal_ports_ = ports_;

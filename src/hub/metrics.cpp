@@ -101,6 +101,13 @@ void add_quota_metrics(MetricsPage& page, const host::QuotaCounters& counters) {
   page.add(counters.identities);
 }
 
+void add_file_metrics(MetricsPage& page, const room::FileTotals& totals) {
+  page.begin("files", "gauge", "Stored files. Each hub of a cluster reports all of them.");
+  page.add(totals.files);
+  page.begin("file_bytes", "gauge", "Bytes of these files.");
+  page.add(totals.bytes);
+}
+
 void add_port_metrics(MetricsPage& page, const Shards& shards, const PortStatistics& port) {
   page.begin("logins_rejected_total", "counter", "Requests and connections without a valid token.");
   page.add(sum_over(shards, &host::HostStatistics::logins_rejected));
@@ -154,6 +161,9 @@ std::string metrics_text(const Shards& shards, const PortStatistics& port) {
   page.begin("thread_updates_total", "counter", "Updates that the rooms of each thread accepted.");
   for (std::size_t i = 0; i < shards.size(); ++i)
     page.add(shards[i].counters.updates, thread_label(i));
+  page.begin("list_objects_examined_total", "counter", "Stored objects that lists have examined.");
+  page.add(total(&room::Counters::list_examined));
+  if (shards.front().files) add_file_metrics(page, *shards.front().files);
   add_port_metrics(page, shards, port);
   if (shards.front().cluster) add_cluster_metrics(page, shards);
   if (!shards.front().webhooks.empty()) add_webhook_metrics(page, shards);

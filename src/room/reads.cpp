@@ -7,6 +7,7 @@
 #include "access/warnings.hpp"
 #include "content/budget.hpp"
 #include "crdt/rewrite.hpp"
+#include "room/files/files.hpp"
 #include "room/inspection.hpp"
 #include "room/lists/list_entry.hpp"
 #include "room/request_copy.hpp"
@@ -20,6 +21,7 @@ struct Extent {
   std::size_t bytes = 0;
   std::size_t content_bytes = 0;
   Value roots;
+  access::Warnings data_warnings = {};
 };
 
 /// Describes the object as `identity` sees it.
@@ -54,11 +56,14 @@ Value description_of(const RoomServices& room, const std::string& identity, Exte
                              {"subscribers", room.subscribers.size()},
                              {"bytes", extent.bytes},
                              {"content_bytes", std::min(extent.content_bytes, extent.bytes)},
+                             {"files", Value()},
+                             {"file_bytes", Value()},
                              {"auto_compact", head.auto_compact},
                              {"history", has_history},
                              {"state_vector", std::move(clocks)},
                              {"roots", std::move(extent.roots)}});
-  const access::Warnings warnings = access::warnings_of(head.rules, room.ports.policy);
+  access::Warnings warnings = access::warnings_of(head.rules, room.ports.policy);
+  warnings.insert(warnings.end(), extent.data_warnings.begin(), extent.data_warnings.end());
   if (!warnings.empty()) out.set("warnings", Value::Array(warnings.begin(), warnings.end()));
   return out;
 }
@@ -110,19 +115,25 @@ void Reads::read(const bus::Message& message) {
   room_.jobs.run(true, message, read_within(memory_max), answer);
 }
 
-void Reads::describe(const bus::Message& message, bool has_history) {
+void Reads::describe(const bus::Message& message, bool has_history, Files& files) {
   room_.jobs.run(
       room_.jobs.is_large(), message,
-      [this, sight = sight_of(message)](const bus::Message&) {
+      [this, sight = sight_of(message), rules = room_.state.head.rules](const bus::Message&) {
         if (sight) return visible_extent(room_.state, *sight);
         return Extent{.bytes = whole_state()->size(),
                       .content_bytes = crdt::usage_of(*room_.state.doc).content_bytes,
-                      .roots = describe_roots(*room_.state.doc)};
+                      .roots = describe_roots(*room_.state.doc),
+                      .data_warnings = access::data_warnings_of(rules, *room_.state.doc)};
       },
-      [this, has_history](const bus::Message& request, Extent extent) {
+      [this, has_history, &files](const bus::Message& request, Extent extent) {
         keep_whole_state();
-        reply(request, description_of(room_, request.identity, std::move(extent), has_history),
-              version_of(room_.state));
+        bus::ValueReply description{
+            .request = bus::request_of(request.body),
+            .value = description_of(room_, request.identity, std::move(extent), has_history),
+            .version = version_of(room_.state)};
+        // The totals would reveal the files at hidden paths.
+        if (sight_of(request)) return room_.send(request.from, std::move(description));
+        files.send_with_totals(request, std::move(description));
       });
 }
 

@@ -11,6 +11,8 @@
 
 namespace syncline::room {
 
+class Files;
+
 /// Identity. Thread: the room's executor, except where noted.
 class Reads {
  public:
@@ -18,7 +20,7 @@ class Reads {
   explicit Reads(const RoomServices& room) : room_(room) {}
 
   void read(const bus::Message& message);
-  void describe(const bus::Message& message, bool has_history);
+  void describe(const bus::Message& message, bool has_history, Files& files);
   void id_map(const bus::Message& message, const bus::IdMapRequest& request);
   /// The gate has checked `read`. Facts about other identities need `administer`.
   void inspect(const bus::Message& message, const bus::Inspect& request, const Presence& presence);

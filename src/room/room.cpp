@@ -103,7 +103,8 @@ void Room::answer_as_missing(bus::Message message) {
 }
 
 void Room::dispatch(const bus::Message& message) {
-  if (jobs_.is_unread() && needs_structs(message)) return materialize(message);
+  if (jobs_.is_unread() && (needs_structs(message) || gate_.reads_data(message)))
+    return materialize(message);
   if (concerns_history(message) && !history_.follow_configuration())
     return history_.record_baseline(message, [this](const auto& waiting) { dispatch(waiting); });
   if (message.precondition) {
@@ -134,7 +135,7 @@ void Room::dispatch(const bus::Message& message) {
         else if constexpr (std::is_same_v<M, bus::Read>)
           reads_.read(message);
         else if constexpr (std::is_same_v<M, bus::Describe>)
-          reads_.describe(message, history_.is_configured());
+          reads_.describe(message, history_.is_configured(), files_);
         else if constexpr (std::is_same_v<M, bus::Inspect>)
           reads_.inspect(message, body, presence_.states());
         else if constexpr (std::is_same_v<M, bus::IdMapRequest>)
@@ -192,6 +193,7 @@ void Room::create(const bus::Message& message, std::optional<crdt::Update> initi
   history_.follow_configuration();
   writes_.create(message, std::move(initial), [this](const bus::Message& request) {
     list_notices_.entry_changed();
+    if (!jobs_.is_large()) access::log_data_warnings(url(), state_.head.rules, *state_.doc);
     answer_created(request);
     for (const Invited& invited : state_.head.invited)
       announce({invited.identity, bus::Invitation{.url = url(), .from = invited.from}});

@@ -421,7 +421,10 @@ test("it works behind a TLS proxy with a path prefix, and charts the metrics", a
   await updates.locator("polyline[points]").waitFor({ state: "attached" });
   await alice.ok("PUT", "proxied/a", "data/n", 1);
   await updates.getByText(/peak (0\.|[1-9])/).waitFor();
+  await alice.ok("POST", "proxied/a", "files", new Uint8Array(2048));
+  await view.page.locator(".chart", { hasText: "Size of files" }).getByText("peak 2 KB").waitFor();
   await view.objects.click();
+  await view.sees("1 (2 KB)");
   await view.row("n1").waitFor();
   await view.tab("Access");
   await view.sees("counts as the owner");

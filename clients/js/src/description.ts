@@ -25,6 +25,9 @@ export type Description = {
   /** The stored size, and the size that a compaction would leave. */
   bytes: number;
   content_bytes: number;
+  /** The number and the size of its files. Null if rules hide a part; missing before hub 0.4.0. */
+  files?: number | null;
+  file_bytes?: number | null;
   auto_compact: boolean;
   history: boolean;
   /** The clock of each Yjs client ID. */

@@ -64,11 +64,15 @@ void Files::reply_value(Call call, Value value) {
 }
 
 void Files::reject(Call call, const Error& error) {
+  if (auto& description = open_.at(call).description) return reply(call, *std::move(description));
   room_.refuse(open_.at(call).message, error);
   open_.erase(call);
 }
 
 void Files::receive(const bus::Message& message) {
+  if (const Result<void> allowed = room_.gate.judge_with_data(message, *room_.state.doc);
+      !allowed.ok())
+    return room_.refuse(message, allowed.error());
   if (room_.log.replicated() || !room_.state.head.durable)
     return room_.refuse(
         message, Error(Code::kMalformed, "unsupported",
@@ -79,12 +83,27 @@ void Files::receive(const bus::Message& message) {
   open_.emplace(
       call,
       Open{message, Handle([backlog = room_.ports.backlog, bytes] { backlog->remove(bytes); })});
+  dispatch_when_loaded(call);
+}
+
+void Files::send_with_totals(const bus::Message& message, bus::ValueReply description) {
+  open_.emplace(++last_call_,
+                Open{.message = message, .counted = {}, .description = std::move(description)});
+  dispatch_when_loaded(last_call_);
+}
+
+void Files::dispatch_when_loaded(Call call) {
   is_loaded_ = is_loaded_ || !room_.state.head.has_files;
   if (is_loaded_) return dispatch(call);
   if (open_.size() == 1) load_records();
 }
 
 void Files::dispatch(Call call) {
+  if (auto& description = open_.at(call).description) {
+    description->value.set("files", files_.size());
+    description->value.set("file_bytes", file_bytes_);
+    return reply(call, *std::move(description));
+  }
   const bus::File& request = request_of(call);
   if (request.op == file_op::kBegin) return begin(call);
   if (request.op == file_op::kWrite || request.op == file_op::kFinish) return enqueue(call);
@@ -236,7 +255,7 @@ Result<void> Files::check_space(std::uint64_t bytes, const Upload* except) const
     return Error(Code::kTooLarge, "files_full",
                  room_.url() + " has " + std::to_string(kFilesPerObject) +
                      " files, which is the limit: delete unused ones");
-  return {};
+  return store_.check_space(except == nullptr ? bytes : bytes - except->record.size);
 }
 
 void Files::stored(const std::string& file, const Result<void>& result) {
@@ -312,13 +331,12 @@ void Files::read(Call call, const FileRecord& record) {
 void Files::remove(Call call, const FileRecord& record) {
   const bus::Message& message = open_.at(call).message;
   const bool is_own = !access::is_anonymous(message.identity) && message.identity == record.by;
-  if (!is_own &&
-      !room_.gate.may(access::Action::kAdminister, message.identity, message.token.get()) &&
-      room_.gate.write_verdict(message.identity, message.token.get()).verdict !=
-          access::Verdict::kAll)
-    return reject(call, {Code::kDenied, "denied",
-                         message.identity + " may delete only its own files in " + room_.url() +
-                             ": the others need the right to administer, or to write everywhere"});
+  if (!is_own && !room_.gate.may_delete_others_files(message))
+    return reject(
+        call,
+        {Code::kDenied, "denied",
+         message.identity + " may delete only its own files in " + room_.url() +
+             ": the others need the right to administer, to write everywhere, or delete_file"});
   const std::string& file = request_of(call).file;
   store_.erase(file, in_turn<void>([this, call, file](const Result<void>& marked) {
                  if (!marked.ok()) return reject(call, marked.error());

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "base/callback_scope.hpp"
@@ -24,6 +25,9 @@ class Files {
 
   /// Takes a bus::File that has passed the gate.
   void receive(const bus::Message& message);
+  /// Answers the bus::Describe `message` with `description`, after setting its `files` and
+  /// `file_bytes`. If the records cannot be read, it leaves those as they are.
+  void send_with_totals(const bus::Message& message, bus::ValueReply description);
   /// Rejects the open requests, and erases the uploads in progress.
   void abort();
   bool idle() const { return open_.empty() && uploads_.empty(); }
@@ -35,6 +39,8 @@ class Files {
     bus::Message message;
     /// Counts its bytes in the host's backlog.
     Handle counted;
+    /// Set if `message` is a bus::Describe, which waits for the records.
+    std::optional<bus::ValueReply> description = {};
   };
   struct Upload {
     bus::Address session;
@@ -61,6 +67,7 @@ class Files {
   void add_file(const std::string& file, FileRecord record);
   /// Dispatches the requests that have waited for the records.
   void finish_loading(const Result<void>& loaded);
+  void dispatch_when_loaded(Call call);
   void dispatch(Call call);
 
   void begin(Call call);

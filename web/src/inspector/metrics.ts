@@ -40,6 +40,8 @@ const FIGURES: Figure[] = [
   { title: "Rejected per second", read: ({ rate }) => rate("updates_refused_total") },
   { title: "Storage failures", read: ({ now }) => now("store_failures_total") },
   { title: "Objects nearly full", read: ({ now }) => now("objects_nearly_full") },
+  { title: "Files", read: ({ now }) => now("files"), needs: "files" },
+  { title: "Size of files", read: ({ now }) => now("file_bytes"), print: bytes, needs: "files" },
   { title: "Hubs in the cluster", read: ({ now }) => now("cluster_hubs"), needs: "cluster_hubs" },
   {
     title: "Forwarded per second",

@@ -146,6 +146,7 @@ export class ObjectView {
       fact("Owner", about.owner && about.owner !== ANONYMOUS ? identityName(about.owner) : "none"),
       fact("Access", typeof about.access === "string" ? about.access : "custom rules"),
       fact("Size", bytes(about.bytes)),
+      !!about.files && fact("Files", `${about.files.toLocaleString("en")} (${bytes(about.file_bytes ?? 0)})`),
       fact("Created", dateAndTime(new Date(about.created_ms))),
       !about.durable && fact("Stored", "in memory only"),
       about.parent !== null &&

@@ -18,6 +18,9 @@ export interface Description {
   created_ms: number;
   invited: string[];
   bytes: number;
+  /** Null if the caller may not know. */
+  files?: number | null;
+  file_bytes?: number | null;
   roots: Record<string, string>;
   warnings?: string[];
 }
