@@ -12,7 +12,7 @@ add_executable(syncline_command
   bulk_import.cpp command_line.cpp connection.cpp
   document_upload.cpp engine.cpp files.cpp forms.cpp history.cpp hub.cpp import_sources.cpp kept.cpp main.cpp
   maintenance.cpp objects.cpp page_table.cpp pages.cpp peer_copy.cpp peers.cpp people.cpp policy.cpp progress_bar.cpp
-  table.cpp temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp watch.cpp watch_list.cpp
+  table.cpp temporary_directory.cpp temporary_peer.cpp terminal.cpp token.cpp transfer.cpp unused_files.cpp watch.cpp watch_list.cpp
   arguments/arguments.cpp arguments/files.cpp arguments/objects.cpp arguments/peers.cpp arguments/people.cpp arguments/programs.cpp)
 target_include_directories(syncline_command PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 syncline_embed(syncline_command "${SYNCLINE_WEB_DIST}")

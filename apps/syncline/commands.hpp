@@ -218,6 +218,8 @@ struct Files {
   Caller caller;
   std::string object;
   std::optional<std::string> remove;
+  bool unused = false;
+  std::string older_than = "7d";
   bool json = false;
 };
 struct Info {

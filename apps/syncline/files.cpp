@@ -13,6 +13,7 @@
 #include "syncline/local_files.hpp"
 #include "table.hpp"
 #include "terminal.hpp"
+#include "unused_files.hpp"
 
 namespace syncline::command {
 namespace {
@@ -112,7 +113,10 @@ int run(const Files& arguments) {
     });
     return kDone;
   }
+  const std::string& age = arguments.older_than;
+  const std::int64_t age_seconds = age == "0" || age == "0s" ? 0 : seconds_of("--older-than", age);
   std::vector<Value> files;
+  std::vector<std::string> notes;
   ask_hub(arguments.caller, [&](Client& hub) {
     hub.request([&](sync::Syncer& syncer, const sync::Done<void>& done) {
       syncer.transfers().list(url, {}, [&files, done](Result<std::vector<Value>> listed) {
@@ -121,6 +125,7 @@ int run(const Files& arguments) {
         done({});
       });
     });
+    if (arguments.unused) notes = keep_unused(hub, url, age_seconds, files);
   });
   std::string lines;
   std::vector<std::vector<std::string>> rows{{"ID", "BYTES", "TYPE", "BY", "UPLOADED"}};
@@ -131,8 +136,11 @@ int run(const Files& arguments) {
   }
   if (arguments.json)
     print(lines);
+  else if (!files.empty())
+    print(table(rows));
   else
-    files.empty() ? tell(url + " has no files") : print(table(rows));
+    tell(arguments.unused ? "found no unused files in " + url : url + " has no files");
+  for (const std::string& line : notes) note(line);
   return kDone;
 }
 

@@ -69,6 +69,21 @@ Bytes update_of(const std::string& path, const Bytes& content, Format format) {
               path + " is not a valid Yjs update in that format: " + update.error().message());
 }
 
+void warn_of_omitted_files(Client& hub, const std::string& url) {
+  Value about = Value::object({{"files", nullptr}});
+  try {
+    about = hub.describe(url);
+  } catch (const Error&) {
+    // The export is complete, and its caller may have the right to subscribe alone.
+  }
+  const Value* const files = about.find("files");
+  if (files == nullptr || *files == Value(0)) return;
+  if (files->is_null()) return warn(url, {"the export leaves out files, if the object has any"});
+  warn(url, {"the export leaves out " + files->to_json() +
+             (*files == Value(1) ? " file (" : " files (") + about["file_bytes"].to_json() +
+             " bytes); use `syncline download` or `syncline backup`"});
+}
+
 }  // namespace
 
 int run(const Export& arguments) {
@@ -106,6 +121,7 @@ int run(const Export& arguments) {
       write_file(arguments.output, content);
     if (!binary && !copy && arguments.root.empty() && arguments.as.empty())
       note_other_roots(hub, url);
+    if (!url.starts_with("peer://")) warn_of_omitted_files(hub, url);
   });
   return kDone;
 }
@@ -126,7 +142,7 @@ int run(const Import& arguments) {
     const Value tree = tree_of(arguments.file, content);
     ask_hub(arguments.caller, [&](Client& hub) {
       hub.create(url, tree, options);
-      warn_of_undefined_groups(hub, url, options.access);
+      print_hub_warnings(hub, url, options.access);
     });
     return kDone;
   }
@@ -134,7 +150,7 @@ int run(const Import& arguments) {
   ask_hub(arguments.caller,
           [&](Client& hub) {
             hub.import(url, update, options);
-            warn_of_undefined_groups(hub, url, options.access);
+            print_hub_warnings(hub, url, options.access);
           },
           {.on_warning = [&url](const std::string& warning) { warn(url, {warning}); }});
   return kDone;

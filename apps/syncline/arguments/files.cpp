@@ -31,10 +31,16 @@ void add_download(CommandLine& line) {
 void add_files(CommandLine& line) {
   auto [sub, to] = line.add<Files>("files", "List an object's files, or delete one",
                                    "  syncline files comm://local/board\n"
+                                   "  syncline files comm://local/board --unused --older-than 30d\n"
                                    "  syncline files comm://local/board --delete ID");
   add_object(sub, to.object);
   sub.add_option("--delete", to.remove, "Delete this file, even if the object refers to it")
       ->type_name("ID");
+  sub.add_flag("--unused", to.unused, "List only files whose ID is in no root and no kept version")
+      ->excludes("--delete");
+  sub.add_option("--older-than", to.older_than, "Minimum age of an unused file, or 0 [7d]")
+      ->type_name("AGE")
+      ->needs("--unused");
   add_json(sub, to.json);
   add_caller(sub, to.caller);
 }

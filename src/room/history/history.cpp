@@ -5,6 +5,7 @@
 
 #include "base/iso_time.hpp"
 #include "encoding/json.hpp"
+#include "room/files/file_search.hpp"
 #include "room/state/object_state.hpp"
 #include "room/tuning.hpp"
 #include "room/write/edits.hpp"
@@ -172,8 +173,10 @@ bool History::segment_due(std::size_t snapshot_bytes) const {
   if (const std::uint64_t limit = retention().bytes;
       limit > 0 && versions > 1 && bytes >= limit / 2)
     return true;
-  return (versions >= kSegmentVersions || bytes >= kFoldBytes) &&
-         pays_for_checkpoint(versions, bytes, snapshot_bytes);
+  // Rejected writes stay in the log until a checkpoint has their IDs.
+  const std::uint64_t records = versions + recent_.carried();
+  return (records >= kSegmentVersions || bytes >= kFoldBytes) &&
+         pays_for_checkpoint(records, bytes, snapshot_bytes);
 }
 
 std::uint64_t History::first_needed(const RecentChanges::Cut& cut) const {
@@ -198,7 +201,7 @@ void History::archive(RecentChanges::Cut cut, SharedBytes checkpoint, Done done)
                               checkpoint ? checkpoint->size() * kSegmentSnapshotShare : 0);
       index.segments.push_back({base, cut.versions, recent_.first_time_ms(), slot, oversized});
     }
-    if (checkpoint && cut.bytes > 0) {
+    if (checkpoint && (cut.bytes > 0 || cut.carried > 0)) {
       const HistorySlot slot = index.free_slot();
       entries.push_back({slot, {PartKind::kSnapshot, cut.versions}, *checkpoint});
       index.checkpoints[cut.versions] = slot;
@@ -369,6 +372,8 @@ void History::ask(HistoryQuery query, Done done) {
     fetch(version, [this, asked](PastVersion past) { read(*asked, std::move(past)); });
   };
   const auto on_first = [this, asked, on_version](std::uint64_t first) {
+    if (asked->op == HistoryQuery::Op::kFiles)
+      return search_files(std::make_shared<FileSearch>(asked->files), 0, first);
     asked->op == HistoryQuery::Op::kList ? list(*asked, first)
                                          : resolve(asked->at, first, on_version);
   };
@@ -438,6 +443,31 @@ void History::read(const HistoryQuery& query, PastVersion past) {
   on_worker<Result<Value>>(job, [this](Result<Value> value) {
     value.ok() ? finish(Answer{.value = *std::move(value)}) : finish(value.error());
   });
+}
+
+void History::search_files(const std::shared_ptr<FileSearch>& search, std::uint64_t after,
+                           std::uint64_t first) {
+  const auto answer = [this, search] {
+    const FileSearch::Ids& missing = search->missing();
+    finish(
+        Answer{.value = Value::object({{"unused", Value::Array(missing.begin(), missing.end())}})});
+  };
+  const auto named = index_->names.upper_bound(after);
+  const bool is_named = named != index_->names.end() && named->first < first;
+  const std::uint64_t from = is_named ? named->first : std::max(after + 1, first);
+  if (search->missing().empty() || from > recent_.last()) return answer();
+  const std::uint64_t to = is_named ? from : segment_with(segments(), from).last;
+  // Decided now, because writers may add versions for as long as the search runs.
+  const bool is_last = to == recent_.last();
+  const auto on_past = [=, this](const PastVersion& past) {
+    on_worker<bool>(
+        [search, past]() -> Result<bool> {
+          SYNCLINE_TRY(search_versions(past, *search));
+          return true;
+        },
+        [=, this](bool) { is_last ? answer() : search_files(search, to, first); });
+  };
+  is_named ? fetch(from, on_past) : fetch_from_segment(from, on_past);
 }
 
 void History::set_name(std::uint64_t version, const std::string& name) {

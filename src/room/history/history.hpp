@@ -108,6 +108,9 @@ class History {
   /// Appends the versions `from` to `to` to the list in `page`, and finishes with that.
   void list_range(std::uint64_t from, std::uint64_t to, const std::shared_ptr<Value>& page);
   void read(const HistoryQuery& query, PastVersion past);
+  /// Searches the kept versions after `after`, and finishes with the IDs that none of them has.
+  void search_files(const std::shared_ptr<FileSearch>& search, std::uint64_t after,
+                    std::uint64_t first);
   void set_name(std::uint64_t version, const std::string& name);
   void add_name(const PastVersion& past, const std::string& name);
 

@@ -56,6 +56,11 @@ Result<void> read_argument(const std::string& name, const Value& value, HistoryQ
     if (name == "root") query.read.root = value.string();
     if (name == "kind") query.read.kind = value.string();
     if (name == "pointer") query.read.pointer = value.string();
+  } else if (name == "files") {
+    if (!value.is_array() || value.items().size() > kFilesSearched ||
+        !std::ranges::all_of(value.items(), &Value::is_string))
+      return invalid_argument(name, value, "up to " + std::to_string(kFilesSearched) + " file IDs");
+    for (const Value& file : value.items()) query.files.push_back(file.string());
   } else if (name == "name") {
     SYNCLINE_TRY_ASSIGN(text, name_argument(value));
     query.name = std::move(text);
@@ -81,10 +86,11 @@ Result<VersionRef> VersionRef::parse(const Value& at) {
 }
 
 Result<HistoryQuery> HistoryQuery::parse(const bus::History& request) {
-  constexpr std::array<std::string_view, 5> kOps{"list", "read", "export", "revert", "name"};
+  constexpr std::array<std::string_view, 6> kOps{"list",   "read", "export",
+                                                 "revert", "name", "files"};
   const auto* const found = std::ranges::find(kOps, request.op);
   if (found == kOps.end())
-    return invalid_argument("op", request.op, "list, read, export, revert or name");
+    return invalid_argument("op", request.op, "list, read, export, revert, name or files");
   HistoryQuery query{.op = static_cast<Op>(found - kOps.begin()), .limit = kVersionsListed};
   if (request.arguments.is_object()) {
     for (const auto& [argument, value] : request.arguments.members())

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "bus/message.hpp"
 
@@ -25,7 +26,7 @@ struct VersionRef {
 };
 
 struct HistoryQuery {
-  enum class Op { kList, kRead, kExport, kRevert, kName };
+  enum class Op { kList, kRead, kExport, kRevert, kName, kFiles };
 
   Op op = Op::kList;
   VersionRef at = {};
@@ -38,6 +39,8 @@ struct HistoryQuery {
   bus::Read read = {};
   /// For kName; empty removes the name.
   std::string name = {};
+  /// For kFiles: the IDs to look for.
+  std::vector<std::string> files = {};
 
   bool writes() const { return op == Op::kRevert || op == Op::kName; }
 

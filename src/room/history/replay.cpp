@@ -1,6 +1,7 @@
 #include "room/history/replay.hpp"
 
 #include "crdt/inspect.hpp"
+#include "room/files/file_search.hpp"
 #include "room/history/changes.hpp"
 #include "room/tuning.hpp"
 
@@ -54,6 +55,23 @@ Result<PastState> PastVersion::rebuild() const {
   for (const HistoryChange& update : updates) SYNCLINE_TRY(replay_change(update, past));
   if (!updates.empty() && past.doc->has_pending()) return incomplete;
   return std::move(past);
+}
+
+Result<void> search_versions(const PastVersion& first, FileSearch& search) {
+  SYNCLINE_TRY_ASSIGN(past, first.rebuild());
+  Result<void> searched = search.search(*past.doc);
+  if (!searched.ok() || !first.changes) return searched;
+  bool is_later = false;
+  SYNCLINE_TRY(scan_changes(*first.changes, first.base, [&](const auto& change, auto version) {
+    if (!std::exchange(is_later, version >= first.version)) return true;
+    searched = replay_change(change, past);
+    if (!searched.ok()) return false;
+    searched = change.kind == HistoryChange::Kind::kUpdate
+                   ? search.search_change(*past.doc, change.bytes)
+                   : search.search(*past.doc);
+    return searched.ok();
+  }));
+  return searched;
 }
 
 bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t snapshot_bytes) {

@@ -25,6 +25,10 @@ struct PastVersion {
   Result<PastState> rebuild() const;
 };
 
+class FileSearch;
+/// Searches `first`, and the later versions in its `changes`. Error: kMalformed.
+Result<void> search_versions(const PastVersion& first, FileSearch& search);
+
 /// Whether changes of this size are worth a checkpoint of `snapshot_bytes`.
 bool pays_for_checkpoint(std::uint64_t versions, std::size_t bytes, std::size_t snapshot_bytes);
 
