@@ -8,6 +8,7 @@
 #include "access/claims.hpp"
 #include "hub/cors.hpp"
 #include "hub/responses.hpp"
+#include "hub/rest_files.hpp"
 #include "hub/rest_quota.hpp"
 #include "hub/rest_routes.hpp"
 #include "hub/tuning.hpp"
@@ -104,11 +105,14 @@ void Rest::handle(Request request, access::Claim claim,
   if (!parsed.ok()) return answer(error_response(parsed.error()));
   auto route = find_route(*parsed);
   if (auto* const rejection = std::get_if<Response>(&route)) return answer(std::move(*rejection));
-  const Result<access::Verified> who = authenticate(parsed->http, std::move(claim));
+  const Result<access::Verified> who = has_link(*parsed)
+                                           ? verify_link(host_, *parsed)
+                                           : authenticate(parsed->http, std::move(claim));
   if (!who.ok()) return answer(error_response(who.error()));
   Settle settle;
   if (host::Quotas* const quotas = host_.quotas(); quotas != nullptr && quotas->enabled()) {
-    auto charged = charge_request(*quotas, rejections_, who->identity, *parsed, clock_.now());
+    auto charged = charge_request(*quotas, rejections_, who->identity,
+                                  std::get<FoundRoute>(route).cost, *parsed, clock_.now());
     if (auto* const limited = std::get_if<Response>(&charged)) return answer(std::move(*limited));
     settle = std::get<Settle>(std::move(charged));
   }
@@ -138,7 +142,7 @@ void Rest::handle(Request request, access::Claim claim,
   };
   calls_[id] =
       std::make_unique<RestCall>(RestCall::Ports{executor_, random_, host_}, id, *who,
-                                 *std::move(parsed), std::get<RestCall::Handler>(route), end);
+                                 *std::move(parsed), std::get<FoundRoute>(route).handler, end);
   streams ? calls_.at(id)->start() : start_next();
 }
 

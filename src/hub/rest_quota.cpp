@@ -27,18 +27,15 @@ transport::Response quota_response(host::Quotas& quotas, log::Throttle& log,
 
 std::variant<Settle, transport::Response> charge_request(host::Quotas& quotas, log::Throttle& log,
                                                          const std::string& identity,
-                                                         RestRequest& request, Duration now) {
-  const std::string& action = request.action;
-  const bool creates = action == RestRequest::kCollection;
-  const bool changes = action == "data" || action == "update" || action == "revert";
-  if (request.http.method == "GET" || request.http.method == "HEAD" || !(creates || changes))
-    return Settle();
+                                                         RouteCost route, RestRequest& request,
+                                                         Duration now) {
+  if (route == RouteCost::kFree || route == RouteCost::kUpload) return Settle();
   host::Cost cost = {};
-  cost[creates ? host::kCreates : host::kUpdates] = 1;
+  cost[route == RouteCost::kCreate ? host::kCreates : host::kUpdates] = 1;
   cost[host::kBytes] = request.http.body.size();
   if (const auto exceeded = quotas.spend(identity, cost, now))
     return quota_response(quotas, log, *exceeded);
-  if (action != "update" || (request.precondition && request.precondition->if_match))
+  if (route != RouteCost::kImport || (request.precondition && request.precondition->if_match))
     return Settle();
 
   // Only the response of an import tells whether it has created the object.

@@ -11,6 +11,15 @@
 
 namespace syncline::hub {
 
+/// What a route counts against its caller's quotas.
+enum class RouteCost {
+  kFree,
+  kCreate,  ///< one creation, and the body's bytes
+  kUpdate,  ///< one update, and the body's bytes
+  kImport,  ///< as kUpdate, and one creation if the object is new
+  kUpload,  ///< the body's bytes, which the handler pays as they arrive
+};
+
 /// Completes the accounting when the response is known, and returns the response to send.
 using Settle = std::function<transport::Response(transport::Response)>;
 
@@ -18,6 +27,7 @@ using Settle = std::function<transport::Response(transport::Response)>;
 /// `request`. The Settle may be null; `quotas` and `log` must outlive it.
 std::variant<Settle, transport::Response> charge_request(host::Quotas& quotas, log::Throttle& log,
                                                          const std::string& identity,
-                                                         RestRequest& request, Duration now);
+                                                         RouteCost route, RestRequest& request,
+                                                         Duration now);
 
 }  // namespace syncline::hub

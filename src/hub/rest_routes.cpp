@@ -103,6 +103,8 @@ Result<void> create(RestCall& call, const RestRequest& request) {
   SYNCLINE_TRY_ASSIGN(typed, has_typed_forms(request));
   SYNCLINE_TRY(object::fill_initial(doc, data, static_cast<content::TypedForms>(typed)));
   options.state = doc.encode_state_as_update_v1();
+  if (const Result<access::Rules> rules = access::Rules::parse(options.access); rules.ok())
+    call.warnings().add_from_room(access::data_warnings_of(*rules, doc));
   const auto on_created = [&call, &request, url](const Result<bus::Body>& reply) {
     if (reply.ok()) return call.answer(created(request, url));
     const Error& error = reply.error();
@@ -304,6 +306,8 @@ enum class Conditions { kNone, kIfNoneMatchAny, kAll };
 struct Route {
   std::string_view method;
   std::string_view action;
+  /// Comes before the handler, so that a route without it does not compile.
+  RouteCost cost;
   RestCall::Handler handler;
   Conditions conditions = Conditions::kNone;
 
@@ -314,36 +318,38 @@ struct Route {
 };
 
 constexpr std::array kRoutes = {
-    Route{"GET", RestRequest::kCollection, list},
-    Route{"POST", RestRequest::kCollection, create, Conditions::kIfNoneMatchAny},
-    Route{"GET", RestRequest::kObject, describe, Conditions::kAll},
-    Route{"DELETE", RestRequest::kObject, remove, Conditions::kAll},
-    Route{"GET", "data", read, Conditions::kAll},
-    Route{"PUT", "data", set, Conditions::kAll},
-    Route{"DELETE", "data", unset, Conditions::kAll},
-    Route{"PATCH", "data", patch_data, Conditions::kAll},
-    Route{"POST", "edit", post_edit, Conditions::kAll},
-    Route{"GET", "update", export_update, Conditions::kAll},
-    Route{"POST", "update", import_update, Conditions::kAll},
-    Route{"PUT", "access", set_access, Conditions::kAll},
-    Route{"POST", "compact", compact, Conditions::kAll},
-    Route{"POST", "files", upload_file},
-    Route{"GET", "files", get_files},
-    Route{"DELETE", "files", delete_file},
-    Route{"GET", "subscribers", get_subscribers},
-    Route{"GET", "rules", get_rules},
-    Route{"POST", "check", post_check},
-    Route{"GET", "history", list_versions},
-    Route{"PUT", "history", name_version},
-    Route{"DELETE", "history", unname_version},
-    Route{"POST", "revert", revert_object, Conditions::kAll},
-    Route{"POST", "invite", invite},
-    Route{"POST", "kick", kick},
-    Route{"POST", "transfer", transfer},
-    Route{"POST", "accept", accept},
-    Route{"POST", "decline", decline},
-    Route{"POST", "execute", execute},
-    Route{"POST", "event", event},
+    Route{"GET", RestRequest::kCollection, RouteCost::kFree, list},
+    Route{"POST", RestRequest::kCollection, RouteCost::kCreate, create,
+          Conditions::kIfNoneMatchAny},
+    Route{"GET", RestRequest::kObject, RouteCost::kFree, describe, Conditions::kAll},
+    Route{"DELETE", RestRequest::kObject, RouteCost::kFree, remove, Conditions::kAll},
+    Route{"GET", "data", RouteCost::kFree, read, Conditions::kAll},
+    Route{"PUT", "data", RouteCost::kUpdate, set, Conditions::kAll},
+    Route{"DELETE", "data", RouteCost::kUpdate, unset, Conditions::kAll},
+    Route{"PATCH", "data", RouteCost::kUpdate, patch_data, Conditions::kAll},
+    Route{"POST", "edit", RouteCost::kUpdate, post_edit, Conditions::kAll},
+    Route{"GET", "update", RouteCost::kFree, export_update, Conditions::kAll},
+    Route{"POST", "update", RouteCost::kImport, import_update, Conditions::kAll},
+    Route{"PUT", "access", RouteCost::kFree, set_access, Conditions::kAll},
+    Route{"POST", "compact", RouteCost::kFree, compact, Conditions::kAll},
+    Route{"POST", "files", RouteCost::kUpload, upload_file},
+    Route{"GET", "files", RouteCost::kFree, get_files},
+    Route{"GET", "link", RouteCost::kFree, get_file_link},
+    Route{"DELETE", "files", RouteCost::kFree, delete_file},
+    Route{"GET", "subscribers", RouteCost::kFree, get_subscribers},
+    Route{"GET", "rules", RouteCost::kFree, get_rules},
+    Route{"POST", "check", RouteCost::kFree, post_check},
+    Route{"GET", "history", RouteCost::kFree, list_versions},
+    Route{"PUT", "history", RouteCost::kFree, name_version},
+    Route{"DELETE", "history", RouteCost::kFree, unname_version},
+    Route{"POST", "revert", RouteCost::kUpdate, revert_object, Conditions::kAll},
+    Route{"POST", "invite", RouteCost::kFree, invite},
+    Route{"POST", "kick", RouteCost::kFree, kick},
+    Route{"POST", "transfer", RouteCost::kFree, transfer},
+    Route{"POST", "accept", RouteCost::kFree, accept},
+    Route{"POST", "decline", RouteCost::kFree, decline},
+    Route{"POST", "execute", RouteCost::kFree, execute},
+    Route{"POST", "event", RouteCost::kFree, event},
 };
 
 std::string action_names() {
@@ -356,7 +362,7 @@ std::string action_names() {
 
 }  // namespace
 
-std::variant<RestCall::Handler, Response> find_route(const RestRequest& request) {
+std::variant<FoundRoute, Response> find_route(const RestRequest& request) {
   const std::string& sent = request.http.method;
   const std::string_view method = sent == "HEAD" ? std::string_view("GET") : sent;
   std::string methods;
@@ -370,7 +376,7 @@ std::variant<RestCall::Handler, Response> find_route(const RestRequest& request)
                              "changed, and a revert takes \"at\" in its body"});
     // A write must not ignore its condition.
     if (method == "GET" || !request.precondition || route.evaluates(*request.precondition))
-      return route.handler;
+      return FoundRoute{route.handler, route.cost};
     return error_response({Code::kMalformed, sent + " " + request.http.path +
                                                  " does not support this If-Match or "
                                                  "If-None-Match header: omit it"});

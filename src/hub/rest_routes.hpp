@@ -4,10 +4,16 @@
 #include <variant>
 
 #include "hub/rest_call.hpp"
+#include "hub/rest_quota.hpp"
 
 namespace syncline::hub {
 
-/// The handler for a request, or the response (400, 404 or 405) if there is none.
-std::variant<RestCall::Handler, transport::Response> find_route(const RestRequest& request);
+struct FoundRoute {
+  RestCall::Handler handler;
+  RouteCost cost;
+};
+
+/// The route for a request, or the response (400, 404 or 405) if there is none.
+std::variant<FoundRoute, transport::Response> find_route(const RestRequest& request);
 
 }  // namespace syncline::hub
