@@ -1,10 +1,12 @@
 #include "access/check.hpp"
 
 #include <charconv>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "access/effects.hpp"
+#include "access/may_write.hpp"
 #include "access/sight.hpp"
 #include "access/standing.hpp"
 #include "crdt/inspect.hpp"
@@ -60,6 +62,36 @@ Stored part_of(const Stored& value, const std::string& token) {
   return index && *index < elements.size() ? elements[*index] : Stored();
 }
 
+/// Returns a plain value as JSON.
+Value json_in(const Stored& value) {
+  if (!value.has_nodes()) return value.scalar().value_or(Value());
+  Value json = value.kind() == Stored::Kind::kList ? Value::array() : Value::object();
+  for (const auto& [key, member] : value.members())
+    json.members().emplace_back(key, json_in(member));
+  for (const Stored& element : value.elements()) json.items().push_back(json_in(element));
+  return json;
+}
+
+/// Makes the write `action` at `steps` in `json`, as far as those lead.
+void write_inside(Value& json, std::span<const Step> steps, Action action, const Value& written) {
+  if (steps.empty()) return void(json = written);
+  const std::string& key = steps.front().key;
+  const bool removes = steps.size() == 1 && action == Action::kRemove;
+  if (json.is_object() && removes) {
+    std::erase_if(json.members(), [&](const Value::Member& member) { return member.first == key; });
+  } else if (json.is_object()) {
+    if (json.find(key) == nullptr) json.set(key, Value::object());
+    write_inside(json[key], steps.subspan(1), action, written);
+  } else if (json.is_array()) {
+    Value::Array& items = json.items();
+    const std::size_t index =
+        std::min<std::uint64_t>(list_index(key).value_or(items.size()), items.size());
+    if (index == items.size()) items.push_back(Value::object());
+    if (removes) return void(items.erase(items.begin() + static_cast<std::ptrdiff_t>(index)));
+    write_inside(items[index], steps.subspan(1), action, written);
+  }
+}
+
 /// Asks the rules about the writes at one target.
 class WriteCheck {
  public:
@@ -79,9 +111,14 @@ class WriteCheck {
     }
     for (const Action action : {Action::kAdd, Action::kChange, Action::kRemove}) {
       if (!asked.contains(action)) continue;
-      const PathVerdict::Way way = way_to(target, action);
+      PathVerdict::Way way = way_to(target, action);
+      if (action != Action::kRemove) verdict_.note_written(way, data_.added);
       result_.rules_below = exists && action != Action::kAdd && way.looks_below();
       if (is_allowed_) result_.readings = verdict_.readings(way);
+      if (!target.inside.empty() && target.place.steps.back().element) {
+        ask_in_plain_element(std::move(way), target, action);
+        continue;
+      }
       ask(way, action);
       ask_below(way, action);
     }
@@ -105,8 +142,38 @@ class WriteCheck {
     if (denial) result_.decision = {is_allowed_ = false, verdict_.name_of(denial->ruling)};
   }
 
-  /// Also sets `value_`.
-  PathVerdict::Way way_to(const Target& target, Action action) {
+  /// Such a write replaces the element, which the two versions judge differently.
+  void ask_in_plain_element(PathVerdict::Way way, const Target& target, Action action) {
+    if (way.asks_version(1)) {
+      PathVerdict::Way first = way_to(target, action, true);
+      first.keep_version(1);
+      ask(first, action);
+      ask_below(first, action);
+    }
+    if (!way.asks_version(2) || !is_allowed_) return;
+    const Decision of_element = result_.decision;
+    way.keep_version(2);
+    ask(way, action);
+    ask_below(way, action);
+    if (is_allowed_ || verdict_.denies_only_change(verdict_.decide(way, action, authors_))) return;
+
+    Target list{target.place, true};
+    list.place.steps.pop_back();
+    way = way_to(list, Action::kChange);
+    way.keep_version(2);
+    const Step& step = target.place.steps.back();
+    const Stored before = data_.doc != nullptr ? Stored::at(*data_.doc, *step.item) : Stored();
+    Value json = json_in(before);
+    write_inside(json, target.inside, action, json_in(data_.added));
+    const Stored after(std::move(json));
+    Effects effects(verdict_, authors_, true);
+    is_allowed_ = !effects.remove(effects.below(way, step, before), before) &&
+                  !effects.add(effects.below(way, step, after), after);
+    if (is_allowed_) result_.decision = of_element;
+  }
+
+  /// Also sets `value_`. `removes_holder`: the plain value around the target counts as removed.
+  PathVerdict::Way way_to(const Target& target, Action action, bool removes_holder = false) {
     PathVerdict::Way way = verdict_.way_into(target.place.root, data_.doc);
     std::size_t left = target.place.steps.size() + target.inside.size();
     const auto go = [&](const Step& step) {
@@ -116,7 +183,7 @@ class WriteCheck {
       value_ = step.item && data_.doc != nullptr ? Stored::at(*data_.doc, *step.item) : Stored();
       go(step);
     }
-    if (!target.inside.empty() && target.place.steps.back().element) way.enter(Action::kRemove);
+    if (removes_holder) way.enter(Action::kRemove);
     for (const Step& step : target.inside) {
       value_ = part_of(value_, step.key);
       go(step);
@@ -225,6 +292,8 @@ Check check(const Rules& rules, const Subject& subject, const Circumstances& now
     return check_write(rules, subject, now, asked.actions, target, authors, data);
   if (asked.actions.contains(Action::kRead))
     return check_read(rules, subject, now, target, authors);
+  if (asked.actions.contains(Action::kDeleteFile))
+    return {.decision = decide_file_deletion(rules, subject, now)};
   if (asked.actions.contains(Action::kHistory) && Sight::of(rules, subject, now))
     return {.decision = {false, kHiddenParts}};
   for (std::size_t i = 0; i < kActions; ++i)

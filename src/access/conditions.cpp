@@ -17,8 +17,8 @@ namespace {
 constexpr std::int64_t kMinuteMs = 60'000;
 constexpr std::int64_t kDayMinutes = 24 * 60;
 
-constexpr std::array<std::string_view, 5> kAttributes{"time", "weekday", "date", "schema",
-                                                      "domain"};
+constexpr std::array<std::string_view, 6> kAttributes{"time",   "weekday", "date",
+                                                      "schema", "domain",  "new"};
 constexpr std::array<std::string_view, 6> kOperators{"equals",    "in",      "greater_than",
                                                      "less_than", "between", "like"};
 constexpr std::array<std::string_view, 7> kWeekdays{"monday", "tuesday",  "wednesday", "thursday",
@@ -118,6 +118,7 @@ std::int64_t next_minute(std::int64_t now_ms) {
 struct Condition::Parser {
   bool timed = false;
   bool asks_schema = false;
+  bool tests_new = false;
   std::size_t nodes = 0;
   std::vector<DataPointer> pointers;
 
@@ -125,7 +126,7 @@ struct Condition::Parser {
     if (!value.is_object() || value.members().empty())
       return malformed(where,
                        "must be an object with time, weekday, date, schema, domain, at:POINTER, "
-                       "all, any or not",
+                       "new, all, any or not",
                        value);
     if (depth > kConditionDepthMax)
       return malformed(where, "is nested too deeply; the limit is " +
@@ -172,7 +173,7 @@ struct Condition::Parser {
     if (!attribute)
       return malformed(where, "unknown condition \"" + name.substr(0, 40) +
                                   "\"; expected one of time, weekday, date, schema, domain, "
-                                  "at:POINTER, all, any, not");
+                                  "at:POINTER, new, all, any, not");
     return tests(static_cast<Attribute>(*attribute), value, here);
   }
 
@@ -180,6 +181,7 @@ struct Condition::Parser {
   Result<Node> tests(Attribute attribute, const Value& value, const std::string& where) {
     timed = timed || attribute <= Attribute::kDate;
     asks_schema = asks_schema || attribute == Attribute::kSchema;
+    tests_new = tests_new || attribute == Attribute::kNew;
     if (value.is_array()) return test(attribute, Operator::kIn, value, where);
     if (!value.is_object()) return test(attribute, Operator::kEquals, value, where);
     if (value.members().empty())
@@ -226,7 +228,7 @@ struct Condition::Parser {
 
   static Result<Value> operand(Attribute attribute, Operator op, const Value& value,
                                const std::string& where) {
-    if (attribute != Attribute::kData || value.is_string() || op == Operator::kLike) {
+    if (attribute < Attribute::kNew || value.is_string() || op == Operator::kLike) {
       SYNCLINE_TRY_ASSIGN(text, text_operand(attribute, op, value, where));
       return Value(std::move(text));
     }
@@ -269,6 +271,7 @@ Result<Condition> Condition::parse(const Value& value, const std::string& where)
   out.pointers_ = std::move(parser.pointers);
   out.timed_ = parser.timed;
   out.asks_schema_ = parser.asks_schema;
+  out.tests_new_ = parser.tests_new;
   return out;
 }
 
@@ -276,20 +279,24 @@ bool Condition::holds(const Circumstances& now, const Subject& subject) const {
   return holds(now, subject, [](const DataPointer&) { return Stored(); });
 }
 
-bool Condition::holds(const Circumstances& now, const Subject& subject, ReadData read) const {
-  return holds(root_, now, subject, read);
+bool Condition::holds(const Circumstances& now, const Subject& subject, ReadData read,
+                      const NewValue& written) const {
+  return holds(root_, now, subject, read, written);
 }
 
 bool Condition::holds(const Node& node, const Circumstances& now, const Subject& subject,
-                      ReadData read) const {
-  const auto child_holds = [&](const Node& child) { return holds(child, now, subject, read); };
+                      ReadData read, const NewValue& written) const {
+  const auto child_holds = [&](const Node& child) {
+    return holds(child, now, subject, read, written);
+  };
   switch (node.kind) {
     case Kind::kAll:
       return std::ranges::all_of(node.children, child_holds);
     case Kind::kAny:
       return std::ranges::any_of(node.children, child_holds);
     case Kind::kNot:
-      return !child_holds(node.children.front());
+      if (!written.assumed) return !child_holds(node.children.front());
+      return !holds(node.children.front(), now, subject, read, {.assumed = !*written.assumed});
     case Kind::kTest:
       break;
   }
@@ -309,12 +316,37 @@ bool Condition::holds(const Node& node, const Circumstances& now, const Subject&
       return test(node, now.schema);
     case Attribute::kDomain:
       return test(node, domain_of(subject.identity));
+    case Attribute::kNew:
+      return written.scalar ? test(node, *written.scalar) : written.assumed.value_or(false);
     case Attribute::kData: {
       const std::optional<Value> value = read(pointers_[node.pointer]).scalar();
       return value && test(node, *value);
     }
   }
   return false;
+}
+
+std::optional<bool> Condition::outcome(const Node& node, const Circumstances& now,
+                                       const Subject& subject, ReadKnown read) const {
+  if (node.kind == Kind::kTest) {
+    std::optional<Stored> value = Stored();
+    if (node.attribute == Attribute::kData) value = read(pointers_[node.pointer]);
+    if (!value || node.attribute == Attribute::kNew) return std::nullopt;
+    return holds(node, now, subject, [&](const DataPointer&) { return *value; });
+  }
+  const bool decisive = node.kind == Kind::kAny;
+  bool is_open = false;
+  for (const Node& child : node.children) {
+    const std::optional<bool> result = outcome(child, now, subject, read);
+    if (!result.has_value())
+      is_open = true;
+    else if (node.kind == Kind::kNot)
+      return !*result;
+    else if (*result == decisive)
+      return decisive;
+  }
+  if (is_open) return std::nullopt;
+  return !decisive;
 }
 
 bool Condition::test(const Node& node, const Value& actual) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,14 @@ Error malformed(const std::string& where, const std::string& why, const Value& g
 /// When what a condition says may next be different: the start of the next minute.
 std::int64_t next_minute(std::int64_t now_ms);
 
+/// What the attribute `new` reads.
+struct NewValue {
+  /// Without one, every test fails, unless the value is unknown.
+  std::optional<Value> scalar = {};
+  /// Set if the value is unknown: the result of the condition that its tests then work towards.
+  std::optional<bool> assumed = {};
+};
+
 /// Value type.
 class Condition {
  public:
@@ -46,19 +55,27 @@ class Condition {
   const Value& print() const { return source_; }
 
   using ReadData = FunctionRef<Stored(const DataPointer&)>;
-  bool holds(const Circumstances& now, const Subject& subject, ReadData read) const;
+  bool holds(const Circumstances& now, const Subject& subject, ReadData read,
+             const NewValue& written = {}) const;
   /// The same where every value is missing.
   bool holds(const Circumstances& now, const Subject& subject) const;
+  using ReadKnown = FunctionRef<std::optional<Stored>(const DataPointer&)>;
+  /// The result for every write; nullopt if it depends on `new`, or on a value that `read` lacks.
+  std::optional<bool> outcome(const Circumstances& now, const Subject& subject,
+                              ReadKnown read) const {
+    return outcome(root_, now, subject, read);
+  }
   /// Of its attributes `at:POINTER`.
   const std::vector<DataPointer>& pointers() const { return pointers_; }
   bool depends_on_time() const { return timed_; }
   bool asks_schema() const { return asks_schema_; }
+  bool tests_new() const { return tests_new_; }
 
   friend bool operator==(const Condition& a, const Condition& b) { return a.source_ == b.source_; }
 
  private:
   enum class Kind : std::uint8_t { kAll, kAny, kNot, kTest };
-  enum class Attribute : std::uint8_t { kTime, kWeekday, kDate, kSchema, kDomain, kData };
+  enum class Attribute : std::uint8_t { kTime, kWeekday, kDate, kSchema, kDomain, kNew, kData };
   enum class Operator : std::uint8_t { kEquals, kIn, kGreater, kLess, kBetween, kLike };
 
   /// A node of the tree. Texts compare as they are: times and dates are written so that they may,
@@ -74,8 +91,10 @@ class Condition {
   };
   struct Parser;
 
-  bool holds(const Node& node, const Circumstances& now, const Subject& subject,
-             ReadData read) const;
+  bool holds(const Node& node, const Circumstances& now, const Subject& subject, ReadData read,
+             const NewValue& written = {}) const;
+  std::optional<bool> outcome(const Node& node, const Circumstances& now, const Subject& subject,
+                              ReadKnown read) const;
   static bool test(const Node& node, const Value& actual);
 
   Node root_;
@@ -83,6 +102,7 @@ class Condition {
   std::vector<DataPointer> pointers_;
   bool timed_ = false;
   bool asks_schema_ = false;
+  bool tests_new_ = false;
 };
 
 }  // namespace syncline::access

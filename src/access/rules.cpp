@@ -16,8 +16,8 @@ namespace syncline::access {
 namespace {
 
 constexpr std::array<std::string_view, kActions> kNames{
-    "read",   "subscribe", "add",   "change",   "remove",     "invite", "transfer",
-    "delete", "execute",   "event", "presence", "administer", "history"};
+    "read",   "subscribe", "add",   "change",   "remove",     "invite",  "transfer",
+    "delete", "execute",   "event", "presence", "administer", "history", "delete_file"};
 
 constexpr std::array<std::string_view, 3> kCombines{"deny-overrides", "allow-overrides",
                                                     "first-applicable"};
@@ -75,7 +75,7 @@ Result<void> read_action(const std::string& text, Rule& rule, const std::string&
     return malformed(where, "unknown action \"" + text +
                                 "\"; expected one of read, subscribe, add, change, remove, "
                                 "write, invite, transfer, delete, execute[:METHOD], event, "
-                                "presence, administer, history");
+                                "presence, administer, history, delete_file");
   rule.actions.add(static_cast<Action>(found - kNames.begin()));
   return {};
 }
@@ -177,6 +177,16 @@ Result<void> check_pointers(const Rule& rule, int version, const std::string& ru
   return {};
 }
 
+Result<void> check_new(const Rule& rule, int version, const std::string& rule_name) {
+  if (!rule.tests_new()) return {};
+  if (version < 2) return malformed(rule_name, R"("new" needs "version": 2 in the rule set)");
+  if ((rule.actions & kWrite) != rule.actions)
+    return malformed(rule_name, "\"new\" applies to add, change, remove and write only");
+  if (rule.paths.empty())
+    return malformed(rule_name, "\"new\" needs a path that names the value, as in /orders/*/sum");
+  return {};
+}
+
 Result<int> read_version(const Value& rules) {
   const Value* const version = rules.find("version");
   if (version == nullptr || *version == Value(1)) return 1;
@@ -206,8 +216,9 @@ Result<Rule> read_rule(const Value& value, std::size_t number, int version) {
                      "the subject self needs a path with * where the identity is the key, as in "
                      "/hands/*");
   SYNCLINE_TRY(check_pointers(rule, version, rule_name));
+  SYNCLINE_TRY(check_new(rule, version, rule_name));
   // What names every node of every root says no more than a rule without path and root.
-  if (rule.paths == std::vector<std::string>{"/**"} && rule.root == "*") {
+  if (rule.paths == std::vector<std::string>{"/**"} && rule.root == "*" && !rule.tests_new()) {
     rule.paths.clear();
     rule.patterns.clear();
   }

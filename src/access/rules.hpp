@@ -30,8 +30,9 @@ enum class Action : std::uint8_t {
   kPresence,
   kAdminister,
   kHistory,
+  kDeleteFile,
 };
-inline constexpr std::size_t kActions = 13;
+inline constexpr std::size_t kActions = 14;
 
 /// "read", "subscribe", … as rules spell them.
 std::string_view name(Action action);
@@ -113,8 +114,9 @@ struct Rule {
     return root == "*" || root == of;
   }
   bool asks(Who::Kind kind) const;
-  /// Whether its condition, or else also a subject, looks at the object.
-  bool when_reads_data() const { return when && !when->pointers().empty(); }
+  bool tests_new() const { return when && when->tests_new(); }
+  /// Whether its condition, or else also a subject, looks at the object or at the written value.
+  bool when_reads_data() const { return tests_new() || (when && !when->pointers().empty()); }
   bool reads_data() const { return when_reads_data() || !who_at.empty(); }
   /// All that its subjects and its condition read.
   std::vector<DataPointer> pointers() const;

@@ -2,6 +2,7 @@
 
 #include <type_traits>
 
+#include "access/may_write.hpp"
 #include "bus/files.hpp"
 
 namespace syncline::room {
@@ -22,10 +23,11 @@ Error missing(const std::string& url) { return {Code::kNotFound, "there is no ob
 RoomGate::Question RoomGate::file_question(const std::string& op) {
   using namespace bus::file_op;
   if (op == kAbort) return {.free = true};
+  if (op == kDelete) return {.write = true, .action = access::Action::kDeleteFile};
   if (op == kList) return {.action = access::Action::kAdminister};
   if (op == kDescribe || op == kRead)
     return {.action = access::Action::kRead, .or_subscribe = true};
-  if (op == kBegin || op == kWrite || op == kFinish || op == kDelete)
+  if (op == kBegin || op == kWrite || op == kFinish)
     return {.write = true, .action = access::Action::kChange};
   return {.known = false};
 }
@@ -112,9 +114,13 @@ access::Decision RoomGate::decide(const bus::Message& message, const Question& a
     const bool theirs = !access::is_anonymous(head_.owner) && subject.identity == head_.owner;
     return {theirs || to_them, "default"};
   }
+  if (asked.action == access::Action::kDeleteFile)
+    if (const auto ruled = access::file_deletion_rule(head_.rules, subject, now)) return *ruled;
   if (asked.write) {
     // By path: the room judges what exactly.
     const access::WriteVerdict verdict = access::decide_writes(head_.rules, subject, now);
+    if (asked.doc != nullptr && verdict.verdict == access::Verdict::kByPath)
+      return access::decide_any_write(head_.rules, subject, now, *asked.doc);
     return {verdict.verdict != access::Verdict::kNone, verdict.rule};
   }
   access::Decision decision = access::decide(head_.rules, subject, asked.action, asked.method, now);
@@ -151,8 +157,27 @@ Result<void> RoomGate::judge(const bus::Message& message) const {
   return judge(message, question(message));
 }
 
-Result<void> RoomGate::judge_as_write(const bus::Message& message) const {
-  return judge(message, {.write = true, .action = access::Action::kChange});
+Result<void> RoomGate::judge_with_data(const bus::Message& message, const crdt::Doc& doc) const {
+  Question asked = question(message);
+  asked.doc = &doc;
+  return judge(message, asked);
+}
+
+Result<void> RoomGate::judge_as_write(const bus::Message& message, const crdt::Doc& doc) const {
+  return judge(message, {.write = true, .action = access::Action::kChange, .doc = &doc});
+}
+
+bool RoomGate::reads_data(const bus::Message& message) const {
+  const bool writes_file =
+      std::holds_alternative<bus::File>(message.body) && question(message).write;
+  if (!writes_file && !std::holds_alternative<bus::History>(message.body)) return false;
+  const access::WriteVerdict verdict = write_verdict(message.identity, message.token.get());
+  return verdict.by_path && verdict.by_path->reads_data();
+}
+
+bool RoomGate::may_delete_others_files(const bus::Message& message) const {
+  const access::Subject subject = head_.subject(message.identity, message.token.get());
+  return access::decide_file_deletion(head_.rules, subject, circumstances()).allow;
 }
 
 Result<void> RoomGate::judge_as_subscriber(const bus::Message& message) const {
@@ -176,9 +201,10 @@ Result<void> RoomGate::judge(const bus::Message& message, const Question& asked)
   if (asked.offered && decision.rule != "grant")
     return Error(Code::kDenied, "denied",
                  head_.url + " is not currently offered to " + message.identity);
-  const std::string_view action = asked.offered                            ? "take over"
-                                  : asked.write                            ? "write"
-                                  : asked.action == access::Action::kEvent ? "send events to"
+  const std::string_view action = asked.offered                                 ? "take over"
+                                  : asked.action == access::Action::kDeleteFile ? "delete files of"
+                                  : asked.write                                 ? "write"
+                                  : asked.action == access::Action::kEvent      ? "send events to"
                                   : asked.action == access::Action::kHistory
                                       ? "read the history of"
                                       : access::name(asked.action);

@@ -37,8 +37,14 @@ class RoomGate final : public bus::Gate {
   Result<void> ask(const bus::Message& message) const;
   /// What the rules alone say. Counts the edits that they refuse.
   Result<void> judge(const bus::Message& message) const;
-  /// The same for a request that also changes the object, such as a revert.
-  Result<void> judge_as_write(const bus::Message& message) const;
+  /// The same, but a request that needs the right to write is also checked against the data that
+  /// rules read. For the room's parts only: pass() can run while a worker changes `doc`.
+  Result<void> judge_with_data(const bus::Message& message, const crdt::Doc& doc) const;
+  /// As judge_with_data(), for a history request that writes.
+  Result<void> judge_as_write(const bus::Message& message, const crdt::Doc& doc) const;
+  /// Whether those two may read the document for `message`.
+  bool reads_data(const bus::Message& message) const;
+  bool may_delete_others_files(const bus::Message& message) const;
   /// Whether the sender of `message`, which is another request, may subscribe.
   Result<void> judge_as_subscriber(const bus::Message& message) const;
   std::string rule(const bus::Message& message) const override;
@@ -58,8 +64,9 @@ class RoomGate final : public bus::Gate {
     bool offered = false;  ///< for whom ownership was offered to
     bool write = false;
     access::Action action = access::Action::kRead;
-    std::string_view method = {};  ///< for kExecute
-    bool or_subscribe = false;     ///< the right to subscribe is enough too
+    std::string_view method = {};    ///< for kExecute
+    bool or_subscribe = false;       ///< the right to subscribe is enough too
+    const crdt::Doc* doc = nullptr;  ///< for `write`; null: any data may allow it
   };
   static Question file_question(const std::string& op);
   static Question question(const bus::Message& message);

@@ -81,7 +81,8 @@ void HistoryRecorder::ask(const bus::Message& message, const bus::History& reque
   if (!query.ok()) return room_.refuse(message, query.error());
   const bool is_revert = query->op == HistoryQuery::Op::kRevert;
   if (query->writes())
-    if (const Result<void> allowed = room_.gate.judge_as_write(message); !allowed.ok())
+    if (const Result<void> allowed = room_.gate.judge_as_write(message, *room_.state.doc);
+        !allowed.ok())
       return room_.refuse(message, allowed.error());
   history().ask(*std::move(query), [this, message, is_revert](Result<History::Answer> result) {
     const auto answer = std::make_shared<Result<History::Answer>>(std::move(result));

@@ -31,35 +31,35 @@ std::string table(const Rules& rules, const Subject& who) {
 }
 
 // The columns: read subscribe | add change remove | invite transfer delete | execute event presence
-// | administer history.
+// | administer history | delete_file, whose default is not decide()'s (may_write.hpp).
 TEST(Preset, OwnerLetsAllReadAndTheOwnerWrite) {
-  EXPECT_EQ(table(Rules::owner(), owner()), "+++++++++++++");
-  EXPECT_EQ(table(Rules::owner(), invited()), "++------+++--");
-  EXPECT_EQ(table(Rules::owner(), stranger()), "++------+++--");
-  EXPECT_EQ(table(Rules::owner(), anonymous()), "++------+++--");
+  EXPECT_EQ(table(Rules::owner(), owner()), "+++++++++++++-");
+  EXPECT_EQ(table(Rules::owner(), invited()), "++------+++---");
+  EXPECT_EQ(table(Rules::owner(), stranger()), "++------+++---");
+  EXPECT_EQ(table(Rules::owner(), anonymous()), "++------+++---");
 }
 
 TEST(Preset, OpenLetsAllReadAndWrite) {
-  EXPECT_EQ(table(Rules::open(), owner()), "+++++++++++++");
-  EXPECT_EQ(table(Rules::open(), stranger()), "+++++---+++--");
-  EXPECT_EQ(table(Rules::open(), anonymous()), "+++++---+++--");
+  EXPECT_EQ(table(Rules::open(), owner()), "+++++++++++++-");
+  EXPECT_EQ(table(Rules::open(), stranger()), "+++++---+++---");
+  EXPECT_EQ(table(Rules::open(), anonymous()), "+++++---+++---");
 }
 
 TEST(Preset, PrivateLetsOwnerAndInvitedReadAndTheOwnerWrite) {
-  EXPECT_EQ(table(Rules::closed(), owner()), "+++++++++++++");
-  EXPECT_EQ(table(Rules::closed(), invited()), "++------+++--");
-  EXPECT_EQ(table(Rules::closed(), stranger()), "-------------");
-  EXPECT_EQ(table(Rules::closed(), anonymous()), "-------------");
+  EXPECT_EQ(table(Rules::closed(), owner()), "+++++++++++++-");
+  EXPECT_EQ(table(Rules::closed(), invited()), "++------+++---");
+  EXPECT_EQ(table(Rules::closed(), stranger()), "--------------");
+  EXPECT_EQ(table(Rules::closed(), anonymous()), "--------------");
 }
 
 TEST(Grant, NarrowsOrWidensWhatTheRulesSay) {
-  EXPECT_EQ(table(Rules::open(), granted(Role::kNone)), "-------------");
-  EXPECT_EQ(table(Rules::open(), granted(Role::kReader)), "++--------+--");
-  EXPECT_EQ(table(Rules::closed(), granted(Role::kReader)), "-------------");
-  EXPECT_EQ(table(Rules::owner(), granted(Role::kWriter)), "++------+++--");
-  EXPECT_EQ(table(Rules::closed(), granted(Role::kOwner)), "+++++++++++++");
-  EXPECT_EQ(table(rules(R"({"rules": []})"), granted(Role::kAdmin)), "+++++++++++++");
-  EXPECT_EQ(table(rules(R"({"rules": []})"), owner()), "-------------");
+  EXPECT_EQ(table(Rules::open(), granted(Role::kNone)), "--------------");
+  EXPECT_EQ(table(Rules::open(), granted(Role::kReader)), "++--------+---");
+  EXPECT_EQ(table(Rules::closed(), granted(Role::kReader)), "--------------");
+  EXPECT_EQ(table(Rules::owner(), granted(Role::kWriter)), "++------+++---");
+  EXPECT_EQ(table(Rules::closed(), granted(Role::kOwner)), "+++++++++++++-");
+  EXPECT_EQ(table(rules(R"({"rules": []})"), granted(Role::kAdmin)), "++++++++++++++");
+  EXPECT_EQ(table(rules(R"({"rules": []})"), owner()), "--------------");
 }
 
 TEST(HistoryRight, FollowsAdministerUnlessARuleNamesIt) {
