@@ -1,8 +1,10 @@
 #include "room/history/changes.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
+#include "crdt/update.hpp"
 #include "room/state/holders.hpp"
 
 namespace syncline::room {
@@ -57,12 +59,31 @@ RecentChanges::RecentChanges(const HistoryMark& mark, std::span<const storage::R
         return i + 1 < log.size() && note_in(log[i + 1].bytes) == kind;
       };
       if (is_noted(HistoryNote::kCompaction)) change.kind = HistoryChange::Kind::kCompaction;
-      is_noted(HistoryNote::kNoVersion) ? skip(record.seq) : add(record.seq, change);
+      if (is_noted(HistoryNote::kRejected))
+        carry(record.seq, record.bytes);
+      else
+        is_noted(HistoryNote::kNoVersion) ? skip(record.seq) : add(record.seq, change);
     }
   }
 }
 
+void RecentChanges::carry(std::uint64_t seq, ByteView update) {
+  carried_.emplace_back(update.begin(), update.end());
+  seq_ = seq;
+}
+
 void RecentChanges::add(std::uint64_t seq, const HistoryChange& change) {
+  std::vector<Bytes> updates = std::exchange(carried_, {});
+  // A snapshot includes the carried updates.
+  if (updates.empty() || change.kind != HistoryChange::Kind::kUpdate) return encode(seq, change);
+  updates.emplace_back(change.bytes.begin(), change.bytes.end());
+  const Result<Bytes> merged = crdt::merge_updates_v1(updates);
+  // A damaged record is reported when a version that needs it is read.
+  encode(seq,
+         {change.kind, change.by, change.time_ms, merged.ok() ? ByteView(*merged) : change.bytes});
+}
+
+void RecentChanges::encode(std::uint64_t seq, const HistoryChange& change) {
   const std::size_t known = authors_.size();
   const std::int64_t previous_ms = known == 0 ? 0 : time_ms_;
   if (known == 0) encoded_.u8(kRestart);
@@ -86,10 +107,18 @@ void RecentChanges::count(HistoryChange::Kind kind, std::int64_t time_ms) {
 
 RecentChanges::Cut RecentChanges::cut() {
   authors_ = {};
-  return {.versions = last_, .seq = seq_, .time_ms = time_ms_, .bytes = encoded_.size()};
+  return {.versions = last_,
+          .seq = seq_,
+          .time_ms = time_ms_,
+          .bytes = encoded_.size(),
+          .carried = carried_.size()};
 }
 
 void RecentChanges::drop(const Cut& archived) {
+  // Otherwise a later change has taken them.
+  if (encoded_.size() == archived.bytes)
+    carried_.erase(carried_.begin(),
+                   carried_.begin() + static_cast<std::ptrdiff_t>(archived.carried));
   encoding::Writer rest;
   rest.raw(bytes().subspan(archived.bytes));
   encoded_ = std::move(rest);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "access/identity_table.hpp"
 #include "base/function_ref.hpp"
@@ -44,6 +45,8 @@ class RecentChanges {
     std::uint64_t seq = 0;
     std::int64_t time_ms = 0;
     std::size_t bytes = 0;
+    /// The carried updates, which only a checkpoint at this cut preserves.
+    std::size_t carried = 0;
   };
 
   /// Takes the records of `log` that `mark` covers.
@@ -53,6 +56,10 @@ class RecentChanges {
   void add(std::uint64_t seq, const HistoryChange& change);
   /// Passes over a log record that is no change.
   void skip(std::uint64_t seq) { seq_ = seq; }
+  /// Takes an update that is no version, but that later updates may depend on. It is stored as a
+  /// part of the next version.
+  void carry(std::uint64_t seq, ByteView update);
+  std::size_t carried() const { return carried_.size(); }
 
   Cut cut();
   /// Forgets the changes before `archived`. REQUIRES: it is the result of the latest cut().
@@ -70,10 +77,12 @@ class RecentChanges {
   ByteView bytes() const { return encoded_.bytes(); }
 
  private:
+  void encode(std::uint64_t seq, const HistoryChange& change);
   /// Updates the fields that describe the encoded changes.
   void count(HistoryChange::Kind kind, std::int64_t time_ms);
 
   encoding::Writer encoded_;
+  std::vector<Bytes> carried_;
   access::IdentityTable authors_;
   /// Of the newest change; it saves a lookup while one author writes.
   access::IdentityTable::Number author_ = 0;

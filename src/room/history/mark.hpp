@@ -71,6 +71,7 @@ enum class HistoryNote : std::uint8_t {
   kCompaction = 2,  ///< the record before it is a room snapshot
   kNoVersion = 3,   ///< the record before it changed nothing in the room's document
   kCredits = 4,     ///< the content is the Credits of the update before it; also without a history
+  kRejected = 5,    ///< the record before it only reserves the IDs of a rejected write
 };
 
 /// A note starts with an empty update and its kind. No update goes on after these two bytes.

@@ -32,7 +32,7 @@ void RoomLog::append_update(Bytes update, const std::string& author, MemberId fr
   if (state_.head.durable) {
     if (!state_.stored) record_event(EventKind::kCreated, author);
     // The initial state of a create request is no change, but a Yjs client's first update is.
-    if (state_.stored || from != 0) record_event(EventKind::kChanged, author);
+    if (!skipped_as_ && (state_.stored || from != 0)) record_event(EventKind::kChanged, author);
     records.push_back({.object = state_.head.url,
                        .seq = state_.seq,
                        .kind = storage::RecordKind::kUpdate,
@@ -118,18 +118,20 @@ void RoomLog::record_event(EventKind kind, const std::string& author) {
 }
 
 void RoomLog::record_change(std::vector<storage::Record>& records, HistoryChange::Kind kind) {
-  const bool skips = std::exchange(skips_version_, false);
+  std::optional<HistoryNote> note = std::exchange(skipped_as_, std::nullopt);
   if (!recording()) return;
+  // The update that creates a Yjs room is version 1, whatever it holds.
+  if (state_.recent->last() == 0) note.reset();
   const storage::Record& record = records.front();
-  if (skips)
+  if (note == HistoryNote::kRejected)
+    state_.recent->carry(record.seq, record.bytes);
+  else if (note)
     state_.recent->skip(record.seq);
   else
     state_.recent->add(record.seq, {kind, record.author, record.time_ms, record.bytes});
-  if (skips || kind == HistoryChange::Kind::kCompaction)
-    records.push_back(
-        {.object = record.object,
-         .seq = record.seq,
-         .bytes = encode_note(skips ? HistoryNote::kNoVersion : HistoryNote::kCompaction)});
+  if (kind == HistoryChange::Kind::kCompaction) note = HistoryNote::kCompaction;
+  if (note)
+    records.push_back({.object = record.object, .seq = record.seq, .bytes = encode_note(*note)});
 }
 
 bool RoomLog::needs_baseline() const {

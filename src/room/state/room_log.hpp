@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -59,8 +60,9 @@ class RoomLog {
   /// Adds a webhook event to the head, which the next append then includes. The appends record the
   /// creation and changes themselves.
   void record_event(EventKind kind, const std::string& author);
-  /// Keeps the next update out of the history, because it does not change the room's document.
-  void skip_version() { skips_version_ = true; }
+  /// Makes the next update no version and no webhook event, because it changes no content. `why` is
+  /// kNoVersion or kRejected.
+  void skip_version(HistoryNote why) { skipped_as_ = why; }
   /// Makes the next append include the head.
   void mark_head_changed() { head_changed_ = true; }
   bool head_changed() const { return head_changed_; }
@@ -137,7 +139,7 @@ class RoomLog {
   std::uint64_t unreleased_ = 0;
   bool lingered_ = false;
   bool head_changed_ = false;
-  bool skips_version_ = false;
+  std::optional<HistoryNote> skipped_as_;
   bool known_durably_;
   const bool replicated_;
   bool durable_posted_ = false;

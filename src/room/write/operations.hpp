@@ -4,6 +4,7 @@
 
 #include <span>
 
+#include "content/budget.hpp"
 #include "room/write/edits.hpp"
 
 namespace syncline::room {

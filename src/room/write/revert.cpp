@@ -5,6 +5,7 @@
 #include "access/stored.hpp"
 #include "content/assign.hpp"
 #include "crdt/inspect.hpp"
+#include "room/tuning.hpp"
 
 namespace syncline::room {
 namespace {
@@ -49,60 +50,107 @@ void each_counterpart(const crdt::Doc& past, const crdt::Doc& now,
   }
 }
 
-/// Removes the members whose key had another creator's value in `past`. Editing them into that
-/// value would give its content to the wrong creator.
-void remove_others_members(crdt::Doc& doc, const crdt::Doc& past, const access::Authors& authors) {
-  std::vector<std::pair<crdt::SharedType*, std::string>> members;
-  each_counterpart(past, doc, [&](crdt::ID old, crdt::ID current) {
-    const crdt::UnitView unit = *crdt::unit_at(doc, current);
-    const std::optional<std::string_view> creator = authors.author_of(old);
-    if (!creator || creator == authors.author_of(current)) return true;
-    if (unit.key)
-      members.emplace_back(unit.parent.holder ? crdt::live_type_at(doc, *unit.parent.holder)
-                                              : doc.find_root(unit.parent.root),
-                           *unit.key);
-    return false;
-  });
-  for (const auto& [map, key] : members) crdt::Map(*map).remove(key);
+/// A copy of the object with the content of a past version, and the update that leads there.
+struct Reverted {
+  std::unique_ptr<crdt::Doc> doc;
+  crdt::Update update = {};
+};
+
+/// Deletes `removed` first, so that the assignment cannot reuse those values.
+Result<Reverted> revert_copy(const crdt::Doc& doc, const crdt::Doc& past, crdt::ClientId client,
+                             const crdt::IdSet& removed) {
+  Reverted copy{std::make_unique<crdt::Doc>(crdt::DocOptions{.client = client, .cleanup = false})};
+  copy.doc->load_own_state(doc.encode_state_as_update_v1());
+  std::vector<Bytes> made;
+  Handle listening = copy.doc->on_update(
+      [&made](const Bytes& bytes, crdt::Transaction&) { made.push_back(bytes); });
+  if (!removed.empty()) copy.doc->apply({.structs = {}, .deletes = removed});
+  Result<void> assigned;
+  copy.doc->transact(
+      [&](crdt::Transaction&) { assigned = content::assign_roots(*copy.doc, past); });
+  listening.reset();
+  if (!assigned.ok()) return assigned.error();
+  // Only the last of them has structs.
+  for (const Bytes& bytes : made) {
+    SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(bytes));
+    update.deletes.add(copy.update.deletes);
+    copy.update = std::move(update);
+  }
+  return copy;
 }
 
-bool asks_creators(const access::Rules& rules) {
-  return std::ranges::any_of(
-      rules.rules(), [](const auto& rule) { return rule.asks(access::Who::Kind::kCreator); });
+/// Returns the values of the object that stand for another creator's value in `reverted`.
+std::vector<crdt::ID> misattributed(const crdt::Doc& reverted, const PastState& target,
+                                    const ObjectState& state) {
+  const PastAuthors authors(state.authorship, target.authorship);
+  std::vector<crdt::ID> found;
+  each_counterpart(*target.doc, reverted, [&](crdt::ID old, crdt::ID current) {
+    const std::optional<crdt::UnitView> unit = crdt::unit_at(*state.doc, current);
+    if (!unit) return false;
+    const std::optional<std::string_view> creator = authors.author_of(old);
+    if (creator == authors.author_of(current) || (unit->key && !creator)) return true;
+    // From before a compaction, only an element's last mover is known. An equal one reveals
+    // nothing.
+    if (!unit->key && !state.authorship.author_of(old) &&
+        Stored::at(*target.doc, old).fingerprint() == Stored::at(*state.doc, current).fingerprint())
+      return false;
+    found.push_back(current);
+    return false;
+  });
+  return found;
+}
+
+/// Reverts a copy in which each value that stays has the creator that it had in `target`. Only the
+/// assignment knows which values it pairs, so it is repeated without those that it paired wrongly.
+Result<Reverted> revert_by_creator(const PastState& target, crdt::ClientId client,
+                                   const ObjectState& state) {
+  const crdt::Doc& doc = *state.doc;
+  crdt::IdSet removed;
+  for (std::size_t round = 1;; ++round) {
+    SYNCLINE_TRY_ASSIGN(copy, revert_copy(doc, *target.doc, client, removed));
+    const std::vector<crdt::ID> wrong = misattributed(*copy.doc, target, state);
+    if (wrong.empty()) return std::move(copy);
+    for (const crdt::ID value : wrong) {
+      if (round < kRevertRounds)
+        removed.add(value.client, value.clock, 1);
+      else if (!removed.contains(value))
+        crdt::each_value(doc, crdt::unit_at(doc, value)->parent, [&](const crdt::UnitView& unit) {
+          removed.add(unit.id.client, unit.id.clock, unit.length);
+        });
+    }
+  }
 }
 
 }  // namespace
 
+bool asks_creators(const access::Rules& rules, const access::Policy* policy) {
+  const auto asks = [](const access::Rule& rule) { return rule.asks(access::Who::Kind::kCreator); };
+  return std::ranges::any_of(rules.rules(), asks) ||
+         (policy != nullptr && std::ranges::any_of(policy->rules().rules(), asks));
+}
+
 Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state) {
+                              const ObjectState& state, bool by_creator) {
   const crdt::Doc& doc = *state.doc;
   const PastAuthors authors(state.authorship, target.authorship);
   while (crdt::clock_of(doc, client) > 0 || doc.writes_under(client) || state.is_retired(client))
     ++client;
-  crdt::Doc copy({.client = client, .cleanup = false});
-  copy.load_own_state(doc.encode_state_as_update_v1());
-  Bytes made;
-  const Handle listening =
-      copy.on_update([&made](const Bytes& bytes, crdt::Transaction&) { made = bytes; });
-  Result<void> assigned;
-  copy.transact([&](crdt::Transaction&) {
-    if (asks_creators(state.head.rules)) remove_others_members(copy, *target.doc, authors);
-    assigned = content::assign_roots(copy, *target.doc);
-  });
-  if (!assigned.ok()) return assigned.error();
-  if (made.empty()) return Write::unchanged();
-  SYNCLINE_TRY_ASSIGN(update, crdt::decode_update_v1(made));
+  Result<Reverted> copy = by_creator ? revert_by_creator(target, client, state)
+                                     : revert_copy(doc, *target.doc, client, {});
+  if (!copy.ok()) return copy.error();
+  crdt::Update& update = copy->update;
+  if (update.empty()) return Write::unchanged();
   if (writer.verdict.verdict == access::Verdict::kByPath)
     if (auto refusal = judge_edit(update, doc, state.head, state.authorship, writer))
       return Write{
           .judgement = {.outcome = Judgement::Outcome::kRefused, .refusal = std::move(refusal)}};
   std::vector<crdt::Move> restored;
-  each_counterpart(*target.doc, copy, [&](crdt::ID old, crdt::ID current) {
+  each_counterpart(*target.doc, *copy->doc, [&](crdt::ID old, crdt::ID current) {
     if (current.client == client) restored.push_back({old, current});
     return true;
   });
   auto credits = std::make_unique<Credits>(restored, authors, writer.identity);
-  const bool hides_author = !credits->empty() && asks_creators(state.head.rules);
+  const bool hides_author = !credits->empty() && by_creator;
   return Write{.judgement = {.update = std::move(update), .credits = std::move(credits)},
                .hides_author = hides_author};
 }

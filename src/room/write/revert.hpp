@@ -6,9 +6,13 @@
 
 namespace syncline::room {
 
+/// Whether a rule of the object or of the hub names `creator`. `policy` may be null.
+bool asks_creators(const access::Rules& rules, const access::Policy* policy);
+
 /// Writes under `client` or the next unused ID. Applies the access rules, does not change the
-/// document, and is safe on a worker.
+/// document, and is safe on a worker. If `by_creator`, no value is edited into that of another
+/// creator.
 Result<Write> write_of_revert(const PastState& target, crdt::ClientId client, const Writer& writer,
-                              const ObjectState& state);
+                              const ObjectState& state, bool by_creator);
 
 }  // namespace syncline::room

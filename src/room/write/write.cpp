@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "access/blind_writes.hpp"
+#include "access/touches.hpp"
 #include "bus/edit_operations.hpp"
 #include "crdt/inspect.hpp"
 #include "room/request_copy.hpp"
 #include "room/services.hpp"
+#include "room/write/deletions.hpp"
 #include "room/write/edits.hpp"
 #include "room/write/equal_moves.hpp"
 
@@ -28,6 +30,30 @@ crdt::IdSet collected_units(const crdt::Update& update, const crdt::Doc& doc) {
         units.add(client, one.id.clock, one.length);
   }
   return units;
+}
+
+/// Whether `update` adds units, but changes no content.
+bool has_only_tombstones(const crdt::Update& update, const ObjectState& state) {
+  for (const auto& [client, structs] : update.structs)
+    for (const crdt::Struct& one : structs)
+      if (one.is_item() && one.kind != crdt::StructKind::kDeleted) return false;
+  // A deleted entry of a map can still displace the key's value, which the trace shows.
+  return !update.structs.empty() && living_of(update.deletes, *state.doc).empty() &&
+         access::trace(update, *state.doc, state.authorship).touches.empty();
+}
+
+Write judged_write(crdt::Update&& update, const Writer& writer, const ObjectState& state) {
+  Write write{.judgement =
+                  judge(std::move(update), *state.doc, state.head, state.authorship, writer)};
+  const Judgement& judgement = write.judgement;
+  if (writer.relayed && !writer.plain)
+    write.collected = collected_units(judgement.update, *state.doc);
+  // No rule is asked about an insertion that its author has deleted again, so a viewer can send
+  // one.
+  if (write.is(Judgement::Outcome::kTaken) &&
+      (judgement.refusal || writer.verdict.verdict == access::Verdict::kByPath))
+    write.only_reserves_ids = has_only_tombstones(judgement.update, state);
+  return write;
 }
 
 /// Presence publishes a client ID before its first write, so a faster writer could take it and
@@ -216,13 +242,7 @@ Write write_of_update(crdt::Update update, Writer writer, ObjectState& state,
   const std::set<crdt::ClientId> others =
       reserve_shown_ids(update, writer.identity, state, presence);
   writer.others = &others;
-  const auto judged = [&] {
-    return judge(std::move(update), *state.doc, state.head, state.authorship, writer);
-  };
-  if (!writer.relayed || writer.plain) return {.judgement = judged()};
-  Write write{.judgement = judged()};
-  write.collected = collected_units(write.judgement.update, *state.doc);
-  return write;
+  return judged_write(std::move(update), writer, state);
 }
 
 Result<Write> write_of_edit(const bus::Edit& edit, const Writer& writer, bool may_read,

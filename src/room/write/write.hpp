@@ -41,6 +41,8 @@ struct Write {
   std::vector<std::string> subdocuments = {};
   /// The bytes that did not fit into the object.
   std::optional<std::size_t> excess = {};
+  /// All of its content was rejected, and `relay` only reserves the IDs.
+  bool only_reserves_ids = false;
 
   /// A write that is rejected as a whole.
   static Write rejected(const Error& error);

@@ -102,7 +102,10 @@ Writes::Writes(const RoomServices& room, const PresenceRelay& presence,
     : room_(room),
       presence_(presence),
       on_subdocuments_(std::move(on_subdocuments)),
-      capacity_(room.ports.object_bytes) {}
+      capacity_(room.ports.object_bytes),
+      pending_(room, [this](const Member& member, std::uint64_t sequence, bus::UpdateRefused why) {
+        reject(member, sequence, std::move(why));
+      }) {}
 
 Writes::~Writes() {
   if (nearly_full_) --room_.ports.counters.objects_nearly_full;
@@ -214,6 +217,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     if (!write.subdocuments.empty())
       on_subdocuments_(write.subdocuments, {author.identity, author.token});
     if (judgement.credits && !judgement.credits->empty()) log.add_credits(*judgement.credits);
+    if (write.only_reserves_ids) log.skip_version(HistoryNote::kRejected);
     log_update(std::move(write.relay), author.identity, author.member, std::move(write.masked));
     if (write.hides_author) room_.state.tail.forget_last_author();
     // Copies that have these units with content, including the author's, must delete them.
@@ -221,7 +225,7 @@ void Writes::commit(Write& write, const Author& author, std::uint64_t sequence) 
     gone.add(judgement.refused);
     if (judgement.outrun) gone.add(*judgement.outrun);
     if (!gone.empty()) {
-      log.skip_version();
+      log.skip_version(HistoryNote::kNoVersion);
       log_update(crdt::encode_update_v1({.structs = {}, .deletes = gone}), author.identity, 0);
     }
   }
@@ -342,7 +346,7 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
                     std::function<Error(const Error&)> damaged) {
   // The object may have changed while the version was read.
   Result<void> allowed = room_.life == Life::kOpen ? room_.gate.judge(message) : room_.ended();
-  if (allowed.ok()) allowed = room_.gate.judge_as_write(message);
+  if (allowed.ok()) allowed = room_.gate.judge_as_write(message, *room_.state.doc);
   if (allowed.ok() && message.precondition)
     allowed = check_precondition(message, room_.state, true);
   if (!allowed.ok()) return room_.refuse(message, allowed.error());
@@ -350,12 +354,13 @@ void Writes::revert(const bus::Message& message, const PastVersion& target,
   // Always on a worker: the old version may be large even if the object is small now.
   run_request(
       true, message,
-      [this, target, is_unreadable, client = object::draw_client_id(room_.ports.random)](
+      [this, target, is_unreadable, client = object::draw_client_id(room_.ports.random),
+       by_creator = asks_creators(room_.state.head.rules, room_.ports.policy)](
           const bus::Message&, const Writer& writer) -> Result<Write> {
         const Result<PastState> past = target.rebuild();
         *is_unreadable = !past.ok();
         if (!past.ok()) return past.error();
-        return write_of_revert(*past, client, writer, room_.state);
+        return write_of_revert(*past, client, writer, room_.state, by_creator);
       },
       [this, is_unreadable, damaged = std::move(damaged), seq = room_.state.seq](
           const bus::Message& request, const Result<Write>& write) {
@@ -614,42 +619,13 @@ void Writes::reject(const Member& member, std::uint64_t sequence,
 // ---- updates that wait for missing changes ------------------------------------------------------
 
 void Writes::park(Member& member, Parked parked) {
-  const std::uint64_t sequence = parked.sequence;
   const bool is_yjs_edit = member.plain && !parked.relayed;
   // A Yjs client answers sync step 1 with what is missing, if it has it, and if that may fit.
   const crdt::Doc& doc = *room_.state.doc;
   const bool may_fit = !member.left_out_bytes || capacity_.has_room(doc, *member.left_out_bytes);
   if (is_yjs_edit && may_fit && !std::exchange(member.asked, true))
     room_.send(member.session, bus::Lacks{.state_vector = doc.state_vector().encode()});
-  if (member.parked_bytes + parked.bytes() > kParkedBytes || member.parked.size() >= kParkedUpdates)
-    return reject(member, sequence,
-                  gap_refusal(", and too many updates are already waiting for missing changes"));
-  const auto give_up = [this, id = member.id, sequence, is_yjs_edit] {
-    Member* const waiting = room_.subscribers.find(id);
-    if (waiting == nullptr) return;
-    const auto found = std::ranges::find(waiting->parked, sequence, &Parked::sequence);
-    if (found == waiting->parked.end()) return;
-    unpark(*waiting, static_cast<std::size_t>(found - waiting->parked.begin()));
-    bus::UpdateRefused refusal = gap_refusal();
-    if (is_yjs_edit) refusal.reason = bus::kMissingDependency;
-    reject(*waiting, sequence, std::move(refusal));
-  };
-  parked.timeout = room_.jobs.after(is_yjs_edit ? kParkedEditFor : kParkedFor, give_up);
-  member.parked_bytes += parked.bytes();
-  ++parked_;
-  member.parked.push_back(std::move(parked));
-}
-
-Parked Writes::unpark(Member& member, std::size_t index) {
-  Parked parked = std::move(member.parked[index]);
-  member.parked.erase(member.parked.begin() + static_cast<std::ptrdiff_t>(index));
-  member.parked_bytes -= parked.bytes();
-  --parked_;
-  return parked;
-}
-
-void Writes::drop_pending(Member& member) {
-  while (!member.parked.empty()) unpark(member, member.parked.size() - 1);
+  pending_.add(member, std::move(parked));
 }
 
 /// Applies the part of a pending, relayed update that is `ready`. A room that has lost what two
@@ -678,7 +654,7 @@ bool Writes::retry(Member& member, std::size_t& index) {
   Write write =
       judge_update(member, parked.relayed, *std::move(update), parked.tentative, parked.whole);
   if (!write.is(Outcome::kWaits)) {
-    const Parked ready = unpark(member, index);
+    const Parked ready = pending_.take(member, index);
     check_update(write, member, ready.relayed, room_.ports.random);
     answer(member, ready.sequence, ready.relayed, write);
     return true;
@@ -689,19 +665,13 @@ bool Writes::retry(Member& member, std::size_t& index) {
     parked.awaits = write.judgement.awaits;
     ++index;
   } else {
-    reject(member, unpark(member, index).sequence, gap_refusal());
+    reject(member, pending_.take(member, index).sequence, gap_refusal());
   }
   return ahead;
 }
 
 void Writes::retry_parked() {
-  // Each update that is applied may be what another waits for.
-  for (bool progress = true; progress && parked_ > 0;) {
-    progress = false;
-    for (auto& [session, member] : room_.subscribers)
-      for (std::size_t index = 0; index < member.parked.size();)
-        progress = retry(member, index) || progress;
-  }
+  pending_.retry_all([this](Member& member, std::size_t& index) { return retry(member, index); });
 }
 
 }  // namespace syncline::room

@@ -17,6 +17,7 @@
 #include "room/services.hpp"
 #include "room/table/subdocuments.hpp"
 #include "room/write/capacity.hpp"
+#include "room/write/pending_updates.hpp"
 #include "room/write/write.hpp"
 
 namespace syncline::room {
@@ -49,7 +50,7 @@ class Writes {
   void apply_remote(std::vector<bus::Part> updates, std::function<void(Unmerged)> done);
 
   /// Drops the pending updates of `member` without an answer.
-  void drop_pending(Member& member);
+  void drop_pending(Member& member) { pending_.drop(member); }
 
   /// Measures the document, which reads all its structs. Safe on a worker.
   bool measure() { return capacity_.has_room(*room_.state.doc, 0); }
@@ -104,7 +105,6 @@ class Writes {
 
   // Updates that wait for missing changes.
   void park(Member& member, Parked parked);
-  Parked unpark(Member& member, std::size_t index);
   bool take_ahead(const Member& member, crdt::Update ready);
   /// Returns whether the document has changed. Advances `index` if the update stays pending.
   bool retry(Member& member, std::size_t& index);
@@ -114,8 +114,7 @@ class Writes {
   const PresenceRelay& presence_;
   const OnSubdocuments on_subdocuments_;
   Capacity capacity_;
-  /// The number of pending updates of all members.
-  std::size_t parked_ = 0;
+  PendingUpdates pending_;
   /// The document has changed since is_compaction_due() ran.
   bool written_ = false;
   bool nearly_full_ = false;
