@@ -1,0 +1,60 @@
+// The columns of a hub whose small volume has only the reserve for edits left, or nothing.
+import assert from "node:assert/strict";
+import { until } from "../../e2e/providers.mjs";
+import { objectPath } from "../../e2e/rest_client.mjs";
+import { isReady } from "../../e2e/space_support.mjs";
+import { MIB, mountVolume } from "../../e2e/volume.mjs";
+import { startGuardedHub } from "./hub.mjs";
+
+/** Its reserve for edits is 4 MiB. */
+async function hubOnVolume() {
+  const volume = await mountVolume(16 * MIB);
+  const hub = await startGuardedHub(volume.options);
+  const { close } = hub;
+  return Object.assign(hub, { volume, close: () => close().finally(volume.close) });
+}
+
+/** The hub gains space by shortening its log, so this fills the disk until a write has failed. */
+async function fillUp({ hub, ann, url }) {
+  for (let attempt = 0; attempt < 10; attempt++) {
+    hub.volume.fill();
+    const error = await ann.http("PUT", `${objectPath(`${url}-filler`)}/data/n`, attempt).then(() => null, (rejection) => rejection);
+    if (error) return assert.equal(error.reason, "storage");
+  }
+  assert.fail("the hub accepts edits on a full disk");
+}
+
+const ON_VOLUME = { hub: hubOnVolume, atOnce: 1, before: ({ ann, url }) => ann.http("POST", "/api/v1/objects", { url: `${url}-filler` }) };
+const uploads = (row) => /^(POST .*\/files|file (begin|write))/.test(row.name);
+
+function errorOnFullDisk(row) {
+  // The row reports the close code 1013 as 429.
+  if (row.protocol === "yjs") return "429 closed";
+  // These routes report every failure of the hub that way, because repeating them may apply them twice.
+  if (/^PATCH |\/edit$/.test(row.name)) return "504 unknown_outcome";
+  const storesSnapshot = /compact|^PUT .*history|^history name/.test(row.name);
+  return (uploads(row) || row.needs.includes("items") || storesSnapshot) && "500 storage";
+}
+
+export const DISK_COLUMNS = [
+  {
+    ...ON_VOLUME,
+    name: "disk full for files",
+    async prepare(cell) {
+      await fillUp(cell);
+      cell.hub.volume.vacate(2 * MIB);
+      if (cell.row.name === "GET /readyz") await until(() => isReady(cell.hub), "a ready hub");
+    },
+    close: ({ hub }) => hub.volume.vacate(),
+    expect: (row) => uploads(row) && "500 storage",
+  },
+  {
+    ...ON_VOLUME,
+    name: "full disk",
+    prepare: fillUp,
+    // No user can edit on a full disk, so Carl reads there, and writes once there is space.
+    lift: ({ hub, carl, path }) => carl.http("GET", `${path}/data`).then(() => hub.volume.vacate()),
+    close: ({ hub }) => hub.volume.vacate(),
+    expect: errorOnFullDisk,
+  },
+];

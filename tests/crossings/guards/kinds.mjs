@@ -1,0 +1,18 @@
+// What the rows of several protocols have in common. README.md explains the fields.
+export const READ = { needs: ["read"] };
+export const MANAGE = { needs: ["manage"] };
+export const CREATE = { needs: ["create", "items"], costs: ["creates", "bytes"], leaves: ["new"] };
+export const EDIT = { needs: ["items"], costs: ["updates", "bytes"] };
+export const IMPORT = { ...EDIT, prepare: (cell) => cell.makeUpdate() };
+export const UPDATE = { ...IMPORT, waits: true };
+export const UPLOAD = { needs: ["write"], costs: ["bytes"], waits: true };
+export const DOWNLOAD = { ...READ, prepare: (cell) => cell.addFile() };
+export const DELETE_FILE = { ...DOWNLOAD, needs: ["write"] };
+export const LIST_FILES = { needs: ["manage", "all paths"] };
+export const HISTORY = { needs: ["manage", "all paths"] };
+export const NAME = { needs: [...HISTORY.needs, "write"] };
+export const REVERT = { needs: [...HISTORY.needs, "items"], costs: ["updates"], leaves: ["old"], prepare: (cell) => cell.addVersion() };
+export const ACCEPT = { ...MANAGE, prepare: (cell) => cell.offer() };
+export const EVENT = { needs: ["send"] };
+export const EXECUTE = { ...EVENT, prepare: (cell) => cell.serveMethod() };
+export const GRANT = { needs: ["grant"] };
