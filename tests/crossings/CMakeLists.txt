@@ -9,3 +9,9 @@ foreach(setting hub host peers)
   set_tests_properties(crossings.data_${setting} PROPERTIES LABELS e2e TIMEOUT 600
                        FIXTURES_REQUIRED "client_js;client_python")
 endforeach()
+
+foreach(table guards recipes)
+  add_test(NAME crossings.${table}
+           COMMAND ${SYNCLINE_NODE} ${CMAKE_CURRENT_SOURCE_DIR}/${table}.mjs ${SYNCLINE_RELEASE_TREE}/syncline)
+  set_tests_properties(crossings.${table} PROPERTIES LABELS e2e TIMEOUT 600 FIXTURES_REQUIRED client_js)
+endforeach()
