@@ -18,6 +18,8 @@ inline constexpr const char* kDescribe = "describe";
 inline constexpr const char* kRead = "read";
 inline constexpr const char* kDelete = "delete";
 inline constexpr const char* kList = "list";
+/// Answered by the session. No room accepts it.
+inline constexpr const char* kLink = "link";
 }  // namespace file_op
 
 }  // namespace syncline::bus

@@ -2,6 +2,8 @@ syncline_layer(host SOURCES
   authorization_backend.cpp
   authorization_requests.cpp
   authorizer.cpp
+  file_links.cpp
+  file_requests.cpp
   frame_cache.cpp
   hocuspocus.cpp
   host.cpp

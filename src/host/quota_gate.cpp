@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "bus/codec.hpp"
+#include "bus/files.hpp"
 #include "host/tuning.hpp"
 
 namespace syncline::host {
@@ -22,6 +23,29 @@ std::size_t held_bytes(const bus::Message& message) {
   return sizeof(message) + (has_frame ? bus::encode(message.body).size() : 0);
 }
 
+std::size_t part_bytes(const bus::Message& message) {
+  const auto* const file = std::get_if<bus::File>(&message.body);
+  return file != nullptr && file->bytes ? file->bytes->size() : 0;
+}
+
+/// Whether `request` is a file request with `op` that names the upload of `part`.
+bool applies_to_part(const bus::Message& request, const char* op, const bus::Message& part) {
+  const auto* const file = std::get_if<bus::File>(&request.body);
+  return file != nullptr && file->op == op && request.to == part.to &&
+         (file->file.empty() || file->file == std::get<bus::File>(part.body).file);
+}
+
+/// The content of a `begin` is there only to be paid for. FileRequests writes it afterwards.
+bus::Message for_room(bus::Message part) {
+  auto& file = std::get<bus::File>(part.body);
+  if (file.op == bus::file_op::kBegin) file.bytes = nullptr;
+  return part;
+}
+
+Duration quota_pause(const QuotaExceeded& exceeded) {
+  return std::clamp(exceeded.wait, tuning::kQuotaWaitLeast, tuning::kQuotaWaitMost);
+}
+
 }  // namespace
 
 Cost QuotaGate::cost_of(const bus::Body& body) {
@@ -38,8 +62,6 @@ Cost QuotaGate::cost_of(const bus::Body& body) {
   } else if (std::holds_alternative<bus::Edit>(body)) {
     cost[kUpdates] = 1;
     cost[kBytes] = bus::encode(body).size();
-  } else if (const auto* file = std::get_if<bus::File>(&body)) {
-    cost[kBytes] = file->bytes ? file->bytes->size() : 0;
   } else if (const auto* history = std::get_if<bus::History>(&body)) {
     cost[kUpdates] = history->op == "revert" ? 1 : 0;
   }
@@ -51,12 +73,13 @@ std::optional<QuotaExceeded> QuotaGate::spend(const std::string& identity, const
 }
 
 void QuotaGate::send(bus::Message message) {
+  if (goes_with_parts(message)) return send_part(std::move(message));
+  drop_aborted_parts(message);
   const bool limited = queue_ || (ports_.quotas != nullptr && ports_.quotas->enabled());
   if (!limited || may_overtake(message.body)) return ports_.bus.send(std::move(message));
   const Cost cost = cost_of(message.body);
-  // Updates and the parts of an upload are delayed. Other requests are rejected.
-  const bool may_wait = std::holds_alternative<bus::Update>(message.body) ||
-                        (std::holds_alternative<bus::File>(message.body) && cost != Cost{});
+  // Updates are delayed. Requests are rejected.
+  const bool may_wait = std::holds_alternative<bus::Update>(message.body);
   if (may_wait && queue_ && (cost != Cost{} || queue_->objects.contains(message.to)))
     return push({std::move(message), cost});
 
@@ -65,8 +88,7 @@ void QuotaGate::send(bus::Message message) {
     const bool waits = queue_ && queue_->objects.contains(message.to);
     return waits ? push({std::move(message), {}}) : ports_.bus.send(std::move(message));
   }
-  ports_.quotas->count_exceeded(exceeded->quota);
-  ports_.rejections.warning(exceeded->error.message(), exceeded->error.message());
+  count(*exceeded);
   if (!may_wait) return ports_.bus.refuse(message, exceeded->error);
   push({std::move(message), cost});
   wait(*exceeded);
@@ -77,26 +99,37 @@ void QuotaGate::push(Held held) {
   ++queue_->objects[held.message.to];
   queue_->bytes += held_bytes(held.message);
   queue_->messages.push_back(std::move(held));
-  intake_.throttle(queue_->bytes > tuning::kQuotaHeldBytes);
+  throttle();
 }
 
 QuotaGate::Held QuotaGate::pop() {
   Held held = queue_->messages.pop_front();
   if (--queue_->objects.at(held.message.to) == 0) queue_->objects.erase(held.message.to);
   queue_->bytes -= held_bytes(held.message);
-  intake_.throttle(queue_->bytes > tuning::kQuotaHeldBytes);
+  throttle();
   if (queue_->messages.empty()) queue_.reset();
   return held;
 }
 
-void QuotaGate::wait(const QuotaExceeded& exceeded) {
-  queue_->timer = ports_.executor.after(
-      std::clamp(exceeded.wait, tuning::kQuotaWaitLeast, tuning::kQuotaWaitMost),
-      [this] { release_due(); });
+void QuotaGate::throttle() {
+  intake_.throttle((queue_ && queue_->bytes > tuning::kQuotaHeldBytes) ||
+                   (parts_ && parts_->bytes > tuning::kHeldFileBytes));
+}
+
+void QuotaGate::count(const QuotaExceeded& exceeded) {
+  ports_.quotas->count_exceeded(exceeded.quota);
+  ports_.rejections.warning(exceeded.error.message(), exceeded.error.message());
+}
+
+void QuotaGate::notify(const Error& error, const char* consequence) {
   if (ports_.clock.now() < notify_from_) return;
   notify_from_ = ports_.clock.now() + tuning::kQuotaNoticePeriod;
-  const Error& error = exceeded.error;
-  notify_({error.code(), std::string(error.reason()), error.message() + ": changes are delayed"});
+  notify_({error.code(), std::string(error.reason()), error.message() + ": " + consequence});
+}
+
+void QuotaGate::wait(const QuotaExceeded& exceeded) {
+  queue_->timer = ports_.executor.after(quota_pause(exceeded), [this] { release_due(); });
+  notify(exceeded.error, "changes are delayed");
 }
 
 void QuotaGate::release_due() {
@@ -118,9 +151,67 @@ void QuotaGate::flush() {
 
 std::vector<bus::Message> QuotaGate::abandon() {
   connection_.reset();
+  parts_.reset();
   std::vector<bus::Message> messages;
   while (queue_) messages.push_back(pop().message);
   return messages;
+}
+
+// ---- the parts of uploads ----
+
+bool QuotaGate::goes_with_parts(const bus::Message& message) const {
+  if (part_bytes(message) > 0) return true;
+  return parts_ && std::ranges::any_of(parts_->messages, [&](const bus::Message& part) {
+           return applies_to_part(message, bus::file_op::kFinish, part);
+         });
+}
+
+void QuotaGate::send_part(bus::Message message) {
+  if (ports_.quotas == nullptr) return ports_.bus.send(for_room(std::move(message)));
+  if (!parts_) {
+    const auto exceeded =
+        ports_.quotas->spend_upload(message.identity, part_bytes(message), ports_.clock.now());
+    if (!exceeded) return ports_.bus.send(for_room(std::move(message)));
+    count(*exceeded);
+    notify(exceeded->error, "uploads are delayed");
+    parts_ = std::make_unique<Parts>();
+    parts_->timer = ports_.executor.after(quota_pause(*exceeded), [this] { release_parts(); });
+  }
+  parts_->bytes += held_bytes(message);
+  parts_->messages.push_back(std::move(message));
+  throttle();
+}
+
+void QuotaGate::release_parts() {
+  while (parts_ && !parts_->messages.empty()) {
+    bus::Message& next = parts_->messages.front();
+    if (const auto exceeded =
+            ports_.quotas->spend_upload(next.identity, part_bytes(next), ports_.clock.now())) {
+      parts_->timer = ports_.executor.after(quota_pause(*exceeded), [this] { release_parts(); });
+      return notify(exceeded->error, "uploads are delayed");
+    }
+    bus::Message due = std::move(next);
+    parts_->messages.pop_front();
+    parts_->bytes -= held_bytes(due);
+    ports_.bus.send(for_room(std::move(due)));
+    throttle();
+  }
+  parts_.reset();
+}
+
+void QuotaGate::drop_aborted_parts(const bus::Message& message) {
+  if (!parts_) return;
+  std::list<bus::Message> aborted;
+  for (auto next = parts_->messages.begin(); next != parts_->messages.end();) {
+    const auto part = next++;
+    if (!applies_to_part(message, bus::file_op::kAbort, *part)) continue;
+    parts_->bytes -= held_bytes(*part);
+    aborted.splice(aborted.end(), parts_->messages, part);
+  }
+  for (const bus::Message& part : aborted)
+    ports_.bus.refuse(part, {Code::kUnavailable, "upload_interrupted",
+                             "the upload to " + part.to + " was aborted"});
+  throttle();
 }
 
 }  // namespace syncline::host

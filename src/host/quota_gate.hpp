@@ -2,10 +2,12 @@
 //
 // A request over the limit is refused with 429, since its caller waits for an answer. An update is
 // never refused: Yjs clients cannot send it again, and released sync-api clients would undo it. It
-// waits here instead, followed by the later messages for the same object.
+// waits here instead, followed by the later messages for the same object. The parts of uploads
+// wait in a queue of their own, so that they hold up nothing else.
 #pragma once
 
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -53,17 +55,35 @@ class QuotaGate {
     Handle timer;
   };
 
+  /// Exists only while parts wait. The `finish` of an upload waits behind its parts.
+  struct Parts {
+    std::list<bus::Message> messages;
+    std::size_t bytes = 0;
+    Handle timer;
+  };
+
   Cost cost_of(const bus::Body& body);
   std::optional<QuotaExceeded> spend(const std::string& identity, const Cost& cost);
   void push(Held held);
   Held pop();
   void wait(const QuotaExceeded& exceeded);
   void release_due();
+  void send_part(bus::Message message);
+  /// Sends the parts that the quota allows, and waits for the next.
+  void release_parts();
+  /// Whether `message` is a part, or has to stay behind one.
+  bool goes_with_parts(const bus::Message& message) const;
+  /// Rejects the waiting parts of the uploads that `message` aborts, if it is an `abort`.
+  void drop_aborted_parts(const bus::Message& message);
+  void count(const QuotaExceeded& exceeded);
+  void notify(const Error& error, const char* consequence);
+  void throttle();
 
   const SessionPorts& ports_;
   Intake& intake_;
   const std::function<void(const Error&)> notify_;
   std::unique_ptr<Queue> queue_;
+  std::unique_ptr<Parts> parts_;
   Handle connection_;
   Duration notify_from_{0};
   bool creating_ = false;

@@ -19,12 +19,25 @@ Duration refill_time(const Rate& rate, std::uint64_t amount) {
       static_cast<Duration::rep>(std::min(nanoseconds, static_cast<double>(kDebtMax.count()))));
 }
 
+void take_from_bucket(Duration& full_at, const Rate& rate, std::uint64_t amount, Duration now) {
+  if (const Duration time = refill_time(rate, amount); time > Duration{0})
+    full_at = std::min(std::max(full_at, now) + time, now + kDebtMax);
+}
+
+/// The time until the bucket has one token; not above zero if it has.
+Duration wait_for_bucket(Duration full_at, const Rate& rate, Duration now) {
+  return full_at + refill_time(rate, 1) - rate.period - now;
+}
+
 }  // namespace
 
 void Quotas::configure(QuotaSettings settings) {
   const Handle locked = lock();
   if (settings.rates != settings_.rates)
-    for (auto& [identity, account] : accounts_) account.full_at = {};
+    for (auto& [identity, account] : accounts_) {
+      account.full_at = {};
+      account.uploads_full_at = {};
+    }
   settings_ = std::move(settings);
   enabled_ = settings_.any();
 }
@@ -87,8 +100,7 @@ std::optional<QuotaExceeded> Quotas::spend(const std::string& identity, const Co
   Account& account = accounts_[identity];
   std::pair<Duration, Quota> longest{Duration{0}, kCreates};
   for (std::size_t i = 0; i < kRates; ++i) {
-    const Rate& rate = settings_.rates[i];
-    const Duration wait = account.full_at[i] + refill_time(rate, 1) - rate.period - now;
+    const Duration wait = wait_for_bucket(account.full_at[i], settings_.rates[i], now);
     if (cost[i] > 0 && wait > longest.first) longest = {wait, static_cast<Quota>(i)};
   }
   if (const auto [wait, quota] = longest; wait > Duration{0})
@@ -97,10 +109,23 @@ std::optional<QuotaExceeded> Quotas::spend(const std::string& identity, const Co
   return std::nullopt;
 }
 
+std::optional<QuotaExceeded> Quotas::spend_upload(const std::string& identity, std::uint64_t bytes,
+                                                  Duration now) {
+  if (!enabled() || bytes == 0) return std::nullopt;
+  const Handle locked = lock();
+  if (exempts(identity)) return std::nullopt;
+  Duration& full_at = accounts_[identity].uploads_full_at;
+  const Rate& rate = settings_.rates[kBytes];
+  if (const Duration wait = wait_for_bucket(full_at, rate, now); wait > Duration{0})
+    return QuotaExceeded{kBytes, wait, error_for(kBytes, identity)};
+  take_from_bucket(full_at, rate, bytes, now);
+  return std::nullopt;
+}
+
 void Quotas::charge(Account& account, const Cost& cost, Duration now) const {
   for (std::size_t i = 0; i < kRates; ++i)
-    if (const Duration time = refill_time(settings_.rates[i], cost[i]); time > Duration{0})
-      account.full_at[i] = std::min(std::max(account.full_at[i], now) + time, now + kDebtMax);
+    take_from_bucket(account.full_at[i], settings_.rates[i], cost[i], now);
+  take_from_bucket(account.uploads_full_at, settings_.rates[kBytes], cost[kBytes], now);
 }
 
 void Quotas::overdraw(const std::string& identity, const Cost& cost, Duration now) {
@@ -114,7 +139,9 @@ void Quotas::overdraw(const std::string& identity, const Cost& cost, Duration no
 void Quotas::refund(const std::string& identity, const Cost& cost) {
   const Handle locked = lock();
   const auto account = accounts_.find(identity);
-  for (std::size_t i = 0; i < kRates && account != accounts_.end(); ++i)
+  if (account == accounts_.end()) return;
+  account->second.uploads_full_at -= refill_time(settings_.rates[kBytes], cost[kBytes]);
+  for (std::size_t i = 0; i < kRates; ++i)
     account->second.full_at[i] -= refill_time(settings_.rates[i], cost[i]);
 }
 
@@ -123,7 +150,8 @@ void Quotas::refund(const std::string& identity, const Cost& cost) {
 void Quotas::sweep(Duration now) {
   const Handle locked = lock();
   std::erase_if(accounts_, [now](const auto& entry) {
-    return entry.second.connections.empty() && std::ranges::max(entry.second.full_at) <= now;
+    return entry.second.connections.empty() && std::ranges::max(entry.second.full_at) <= now &&
+           entry.second.uploads_full_at <= now;
   });
 }
 

@@ -55,6 +55,10 @@ class Quotas {
 
   /// Pays `cost`, or pays nothing and returns the limit with the longest wait.
   std::optional<QuotaExceeded> spend(const std::string& identity, const Cost& cost, Duration now);
+  /// The same for a part of an upload. Uploads get the bytes that other writes leave, and never
+  /// make those wait.
+  std::optional<QuotaExceeded> spend_upload(const std::string& identity, std::uint64_t bytes,
+                                            Duration now);
   /// Pays `cost` regardless of the limits. While the identity then owes more than a whole bucket,
   /// connect() fails.
   void overdraw(const std::string& identity, const Cost& cost, Duration now);
@@ -69,6 +73,8 @@ class Quotas {
  private:
   struct Account {
     std::array<Duration, kRates> full_at = {};
+    /// A second bucket of bytes. All writes pay into it, but only uploads wait for it.
+    Duration uploads_full_at{0};
     /// The number of handles for each connection.
     std::map<const void*, std::size_t> connections;
     bool overdrawn = false;

@@ -19,6 +19,7 @@
 
 namespace syncline::host {
 
+class FileLinks;
 class Logins;
 class Quotas;
 
@@ -37,6 +38,7 @@ struct SessionPorts {
   const access::Verifier& verifier;
   /// For the credentials that a client presents.
   Logins& logins;
+  const FileLinks& links;
   FrameCache& frames;
   room::Backlog& backlog;
   UploadBudget& uploads;

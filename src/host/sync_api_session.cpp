@@ -10,7 +10,6 @@
 #include "access/claims.hpp"
 #include "bus/address.hpp"
 #include "bus/codec.hpp"
-#include "bus/files.hpp"
 #include "bus/tuning.hpp"
 #include "encoding/lib0.hpp"
 #include "host/logins.hpp"
@@ -70,7 +69,15 @@ SyncApiSession::SyncApiSession(const SessionPorts& ports, bus::Address address, 
               {.on_congested = [this](bool congested) { tell_flow(congested); },
                .on_stalled = [this] { close(transport::kCloseTryLater, "reads too slowly"); }}),
       upload_(ports.uploads),
-      expiry_(ports, [this] { close(4401, "the token has expired"); }) {
+      expiry_(ports, [this] { close(4401, "the token has expired"); }),
+      files_(ports, who_, [this](const bus::File& request, FileRequests::Payment payment) {
+        if (payment == FileRequests::Payment::kDue) return post(request.url, request);
+        ports_.bus.send({.from = address_,
+                         .to = request.url,
+                         .identity = who_.identity,
+                         .token = who_.token,
+                         .body = request});
+      }) {
   connection_->set_events(this);
   attached_ = ports_.bus.attach(
       address_, ports_.gate, [this](bus::Message message) { deliver(std::move(message)); },
@@ -266,8 +273,6 @@ void SyncApiSession::take(bus::Body body, std::size_t bytes) {
           ask_object(std::move(body), kind);
         } else if constexpr (std::is_same_v<M, bus::Create>) {
           ask_object(std::move(body), Asked::Kind::kFollow);
-        } else if constexpr (std::is_same_v<M, bus::File>) {
-          take_file(std::move(message));
         } else if constexpr (bus::ObjectRequest<M>) {
           ask_object(std::move(body), Asked::Kind::kOther);
         } else if constexpr (std::is_same_v<M, bus::List>) {
@@ -339,18 +344,6 @@ void SyncApiSession::take_on_channel(bus::Channel channel, bus::Body body) {
   }
 }
 
-void SyncApiSession::take_file(bus::File file) {
-  const bool begins = file.op == bus::file_op::kBegin;
-  const bool ends = file.op == bus::file_op::kFinish || file.op == bus::file_op::kAbort;
-  if (const Result<std::string> url = bus::object_url(file.url); ends && url.ok())
-    forget_upload(*url);
-  ask_object(std::move(file), begins ? Asked::Kind::kUpload : Asked::Kind::kOther);
-}
-
-void SyncApiSession::forget_upload(const std::string& url) {
-  if (const auto found = uploads_.find(url); found != uploads_.end()) uploads_.erase(found);
-}
-
 void SyncApiSession::take_unsubscribe(const bus::Unsubscribe& unsubscribe) {
   const auto found = channels_.find(unsubscribe.channel);
   if (found != channels_.end()) {
@@ -390,9 +383,9 @@ void SyncApiSession::ask(std::string to, Asked::Kind kind, bus::Body body) {
   const bool may_take_long =
       std::holds_alternative<bus::Create>(body) || std::holds_alternative<bus::Edit>(body) ||
       std::holds_alternative<bus::File>(body) || std::holds_alternative<bus::WatchList>(body);
-  if (kind == Asked::Kind::kUpload) uploads_.insert(to);
   asked_.emplace(request, Asked{.kind = kind, .url = to});
   if (may_take_long) report_progress(request, ports_.clock.now() + tuning::kProgressMost);
+  if (auto* const file = std::get_if<bus::File>(&body)) return files_.send(std::move(*file));
   post(to, std::move(body));
 }
 
@@ -495,6 +488,9 @@ void SyncApiSession::deliver_answer(bus::Message message) {
   if (std::holds_alternative<bus::Provisional>(message.body)) return send(message.body);
   const auto found = asked_.find(bus::request_of(message.body));
   if (found == asked_.end()) return;
+  std::optional<bus::Body> answer = files_.receive(std::move(message.body));
+  if (!answer) return;
+  message.body = *std::move(answer);
   const Asked asked = std::move(found->second);
   asked_.erase(found);
   if (auto* created = std::get_if<bus::Created>(&message.body)) {
@@ -504,9 +500,6 @@ void SyncApiSession::deliver_answer(bus::Message message) {
     return send_subscribed(std::move(*subscribed));
   } else if (asked.kind == Asked::Kind::kUnsubscribe) {
     end_channel(asked.url);
-  } else if (asked.kind == Asked::Kind::kUpload &&
-             std::holds_alternative<bus::Refused>(message.body)) {
-    forget_upload(asked.url);
   } else if (asked.kind == Asked::Kind::kFollow && !channel_of_.contains(asked.url)) {
     // Refused; a subscription from before would go on without a channel.
     leave(asked.url);
@@ -595,8 +588,7 @@ void SyncApiSession::on_closed(const transport::Close&) {
   channel_of_.clear();
   channels_.clear();
   for (const std::string& url : urls) post(url, bus::Unsubscribe{});
-  for (const std::string& url : std::exchange(uploads_, {}))
-    post(url, bus::File{.request = ++last_request_, .url = url, .op = bus::file_op::kAbort});
+  files_.close(last_request_);
   if (has_lists_) post(std::string(bus::kLists), bus::Unsubscribe{});
   if (greeted_) post(std::string(bus::kRooms), bus::Unsubscribe{});
   end();

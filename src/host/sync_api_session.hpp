@@ -5,11 +5,11 @@
 // nothing of it was taken from a later frame. And here URLs become channel numbers.
 #pragma once
 
-#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "host/file_requests.hpp"
 #include "host/intake.hpp"
 #include "host/quota_gate.hpp"
 #include "host/session.hpp"
@@ -48,7 +48,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   };
   /// A request on its way through the bus.
   struct Asked {
-    enum class Kind { kOther, kFollow, kUnsubscribe, kUpload };
+    enum class Kind { kOther, kFollow, kUnsubscribe };
     Kind kind = Kind::kOther;
     std::string url;
     Handle progress = {};
@@ -73,8 +73,6 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   void take(bus::Body body, std::size_t bytes);
   void take_update(bus::Update update);
   void take_on_channel(bus::Channel channel, bus::Body body);
-  void take_file(bus::File file);
-  void forget_upload(const std::string& url);
   void take_unsubscribe(const bus::Unsubscribe& unsubscribe);
   void ask(std::string to, Asked::Kind kind, bus::Body body);
   void ask_object(bus::Body body, Asked::Kind kind);
@@ -134,8 +132,7 @@ class SyncApiSession final : public Session, private transport::ConnectionEvents
   std::unordered_map<bus::Channel, Following> channels_;
   std::unordered_map<std::string, bus::Channel> channel_of_;
   bus::Channel last_channel_ = 0;
-  /// The object of each upload that has begun, and was not finished or aborted.
-  std::multiset<std::string> uploads_;
+  FileRequests files_;
   std::unordered_map<bus::RequestId, Asked> asked_;
   bus::RequestId last_request_ = 0;
 };

@@ -138,6 +138,20 @@ inline constexpr Duration kShutdownTimeout = seconds(8);
 inline constexpr Duration kProgressEvery = seconds(5);
 inline constexpr Duration kProgressMost = std::chrono::minutes(30);
 
+// ---- files
+
+/// The parts of one session that wait for a quota, and the small files that it has on their way:
+/// more than any client keeps in flight. Past it: reading pauses; a file has to be sent in steps.
+inline constexpr std::size_t kHeldFileBytes = std::size_t{2} << 20;
+/// How long a link lasts at most, and thus outlives a change of its token's grants. Past it: 401.
+inline constexpr std::int64_t kLinkLifetimeMs = std::int64_t{2} * 60 * 60 * 1000;
+/// The path and query of a link: proxies accept request lines of 8 KiB. Past it: 413.
+inline constexpr std::size_t kLinkBytesMax = 8000;
+/// The least size of links.secret, which is that of the HMAC. Below it: the hub does not start.
+inline constexpr std::size_t kLinkSecretBytes = 32;
+/// The name of a download: 255 characters of three bytes, as file systems allow. Past it: 400.
+inline constexpr std::size_t kDownloadNameBytes = 765;
+
 // ---- auth.authorize_url
 
 /// The default of `authorize_cache`: how long a user keeps a permission that the backend withdraws.

@@ -162,6 +162,7 @@ std::optional<Response> Hub::refuse_body(const Request& head, std::size_t bytes,
 
 void Hub::add_headers(const transport::Headers& request, bool complete, Response& response) {
   options_.http_errors->count(response.status);
+  response.headers.add("Date", http_date(clock_.wall_ms()));
   response.headers.add("Vary", "Origin");
   const auto origin = request.find("Origin");
   // Without the complete head the origin may be unknown. Such a response has no private content.

@@ -1,5 +1,8 @@
 #include "hub/responses.hpp"
 
+#include <chrono>
+
+#include "base/iso_time.hpp"
 #include "bus/precondition.hpp"
 #include "encoding/json.hpp"
 
@@ -51,5 +54,18 @@ std::string printable(std::string_view text, std::size_t bytes_max) {
 }
 
 std::string quote(std::string_view text) { return "\"" + printable(text, 100) + "\""; }
+
+std::string http_date(std::int64_t time_ms) {
+  namespace chrono = std::chrono;
+  const chrono::sys_days day(chrono::floor<chrono::days>(chrono::milliseconds(time_ms)));
+  const auto name_at = [](std::string_view names, std::size_t index) {
+    return std::string(names.substr(3 * index, 3));
+  };
+  const auto month = static_cast<unsigned>(chrono::year_month_day(day).month());
+  const std::string iso = format_iso_time(time_ms);
+  return name_at("SunMonTueWedThuFriSat", chrono::weekday(day).c_encoding()) + ", " +
+         iso.substr(8, 2) + " " + name_at("JanFebMarAprMayJunJulAugSepOctNovDec", month - 1) + " " +
+         iso.substr(0, 4) + " " + iso.substr(11, 8) + " GMT";
+}
 
 }  // namespace syncline::hub

@@ -35,4 +35,7 @@ std::string comma_separated(const Names& names) {
   return out;
 }
 
+/// `Sun, 06 Nov 1994 08:49:37 GMT`, of milliseconds since 1970.
+std::string http_date(std::int64_t time_ms);
+
 }  // namespace syncline::hub

@@ -88,13 +88,34 @@ std::optional<ByteRange> requested_range(const transport::Request& request, cons
   return ByteRange{std::min(*first, size), last && *last < size ? *last + 1 : size};
 }
 
+/// Names the download as in RFC 6266: in UTF-8, and in plain ASCII for clients such as curl.
+std::string attachment_named(const std::string& name) {
+  if (name.empty()) return "attachment";
+  std::string plain = name;
+  for (char& c : plain)
+    if (c < ' ' || c > '~' || std::string_view("\"\\/%;").find(c) != std::string_view::npos)
+      c = '_';
+  return "attachment; filename=\"" + plain + "\"; filename*=UTF-8''" +
+         transport::percent_encode(name, "");
+}
+
+/// A file never changes, but the right to read it may. Only a link says how long that lasts.
+std::string file_cache_control(const RestCall& call, const RestRequest& request) {
+  if (!has_link(request)) return "private, no-cache";
+  const std::int64_t left_ms =
+      call.caller().until_ms - call.ports().host.rooms().ports().clock.wall_ms();
+  return "private, max-age=" + std::to_string(std::max<std::int64_t>(left_ms / 1000, 0)) +
+         ", immutable";
+}
+
 /// Keeps a browser from running the file in the hub's origin, as a page, a script or a style sheet.
-void add_file_headers(transport::Response& response, const std::string& type) {
+void add_file_headers(transport::Response& response, const RestRequest& request,
+                      const std::string& type) {
   const std::string lower = to_lower(type);
   const bool is_code =
       lower.find("script") != std::string::npos || lower.find("css") != std::string::npos;
   response.headers.add("Content-Type", is_code ? "application/octet-stream" : type);
-  response.headers.add("Content-Disposition", "attachment");
+  response.headers.add("Content-Disposition", attachment_named(request.query("name")));
   response.headers.add("Content-Security-Policy", "sandbox; default-src 'none'");
   response.headers.add("X-Content-Type-Options", "nosniff");
   response.headers.add("Accept-Ranges", "bytes");
@@ -109,8 +130,8 @@ transport::Response file_response(const RestCall& call, const RestRequest& reque
   const std::string& file = about["file"].string();
   const auto size = about["size"].as<std::uint64_t>();
   transport::Response response = conditional_get(no_content(200), file, request.precondition.get());
-  // A file never changes, but the right to read it may.
-  if (response.status != 412) response.headers.add("Cache-Control", "private, no-cache");
+  if (response.status != 412)
+    response.headers.add("Cache-Control", file_cache_control(call, request));
   if (response.status != 200) return response;
   const std::optional<ByteRange> asked = requested_range(request.http, file, size);
   const ByteRange range = asked.value_or(ByteRange{0, size});
@@ -126,7 +147,7 @@ transport::Response file_response(const RestCall& call, const RestRequest& reque
                                               std::to_string(range.end - 1) + "/" +
                                               std::to_string(size));
   }
-  add_file_headers(response, about["type"].string());
+  add_file_headers(response, request, about["type"].string());
   response.stream =
       std::make_shared<RestDownload>(call, file_request(request, bus::file_op::kRead, file), range);
   response.stream_bytes = range.end - range.begin;
@@ -144,6 +165,7 @@ Result<void> get_files(RestCall& call, const RestRequest& request) {
               }));
     return {};
   }
+  SYNCLINE_TRY(host::check_download_name(request.query("name")));
   call.send(file_request(request, bus::file_op::kDescribe, request.suffix.substr(1)), nullptr,
             call.on<bus::ValueReply>([&call, &request](const bus::ValueReply& about) {
               call.answer(file_response(call, request, about.value));
@@ -157,6 +179,35 @@ Result<void> delete_file(RestCall& call, const RestRequest& request) {
   call.send(file_request(request, bus::file_op::kDelete, request.suffix.substr(1)), nullptr,
             call.on<bus::Done>([&call](const bus::Done&) { call.answer(no_content()); }));
   return {};
+}
+
+Result<void> get_file_link(RestCall& call, const RestRequest& request) {
+  if (request.suffix.size() <= 1)
+    return Error(Code::kMalformed, "missing file in the path: expected OBJECT/link/ID");
+  call.send(file_request(request, bus::file_op::kDescribe, request.suffix.substr(1)), nullptr,
+            call.on<bus::ValueReply>([&call, &request](const bus::ValueReply&) {
+              Result<Value> link = call.ports().host.links().sign(
+                  call.caller(), {request.url, request.suffix.substr(1)}, request.query("name"));
+              if (!link.ok()) return call.fail(link.error());
+              link->set("url", request.path_prefix() + link->find("url")->string());
+              call.answer(transport::Response::json(200, encoding::write_json(*link)));
+            }));
+  return {};
+}
+
+bool has_link(const RestRequest& request) { return request.http.query_value("link").has_value(); }
+
+Result<access::Verified> verify_link(host::Host& host, const RestRequest& request) {
+  const bool reads = request.http.method == "GET" || request.http.method == "HEAD";
+  if (!reads || request.action != "files" || request.suffix.size() <= 1)
+    return Error(Code::kUnauthenticated, "invalid_link",
+                 "a link allows only GET and HEAD of its file");
+  Result<access::Verified> caller =
+      host.links().verify(request.query("link"), {request.url, request.suffix.substr(1)});
+  if (caller.ok() && caller->token == nullptr && !host.believes_everybody())
+    return Error(Code::kUnauthenticated, "invalid_link",
+                 "the link is from a hub without authentication: ask for a new one");
+  return caller;
 }
 
 }  // namespace syncline::hub

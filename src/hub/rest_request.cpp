@@ -15,9 +15,9 @@ namespace syncline::hub {
 namespace {
 
 constexpr std::string_view kObjectsSegment = "objects";
-constexpr std::array<std::string_view, 15> kQueryParameters = {
-    "identity", "token",  "glob",  "after", "root",   "as",    "access", "format",
-    "at",       "before", "limit", "named", "editor", "typed", "bytes"};
+constexpr std::array<std::string_view, 17> kQueryParameters = {
+    "identity", "token", "glob",  "after",  "root",  "as",    "access", "format", "at",
+    "before",   "limit", "named", "editor", "typed", "bytes", "name",   "link"};
 
 /// An upper bound on the number of values in a JSON text.
 std::size_t count_json_values(std::string_view json) {
@@ -124,13 +124,17 @@ Result<Value> RestRequest::fields(std::initializer_list<std::string_view> known)
   return std::move(body);
 }
 
-std::string RestRequest::location_of(const std::string& object_url) const {
+std::string RestRequest::path_prefix() const {
   std::string_view prefix = http.headers.find("X-Forwarded-Prefix").value_or("");
   while (prefix.ends_with('/')) prefix.remove_suffix(1);
   // Anything but a path would send the client to another host.
   if (!prefix.starts_with('/') || prefix.starts_with("//")) prefix = {};
-  return transport::percent_encode(prefix, "/%:@") + std::string(kRestPath) +
-         std::string(kObjectsSegment) + "/" + transport::percent_encode(object_url, "");
+  return transport::percent_encode(prefix, "/%:@");
+}
+
+std::string RestRequest::location_of(const std::string& object_url) const {
+  return path_prefix() + std::string(kRestPath) + std::string(kObjectsSegment) + "/" +
+         transport::percent_encode(object_url, "");
 }
 
 }  // namespace syncline::hub

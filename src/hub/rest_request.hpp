@@ -31,6 +31,8 @@ struct RestRequest {
   std::string json_text(Value value) const;
   /// The body as a JSON object that has only `known` members. No body counts as `{}`.
   Result<Value> fields(std::initializer_list<std::string_view> known) const;
+  /// A proxy's X-Forwarded-Prefix, without a slash at its end; empty if there is no valid one.
+  std::string path_prefix() const;
   /// The path of an object as this client addresses it, including a proxy's X-Forwarded-Prefix.
   std::string location_of(const std::string& object_url) const;
 

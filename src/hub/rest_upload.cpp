@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "bus/files.hpp"
@@ -11,6 +12,16 @@
 
 namespace syncline::hub {
 namespace {
+
+/// Returns the file's size if `range`, a Content-Range, covers all of it.
+std::optional<std::uint64_t> whole_range_size(std::string_view range) {
+  const std::string_view total = range.substr(range.rfind('/') + 1);
+  if (total == "0") return 0;
+  std::uint64_t size = 0;
+  std::from_chars(total.data(), total.data() + total.size(), size);
+  const std::string whole = "bytes 0-" + std::to_string(size - 1) + "/" + std::to_string(size);
+  return transport::equal_nocase(range, whole) ? std::optional(size) : std::nullopt;
+}
 
 /// Lives as long as its call, whose RoomClient aborts an upload that was not finished.
 class RestUpload {
@@ -57,10 +68,8 @@ class RestUpload {
   bool pay_quota() {
     host::Host& host = call_.ports().host;
     if (host.quotas() == nullptr || !host.quotas()->enabled()) return true;
-    host::Cost cost = {};
-    cost[host::kBytes] = part_.size();
-    const auto exceeded =
-        host.quotas()->spend(call_.caller().identity, cost, host.rooms().ports().clock.now());
+    const auto exceeded = host.quotas()->spend_upload(call_.caller().identity, part_.size(),
+                                                      host.rooms().ports().clock.now());
     if (!exceeded) return true;
     quota_wait_ = call_.ports().executor.after(
         std::clamp(exceeded->wait, host::tuning::kQuotaWaitLeast, host::tuning::kQuotaWaitMost),
@@ -80,7 +89,9 @@ class RestUpload {
 
   void finish() {
     bus::File finish = message(bus::file_op::kFinish);
-    finish.size = size_;
+    // The room rejects a body that is not as long as its Content-Range says.
+    finish.size =
+        whole_range_size(request_.http.headers.find("Content-Range").value_or("")).value_or(size_);
     call_.send(std::move(finish), nullptr,
                call_.on<bus::ValueReply>([this](const bus::ValueReply& stored) {
                  auto response = transport::Response::json(201, encoding::write_json(stored.value));
@@ -122,6 +133,11 @@ Result<void> upload_file(RestCall& call, const RestRequest& request) {
                  "--data-binary @FILE");
   if (request.http.headers.find("Content-Encoding").value_or("identity") != "identity")
     return Error(Code::kMalformed, "an upload is stored as it is sent: omit Content-Encoding");
+  if (const auto range = request.http.headers.find("Content-Range");
+      range && !whole_range_size(*range))
+    return Error(Code::kMalformed,
+                 "an upload cannot be resumed or sent in chunks: send the whole file, without "
+                 "Content-Range");
   const auto upload = std::make_shared<RestUpload>(call, request);
   call.keep(upload);
   upload->begin();

@@ -5,6 +5,8 @@
 #include <iterator>
 #include <memory>
 
+#include "encoding/fields.hpp"
+#include "host/tuning.hpp"
 #include "hub/responses.hpp"
 #include "server/auth_section.hpp"
 #include "server/files.hpp"
@@ -24,6 +26,18 @@ struct Section {
   /// Throws Error.
   void (*read)(const Value& value, const Reading& reading, Settings& out);
 };
+
+void read_links_section(const Value& section, const Reading&, Settings& out) {
+  // No error may show the value.
+  if (section.is_object()) encoding::check_fields(section, "links", {"secret"}).or_throw();
+  const Value* const secret = section.is_object() ? section.find("secret") : nullptr;
+  if (secret == nullptr || !secret->is_string() ||
+      secret->string().size() < host::tuning::kLinkSecretBytes)
+    throw Error(Code::kMalformed, "links.secret: expected a string of at least " +
+                                      std::to_string(host::tuning::kLinkSecretBytes) +
+                                      " bytes; make one with: openssl rand -base64 32");
+  out.link_secret.emplace(secret->string().begin(), secret->string().end());
+}
 
 constexpr std::array kSections = {
     Section{"auth",
@@ -46,6 +60,7 @@ constexpr std::array kSections = {
             [](const Value& value, const Reading& reading, Settings& out) {
               out.webhooks = webhook::parse_receivers(value, reading.warnings).take_or_throw();
             }},
+    Section{"links", read_links_section},
 };
 
 constexpr std::array<std::string_view, 3> kPolicyKeys = {"groups", "roles", "access"};
@@ -73,7 +88,7 @@ void read_sections(const Value& file, const Reading& reading, Settings& out) {
   }
   out.policy = access::Policy::parse(policy).take_or_throw();
   const Value* const auth = file.find("auth");
-  if (!out.webhooks.empty() || out.authorization ||
+  if (!out.webhooks.empty() || out.authorization || out.link_secret ||
       (auth != nullptr && auth->find("secret") != nullptr))
     if (const auto warning = exposure_warning(reading.path)) reading.warnings.push_back(*warning);
   if (out.provider) out.policy.set_login(std::make_shared<access::Login>(out.provider->login));

@@ -55,9 +55,10 @@ void HubProcess::open_data(const std::string& directory) {
   {
     Executor& executor = first().executor();
     const Executor::Guard guard = executor.enter();
-    auto storage = adapters::SqliteStorage::open_directory(directory, executor,
-                                                           {.repairs = true, .paces_commits = true})
-                       .take_or_throw();
+    auto storage =
+        adapters::SqliteStorage::open_directory(
+            directory, executor, {.repairs = true, .paces_commits = true, .keeps_reserve = true})
+            .take_or_throw();
     for (std::size_t i = 1; i < threads_.size(); ++i)
       threads_[i].storage = storage->share_with(threads_[i].runtime.executor());
     threads_.front().storage = std::move(storage);
@@ -119,6 +120,8 @@ void HubProcess::open(const HubProcessOptions& options) {
                           .shard = shard,
                           .replicator = peer_ ? &peer_->replicator() : nullptr,
                           .quotas = &quotas_});
+    if (shard == 0 && !options.cluster)
+      default_link_secret_ = host::draw_link_secret(thread.runtime.random());
     if (options.http_client) thread.http_client = options.http_client(executor);
     thread.hub = std::make_unique<hub::Hub>(executor, executor, thread.runtime.random(), *network,
                                             *thread.host, options.hub);
@@ -148,6 +151,8 @@ void HubProcess::apply(const Settings& settings) {
     thread.policy = settings.policy;
     thread.history = settings.history;
     thread.host->rooms().renew_rights();
+    thread.host->links().configure(settings.link_secret.value_or(default_link_secret_),
+                                   adapters::hmac_sha256);
     thread.host->webhooks().configure(settings.webhooks, thread.http_client.get(),
                                       adapters::hmac_sha256);
     thread.host->authorizer().configure(settings.authorization, thread.http_client.get(),

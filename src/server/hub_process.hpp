@@ -95,6 +95,8 @@ class HubProcess {
   adapters::WorkerPool workers_;
   std::deque<int> signalled_;
   std::unique_ptr<adapters::SignalWatch> signals_;
+  /// Empty in a cluster, whose hubs could not verify each other's links.
+  Bytes default_link_secret_;
   std::string address_;
 };
 

@@ -34,6 +34,8 @@ struct Settings {
   std::optional<host::AuthorizationSettings> authorization = std::nullopt;
   /// Makes the port speak TLS.
   std::optional<adapters::TlsCertificate> certificate = std::nullopt;
+  /// Signs the links to files. Without it, a single hub uses a random one.
+  std::optional<Bytes> link_secret = std::nullopt;
 };
 
 }  // namespace syncline::server
