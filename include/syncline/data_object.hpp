@@ -402,6 +402,10 @@ class DataObject {
   /// Replaces the local file at `path` once the download is complete.
   Pending<Unit> download_to(const Value& file, const std::string& path,
                             DownloadOptions options = DownloadOptions()) const;
+  /// Returns an HTTP link to the file, which holds no token. It has this syncer's right to read,
+  /// for at most two hours and no longer than its token. Further errors: kMalformed
+  /// "no_link_secret" from a cluster, and "unsupported" with neither `hub` nor `listen`.
+  Pending<std::string> file_url(const Value& file, FileUrlOptions options = FileUrlOptions()) const;
   /// Deletes a file, even if the object or its history refers to it.
   Pending<Unit> remove_file(const Value& file) const;
   /// Returns `{file, size, type, by, created_ms}` for each file. Needs the right `administer`.

@@ -1,4 +1,4 @@
-// The options of DataObject::upload() and download() (docs/guides/files.md).
+// The options of DataObject::upload(), download() and file_url() (docs/guides/files.md).
 #pragma once
 
 #include <cstdint>
@@ -24,6 +24,11 @@ struct UploadOptions {
 struct DownloadOptions {
   /// Runs as a callback of the syncer, after each part.
   Callback<void(const TransferProgress&)> on_progress{};
+};
+
+struct FileUrlOptions {
+  /// The name under which a browser saves the file.
+  std::string name{};
 };
 
 }  // namespace syncline

@@ -28,6 +28,7 @@ syncline_layer(sync SOURCES
   syncer_talks.cpp
   talk.cpp
   talks.cpp
+  transfer_window.cpp
   transfers.cpp
   value_updates.cpp
   watched_lists.cpp

@@ -17,6 +17,19 @@ Result<Reply> file_reply(Result<Answer> answer) {
   return expect<Reply>(std::move(answer));
 }
 
+constexpr TransferWindow::Limits kPartWindow = {
+    .narrow = bus::kFilePartBytes, .wide = tuning::kFilePartsAtOnce * bus::kFilePartBytes};
+
+bool is_small_file(const Transfer& transfer) {
+  return transfer.size > 0 && transfer.size < bus::kFilePartBytes;
+}
+
+/// What a transfer's request counts in the window of small files.
+std::size_t small_file_weight(const Transfer& transfer) {
+  const auto bytes = static_cast<std::size_t>(is_small_file(transfer) ? transfer.size : 0);
+  return std::max(bytes, tuning::kFileRequestBytes);
+}
+
 }  // namespace
 
 Result<std::string> file_id(const Value& file) {
@@ -26,19 +39,28 @@ Result<std::string> file_id(const Value& file) {
                "invalid file: expected the result of an upload, or its member \"file\"");
 }
 
-Transfers::Id Transfers::start(Transfer transfer) {
-  transfers_.emplace(++last_id_, std::make_shared<Running>(Running{std::move(transfer)}));
-  start_waiting();
-  return last_id_;
+std::optional<std::uint64_t> file_size(const Value& file) {
+  const Value* const size = file.is_object() ? file.find("size") : nullptr;
+  if (size != nullptr && size->is_number() && size->number() >= 0 && size->number() < 0x1p53)
+    return static_cast<std::uint64_t>(size->number());
+  return std::nullopt;
 }
 
-void Transfers::start_waiting() {
-  std::size_t place = 0;
-  for (const auto& [id, running] : transfers_) {
-    if (++place > tuning::kTransfersAtOnce) return;
-    if (!std::exchange(running->is_started, true))
-      running->transfer.read ? begin_upload(id) : begin_download(id);
-  }
+Transfers::Direction::Direction(Executor& executor, std::size_t at_once)
+    : turns(executor, {at_once, at_once}),
+      parts(executor, kPartWindow),
+      small_files(executor, kPartWindow) {}
+
+Transfers::Transfers(Executor& executor, Request request)
+    : request_(std::move(request)),
+      uploads_(executor, tuning::kUploadsAtOnce),
+      downloads_(executor, tuning::kDownloadsAtOnce) {}
+
+Transfers::Id Transfers::start(Transfer transfer) {
+  const Id id = ++last_id_;
+  transfers_.emplace(id, std::make_shared<Running>(Running{std::move(transfer)}));
+  find(id)->transfer.read ? start_upload(id) : start_download(id);
+  return id;
 }
 
 Transfers::Running* Transfers::find(Id id) {
@@ -59,6 +81,17 @@ void Transfers::ask(Id id, bus::File request, Next next) {
            }));
 }
 
+template <typename Next>
+void Transfers::enter(Id id, TransferWindow& window, std::size_t weight, Next next) {
+  find(id)->is_waiting = true;
+  window.enter(weight, [this, id, next = std::move(next)](const Slot& slot) {
+    Running* const running = find(id);
+    if (running == nullptr) return;
+    running->is_waiting = false;
+    next(*running, slot);
+  });
+}
+
 bool Transfers::cancel(Id id) {
   const Running* const running = find(id);
   if (running == nullptr || running->is_finishing) return false;
@@ -67,6 +100,7 @@ bool Transfers::cancel(Id id) {
 }
 
 void Transfers::fail_all(const Error& why) {
+  begins_with_content_ = true;
   for (const auto& [id, running] : std::exchange(transfers_, {})) running->transfer.done(why);
 }
 
@@ -74,8 +108,7 @@ void Transfers::end(Id id, Result<Value> result) {
   const std::shared_ptr<Running> running = std::move(transfers_.extract(id).mapped());
   const Transfer& transfer = running->transfer;
   if (!result.ok() && transfer.read && !transfer.file.empty())
-    abort_upload(transfer.url, transfer.file);
-  executor_.post(scope_.bind([this] { start_waiting(); }));
+    discard_upload(transfer.url, transfer.file, running->is_stored);
   transfer.done(std::move(result));
 }
 
@@ -89,48 +122,61 @@ void Transfers::report_progress(Id id) {
 
 // ---- uploads ----
 
-void Transfers::abort_upload(const std::string& url, const std::string& file) {
-  request_({.url = url, .op = file_op::kAbort, .file = file}, [](const Result<Answer>&) {});
+void Transfers::discard_upload(const std::string& url, const std::string& file, bool is_stored) {
+  request_({.url = url, .op = is_stored ? file_op::kDelete : file_op::kAbort, .file = file},
+           [](const Result<Answer>&) {});
 }
 
-void Transfers::begin_upload(Id id) {
+void Transfers::start_upload(Id id) {
   const Transfer& transfer = find(id)->transfer;
-  request_(
-      {.url = transfer.url, .op = file_op::kBegin, .size = transfer.size, .type = transfer.type},
-      scope_.bind([this, id, url = transfer.url](Result<Answer> answer) {
-        const Result<bus::ValueReply> begun = file_reply<bus::ValueReply>(std::move(answer));
-        const Result<std::string> file = begun.ok() ? file_id(begun->value) : begun.error();
-        Running* const running = find(id);
-        if (running == nullptr && file.ok()) abort_upload(url, *file);
-        if (running == nullptr) return;
-        if (!file.ok()) return end(id, file.error());
-        running->transfer.file = *file;
-        send_parts(id);
-      }));
+  const bool is_small = is_small_file(transfer);
+  enter(id, is_small ? uploads_.small_files : uploads_.turns,
+        is_small ? small_file_weight(transfer) : 1,
+        [this, id, is_small](Running& upload, const Slot& slot) {
+          upload.turn = slot;
+          if (!is_small) return begin_upload(id, nullptr);
+          Result<Bytes> content = upload.transfer.read(bus::kFilePartBytes);
+          content.ok() ? begin_upload(id, share(*std::move(content))) : end(id, content.error());
+        });
 }
 
-void Transfers::send_parts(Id id) {
+void Transfers::begin_upload(Id id, const SharedBytes& content) {
+  const Transfer& transfer = find(id)->transfer;
+  const auto on_answer = [this, id, content, url = transfer.url,
+                          turn = find(id)->turn](Result<Answer> answer) {
+    const Result<bus::ValueReply> begun = file_reply<bus::ValueReply>(std::move(answer));
+    const Result<std::string> file = begun.ok() ? file_id(begun->value) : begun.error();
+    const bool is_stored = file.ok() && content && file_size(begun->value).value_or(0) > 0;
+    Running* const upload = find(id);
+    if (upload == nullptr && file.ok()) discard_upload(url, *file, is_stored);
+    if (upload == nullptr) return;
+    if (!file.ok()) return end(id, file.error());
+    upload->transfer.file = *file;
+    if (!content) return continue_upload(id);
+    begins_with_content_ = is_stored;
+    if (!is_stored) return send_part(id, content, turn);
+    upload->is_stored = turn->is_answered = true;
+    upload->finished = content->size();
+    report_progress(id);
+    if (find(id) != nullptr) end(id, begun->value);
+  };
+  request_({.url = transfer.url,
+            .op = file_op::kBegin,
+            .size = transfer.size,
+            .type = transfer.type,
+            .bytes = begins_with_content_ ? content : nullptr},
+           scope_.bind(on_answer));
+}
+
+void Transfers::continue_upload(Id id) {
   Running& running = *find(id);
-  while (!running.has_read_all && running.open_parts < tuning::kFilePartsAtOnce) {
-    Result<Bytes> part = running.transfer.read(bus::kFilePartBytes);
-    if (!part.ok()) return end(id, part.error());
-    const std::size_t bytes = part->size();
-    running.has_read_all = bytes < bus::kFilePartBytes;
-    if (bytes == 0) break;
-    ++running.open_parts;
-    ask<bus::Done>(id,
-                   {.url = {},
-                    .op = file_op::kWrite,
-                    .offset = running.requested,
-                    .bytes = share(*std::move(part))},
-                   [this, id, bytes](Running& upload, const bus::Done&) {
-                     --upload.open_parts;
-                     upload.finished += bytes;
-                     report_progress(id);
-                     if (find(id) != nullptr) send_parts(id);
-                   });
-    running.requested += bytes;
-  }
+  if (running.is_waiting) return;
+  if (!running.has_read_all)
+    return enter(id, uploads_.parts, bus::kFilePartBytes,
+                 [this, id](Running& upload, const Slot& slot) {
+                   Result<Bytes> part = upload.transfer.read(bus::kFilePartBytes);
+                   part.ok() ? send_part(id, share(*std::move(part)), slot) : end(id, part.error());
+                 });
   if (running.open_parts > 0) return;
   running.is_finishing = true;
   ask<bus::ValueReply>(
@@ -138,52 +184,121 @@ void Transfers::send_parts(Id id) {
       [this, id](Running&, bus::ValueReply stored) { end(id, std::move(stored.value)); });
 }
 
-// ---- downloads ----
-
-void Transfers::begin_download(Id id) {
-  ask<bus::ValueReply>(id, {.url = {}, .op = file_op::kDescribe},
-                       [this, id](Running& download, bus::ValueReply about) {
-                         const Value* const size = about.value.find("size");
-                         if (size == nullptr || !size->is_number() ||
-                             !(size->number() >= 0 && size->number() < 0x1p53))
-                           return end(id, bus::unexpected(about));
-                         download.transfer.size = static_cast<std::uint64_t>(size->number());
-                         download.about = std::move(about.value);
-                         request_parts(id);
-                       });
+void Transfers::send_part(Id id, const SharedBytes& part, const Slot& slot) {
+  Running& running = *find(id);
+  const std::size_t bytes = part->size();
+  running.has_read_all = bytes < bus::kFilePartBytes;
+  if (bytes == 0) return continue_upload(id);
+  ++running.open_parts;
+  ask<bus::Done>(id, {.url = {}, .op = file_op::kWrite, .offset = running.requested, .bytes = part},
+                 [this, id, bytes, slot](Running& upload, const bus::Done&) {
+                   // A short last part has occupied the window as a whole one.
+                   slot->is_answered = bytes == bus::kFilePartBytes || slot == upload.turn;
+                   --upload.open_parts;
+                   upload.finished += bytes;
+                   report_progress(id);
+                   if (find(id) != nullptr) continue_upload(id);
+                 });
+  running.requested += bytes;
+  continue_upload(id);
 }
 
-void Transfers::request_parts(Id id) {
+// ---- downloads ----
+
+void Transfers::start_download(Id id) {
+  const auto describe = [this, id](Running& running, const Slot& slot) {
+    ask<bus::ValueReply>(id, {.url = {}, .op = file_op::kDescribe},
+                         [this, id, held = slot](Running& download, bus::ValueReply about) {
+                           const std::optional<std::uint64_t> size = file_size(about.value);
+                           if (!size) return end(id, bus::unexpected(about));
+                           download.transfer.size = *size;
+                           download.about = std::move(about.value);
+                           *size == 0 ? end(id, download.about) : write_parts(id);
+                         });
+    if (is_small_file(running.transfer)) request_part(id, slot);
+  };
+  enter(id, downloads_.small_files, small_file_weight(find(id)->transfer), describe);
+}
+
+void Transfers::continue_download(Id id) {
+  const Running& running = *find(id);
+  const Transfer& transfer = running.transfer;
+  if (running.finished >= transfer.size) return end(id, running.about);
+  if (running.is_waiting || running.requested >= transfer.size ||
+      running.open_parts >= tuning::kFilePartsAtOnce)
+    return;
+  const auto request = [this, id](Running&, const Slot& slot) {
+    request_part(id, slot);
+    continue_download(id);
+  };
+  if (is_small_file(transfer))
+    return enter(id, downloads_.small_files, small_file_weight(transfer), request);
+  const std::uint64_t bytes =
+      std::min<std::uint64_t>(transfer.size - running.requested, bus::kFilePartBytes);
+  if (running.turn) return enter(id, downloads_.parts, static_cast<std::size_t>(bytes), request);
+  enter(id, downloads_.turns, 1, [this, id](Running& download, const Slot& slot) {
+    download.turn = slot;
+    continue_download(id);
+  });
+}
+
+void Transfers::request_part(Id id, const Slot& slot) {
   Running& running = *find(id);
-  if (running.finished >= running.transfer.size) return end(id, running.about);
-  for (; running.requested < running.transfer.size && running.open_parts < tuning::kFilePartsAtOnce;
-       running.requested += bus::kFilePartBytes) {
-    ++running.open_parts;
-    ask<bus::FilePart>(
-        id, {.url = {}, .op = file_op::kRead, .offset = running.requested},
-        [this, id, offset = running.requested](Running& download, bus::FilePart part) {
-          if (part.bytes->size() !=
-              std::min<std::uint64_t>(download.transfer.size - offset, bus::kFilePartBytes))
-            return end(id, bus::unexpected(part));
-          download.early.emplace(offset, std::move(part.bytes));
-          write_parts(id);
-        });
-  }
+  const std::uint64_t offset = running.requested;
+  running.requested += bus::kFilePartBytes;
+  ++running.open_parts;
+  request_({.url = running.transfer.url,
+            .op = file_op::kRead,
+            .file = running.transfer.file,
+            .offset = offset},
+           scope_.bind([this, id, offset, slot](Result<Answer> answer) {
+             Running* const download = find(id);
+             if (download == nullptr) return;
+             const Result<bus::FilePart> part = file_reply<bus::FilePart>(std::move(answer));
+             slot->is_answered = part.ok();
+             download->early.emplace(offset,
+                                     part.ok() ? Result<SharedBytes>(part->bytes) : part.error());
+             if (download->about.is_object()) write_parts(id);
+           }));
 }
 
 void Transfers::write_parts(Id id) {
   Running& running = *find(id);
+  const std::uint64_t before = running.finished;
   while (const auto next = running.early.extract(running.finished)) {
-    if (const Result<void> written = running.transfer.write(*next.mapped()); !written.ok())
+    if (!next.mapped().ok()) return end(id, next.mapped().error());
+    const SharedBytes& part = *next.mapped();
+    if (part->size() !=
+        std::min<std::uint64_t>(running.transfer.size - running.finished, bus::kFilePartBytes))
+      return end(id, bus::unexpected(bus::FilePart{.request = 0, .bytes = part}));
+    if (const Result<void> written = running.transfer.write(*part); !written.ok())
       return end(id, written.error());
-    running.finished += next.mapped()->size();
+    running.finished += part->size();
     --running.open_parts;
   }
-  report_progress(id);
-  if (find(id) != nullptr) request_parts(id);
+  if (running.finished > before) report_progress(id);
+  if (find(id) != nullptr) continue_download(id);
 }
 
 // ---- other requests ----
+
+void Transfers::link(const std::string& url, const std::string& file, const FileUrlOptions& options,
+                     std::function<void(Result<std::string>)> done) {
+  request_({.url = url,
+            .op = file_op::kLink,
+            .file = file,
+            .bytes = share(Bytes(options.name.begin(), options.name.end()))},
+           [done = std::move(done)](Result<Answer> answer) {
+             if (!answer.ok() && answer.error().reason() == "unknown_message")
+               return done(Error(Code::kMalformed, "unknown_message",
+                                 "the hub does not support links to files: upgrade it"));
+             const Result<bus::ValueReply> reply = expect<bus::ValueReply>(std::move(answer));
+             if (!reply.ok()) return done(reply.error());
+             const Value* const path = reply->value.find("url");
+             if (path == nullptr || !path->is_string()) return done(bus::unexpected(*reply));
+             done(path->string());
+           });
+}
 
 void Transfers::remove(const std::string& url, const std::string& file,
                        std::function<void(Result<void>)> done) {

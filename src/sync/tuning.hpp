@@ -102,9 +102,15 @@ inline constexpr Duration kUpdatePauseMost = std::chrono::milliseconds(500);
 /// Until a live list that the host has ended, or has not taken again, is asked for once more.
 inline constexpr Duration kListRetryPause = std::chrono::seconds(1);
 
-/// Uploads and downloads in progress, and the parts that each has on their way. Edits share the
-/// connection, and wait behind those parts. More wait for their turn.
-inline constexpr std::size_t kTransfersAtOnce = 2;
+/// Transfers of more than a part that are in progress. Uploads are fewer, since the hub ends one
+/// that pauses too long. More wait for their turn.
+inline constexpr std::size_t kUploadsAtOnce = 2;
+inline constexpr std::size_t kDownloadsAtOnce = 6;
+/// A request for a small file counts as at least this, so that 16 to 48 are on their way.
+inline constexpr std::size_t kFileRequestBytes = std::size_t{16} << 10;
+/// Edits and a token's renewal wait behind the parts on the connection. So several are on their way
+/// only while they are answered within this time. Past it: one at a time.
+inline constexpr Duration kQuickPart = std::chrono::seconds(1);
 inline constexpr std::size_t kFilePartsAtOnce = 3;
 
 }  // namespace syncline::sync::tuning

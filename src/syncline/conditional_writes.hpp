@@ -22,6 +22,8 @@ class Updater {
   std::optional<sync::ValueUpdates> updates;
   /// Valid while there are `updates`.
   sync::Transfers& transfers;
+  /// The WebSocket URL of the hub, or of the syncer's own port; empty if there is neither.
+  std::string hub_url;
 };
 
 }  // namespace syncline::object

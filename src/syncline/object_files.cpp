@@ -1,10 +1,11 @@
-// The calls of DataObject that upload, download, list and delete files.
+// The calls of DataObject that upload, download, link, list and delete files.
 #include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "syncline/local_files.hpp"
 #include "syncline/syncer_impl.hpp"
+#include "transport/connector.hpp"
 
 namespace syncline {
 namespace {
@@ -43,6 +44,15 @@ Pending<T> start_transfer(object::LiveObject& object, const std::string& url,
   });
 }
 
+/// Returns the HTTP URL of `path` at a hub. It keeps a proxy's path prefix, and drops the query,
+/// which may hold a token.
+Result<std::string> http_url_at(const std::string& hub_url, std::string_view path) {
+  SYNCLINE_TRY_ASSIGN(hub, transport::parse_websocket_url(hub_url));
+  std::string prefix = hub.target.substr(0, hub.target.find('?'));
+  if (prefix.ends_with("/sync") || prefix.ends_with('/')) prefix.resize(prefix.rfind('/'));
+  return (hub.secure ? "https://" : "http://") + hub.authority + prefix + std::string(path);
+}
+
 }  // namespace
 
 Pending<Value> DataObject::upload(Value::Binary bytes, UploadOptions options) const {
@@ -74,6 +84,7 @@ Pending<Value::Binary> DataObject::download(const Value& file, DownloadOptions o
   const auto prepare = [&](sync::Transfer& transfer, auto done, Random&) -> Result<void> {
     SYNCLINE_TRY_ASSIGN(id, sync::file_id(file));
     transfer.file = std::move(id);
+    transfer.size = sync::file_size(file).value_or(0);
     const auto all = std::make_shared<Bytes>();
     transfer.write = [all](ByteView part) -> Result<void> {
       all->insert(all->end(), part.begin(), part.end());
@@ -92,12 +103,26 @@ Pending<Unit> DataObject::download_to(const Value& file, const std::string& path
   const auto prepare = [&](sync::Transfer& transfer, auto done, Random& random) -> Result<void> {
     SYNCLINE_TRY_ASSIGN(id, sync::file_id(file));
     transfer.file = std::move(id);
+    transfer.size = sync::file_size(file).value_or(0);
     transfer.done = [done](const Result<Value>& result) {
       result.ok() ? done(Unit()) : done(result.error());
     };
     return write_to_path(path, random, transfer);
   };
   return start_transfer<Unit>(*checked(), url(), std::move(options.on_progress), prepare);
+}
+
+Pending<std::string> DataObject::file_url(const Value& file, FileUrlOptions options) const {
+  const Executor::Guard guard = checked()->enter();
+  const std::shared_ptr<object::Updater> updater = file_updater(*object_);
+  return ask<std::string>(updater->runtime, [&](auto done) {
+    const Result<std::string> id = sync::file_id(file);
+    if (!id.ok()) return done(id.error());
+    updater->transfers.link(url(), *id, options,
+                            [done, hub = updater->hub_url](const Result<std::string>& path) {
+                              done(path.ok() ? http_url_at(hub, *path) : path);
+                            });
+  });
 }
 
 Pending<Unit> DataObject::remove_file(const Value& file) const {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "access/claims.hpp"
+#include "adapters/openssl/hmac.hpp"
 #include "adapters/sqlite/sqlite_storage.hpp"
 #include "base/last_resort.hpp"
 #include "base/log.hpp"
@@ -183,6 +184,8 @@ void Syncer::Impl::open(const SyncerOptions& options) {
           .unlocked = [this](FunctionRef<void()> work) { runtime->unlocked(work); },
           .typed_forms = options.typed_forms});
   updater = std::make_shared<object::Updater>(runtime, *syncer);
+  if (!host) updater->hub_url = url;
+  if (hub) updater->hub_url = "ws://" + hub->address();
 }
 
 void Syncer::Impl::host_objects(const SyncerOptions& options) {
@@ -191,6 +194,7 @@ void Syncer::Impl::host_objects(const SyncerOptions& options) {
   if (!host) host = std::make_unique<host::Host>(executor, executor, runtime->random(), *storage);
   host->file_sweep()->start();
   if (options.listen.empty()) return;
+  host->links().configure(host::draw_link_secret(runtime->random()), adapters::hmac_sha256);
   hub = std::make_unique<hub::Hub>(
       executor, executor, runtime->random(), runtime->network(), *host,
       hub::HubOptions{.listen = options.listen, .compression = options.compression});

@@ -210,11 +210,15 @@ class Studio : SimulatedHubs {
       rest = rest.subspan(part.size());
       return Bytes(part.begin(), part.end());
     };
-    const sync::Transfers::Id id = syncer(user).transfers().start(
-        {.url = kAlbum, .read = read, .done = [this, content](const Result<Value>& file) {
-           --open_uploads_;
-           if (file.ok()) files_.emplace((*file)["file"].string(), content);
-         }});
+    const sync::Transfers::Id id =
+        syncer(user).transfers().start({.url = kAlbum,
+                                        .size = uploads_ % 3 == 0 ? 0 : content->size(),
+                                        .read = read,
+                                        .done = [this, content](const Result<Value>& file) {
+                                          --open_uploads_;
+                                          if (file.ok())
+                                            files_.emplace((*file)["file"].string(), content);
+                                        }});
     if (world.random().below(5) > 0) return;
     world.run_for(std::chrono::microseconds(world.random().below(30'000)));
     syncer(user).transfers().cancel(id);

@@ -253,6 +253,7 @@ const std::map<std::string_view, std::function<AnyPending(const Call&)>>& reques
        [](C c) {
          return c.data_object().download_to(c.value("file"), c.path(), {c.on_progress()});
        }},
+      {"file_url", [](C c) { return c.data_object().file_url(c.value("file"), {c.text("name")}); }},
       {"remove_file", [](C c) { return c.data_object().remove_file(c.value("file")); }},
       {"files", [](C c) { return c.data_object().files(); }},
 

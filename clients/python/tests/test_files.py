@@ -3,6 +3,7 @@
 import asyncio
 import os
 import threading
+import urllib.request
 
 import pytest
 from support import absent_hub, identity, raises
@@ -94,3 +95,44 @@ def test_the_calls_fail_offline(connect, url, tmp_path):
         connect("ann", hub=nowhere, data=tmp_path / "ann.db").open(url).upload(PHOTO)
     with raises(syncline.UnavailableError, "unavailable"):
         syncline.DataObject.local().upload(PHOTO)
+
+
+def test_a_link_serves_the_file_from_a_hub_or_a_hosting_syncer(ann, connect, url):
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    for syncer in ann, connect("ann", hub=None, listen="127.0.0.1:0"):
+        board = syncer.open(url)
+        board["plan"] = board.upload(b"timber")
+        with direct.open(board.file_url(board["plan"], name="plän.txt")) as response:
+            assert response.read() == b"timber"
+            assert response.headers["Content-Disposition"].endswith("pl%C3%A4n.txt")
+
+
+def test_a_link_needs_a_port_and_a_connection(connect, url, tmp_path):
+    board = connect("ann", hub=None).open(url)
+    with raises(syncline.MalformedError, "unsupported"):
+        board.file_url(board.upload(b"timber"))
+    with absent_hub() as nowhere, raises(syncline.UnavailableError, "offline"):
+        connect("ann", hub=nowhere, data=tmp_path / "ann.db").open(url).file_url("0f")
+
+
+def test_the_size_in_a_reference_is_only_a_hint(ann, url):
+    board = ann.open(url)
+    for content in b"", b"timber", PHOTO:
+        file = board.upload(content)["file"]
+        for size in 1, 10**9, -1, "x":
+            assert board.download({"file": file, "size": size}) == content
+
+
+def test_a_small_download_passes_large_transfers(hub, url):
+    async def main():
+        async with syncline.AsyncSyncer(hub=hub.url, identity=identity("ann")) as ann:
+            board = await ann.open(url)
+            thumbnail, photo = await board.upload(b"small"), await board.upload(PHOTO)
+            large = [asyncio.create_task(board.upload(PHOTO)) for _ in range(8)]
+            large += [asyncio.create_task(board.download(photo)) for _ in range(8)]
+            await asyncio.sleep(0)
+            assert await board.download(thumbnail) == b"small"
+            assert sum(task.done() for task in large) < 8
+            assert (await asyncio.gather(*large))[8:] == 8 * [PHOTO]
+
+    asyncio.run(main())

@@ -40,6 +40,20 @@ TEST(Files, AnotherUserGetsTheSameBytes) {
   EXPECT_EQ(reason([&] { his.download(Value()).get(); }), "malformed");
 }
 
+TEST(Files, ALinkNeedsAPort) {
+  Syncer alone({.identity = kAlice});
+  const DataObject notes = alone.create(kBoard).get();
+  EXPECT_EQ(reason([&] { notes.file_url(notes.upload({1}).get()).get(); }), "unsupported");
+
+  HubProcess hub({.hub = {.listen = "127.0.0.1:0"}});
+  Syncer alice(through(hub, kAlice));
+  const DataObject board = alice.create(kBoard).get();
+  const std::string link = board.file_url(board.upload({1}).get(), {.name = "a b"}).get();
+  EXPECT_TRUE(link.starts_with("http://" + hub.address() + "/api/v1/objects/")) << link;
+  EXPECT_TRUE(link.ends_with("&name=a%20b")) << link;
+  EXPECT_EQ(reason([&] { board.file_url("none").get(); }), "no_file");
+}
+
 TEST(Files, ALocalFileIsReplacedOnlyByAWholeDownload) {
   Syncer alice({.identity = kAlice});
   const DataObject board = alice.create(kBoard).get();
@@ -89,6 +103,8 @@ TEST(Files, TheCallsFailWithoutAHub) {
 
   Syncer peer({.peer = PeerOptions()});
   EXPECT_EQ(reason([&] { peer.create("peer://self/board").get().upload({1}).get(); }),
+            "unsupported");
+  EXPECT_EQ(reason([&] { peer.create("peer://self/album").get().file_url("0f").get(); }),
             "unsupported");
   EXPECT_EQ(reason([&] { peer.watch_list("**").get(); }), "unsupported");
 }

@@ -77,6 +77,13 @@ class FileCalls(SharedDict):
         arguments = {"file": file, "path": os.fsencode(path)}
         return self._ask_files("download_to", arguments, on_progress, cancel)
 
+    def file_url(self, file: File, *, name: str = "") -> Any:
+        """Returns an HTTP link to a file, which holds no token. A browser saves it as `name`.
+
+        It has this syncer's right to read, for at most two hours and no longer than its token.
+        """
+        return self._ask_files("file_url", {"file": file, "name": name})
+
     def remove_file(self, file: File) -> Any:
         """Deletes a file, even if the object or its history refers to it."""
         return self._ask_files("remove_file", {"file": file})
